@@ -197,7 +197,7 @@ final class ArchitectureTest {
         .containsExactlyInAnyOrder(
             // The functions use its constants, which the compiler inlines.
             "ConnectionHelp",
-            // It needs a dozen private parts of GzipContent and CompressedBytes.
+            // It needs a dozen private parts of GzipReader and CompressedInput.
             "OuterGzip");
   }
 
@@ -256,18 +256,18 @@ final class ArchitectureTest {
             .filter(access ->
                 (access.getTargetOwner().getSimpleName() + "." + access.getName())
                     .matches(
-                        "(SealedSnapshot|SnapshotUnsealer|SpareKeys)\\.unseal.*|OpenSnapshot\\.<init>|Provenance\\.of"))
+                        "(SealedSnapshot|SnapshotUnsealer|SpareKeys)\\.unseal.*|UnsealedSnapshot\\.<init>|Provenance\\.of"))
             .map(access -> access.getOriginOwner())
             .filter(type ->
                 !layer(type).matches("recovery\\.(trust|snapshot|snapshot\\.(unseal|spare))"))
             .map(JavaClass::getSimpleName)
             .collect(Collectors.toSet());
 
-    // These open only snapshots that they have just taken or written. MergeTrustCheck repeats
+    // These open only snapshots that they have just taken or written. SourceTrustCheck repeats
     // the comparison of keys, with the snapshot that is merged into.
     assertThat(callers)
         .containsExactlyInAnyOrder(
-            "MergeTrustCheck",
+            "SourceTrustCheck",
             "MergeVerification",
             "PauseRunner",
             "PausedRestore",
@@ -316,7 +316,7 @@ final class ArchitectureTest {
             "FailureReporter",
             "Failures",
             "LiveSecret",
-            "RestoredMountCheck",
+            "MountRepair",
             "S3ErrorHints",
             "S3ErrorMapper",
             "SecretStore");

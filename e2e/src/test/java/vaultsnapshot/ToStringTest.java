@@ -42,12 +42,12 @@ import org.apache.hc.core5.http.message.BasicClassicHttpResponse;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.support.ReflectionSupport;
 import picocli.CommandLine.Model.CommandSpec;
-import vaultsnapshot.core.backup.RunDependencies;
+import vaultsnapshot.core.backup.BackupServices;
 import vaultsnapshot.core.config.Secret;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.LazyContent;
-import vaultsnapshot.recovery.tasks.Receiver;
+import vaultsnapshot.recovery.tasks.IoConsumer;
 import vaultsnapshot.support.servers.LocalCa;
 
 /** Checks that no {@code toString} method reveals a secret. */
@@ -92,7 +92,7 @@ final class ToStringTest {
             .filter(Class::isRecord)
             .filter(ToStringTest::holdsSecret)
             // Its services can't be created here. Its settings have their own test.
-            .filter(type -> !type.equals(RunDependencies.class))
+            .filter(type -> !type.equals(BackupServices.class))
             .toList();
     assertThat(records)
         .extracting(Class::getSimpleName)
@@ -194,8 +194,8 @@ final class ToStringTest {
       case "SequencedSet" -> new LinkedHashSet<>(Set.of(sample(arguments[0])));
       case "NavigableSet" -> new TreeSet<>(Set.of(sample(arguments[0])));
       case "LazyContent" -> (LazyContent<String>) () -> CANARY;
-      case "Task" -> (Task<String>) () -> CANARY;
-      case "Receiver" -> (Receiver<String>) _ -> {};
+      case "Task" -> (IoSupplier<String>) () -> CANARY;
+      case "Receiver" -> (IoConsumer<String>) _ -> {};
       case "Predicate" -> Predicate.isEqual(0);
       case "BiPredicate" -> (BiPredicate<String, String>) String::equals;
       case "Function", "UnaryOperator" -> UnaryOperator.identity();
@@ -229,7 +229,7 @@ final class ToStringTest {
     if (type.equals(ClassicHttpResponse.class)) {
       return new BasicClassicHttpResponse(200, CANARY);
     }
-    if (type.equals(RunDependencies.class)) {
+    if (type.equals(BackupServices.class)) {
       return null;
     }
     if (type.isRecord()) {

@@ -40,13 +40,13 @@ public final class AuditHandler implements RequestStreamHandler {
   /** Lambda calls this once per process. */
   public AuditHandler() {
     NativeCrypto.install();
-    RetentionDays.reportIfUnset(environment);
+    RetentionDays.addProblemIfUnset(environment);
     s3 = FunctionS3.client(settings, AwsEndpoints.overrideSdkIfBlank(environment));
-    SamLocal.addEnvFileHintIfInvalid(environment);
+    SamLocal.addEnvJsonHint(environment);
   }
 
   @Override
-  public void handleRequest(InputStream event, OutputStream output, Context context)
+  public void handleRequest(InputStream event, OutputStream out, Context context)
       throws IOException {
     InvocationContext invocation = InvocationContext.start(settings.cluster(), context);
     InputProblems problems = settingsProblems.copy();
@@ -55,7 +55,7 @@ public final class AuditHandler implements RequestStreamHandler {
     try {
       problems.throwIfAny("settings and event");
       invocation.logStart(action);
-      output.write(run(action, invocation).getBytes(UTF_8));
+      out.write(run(action, invocation).getBytes(UTF_8));
     } catch (IOException failure) {
       invocation.log().error("Audit failed", failure);
       throw new InvocationFailedException(failure);
@@ -81,12 +81,12 @@ public final class AuditHandler implements RequestStreamHandler {
     return switch (action) {
       case AGE -> {
         SnapshotAge age = audit.readAge();
-        invocation.metrics().writeNewestAge(age.seconds());
+        invocation.metrics().writeSnapshotAge(age.seconds());
         invocation.logEnd(field("newestAgeSeconds", age.seconds()));
         yield age.toJson();
       }
       case AUDIT -> {
-        AuditReport report = storesRecord ? audit.run() : audit.runWithoutRecord();
+        AuditReport report = storesRecord ? audit.run() : audit.runReadOnly();
         invocation.metrics().writeAuditProblems(report.problems().size(), report.newProblems());
         invocation.logEnd(field("problems", report.problems().size()));
         yield report.toJson();

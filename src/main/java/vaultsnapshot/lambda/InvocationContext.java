@@ -14,24 +14,24 @@ import vaultsnapshot.core.telemetry.LogField;
 import vaultsnapshot.core.telemetry.Metrics;
 
 /** One invocation of a Lambda function, with its log and its metrics. */
-record InvocationContext(Context context, Log log, Metrics metrics, Instant startedAt) {
-  static InvocationContext start(String cluster, Context context) {
+record InvocationContext(Context lambda, Log log, Metrics metrics, Instant startedAt) {
+  static InvocationContext start(String cluster, Context lambda) {
     InstantSource clock = InstantSource.system();
     Log log = Log.to(System.out, clock);
     return new InvocationContext(
-        context,
-        log.withFields(field("cluster", cluster), field("requestId", context.getAwsRequestId())),
+        lambda,
+        log.withFields(field("cluster", cluster), field("requestId", lambda.getAwsRequestId())),
         new Metrics(log, cluster.isEmpty() ? "unknown" : cluster),
         clock.instant());
   }
 
   String requestId() {
-    return context.getAwsRequestId();
+    return lambda.getAwsRequestId();
   }
 
   InvocationDeadlines deadlines() {
     return InvocationDeadlines.of(
-        Instant.now(), Duration.ofMillis(context.getRemainingTimeInMillis()));
+        Instant.now(), Duration.ofMillis(lambda.getRemainingTimeInMillis()));
   }
 
   void logStart(Enum<?> action) {
@@ -39,8 +39,8 @@ record InvocationContext(Context context, Log log, Metrics metrics, Instant star
         "Started",
         field("version", Version.NUMBER),
         field("action", action.name().toLowerCase(Locale.ROOT)),
-        field("memoryMb", context.getMemoryLimitInMB()),
-        field("remainingMs", context.getRemainingTimeInMillis()),
+        field("memoryMb", lambda.getMemoryLimitInMB()),
+        field("remainingMs", lambda.getRemainingTimeInMillis()),
         field("cryptoProvider", NativeCrypto.describeProvider()));
   }
 

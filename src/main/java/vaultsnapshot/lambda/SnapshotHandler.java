@@ -18,8 +18,8 @@ import vaultsnapshot.core.aws.AwsEndpoints;
 import vaultsnapshot.core.aws.NativeCrypto;
 import vaultsnapshot.core.backup.Backup;
 import vaultsnapshot.core.backup.BackupException;
+import vaultsnapshot.core.backup.BackupServices;
 import vaultsnapshot.core.backup.ProgressListener;
-import vaultsnapshot.core.backup.RunDependencies;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.catalog.SizeDrop;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
@@ -44,11 +44,11 @@ public final class SnapshotHandler implements RequestStreamHandler {
   private final Settings settings = Settings.read(environment);
 
   private final String secretId =
-      environment.textOrReportMissing(
+      environment.textOrAddProblem(
           "CREDENTIALS_SECRET",
           "the ARN of the Secrets Manager secret with the function's Vault credentials");
   private final AwsEndpoints endpoints = AwsEndpoints.overrideSdkIfBlank(environment);
-  private final PartBuffers buffers = PartBuffers.forHeap();
+  private final PartBuffers buffers = PartBuffers.sizedForHeap();
 
   // Loading the AWS SDK takes most of a cold start. Another thread does it, while this one loads
   // the crypto provider and reads the event.
@@ -61,16 +61,16 @@ public final class SnapshotHandler implements RequestStreamHandler {
   /** Lambda calls this once per process. */
   public SnapshotHandler() {
     NativeCrypto.install();
-    SamLocal.addEnvFileHintIfInvalid(environment);
+    SamLocal.addEnvJsonHint(environment);
   }
 
   @Override
-  public void handleRequest(InputStream event, OutputStream output, Context context)
+  public void handleRequest(InputStream event, OutputStream out, Context context)
       throws IOException {
     InvocationContext invocation = InvocationContext.start(settings.storage().cluster(), context);
     String eventJson = new String(event.readAllBytes(), UTF_8);
     try {
-      output.write(run(eventJson, invocation).getBytes(UTF_8));
+      out.write(run(eventJson, invocation).getBytes(UTF_8));
     } catch (BackupException failure) {
       failure.log(invocation.log());
       throw new InvocationFailedException(failure);
@@ -90,15 +90,15 @@ public final class SnapshotHandler implements RequestStreamHandler {
         EventReader.readBackupRequest(event, invocation.requestId(), Instant.now(), problems);
     problems.throwIfAny("settings and event");
     invocation.logStart(request.action());
-    RunDependencies dependencies = dependencies(invocation);
+    BackupServices dependencies = dependencies(invocation);
     return switch (request.action()) {
       case BACKUP -> backUp(dependencies, request, invocation);
       case CHECK -> check(dependencies, request, invocation);
     };
   }
 
-  private RunDependencies dependencies(InvocationContext invocation) {
-    return new RunDependencies(
+  private BackupServices dependencies(InvocationContext invocation) {
+    return new BackupServices(
         settings,
         deadline -> secretStore.join().read(deadline),
         new SnapshotCatalog(
@@ -113,7 +113,7 @@ public final class SnapshotHandler implements RequestStreamHandler {
 
   /** Takes a backup, writes its metrics, and returns the receipt. */
   static String backUp(
-      RunDependencies dependencies, BackupRequest request, InvocationContext invocation)
+      BackupServices dependencies, BackupRequest request, InvocationContext invocation)
       throws InvalidInputException, BackupException, InterruptedException {
     InvocationDeadlines deadlines = invocation.deadlines();
     Receipt receipt =
@@ -122,7 +122,7 @@ public final class SnapshotHandler implements RequestStreamHandler {
     // Publish the metrics even if an earlier attempt at this event had already stored the snapshot.
     // That attempt may have failed before it published them.
     SnapshotCatalog catalog = dependencies.catalog().withDeadline(deadlines.cleanUpDeadline());
-    Optional<Long> dropPercent = SizeDrop.readLargestPercent(receipt, catalog, invocation.log());
+    Optional<Long> dropPercent = SizeDrop.readMaxDropPercent(receipt, catalog, invocation.log());
     invocation.metrics().writeBackupStored(receipt.clusterChange().isPresent(), dropPercent);
     invocation.logEnd(
         field("status", receipt.status().label()),
@@ -132,7 +132,7 @@ public final class SnapshotHandler implements RequestStreamHandler {
   }
 
   private static String check(
-      RunDependencies dependencies, BackupRequest request, InvocationContext invocation)
+      BackupServices dependencies, BackupRequest request, InvocationContext invocation)
       throws InvalidInputException, InterruptedException {
     InvocationDeadlines deadlines = invocation.deadlines();
     SetupReport report =

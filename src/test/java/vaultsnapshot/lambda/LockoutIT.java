@@ -49,7 +49,7 @@ final class LockoutIT {
           Json.objects(cluster.admin().get("sys/locked-users").data(), "by_namespace").getFirst();
       JsonObject mount =
           Json.objects(namespace, "mount_accessors").stream()
-              .filter(each -> Json.texts(each, "alias_identifiers").contains(role.roleId()))
+              .filter(each -> Json.textList(each, "alias_identifiers").contains(role.roleId()))
               .findFirst()
               .orElseThrow();
       cluster

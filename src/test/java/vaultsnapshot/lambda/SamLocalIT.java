@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.SampleSamConfig;
 import vaultsnapshot.support.backup.FunctionSetup;
@@ -35,7 +35,7 @@ final class SamLocalIT {
     SamCli.run(
         readme("sam build")
             + " --config-file "
-            + Printable.shellWord(SampleSamConfig.FILE.toString()),
+            + TerminalText.shellQuote(SampleSamConfig.FILE.toString()),
         PROJECT);
     Files.copy(SampleSamConfig.FILE, folder.resolve("samconfig.toml"));
     for (String name : List.of(".aws-sam", "template.yaml", "env.example.json", "events")) {

@@ -22,7 +22,7 @@ final class ParametersTest {
         template.section("Metadata").getAsJsonObject("AWS::CloudFormation::Interface");
 
     assertThat(Json.objects(console, "ParameterGroups"))
-        .flatMap(group -> Json.texts(group, "Parameters"))
+        .flatMap(group -> Json.textList(group, "Parameters"))
         .containsExactlyInAnyOrderElementsOf(parameters);
   }
 

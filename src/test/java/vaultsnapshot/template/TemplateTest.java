@@ -446,7 +446,7 @@ final class TemplateTest {
             Log.to(new PrintStream(out, true, StandardCharsets.UTF_8), () -> Instant.EPOCH),
             "prod");
     metrics.writeBackupStored(false, Optional.of(0L));
-    metrics.writeNewestAge(0);
+    metrics.writeSnapshotAge(0);
     metrics.writeAuditProblems(0, 0);
     Set<String> names = new TreeSet<>();
     METRIC

@@ -55,8 +55,8 @@ final class AwsVariables {
     return !Boolean.parseBoolean(get(SdkSystemSetting.AWS_EC2_METADATA_DISABLED).orElse("false"));
   }
 
-  Path resolvePath(String name) {
-    return HomeDirectory.configFile(name, variables);
+  Path expandTilde(String name) {
+    return HomeDirectory.expandTilde(name, variables);
   }
 
   private static Optional<String> nonBlank(@Nullable String value) {

@@ -18,7 +18,7 @@ import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.secret.Pem;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.core.text.TextDecoder;
 import vaultsnapshot.core.vault.http.TlsSockets;
 
@@ -51,10 +51,10 @@ public final class CaBundle {
     String origin =
         variableValue.isPresent()
             ? "AWS_CA_BUNDLE"
-            : Printable.escapeLine("ca_bundle in the AWS profile '" + profile + "'");
+            : TerminalText.escapeLine("ca_bundle in the AWS profile '" + profile + "'");
     try {
       InputProblems problems = new InputProblems();
-      String pem = TextDecoder.decode(Files.readAllBytes(variables.resolvePath(fileName.get())));
+      String pem = TextDecoder.decode(Files.readAllBytes(variables.expandTilde(fileName.get())));
       List<X509Certificate> cas = Pem.parseCaBundle(origin, pem, problems).certificates();
       problems.throwIfAny("Configuration error");
       TrustManager[] managers = trustManagersWithJvmCas(cas);

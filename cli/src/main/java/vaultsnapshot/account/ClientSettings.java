@@ -25,19 +25,17 @@ record ClientSettings(
   }
 
   <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C buildClient(
-      B builder, Apache5HttpClient.Builder httpClientBuilder, AwsCredentialsProvider credentials) {
+      B builder, Apache5HttpClient.Builder httpClient, AwsCredentialsProvider credentials) {
     new EmptyEndpointWorkaround(variables, files, profile).applyTo(builder);
-    trustManagers.ifPresent(httpClientBuilder::tlsTrustManagersProvider);
+    trustManagers.ifPresent(httpClient::tlsTrustManagersProvider);
     // The SDK reads the endpoints, and the FIPS and dual-stack settings, from this profile.
-    ClientOverrideConfiguration existingOverrides = builder.overrideConfiguration();
+    ClientOverrideConfiguration existing = builder.overrideConfiguration();
     ClientOverrideConfiguration.Builder overrides =
-        existingOverrides.toBuilder()
-            .defaultProfileFile(files.mergedFile())
-            .defaultProfileName(profile);
+        existing.toBuilder().defaultProfileFile(files.mergedFile()).defaultProfileName(profile);
     // Don't apply max_attempts to a client that has its own retry strategy: retrying a Lambda
     // invocation, for example, would take a second backup.
     Optional<Integer> attempts = maxAttempts();
-    if (attempts.isPresent() && existingOverrides.retryStrategy().isEmpty()) {
+    if (attempts.isPresent() && existing.retryStrategy().isEmpty()) {
       overrides.retryStrategy(retries -> retries.maxAttempts(attempts.get()));
     }
     clockCheck.ifPresent(overrides::addExecutionInterceptor);
@@ -45,7 +43,7 @@ record ClientSettings(
     return builder
         .region(Region.of(region))
         .credentialsProvider(credentials)
-        .httpClientBuilder(httpClientBuilder)
+        .httpClientBuilder(httpClient)
         .build();
   }
 

@@ -7,7 +7,7 @@ import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.SdkSystemSetting;
-import vaultsnapshot.account.ProfileChain.Source;
+import vaultsnapshot.account.ProfileChain.CredentialKind;
 
 /**
  * Caches the AWS credential providers for one CLI command. Each keeps the settings of its first
@@ -16,7 +16,7 @@ import vaultsnapshot.account.ProfileChain.Source;
 final class CredentialProviders {
   private final AwsVariables variables;
   private final Map<ProfileChain.Link, LazyCredentialsProvider> byProfile = new HashMap<>();
-  private Optional<AwsCredentialsProvider> environmentProvider = Optional.empty();
+  private Optional<AwsCredentialsProvider> defaultProvider = Optional.empty();
 
   CredentialProviders(AwsVariables variables) {
     this.variables = variables;
@@ -26,15 +26,15 @@ final class CredentialProviders {
   AwsCredentialsProvider forProfile(ClientSettings settings) {
     ProfileChain chain = ProfileChain.of(settings.files(), settings.profile());
     return cachedProvider(chain, settings)
-        .withFailureExplanation(failure -> LoginFailure.explain(chain, failure));
+        .withFailureExplanation(failure -> AwsLoginErrors.explain(chain, failure));
   }
 
   /** Returns the credentials to use if neither an option nor samconfig.toml names a profile. */
-  AwsCredentialsProvider forEnvironment(ClientSettings settings) {
-    if (environmentProvider.isEmpty()) {
-      environmentProvider = Optional.of(chooseFromEnvironment(settings));
+  AwsCredentialsProvider defaultChain(ClientSettings settings) {
+    if (defaultProvider.isEmpty()) {
+      defaultProvider = Optional.of(chooseFromEnvironment(settings));
     }
-    return environmentProvider.orElseThrow();
+    return defaultProvider.orElseThrow();
   }
 
   boolean environmentHasCredentials() {
@@ -47,14 +47,14 @@ final class CredentialProviders {
       return StaticCredentialsProvider.create(keys.get());
     }
     SdkProviders providers = new SdkProviders(variables, settings);
-    Source source = ProfileChain.of(settings.files(), settings.profile()).first().source();
+    CredentialKind source = ProfileChain.of(settings.files(), settings.profile()).first().kind();
     // As in SAM, a profile's role overrides a web identity in the environment, but the profile's
     // other credential sources don't.
-    if (hasWebIdentity() && source != Source.ROLE) {
+    if (hasWebIdentity() && source != CredentialKind.ROLE) {
       return new LazyCredentialsProvider(providers::environmentWebIdentity)
-          .withFailureExplanation(LoginFailure::webIdentityError);
+          .withFailureExplanation(AwsLoginErrors::webIdentityError);
     }
-    return source == Source.NONE
+    return source == CredentialKind.NONE
         ? new LazyCredentialsProvider(providers::machineRole)
         : forProfile(settings);
   }

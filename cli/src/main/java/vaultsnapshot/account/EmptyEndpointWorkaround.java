@@ -25,7 +25,7 @@ record EmptyEndpointWorkaround(AwsVariables variables, ProfileFiles files, Strin
     if (variables.hasBlankWithPrefix(ENDPOINT_VARIABLE)) {
       System.setProperty("aws.ignoreConfiguredEndpointUrls", "true");
       String sdkPackage = clientBuilder.getClass().getPackageName().replaceFirst(".*\\.", "");
-      if (!areEndpointsIgnored()) {
+      if (!userIgnoresEndpoints()) {
         findEndpoint(SERVICE_NAMES_BY_PACKAGE.getOrDefault(sdkPackage, sdkPackage))
             .map(EmptyEndpointWorkaround::parse)
             .ifPresent(clientBuilder::endpointOverride);
@@ -33,7 +33,7 @@ record EmptyEndpointWorkaround(AwsVariables variables, ProfileFiles files, Strin
     }
   }
 
-  private boolean areEndpointsIgnored() {
+  private boolean userIgnoresEndpoints() {
     return variables
         .get("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS")
         .or(() -> files.setting(profile, "ignore_configured_endpoint_urls"))

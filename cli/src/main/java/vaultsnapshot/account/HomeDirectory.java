@@ -25,7 +25,7 @@ public final class HomeDirectory {
    * <p>Without a home, the result can't exist. A relative path would let whoever can write to the
    * working directory choose a token helper or a {@code credential_process}.
    */
-  public static Path configFile(String name, Map<String, String> variables) {
+  public static Path expandTilde(String name, Map<String, String> variables) {
     return name.startsWith("~/")
         ? Path.of(find(variables).map(Path::toString).orElse("/dev/null"), name.substring(2))
         : Path.of(name);

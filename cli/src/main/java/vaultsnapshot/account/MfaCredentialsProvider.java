@@ -16,7 +16,7 @@ import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.services.sts.model.AssumeRoleRequest;
 import software.amazon.awssdk.services.sts.model.Credentials;
 import vaultsnapshot.core.errors.AwsErrorResponse;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 
 /**
  * The credentials of a profile whose role needs an MFA code. The SDK ignores {@code mfa_serial}.
@@ -69,16 +69,16 @@ final class MfaCredentialsProvider implements AwsCredentialsProvider {
     try {
       return sts.assumeRole(request.build()).credentials();
     } catch (AwsServiceException stsError) {
-      if (LoginFailure.isStsUnavailable(stsError)) {
+      if (AwsLoginErrors.isStsUnavailable(stsError)) {
         throw stsError;
       }
       String problem =
           code.isEmpty()
               ? "needs an MFA code, but there is no terminal to prompt for it. Instead of the profile, use the temporary credentials from: aws configure export-credentials --format env --profile "
-                  + Printable.shellWord(profile)
+                  + TerminalText.shellQuote(profile)
               : "couldn't assume its role (%s). Check the MFA code. Each code works only once."
                   .formatted(new AwsErrorResponse(stsError).codeOrStatus());
-      SdkClientException failure = LoginFailure.profileError(profile, problem);
+      SdkClientException failure = AwsLoginErrors.profileError(profile, problem);
       failure.addSuppressed(stsError);
       throw failure;
     }
@@ -90,7 +90,7 @@ final class MfaCredentialsProvider implements AwsCredentialsProvider {
       while (typedCode != null && !typedCode.strip().matches("\\d{6}")) {
         terminal.write(
             "Enter the 6-digit MFA code for %s: "
-                .formatted(Printable.escapeLine(mfaSerial))
+                .formatted(TerminalText.escapeLine(mfaSerial))
                 .getBytes(UTF_8));
         typedCode = terminal.readLine();
       }

@@ -19,18 +19,18 @@ record ProfileChain(String name, List<Link> links) {
    * Where a profile's credentials come from. If a profile configures several sources, the AWS CLI
    * uses the first in this order.
    */
-  enum Source {
+  enum CredentialKind {
     ROLE,
     WEB_IDENTITY,
     IDENTITY_CENTER,
     CREDENTIALS_FILE,
-    CONSOLE_LOGIN,
+    AWS_LOGIN,
     PROCESS,
     CONFIG_FILE,
     NONE
   }
 
-  record Link(String profile, Source source) {}
+  record Link(String profile, CredentialKind kind) {}
 
   static ProfileChain of(ProfileFiles files, String name) {
     List<Link> links = new ArrayList<>();
@@ -39,8 +39,8 @@ record ProfileChain(String name, List<Link> links) {
       Profile profile = nextProfile.get();
       // In a source profile, access keys take precedence over a role. This lets a profile with both
       // name itself as its source_profile.
-      boolean usesRole = isRole(profile) && (links.isEmpty() || !hasAccessKeys(profile));
-      Link link = new Link(profile.name(), usesRole ? Source.ROLE : sourceOf(files, profile));
+      boolean usesRole = canAssumeRole(profile) && (links.isEmpty() || !hasAccessKeys(profile));
+      Link link = new Link(profile.name(), usesRole ? CredentialKind.ROLE : kindOf(files, profile));
       if (links.contains(link)) {
         break;
       }
@@ -52,11 +52,11 @@ record ProfileChain(String name, List<Link> links) {
   }
 
   Link first() {
-    return links.isEmpty() ? new Link(name, Source.NONE) : links.getFirst();
+    return links.isEmpty() ? new Link(name, CredentialKind.NONE) : links.getFirst();
   }
 
   /** Returns the profile that provides the initial credentials, and that the user logs in to. */
-  Link lastProfile() {
+  Link last() {
     return links.isEmpty() ? first() : links.getLast();
   }
 
@@ -67,32 +67,34 @@ record ProfileChain(String name, List<Link> links) {
         : Optional.of(new ProfileChain(links.get(1).profile(), links.subList(1, links.size())));
   }
 
-  private static Source sourceOf(ProfileFiles files, Profile profile) {
+  private static CredentialKind kindOf(ProfileFiles files, Profile profile) {
     Optional<Profile> inCredentialsFile = files.credentialsFile().profile(profile.name());
     if (hasAnySetting(profile, ProfileProperty.ROLE_ARN)
         && hasAnySetting(profile, ProfileProperty.WEB_IDENTITY_TOKEN_FILE)) {
-      return Source.WEB_IDENTITY;
+      return CredentialKind.WEB_IDENTITY;
     } else if (hasAnySetting(
         profile, ProfileProperty.SSO_ACCOUNT_ID, ProfileProperty.SSO_ROLE_NAME)) {
-      return Source.IDENTITY_CENTER;
+      return CredentialKind.IDENTITY_CENTER;
     } else if (inCredentialsFile.flatMap(AccessKeys::toCredentials).isPresent()) {
-      return Source.CREDENTIALS_FILE;
+      return CredentialKind.CREDENTIALS_FILE;
     } else if (hasAnySetting(profile, ProfileProperty.LOGIN_SESSION)) {
-      return Source.CONSOLE_LOGIN;
+      return CredentialKind.AWS_LOGIN;
     } else if (hasAnySetting(profile, ProfileProperty.CREDENTIAL_PROCESS)) {
-      return Source.PROCESS;
+      return CredentialKind.PROCESS;
     } else if (hasAccessKeys(profile)
         || hasAnySetting(profile, ProfileProperty.AWS_SESSION_TOKEN)) {
-      return Source.CONFIG_FILE;
+      return CredentialKind.CONFIG_FILE;
     }
     // An incomplete SSO or role profile must fail, and not fall back to this machine's IAM role.
     if (hasAnySetting(profile, "sso_session", ProfileProperty.SSO_START_URL)) {
-      return Source.IDENTITY_CENTER;
+      return CredentialKind.IDENTITY_CENTER;
     }
-    return hasAnySetting(profile, ProfileProperty.ROLE_ARN) ? Source.ROLE : Source.NONE;
+    return hasAnySetting(profile, ProfileProperty.ROLE_ARN)
+        ? CredentialKind.ROLE
+        : CredentialKind.NONE;
   }
 
-  private static boolean isRole(Profile profile) {
+  private static boolean canAssumeRole(Profile profile) {
     return hasAnySetting(profile, ProfileProperty.ROLE_ARN)
         && hasAnySetting(profile, ProfileProperty.SOURCE_PROFILE, ProfileProperty.CREDENTIAL_SOURCE)
         && !hasAnySetting(profile, ProfileProperty.WEB_IDENTITY_TOKEN_FILE);

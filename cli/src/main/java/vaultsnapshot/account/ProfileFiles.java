@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import software.amazon.awssdk.profiles.ProfileFile;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.core.text.TextDecoder;
 
 /**
@@ -26,9 +26,9 @@ record ProfileFiles(ProfileFile mergedFile, ProfileFile credentialsFile) {
     String configName = variables.get("AWS_CONFIG_FILE").orElse("~/.aws/config");
     String credentialsName =
         variables.get("AWS_SHARED_CREDENTIALS_FILE").orElse("~/.aws/credentials");
-    ProfileFile config = read(variables.resolvePath(configName), ProfileFile.Type.CONFIGURATION);
+    ProfileFile config = read(variables.expandTilde(configName), ProfileFile.Type.CONFIGURATION);
     ProfileFile credentials =
-        read(variables.resolvePath(credentialsName), ProfileFile.Type.CREDENTIALS);
+        read(variables.expandTilde(credentialsName), ProfileFile.Type.CREDENTIALS);
     return new ProfileFiles(
         ProfileFile.aggregator().addFile(credentials).addFile(config).build(), credentials);
   }
@@ -37,11 +37,11 @@ record ProfileFiles(ProfileFile mergedFile, ProfileFile credentialsFile) {
     try {
       boolean isReadable = Files.isRegularFile(file) && Files.isReadable(file);
       String text = isReadable ? TextDecoder.decode(Files.readAllBytes(file)) : "";
-      return ProfileFile.builder().type(type).content(normalize(text)).build();
+      return ProfileFile.builder().type(type).content(toSdkSyntax(text)).build();
     } catch (IOException | IllegalArgumentException | IllegalStateException failure) {
       throw new InvalidInputException(
           "Configuration error",
-          Printable.escapeLine(file + " can't be read: " + failure.getMessage()));
+          TerminalText.escapeLine(file + " can't be read: " + failure.getMessage()));
     }
   }
 
@@ -49,7 +49,7 @@ record ProfileFiles(ProfileFile mergedFile, ProfileFile credentialsFile) {
    * Rewrites an AWS config file so that the SDK's parser reads it as the AWS CLI does: removes
    * indentation, and converts setting names to lower case. Line numbers stay the same.
    */
-  static String normalize(String text) {
+  static String toSdkSyntax(String text) {
     StringBuilder result = new StringBuilder();
     // A line that is indented further than the previous setting continues it, and so keeps its
     // indentation. At the start of a section, there is no setting to continue.

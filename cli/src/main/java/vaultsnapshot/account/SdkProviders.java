@@ -1,6 +1,6 @@
 package vaultsnapshot.account;
 
-import static vaultsnapshot.account.LoginFailure.profileError;
+import static vaultsnapshot.account.AwsLoginErrors.profileError;
 
 import java.util.List;
 import java.util.Locale;
@@ -42,8 +42,8 @@ record SdkProviders(AwsVariables variables, ClientSettings settings) {
   AwsCredentialsProvider forProfile(
       ProfileChain.Link link, Optional<AwsCredentialsProvider> sourceProvider) {
     Profile profile = settings.files().mergedFile().profile(link.profile()).orElseThrow();
-    return switch (link.source()) {
-      case ROLE -> assumeRoleProvider(profile, sourceProviderFor(profile, sourceProvider));
+    return switch (link.kind()) {
+      case ROLE -> assumeRole(profile, sourceProviderFor(profile, sourceProvider));
       case WEB_IDENTITY ->
           webIdentity(
               requireSetting(profile, ProfileProperty.ROLE_ARN),
@@ -51,16 +51,15 @@ record SdkProviders(AwsVariables variables, ClientSettings settings) {
               profile.property(ProfileProperty.ROLE_SESSION_NAME));
       case IDENTITY_CENTER -> identityCenter(profile);
       case CREDENTIALS_FILE ->
-          accessKeyProvider(
-              settings.files().credentialsFile().profile(profile.name()).orElseThrow());
-      case CONSOLE_LOGIN -> consoleLogin(profile);
+          accessKeys(settings.files().credentialsFile().profile(profile.name()).orElseThrow());
+      case AWS_LOGIN -> consoleLogin(profile);
       case PROCESS ->
           ProcessCredentialsProvider.builder()
               .command(
                   List.of("sh", "-c", requireSetting(profile, ProfileProperty.CREDENTIAL_PROCESS)))
               .build();
-      case CONFIG_FILE -> accessKeyProvider(profile);
-      case NONE -> throw LoginFailure.noCredentialsError(profile.name());
+      case CONFIG_FILE -> accessKeys(profile);
+      case NONE -> throw AwsLoginErrors.noCredentialsError(profile.name());
     };
   }
 
@@ -89,8 +88,7 @@ record SdkProviders(AwsVariables variables, ClientSettings settings) {
         .build();
   }
 
-  private AwsCredentialsProvider assumeRoleProvider(
-      Profile profile, AwsCredentialsProvider source) {
+  private AwsCredentialsProvider assumeRole(Profile profile, AwsCredentialsProvider source) {
     AssumeRoleRequest.Builder request =
         AssumeRoleRequest.builder()
             .roleArn(requireSetting(profile, ProfileProperty.ROLE_ARN))
@@ -150,7 +148,7 @@ record SdkProviders(AwsVariables variables, ClientSettings settings) {
         .stsClient(settings.buildUnsignedClient(StsClient.builder()))
         .roleArn(role)
         .roleSessionName(sessionName.orElse(SESSION_NAME))
-        .webIdentityTokenFile(variables.resolvePath(tokenFile))
+        .webIdentityTokenFile(variables.expandTilde(tokenFile))
         .build();
   }
 
@@ -160,27 +158,27 @@ record SdkProviders(AwsVariables variables, ClientSettings settings) {
             .accountId(requireSetting(profile, ProfileProperty.SSO_ACCOUNT_ID))
             .roleName(requireSetting(profile, ProfileProperty.SSO_ROLE_NAME))
             .build();
-    Optional<String> ssoSessionName = profile.property("sso_session");
+    Optional<String> sessionName = profile.property("sso_session");
     Optional<Profile> ssoSection =
-        ssoSessionName.isPresent()
-            ? settings.files().mergedFile().getSection("sso-session", ssoSessionName.get())
+        sessionName.isPresent()
+            ? settings.files().mergedFile().getSection("sso-session", sessionName.get())
             : Optional.of(profile);
     if (ssoSection.isEmpty()) {
       throw profileError(
           profile.name(), "has an sso_session that doesn't exist. Run: aws configure sso");
     }
-    ClientSettings regionalSettings =
+    ClientSettings regional =
         settings.inRegion(requireSetting(ssoSection.get(), ProfileProperty.SSO_REGION));
     SdkTokenProvider tokenProvider =
-        ssoSessionName.isPresent()
+        sessionName.isPresent()
             ? SsoOidcTokenProvider.builder()
-                .sessionName(ssoSessionName.get())
-                .ssoOidcClient(regionalSettings.buildUnsignedClient(SsoOidcClient.builder()))
+                .sessionName(sessionName.get())
+                .ssoOidcClient(regional.buildUnsignedClient(SsoOidcClient.builder()))
                 .build()
             : legacyTokenProvider(requireSetting(profile, ProfileProperty.SSO_START_URL));
     SsoCredentialsProvider.Builder provider = SsoCredentialsProvider.builder();
     return provider
-        .ssoClient(regionalSettings.buildUnsignedClient(SsoClient.builder()))
+        .ssoClient(regional.buildUnsignedClient(SsoClient.builder()))
         .refreshRequest(
             () -> request.toBuilder().accessToken(tokenProvider.resolveToken().token()).build())
         .build();
@@ -188,7 +186,7 @@ record SdkProviders(AwsVariables variables, ClientSettings settings) {
 
   /** Uses the SDK's internals: no public API reads the token of a profile without sso_session. */
   private SdkTokenProvider legacyTokenProvider(String startUrl) {
-    String cacheDirectory = variables.resolvePath("~/.aws/sso/cache").toString();
+    String cacheDirectory = variables.expandTilde("~/.aws/sso/cache").toString();
     return new SsoAccessTokenProvider(
         SsoTokenFileUtils.generateCachedTokenPath(startUrl, cacheDirectory));
   }
@@ -197,15 +195,15 @@ record SdkProviders(AwsVariables variables, ClientSettings settings) {
     // Use the profile's Region, because credentials from 'aws login' can only be renewed in the
     // Region that issued them. Older login caches don't record that Region, but 'aws login' uses
     // the profile's.
-    ClientSettings regionalSettings =
+    ClientSettings regional =
         profile.property(ProfileProperty.REGION).map(settings::inRegion).orElse(settings);
     return LoginCredentialsProvider.builder()
         .loginSession(requireSetting(profile, ProfileProperty.LOGIN_SESSION))
-        .signinClient(regionalSettings.buildUnsignedClient(SigninClient.builder()))
+        .signinClient(regional.buildUnsignedClient(SigninClient.builder()))
         .build();
   }
 
-  private static AwsCredentialsProvider accessKeyProvider(Profile profile) {
+  private static AwsCredentialsProvider accessKeys(Profile profile) {
     return StaticCredentialsProvider.create(
         AccessKeys.toCredentials(profile)
             .orElseThrow(() ->

@@ -1,7 +1,7 @@
 /**
  * Finds a person's AWS profile, Region and credentials, as SAM and the AWS CLI do. Start at {@code
- * AwsProfileChoice}, which creates each {@code AwsSession}. {@code HomeDirectory} finds the
- * person's home directory.
+ * AwsSessions}, which creates each {@code AwsSession}. {@code HomeDirectory} finds the person's
+ * home directory.
  */
 @NullMarked
 package vaultsnapshot.account;

@@ -21,7 +21,7 @@ import vaultsnapshot.vault.VaultVariables;
 record CommandPreparation(CommandContext context, ParseResult parseResult) {
 
   /** Throws a {@link ParameterException} if the command line or the variables are invalid. */
-  void checkAndApply(AwsOptions awsOptions) throws IOException {
+  void prepare(AwsOptions awsOptions) throws IOException {
     refuseValueAfterVersion();
     refuseMisreadOptions();
     if (!command().isUsageHelpRequested()) {
@@ -35,9 +35,9 @@ record CommandPreparation(CommandContext context, ParseResult parseResult) {
     context.aws().enableWarnings(context.clock(), context::warn);
     awsOptions.applyTo(context.aws());
     context.historyOption().parse(context, parseResult.originalArgs());
-    if (storesBackupInNamedCluster()) {
+    if (needsBucketOfCluster()) {
       // The stack supplies the bucket, and is looked up with the AWS options from above.
-      context.clusterChoice().resolveStack(context);
+      context.stackSelection().loadStack(context);
     }
   }
 
@@ -69,11 +69,10 @@ record CommandPreparation(CommandContext context, ParseResult parseResult) {
   private void refuseMisreadOptions() {
     MisreadOptions options =
         new MisreadOptions(RawCommandLine.of(command().getCommandSpec()), context);
-    boolean onlyPrintsHelp =
+    boolean isHelp =
         parseResult.asCommandLineList().stream()
             .anyMatch(level -> level.isUsageHelpRequested() || level.isVersionHelpRequested());
-    refuseIfPresent(
-        onlyPrintsHelp ? options.findAccidentalHelpMessage() : options.findErrorMessage());
+    refuseIfPresent(isHelp ? options.findAccidentalHelpError() : options.findOptionError());
   }
 
   /** Refuses to guess between VAULT_ and BAO_ variables before a write, and otherwise warns. */
@@ -82,12 +81,12 @@ record CommandPreparation(CommandContext context, ParseResult parseResult) {
       refuseIfPresent(VaultVariables.addressConflictMessage(context.environment()));
     }
     if (mayChangeCluster(command()) || hasTrait(Trait.READS_VAULT_VARIABLES)) {
-      VaultVariables.baoDifferencesWarning(context.environment()).ifPresent(context::warn);
+      VaultVariables.baoConflictWarning(context.environment()).ifPresent(context::warn);
     }
   }
 
   private void requireValidClusterName() {
-    Optional<String> cluster = context.clusterChoice().clusterOption();
+    Optional<String> cluster = context.stackSelection().clusterOption();
     if (cluster.isPresent() && !StorageSettings.isValidClusterName(cluster.get())) {
       throw new ParameterException(
           command(),
@@ -95,9 +94,9 @@ record CommandPreparation(CommandContext context, ParseResult parseResult) {
     }
   }
 
-  private boolean storesBackupInNamedCluster() {
+  private boolean needsBucketOfCluster() {
     return hasTrait(Trait.STORES_BACKUP)
-        && context.clusterChoice().clusterOption().isPresent()
+        && context.stackSelection().clusterOption().isPresent()
         && !command().isUsageHelpRequested();
   }
 

@@ -30,27 +30,26 @@ record FailureReporter(CommandContext context, Consumer<String> onFailure) {
 
   int reportUsageError(ParameterException failure, String... arguments) {
     ArgumentErrorText text = new ArgumentErrorText(List.of(arguments), failure);
-    report(explainSurplusWord(failure).orElseGet(text::message));
-    context.inform(text.advice());
+    report(explainUnmatched(failure).orElseGet(text::message));
+    context.printStderr(text.advice());
     return ExitCode.USAGE;
   }
 
   /** Explains an unexpected argument that is a mistyped option, or the second half of a time. */
-  private Optional<String> explainSurplusWord(ParameterException failure) {
+  private Optional<String> explainUnmatched(ParameterException failure) {
     if (!(failure instanceof UnmatchedArgumentException)) {
       return Optional.empty();
     }
     RawCommandLine line = RawCommandLine.of(failure.getCommandLine().getCommandSpec());
     return new MisreadOptions(line, context)
-        .findErrorMessage()
+        .findOptionError()
         .or(() -> UnquotedTimes.findRefusalMessage(line, context));
   }
 
   int reportFailure(Exception failure) {
     switch (failure) {
       case InterruptedException _, ClosedByInterruptException _ -> reportInterruption(failure);
-      case BackupException backupFailure when backupFailure.isExpected() ->
-          report(messageWithAdvice(failure));
+      case BackupException backup when backup.isExpected() -> report(messageWithAdvice(failure));
       case BackupException _ -> reportBug(failure);
       case IOException _ -> report(messageWithAdvice(failure));
       default -> reportBug(failure);
@@ -67,14 +66,14 @@ record FailureReporter(CommandContext context, Consumer<String> onFailure) {
     String message = Objects.requireNonNullElse(interruption.getMessage(), "");
     boolean isFromJdk = message.isEmpty() || message.equals("sleep interrupted");
     String shownMessage = isFromJdk ? "Interrupted." : message;
-    context.inform(shownMessage);
+    context.printStderr(shownMessage);
     onFailure.accept(shownMessage);
   }
 
   private String messageWithAdvice(Exception failure) {
     List<String> lines = new ArrayList<>(List.of(Failures.message(failure)));
     CaBundle.adviceFor(failure).ifPresent(lines::add);
-    context.clusterChoice().keyAdviceFor(failure, context.variables()).ifPresent(lines::add);
+    context.stackSelection().kmsKeyAdvice(failure, context.variables()).ifPresent(lines::add);
     return String.join("\n", lines);
   }
 

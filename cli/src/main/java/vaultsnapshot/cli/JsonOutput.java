@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import vaultsnapshot.cli.context.ExitCode;
+import vaultsnapshot.cli.terminal.ArgumentRedactor;
 import vaultsnapshot.cli.terminal.SafeOutput;
-import vaultsnapshot.cli.terminal.SecretsInArguments;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
 
 /** Buffers the output of {@code --json}, so that a failure can add an {@code error} field to it. */
 final class JsonOutput {
@@ -24,7 +24,7 @@ final class JsonOutput {
    * Returns whether the arguments request JSON output. It scans the raw arguments, because a usage
    * error leaves no parsed options.
    */
-  static boolean isRequested(List<String> arguments, Supplier<CommandLine> rootParser) {
+  static boolean shouldBuffer(List<String> arguments, Supplier<CommandLine> rootParser) {
     if (arguments.stream()
         .takeWhile(word -> !word.equals("--"))
         .noneMatch(word -> word.matches("--json(=true)?"))) {
@@ -49,7 +49,7 @@ final class JsonOutput {
   }
 
   /** Returns the buffered output. After a failure, it is one JSON object with an error field. */
-  String text(int exitCode, SecretsInArguments secrets) {
+  String text(int exitCode, ArgumentRedactor secrets) {
     if (exitCode == ExitCode.SUCCESS) {
       return document.toString(UTF_8);
     }
@@ -60,6 +60,6 @@ final class JsonOutput {
                 ? "The command failed. Standard error says why."
                 : "The command found or left problems, which the other fields describe.");
     json.add("error", Json.of("message", secrets.hideIn(message)));
-    return RecordJson.format(json);
+    return JsonMapper.format(json);
   }
 }

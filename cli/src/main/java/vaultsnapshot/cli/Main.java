@@ -8,10 +8,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.cli.context.ClusterChoice;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.cli.context.InterruptHandler;
+import vaultsnapshot.cli.context.StackSelection;
 import vaultsnapshot.cli.terminal.CheckedStandardOutput;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.RedirectedOutput;
@@ -34,7 +34,7 @@ public final class Main {
       NativeCrypto.install();
     }
     hideProfilesFromSdk();
-    ClusterChoice clusterChoice = new ClusterChoice(Optional.of(Path.of("samconfig.toml")));
+    StackSelection stackSelection = new StackSelection(Optional.of(Path.of("samconfig.toml")));
     CommandContext context =
         new CommandContext(
                 System.getenv(),
@@ -43,11 +43,11 @@ public final class Main {
                 err,
                 isTerminal,
                 InstantSource.system(),
-                clusterChoice)
-            .with(
+                stackSelection)
+            .withLayouts(
                 isTerminal
-                    ? Layout.Streams.ofTerminal(System.getenv())
-                    : Layout.Streams.ofNonTerminal());
+                    ? Layout.StreamLayouts.ofTerminal(System.getenv())
+                    : Layout.StreamLayouts.ofNonTerminal());
     int exitCode = InterruptHandler.run(() -> new Commands(context).run(arguments));
     // Fail if standard output couldn't be written. On a full disk, a truncated secret would
     // otherwise look like a success.

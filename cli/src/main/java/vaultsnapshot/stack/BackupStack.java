@@ -15,35 +15,31 @@ import software.amazon.awssdk.services.cloudformation.model.Stack;
 import software.amazon.awssdk.services.cloudformation.model.StackResource;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.stack.samconfig.SamEnvironment;
+import vaultsnapshot.stack.samconfig.SamConfigEnv;
 
 /**
  * A deployed stack of template.yaml, as CloudFormation describes it.
  *
- * @param state CloudFormation's status, such as {@code CREATE_COMPLETE}
+ * @param status CloudFormation's status, such as {@code CREATE_COMPLETE}
  * @param deployedAt when the stack was last created or updated
  */
 public record BackupStack(
-    AwsAccount account,
+    AwsClients aws,
     String name,
-    String id,
-    String state,
+    String arn,
+    String status,
     Instant createdAt,
     Instant deployedAt,
     Map<String, String> parameters,
     Map<String, String> outputs) {
-  public static Optional<BackupStack> find(AwsAccount account, String name)
-      throws ExplainedException {
+  public static Optional<BackupStack> find(AwsClients aws, String name) throws ExplainedException {
     try {
       List<Stack> found =
-          account.call(
+          aws.call(
               CloudFormationClient.builder(),
               "cloudformation:DescribeStacks",
               client -> client.describeStacks(request -> request.stackName(name)).stacks());
-      return found.stream()
-          .map(stack -> of(account, stack))
-          .filter(BackupStack::exists)
-          .findFirst();
+      return found.stream().map(stack -> of(aws, stack)).filter(BackupStack::exists).findFirst();
     } catch (ExplainedException failure) {
       // Match the message, because CloudFormation has no specific error code for a missing stack.
       if (failure.getMessage().contains("does not exist")) {
@@ -53,37 +49,37 @@ public record BackupStack(
     }
   }
 
-  public static BackupStack require(AwsAccount account, String name) throws ExplainedException {
-    Optional<BackupStack> stack = find(account, name);
+  public static BackupStack require(AwsClients aws, String name) throws ExplainedException {
+    Optional<BackupStack> stack = find(aws, name);
     if (stack.isEmpty()) {
       throw new InvalidInputException(
           "The stack %s doesn't exist in %s. Check the Region and your AWS profile, or deploy the stack if it is new.\n%s"
-              .formatted(name, account.region(), retainedBucketAdvice(account)));
+              .formatted(name, aws.region(), deletedStackAdvice(aws)));
     }
     stack.get().requireUsable();
     return stack.get();
   }
 
   /** Returns how to reach a deleted stack's snapshots. A new stack would get an empty bucket. */
-  public static String retainedBucketAdvice(AwsAccount account) {
+  public static String deletedStackAdvice(AwsClients aws) {
     return "If the stack was deleted, its bucket outlives it. Find the name for SNAPSHOT_BUCKET with 'aws s3 ls %s'. It begins like the stack's name, unless you set ExistingBucketName."
-        .formatted(account.cliOptions());
+        .formatted(aws.awsCliFlags());
   }
 
   /** Returns all stacks in the Region that were deployed from this project's template. */
-  public static List<BackupStack> findAll(AwsAccount account) throws ExplainedException {
+  public static List<BackupStack> findAll(AwsClients aws) throws ExplainedException {
     List<Stack> all =
-        account.call(
+        aws.call(
             CloudFormationClient.builder(),
             "cloudformation:DescribeStacks and cloudformation:ListStacks",
             client -> client.describeStacksPaginator().stacks().stream().toList());
     return all.stream()
-        .map(stack -> of(account, stack))
+        .map(stack -> of(aws, stack))
         .filter(stack -> stack.usesOurTemplate() && stack.exists())
         .toList();
   }
 
-  private static BackupStack of(AwsAccount account, Stack stack) {
+  private static BackupStack of(AwsClients aws, Stack stack) {
     Map<String, String> parameters = new HashMap<>();
     for (Parameter entry : stack.parameters()) {
       parameters.put(entry.parameterKey(), Objects.requireNonNullElse(entry.parameterValue(), ""));
@@ -91,7 +87,7 @@ public record BackupStack(
     Map<String, String> outputs = new HashMap<>();
     stack.outputs().forEach(entry -> outputs.put(entry.outputKey(), entry.outputValue()));
     return new BackupStack(
-        account,
+        aws,
         stack.stackName(),
         stack.stackId(),
         stack.stackStatusAsString(),
@@ -105,7 +101,7 @@ public record BackupStack(
   private boolean usesOurTemplate() {
     return parameters
         .keySet()
-        .containsAll(Set.of("ClusterName", "VaultAddr", SamEnvironment.SECRET_ARN_PARAMETER));
+        .containsAll(Set.of("ClusterName", "VaultAddr", SamConfigEnv.SECRET_ARN_PARAMETER));
   }
 
   /**
@@ -114,11 +110,11 @@ public record BackupStack(
    */
   public boolean isFromOtherTemplate() {
     return !usesOurTemplate()
-        && (!parameters.isEmpty() || state.matches("(CREATE|UPDATE|IMPORT).*_COMPLETE"));
+        && (!parameters.isEmpty() || status.matches("(CREATE|UPDATE|IMPORT).*_COMPLETE"));
   }
 
   private boolean exists() {
-    return !state.equals("DELETE_COMPLETE");
+    return !status.equals("DELETE_COMPLETE");
   }
 
   /** Fails if the stack's creation hasn't succeeded, or if its template is too old or not ours. */
@@ -135,51 +131,51 @@ public record BackupStack(
     }
     // These two states mean that the creation failed. A failed update has UPDATE_ROLLBACK_...
     // states instead, and leaves a working stack.
-    if (state.equals("ROLLBACK_COMPLETE") || state.equals("ROLLBACK_FAILED")) {
+    if (status.equals("ROLLBACK_COMPLETE") || status.equals("ROLLBACK_FAILED")) {
       throw new ExplainedException(
           "The stack %1$s failed to create (%2$s), so you must delete it and deploy again. First, find the cause with 'aws cloudformation describe-stack-events %3$s --stack-name %1$s'. If it mentions 'MemorySize', your account has a low Lambda memory quota, so set MemoryMegabytes=512. Then run 'aws cloudformation delete-stack %3$s --stack-name %1$s', and deploy again."
-              .formatted(name, state, account.cliOptions()));
+              .formatted(name, status, aws.awsCliFlags()));
     }
     if (backupFunctionName().isEmpty()) {
       throw new ExplainedException(
           "The stack %s isn't ready: its status is %s, and its outputs list no backup function (SnapshotFunction). %s"
-              .formatted(name, state, rollbackAdvice().orElseGet(this::missingFunctionAdvice)));
+              .formatted(name, status, rollbackAdvice().orElseGet(this::missingFunctionAdvice)));
     }
   }
 
   private String missingFunctionAdvice() {
     // REVIEW_IN_PROGRESS lasts until a person confirms the first deployment, so waiting won't help.
-    if (state.endsWith("_IN_PROGRESS") && !state.equals("REVIEW_IN_PROGRESS")) {
+    if (status.endsWith("_IN_PROGRESS") && !status.equals("REVIEW_IN_PROGRESS")) {
       return "Wait until CloudFormation has finished.";
     }
-    return state.equals("DELETE_FAILED") ? "Delete the stack again." : "Deploy the stack again.";
+    return status.equals("DELETE_FAILED") ? "Delete the stack again." : "Deploy the stack again.";
   }
 
   /** Returns how to fix a failed rollback, which blocks updates but may leave backups working. */
   public Optional<String> rollbackAdvice() {
-    if (!state.equals("UPDATE_ROLLBACK_FAILED")) {
+    if (!status.equals("UPDATE_ROLLBACK_FAILED")) {
       return Optional.empty();
     }
     return Optional.of(
         "The stack is in %1$s, so you can't update it. Find the cause with 'aws cloudformation describe-stack-events %2$s --stack-name %3$s'. Fix it, and then run: aws cloudformation continue-update-rollback %2$s --stack-name %3$s"
-            .formatted(state, account.cliOptions(), name));
+            .formatted(status, aws.awsCliFlags(), name));
   }
 
-  public String cluster() {
+  public String clusterName() {
     return parameter("ClusterName");
   }
 
   /** Metrics belong to an account and a Region, and their only dimension is the cluster name. */
   public boolean sharesMetricsWith(BackupStack other) {
-    return !id.equals(other.id)
+    return !arn.equals(other.arn)
         && !other.backupFunctionName().isEmpty()
-        && cluster().equals(other.cluster())
+        && clusterName().equals(other.clusterName())
         && regionAndAccount().equals(other.regionAndAccount());
   }
 
   /** A stack's ID is {@code arn:PARTITION:cloudformation:REGION:ACCOUNT:stack/NAME/UUID}. */
   private String regionAndAccount() {
-    return id.replaceFirst(":stack/.*", "");
+    return arn.replaceFirst(":stack/.*", "");
   }
 
   public String bucket() {
@@ -201,10 +197,8 @@ public record BackupStack(
   }
 
   public String readAlarmTopicArn() throws ExplainedException {
-    String configuredArn = parameter("AlarmTopicArn");
-    return configuredArn.isEmpty()
-        ? readResourceId("AWS::SNS::Topic", "AlarmTopic")
-        : configuredArn;
+    String topicArn = parameter("AlarmTopicArn");
+    return topicArn.isEmpty() ? readResourceId("AWS::SNS::Topic", "AlarmTopic") : topicArn;
   }
 
   /**
@@ -240,7 +234,7 @@ public record BackupStack(
   }
 
   /** Returns whether the stack was created so recently that no backup can be overdue yet. */
-  public boolean isNew(Instant now) {
+  public boolean isTooNewForOverdue(Instant now) {
     return createdAt.plus(maxSnapshotAge()).isAfter(now);
   }
 
@@ -252,7 +246,7 @@ public record BackupStack(
   /** Returns the physical IDs of the stack's resources of one type, by their logical IDs. */
   public Map<String, String> readResourceIds(String type) throws ExplainedException {
     List<StackResource> all =
-        account.call(
+        aws.call(
             CloudFormationClient.builder(),
             "cloudformation:DescribeStackResources",
             client ->

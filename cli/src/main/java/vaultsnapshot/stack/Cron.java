@@ -33,14 +33,13 @@ record Cron(
       List.of("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT");
 
   /** Matches a value or a range, optionally with a step, as in {@code 8-18/2}. */
-  private static final Pattern RANGE_WITH_STEP =
-      Pattern.compile("(\\w+)(?:-(\\w+))?(?:/([1-9]\\d?))?");
+  private static final Pattern RANGE = Pattern.compile("(\\w+)(?:-(\\w+))?(?:/([1-9]\\d?))?");
 
   /**
    * Starts the two years that are simulated to find the longest interval. Any two years will do:
    * they contain every interval, except those around a leap day.
    */
-  private static final LocalDate FIRST_DAY = LocalDate.of(2027, 1, 1);
+  private static final LocalDate SIMULATION_START = LocalDate.of(2027, 1, 1);
 
   /** Returns empty if the expression restricts the year, or uses L, W or # for its days. */
   static Optional<Cron> parse(String text) {
@@ -65,7 +64,7 @@ record Cron(
     SortedSet<Integer> values = new TreeSet<>();
     int valueCount = max - min + 1;
     for (String part : field.replaceAll("[*?]", min + "-" + max).split(",", -1)) {
-      Matcher range = RANGE_WITH_STEP.matcher(part);
+      Matcher range = RANGE.matcher(part);
       if (!range.matches()) {
         throw new IllegalArgumentException(part);
       }
@@ -76,8 +75,8 @@ record Cron(
         lastValue = parseValue(range.group(2), names);
       }
       // A range such as 22-2 wraps around.
-      int length = Math.floorMod(lastValue - firstValue, valueCount);
-      for (int offset = 0; offset <= length; offset += step) {
+      int span = Math.floorMod(lastValue - firstValue, valueCount);
+      for (int offset = 0; offset <= span; offset += step) {
         values.add(min + Math.floorMod(firstValue - min + offset, valueCount));
       }
     }
@@ -91,7 +90,7 @@ record Cron(
   /** Returns empty if the expression matches fewer than two times in two years. */
   Optional<Duration> longestInterval() {
     List<Instant> runs = new ArrayList<>();
-    for (LocalDate day : FIRST_DAY.datesUntil(FIRST_DAY.plusYears(2)).toList()) {
+    for (LocalDate day : SIMULATION_START.datesUntil(SIMULATION_START.plusYears(2)).toList()) {
       if (matchesDay(day)) {
         runs.addAll(runsOn(day));
       }

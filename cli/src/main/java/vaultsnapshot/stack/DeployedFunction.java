@@ -17,7 +17,7 @@ import software.amazon.awssdk.services.lambda.model.TooManyRequestsException;
 import vaultsnapshot.core.errors.AwsErrorResponse;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 
 /**
  * Invokes one of a stack's two Lambda functions: the backup function or the audit function.
@@ -87,7 +87,7 @@ public record DeployedFunction(BackupStack stack, String name, Consumer<String> 
       return new ExplainedException(
           "%s The function's reserved concurrency is used up, or is 0, as after Throttle in the Lambda console. Unless that limit is intended, remove it with 'aws lambda delete-function-concurrency %s --function-name %s'."
               .formatted(
-                  failure.getMessage(), stack.account().cliOptions(), Printable.shellWord(name)),
+                  failure.getMessage(), stack.aws().awsCliFlags(), TerminalText.shellQuote(name)),
           error);
     }
     return failure;
@@ -118,8 +118,7 @@ public record DeployedFunction(BackupStack stack, String name, Consumer<String> 
     Duration timeout = stack.functionTimeout().plus(RESPONSE_MARGIN);
     Function<LambdaClient, InvokeResponse> invoke =
         lambda -> lambda.invoke(request -> request.functionName(name).payload(event));
-    InvokeResponse response =
-        stack.account().call(builder, timeout, "lambda:InvokeFunction", invoke);
+    InvokeResponse response = stack.aws().call(builder, timeout, "lambda:InvokeFunction", invoke);
     return new Response(response.functionError() != null, response.payload().asUtf8String());
   }
 }

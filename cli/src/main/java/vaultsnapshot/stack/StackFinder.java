@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import vaultsnapshot.account.AwsProfileChoice;
+import vaultsnapshot.account.AwsSessions;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.stack.samconfig.SamEnvironment;
+import vaultsnapshot.stack.samconfig.SamConfigEnv;
 
 /**
  * Finds the stack of a cluster.
@@ -21,18 +21,16 @@ import vaultsnapshot.stack.samconfig.SamEnvironment;
  * @param firstReadError why an environment of that file can't be read, if there is one
  */
 public record StackFinder(
-    AwsProfileChoice profileChoice,
-    List<SamEnvironment> environments,
-    Optional<String> firstReadError) {
+    AwsSessions profileChoice, List<SamConfigEnv> environments, Optional<String> firstReadError) {
   /** Reads samconfig.toml. If it doesn't exist, the finder has no configured clusters. */
-  public static StackFinder of(AwsProfileChoice profileChoice, Path file) throws IOException {
-    List<SamEnvironment> clusterEnvironments = new ArrayList<>();
+  public static StackFinder of(AwsSessions profileChoice, Path file) throws IOException {
+    List<SamConfigEnv> usable = new ArrayList<>();
     List<String> problems = new ArrayList<>();
     if (Files.exists(file)) {
-      for (SamEnvironment environment : SamEnvironment.read(file).allEnvironments()) {
+      for (SamConfigEnv environment : SamConfigEnv.read(file).allEnvironments()) {
         try {
-          if (environment.isSetUp() && environment.namesStackOrCluster()) {
-            clusterEnvironments.add(environment);
+          if (environment.isFilledIn() && environment.identifiesStack()) {
+            usable.add(environment);
           }
         } catch (InvalidInputException problem) {
           problems.add(
@@ -41,15 +39,15 @@ public record StackFinder(
         }
       }
     }
-    return new StackFinder(profileChoice, clusterEnvironments, problems.stream().findFirst());
+    return new StackFinder(profileChoice, usable, problems.stream().findFirst());
   }
 
   /** Returns all environments that name a stack. Fails if any environment is unreadable. */
-  public List<SamEnvironment> environmentsWithStackName() throws InvalidInputException {
-    return withStackName(environmentsOf(Optional.empty()));
+  public List<SamConfigEnv> environmentsWithStackName() throws InvalidInputException {
+    return withStackName(matching(Optional.empty()));
   }
 
-  private static List<SamEnvironment> withStackName(List<SamEnvironment> environments) {
+  private static List<SamConfigEnv> withStackName(List<SamConfigEnv> environments) {
     return environments.stream()
         .filter(environment -> environment.stackName().isPresent())
         .toList();
@@ -59,11 +57,10 @@ public record StackFinder(
    * Returns this cluster's environments, or all if no cluster is given. Fails if the user could
    * mean an unreadable one, because skipping it would select another cluster's stack.
    */
-  private List<SamEnvironment> environmentsOf(Optional<String> cluster)
-      throws InvalidInputException {
-    List<SamEnvironment> matches = new ArrayList<>();
-    for (SamEnvironment environment : environments) {
-      if (cluster.isEmpty() || cluster.get().equals(environment.cluster())) {
+  private List<SamConfigEnv> matching(Optional<String> cluster) throws InvalidInputException {
+    List<SamConfigEnv> matches = new ArrayList<>();
+    for (SamConfigEnv environment : environments) {
+      if (cluster.isEmpty() || cluster.get().equals(environment.clusterName())) {
         matches.add(environment);
       }
     }
@@ -76,19 +73,19 @@ public record StackFinder(
   /** Returns the stack of the cluster's SAM environment. If none matches, doesn't call AWS. */
   public Optional<BackupStack> findViaSamConfig(Optional<String> cluster)
       throws ExplainedException {
-    Optional<SamEnvironment> environment = environmentOf(cluster);
+    Optional<SamConfigEnv> environment = findEnvironment(cluster);
     if (environment.isEmpty()) {
       return Optional.empty();
     }
     BackupStack stack =
         BackupStack.require(
-            AwsAccount.of(profileChoice, environment.get()),
+            AwsClients.of(profileChoice, environment.get()),
             environment.get().stackName().orElseThrow());
-    if (cluster.isPresent() && !stack.cluster().equals(cluster.get())) {
+    if (cluster.isPresent() && !stack.clusterName().equals(cluster.get())) {
       throw new InvalidInputException(
           environment.get().file()
               + " assigns the stack %s to the cluster %s, but the deployed stack backs up %s. Correct ClusterName or stack_name."
-                  .formatted(stack.name(), cluster.get(), stack.cluster()));
+                  .formatted(stack.name(), cluster.get(), stack.clusterName()));
     }
     return Optional.of(stack);
   }
@@ -97,29 +94,27 @@ public record StackFinder(
    * Returns the environment in samconfig.toml for this cluster, or the only environment if no
    * cluster is given. Returns empty if it names no stack, and fails if several environments match.
    */
-  public Optional<SamEnvironment> environmentOf(Optional<String> cluster)
+  public Optional<SamConfigEnv> findEnvironment(Optional<String> cluster)
       throws InvalidInputException {
-    List<SamEnvironment> matches = environmentsOf(cluster);
-    List<SamEnvironment> namedEnvironments = withStackName(matches);
+    List<SamConfigEnv> matches = matching(cluster);
+    List<SamConfigEnv> withStack = withStackName(matches);
     Set<String> clusterNames = new HashSet<>();
-    for (SamEnvironment environment : matches) {
+    for (SamConfigEnv environment : matches) {
       clusterNames.add(
-          environment.cluster().isEmpty()
+          environment.clusterName().isEmpty()
               ? "(no ClusterName in samconfig.toml)"
-              : environment.cluster());
+              : environment.clusterName());
     }
     // A cluster without a stack_name counts too, or another would be taken for the only one.
-    if (clusterNames.size() > 1 && !namedEnvironments.isEmpty()) {
+    if (clusterNames.size() > 1 && !withStack.isEmpty()) {
       throw ambiguityError(Optional.empty(), List.copyOf(clusterNames));
     }
-    if (namedEnvironments.size() > 1) {
+    if (withStack.size() > 1) {
       throw ambiguityError(
-          Optional.of(namedEnvironments.getFirst().cluster()),
-          namedEnvironments.stream()
-              .map(environment -> environment.stackName().orElseThrow())
-              .toList());
+          Optional.of(withStack.getFirst().clusterName()),
+          withStack.stream().map(environment -> environment.stackName().orElseThrow()).toList());
     }
-    return namedEnvironments.stream().findFirst();
+    return withStack.stream().findFirst();
   }
 
   /** Returns the stack that backs up this cluster, or the only stack if no cluster is given. */
@@ -128,47 +123,47 @@ public record StackFinder(
     if (configuredStack.isPresent()) {
       return configuredStack.get();
     }
-    List<SamEnvironment> unnamedEnvironments = environmentsOf(cluster);
-    return unnamedEnvironments.size() == 1
-        ? searchForUnnamedStack(unnamedEnvironments.getFirst())
+    List<SamConfigEnv> candidates = matching(cluster);
+    return candidates.size() == 1
+        ? searchWithoutName(candidates.getFirst())
         : searchRegion(cluster);
   }
 
   /** The file may have no stack name because the user passes it to each {@code sam deploy}. */
-  private BackupStack searchForUnnamedStack(SamEnvironment environment) throws ExplainedException {
+  private BackupStack searchWithoutName(SamConfigEnv environment) throws ExplainedException {
     try {
-      return searchRegion(Optional.of(environment.cluster()).filter(name -> !name.isEmpty()));
+      return searchRegion(Optional.of(environment.clusterName()).filter(name -> !name.isEmpty()));
     } catch (InvalidInputException notFound) {
       throw new InvalidInputException(environment.missingStackNameMessage() + " Add it there.");
     }
   }
 
   private BackupStack searchRegion(Optional<String> cluster) throws ExplainedException {
-    AwsAccount account = AwsAccount.fromOptionsOrShell(profileChoice);
-    List<BackupStack> regionStacks = BackupStack.findAll(account);
+    AwsClients account = AwsClients.withoutSamConfig(profileChoice);
+    List<BackupStack> stacks = BackupStack.findAll(account);
     List<BackupStack> matches =
-        regionStacks.stream()
-            .filter(stack -> cluster.isEmpty() || cluster.get().equals(stack.cluster()))
+        stacks.stream()
+            .filter(stack -> cluster.isEmpty() || cluster.get().equals(stack.clusterName()))
             .toList();
     if (matches.isEmpty()) {
       String otherClusters =
-          regionStacks.stream().map(BackupStack::cluster).collect(Collectors.joining(", "));
+          stacks.stream().map(BackupStack::clusterName).collect(Collectors.joining(", "));
       throw new InvalidInputException(
           "Configuration error",
           "No stack in %s backs up %s. Check the Region and your AWS profile.%s\n%s"
               .formatted(
                   account.region(),
                   cluster.map(name -> "the cluster '" + name + "'").orElse("a cluster"),
-                  regionStacks.isEmpty()
+                  stacks.isEmpty()
                       ? " To back up from this machine instead of Lambda, run 'vault-snapshot snapshot'."
                       : " Clusters with a stack in this Region: " + otherClusters,
-                  BackupStack.retainedBucketAdvice(account)));
+                  BackupStack.deletedStackAdvice(account)));
     }
     if (matches.size() > 1) {
       throw ambiguityError(
           cluster,
           matches.stream()
-              .map(stack -> cluster.isEmpty() ? stack.cluster() : stack.name())
+              .map(stack -> cluster.isEmpty() ? stack.clusterName() : stack.name())
               .toList());
     }
     matches.getFirst().requireUsable();

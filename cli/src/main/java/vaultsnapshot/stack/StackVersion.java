@@ -17,8 +17,7 @@ public record StackVersion(Optional<String> number) {
   /** The version number shared by all early releases, whose functions didn't report a version. */
   private static final String EARLY_RELEASE_NUMBER = "0.1.0";
 
-  private static final Pattern NUMBER_PATTERN =
-      Pattern.compile("\\d{1,9}(\\.\\d{1,9}){2}(-[\\w.]+)?");
+  private static final Pattern NUMBER = Pattern.compile("\\d{1,9}(\\.\\d{1,9}){2}(-[\\w.]+)?");
 
   /** Takes the version that a function has reported since the last deployment, if any. */
   public static StackVersion of(BackupStack stack, Optional<String> reportedVersion) {
@@ -26,7 +25,7 @@ public record StackVersion(Optional<String> number) {
     if (!stack.parameters().containsKey("RestoreTestDays")) {
       return new StackVersion(Optional.of(EARLY_RELEASE_NUMBER));
     }
-    return new StackVersion(reportedVersion.filter(NUMBER_PATTERN.asMatchPredicate()));
+    return new StackVersion(reportedVersion.filter(NUMBER.asMatchPredicate()));
   }
 
   public boolean isEarlyRelease() {

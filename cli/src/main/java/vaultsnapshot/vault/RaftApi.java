@@ -37,7 +37,7 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
 
   /** Returns the API at the session's active node, with the session's token. */
   public static RaftApi of(VaultSession session) {
-    return new RaftApi(session.vault().sender(), session.node().address(), session.token());
+    return new RaftApi(session.client().sender(), session.node().address(), session.token());
   }
 
   /** Returns all members of the cluster, including those that are down. */
@@ -71,7 +71,7 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
    */
   public void restore(InputStream snapshot, long sizeBytes, boolean force)
       throws IOException, InterruptedException {
-    upload(snapshot, sizeBytes, force, /* hasMarker= */ false);
+    upload(snapshot, sizeBytes, force, /* wroteMarker= */ false);
   }
 
   /**
@@ -84,10 +84,10 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
    */
   public void restoreAfterMarker(InputStream snapshot, long sizeBytes, boolean force)
       throws IOException, InterruptedException {
-    upload(snapshot, sizeBytes, force, /* hasMarker= */ true);
+    upload(snapshot, sizeBytes, force, /* wroteMarker= */ true);
   }
 
-  private void upload(InputStream snapshot, long sizeBytes, boolean force, boolean hasMarker)
+  private void upload(InputStream snapshot, long sizeBytes, boolean force, boolean wroteMarker)
       throws IOException, InterruptedException {
     VaultRequest request = request(force ? VaultOperation.FORCE_RESTORE : VaultOperation.RESTORE);
     RestoreBody body = new RestoreBody(snapshot, sizeBytes);
@@ -102,7 +102,7 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
 
       // Once the archive's end is sent, the node may restore it whatever the error says, unless the
       // response is a refusal. Only a caller with a marker can find out.
-      if (hasMarker && body.sentBytes() > Math.max(0, sizeBytes - ARCHIVE_END_BYTES)) {
+      if (wroteMarker && body.sentBytes() > Math.max(0, sizeBytes - ARCHIVE_END_BYTES)) {
         failure.setOutcome(reader.wasRefused(failure) ? Outcome.REFUSED : Outcome.UNKNOWN);
       }
       if (failure.outcome() != Outcome.UNKNOWN) {
@@ -143,7 +143,7 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
   public boolean hasMarker(String value) throws VaultException, InterruptedException {
     VaultResponse response = sender.send(node, request(VaultOperation.READ_MARK));
     // A 403 also means that the marker is gone: the restored snapshot doesn't contain the token.
-    if (response.isNotFound() || (response.status() == 403 && response.hasErrorList())) {
+    if (response.isNotFound() || (response.status() == 403 && response.hasVaultErrors())) {
       return false;
     }
     return Json.text(response.requireData(), MARKER_FIELD).equals(Optional.of(value));

@@ -23,9 +23,9 @@ public record RaftPeer(String nodeId, String address, boolean leader, boolean vo
 
   private static RaftPeer parse(JsonObject server) {
     return new RaftPeer(
-        Json.printableText(server, "node_id").orElse(""),
-        Json.printableText(server, "address").orElse(""),
-        Json.flag(server, "leader").orElse(false),
-        Json.flag(server, "voter").orElse(false));
+        Json.escapedText(server, "node_id").orElse(""),
+        Json.escapedText(server, "address").orElse(""),
+        Json.bool(server, "leader").orElse(false),
+        Json.bool(server, "voter").orElse(false));
   }
 }

@@ -27,26 +27,26 @@ public final class SessionPinning {
   }
 
   public static boolean isPinned(VaultSession session) {
-    return session.vault().sender().pin().isPresent();
+    return session.client().sender().pin().isPresent();
   }
 
   /** Fills the connection pool, so that later concurrent requests don't have to connect first. */
-  public static void openConnections(VaultSession session, int count)
+  public static void warmUpPool(VaultSession session, int count)
       throws IOException, InterruptedException {
     if (count == 0) {
       return;
     }
     // Leave the response unread during the recursive call. It occupies its connection, which forces
     // the next request to use another connection.
-    RequestSender sender = session.vault().sender();
+    RequestSender sender = session.client().sender();
     VaultRequest request = VaultRequest.of(VaultOperation.SEAL_STATUS);
     try (OpenResponse unread = sender.send(session.node().address(), request, open -> open)) {
-      openConnections(session, count - 1);
+      warmUpPool(session, count - 1);
       unread.readAndClose();
     }
   }
 
   private static VaultSession withPin(VaultSession session, Optional<ActiveNodePin> pin) {
-    return new VaultSession(session.vault().pinnedTo(pin), session.node(), session.token());
+    return new VaultSession(session.client().pinnedTo(pin), session.node(), session.token());
   }
 }

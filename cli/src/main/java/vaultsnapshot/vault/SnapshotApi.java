@@ -7,9 +7,9 @@ import java.util.function.LongConsumer;
 import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
-import vaultsnapshot.core.stream.CopyingInputStream;
 import vaultsnapshot.core.stream.ProgressInputStream;
-import vaultsnapshot.core.tasks.BoundedCall;
+import vaultsnapshot.core.stream.TeeInputStream;
+import vaultsnapshot.core.tasks.DeadlineCall;
 import vaultsnapshot.core.vault.SnapshotDownload;
 import vaultsnapshot.core.vault.VaultSession;
 
@@ -19,23 +19,23 @@ public record SnapshotApi(VaultSession session) {
   public VerifiedSnapshot downloadTo(OutputStream out, LongConsumer onProgress)
       throws IOException, InterruptedException {
     return download(
-        onProgress, archive -> ArchiveVerifier.verify(new CopyingInputStream(archive, out)));
+        onProgress, archive -> ArchiveVerifier.verify(new TeeInputStream(archive, out)));
   }
 
   @FunctionalInterface
-  public interface Reader<T> {
+  public interface Verifier<T> {
     T read(InputStream archive) throws IOException;
   }
 
-  /** Downloads a snapshot, and passes it to {@code reader}. Aborts at the session's deadline. */
-  public <T> T download(LongConsumer onProgress, Reader<T> reader)
+  /** Downloads a snapshot, and passes it to {@code verifier}. Aborts at the session's deadline. */
+  public <T> T download(LongConsumer onProgress, Verifier<T> verifier)
       throws IOException, InterruptedException {
     try (SnapshotDownload download = session.startDownload()) {
       InputStream archive = new ProgressInputStream(download, onProgress);
-      return BoundedCall.run(
-          () -> reader.read(archive), session.vault().sender().deadline(), download::abort);
+      return DeadlineCall.run(
+          () -> verifier.read(archive), session.client().sender().deadline(), download::abort);
     } catch (DamagedArchiveException damaged) {
-      throw damaged.rewordForLiveSnapshot();
+      throw damaged.rewordForFreshSnapshot();
     }
   }
 }

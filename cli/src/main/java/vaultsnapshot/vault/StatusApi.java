@@ -18,7 +18,7 @@ public record StatusApi(VaultSession session) {
    * Sends a request, and returns the response's {@code data} object. Returns empty if Vault refuses
    * the request with a 4xx status other than 429, as for an unknown path or a missing permission.
    */
-  public Optional<JsonObject> read(VaultOperation operation)
+  public Optional<JsonObject> readIfAllowed(VaultOperation operation)
       throws VaultException, InterruptedException {
     VaultResponse response = session.send(operation);
     return isRefused(response) ? Optional.empty() : Optional.of(response.requireData());
@@ -34,14 +34,14 @@ public record StatusApi(VaultSession session) {
     if (isRefused(response)) {
       return Optional.empty();
     }
-    JsonObject requestsJson =
+    JsonObject json =
         response
             .requireSuccess()
             .json()
             .orElseThrow(() -> response.missingContentError("JSON object"));
     Map<String, String> requests = new HashMap<>();
-    for (String id : requestsJson.keySet()) {
-      JsonObject request = Json.objectOrEmpty(requestsJson, id);
+    for (String id : json.keySet()) {
+      JsonObject request = Json.objectOrEmpty(json, id);
       String method = Json.text(request, "request_method").orElse("");
       String path = Json.text(request, "request_path").orElse("").replaceFirst("^/v1/", "");
       requests.put(id, method + " " + path);
@@ -58,7 +58,7 @@ public record StatusApi(VaultSession session) {
   /** Returns the time of the node's clock, in whole seconds. */
   public Optional<Instant> readServerTime() throws VaultException, InterruptedException {
     VaultRequest request = VaultRequest.of(VaultOperation.HEALTH);
-    VaultResponse response = session.vault().sender().send(session.node().address(), request);
+    VaultResponse response = session.client().sender().send(session.node().address(), request);
     return response
         .json()
         .flatMap(health -> Json.wholeNumber(health, "server_time_utc"))
@@ -66,6 +66,6 @@ public record StatusApi(VaultSession session) {
   }
 
   private static boolean isRefused(VaultResponse response) {
-    return response.hasErrorList() && response.status() / 100 == 4 && response.status() != 429;
+    return response.hasVaultErrors() && response.status() / 100 == 4 && response.status() != 429;
   }
 }

@@ -26,7 +26,7 @@ final class UploadResponseReader implements RequestSender.Reader<VaultResponse> 
     // Note the status first, because reading a gateway's own 403 throws.
     isRefusal = VaultException.isClientError(openResponse.status());
     VaultResponse response = openResponse.readAndClose();
-    if (response.hasErrorList() && ERROR_BEFORE_ANY_CHANGE.matcher(response.body()).find()) {
+    if (response.hasVaultErrors() && ERROR_BEFORE_ANY_CHANGE.matcher(response.body()).find()) {
       isRefusal = true;
     }
     return response;

@@ -43,7 +43,7 @@ public final class VaultVariables {
           Map.entry("client_key", List.of("VAULT_CLIENT_KEY", "VAULT_CLIENT_KEY_BYTES")));
 
   /** The remaining variables with which the CLI connects to a cluster. */
-  private static final List<String> PLAIN_VARIABLES =
+  private static final List<String> NON_PEM_VARIABLES =
       List.of(
           "VAULT_ADDR",
           "VAULT_TOKEN",
@@ -98,10 +98,10 @@ public final class VaultVariables {
   }
 
   /** Warns of each pair of {@code VAULT_} and {@code BAO_} variables whose values differ. */
-  public static Optional<String> baoDifferencesWarning(Environment environment) {
+  public static Optional<String> baoConflictWarning(Environment environment) {
     String pairs =
         Stream.concat(
-                PLAIN_VARIABLES.stream(),
+                NON_PEM_VARIABLES.stream(),
                 PEM_VARIABLES.stream().flatMap(key -> key.getValue().stream()))
             .filter(name -> differsFromBao(environment, name))
             .map(name -> name + " and " + baoName(name))
@@ -139,7 +139,7 @@ public final class VaultVariables {
   private static String withoutSecrets(String address) {
     // Drop everything up to an @, because it can contain a password.
     String rest = address.replaceAll(".*@", "");
-    return SecretLookalikes.mayBeSecret(rest) ? SecretLookalikes.quote(rest) : rest;
+    return SecretLookalikes.mayBeSecret(rest) ? SecretLookalikes.quoteOrHide(rest) : rest;
   }
 
   private static List<URI> parseAddresses(String text) {
@@ -149,12 +149,12 @@ public final class VaultVariables {
 
   /** Reads the connection settings and the token. */
   public static ClusterSecret read(Environment environment) {
-    String token = token(environment);
+    String token = readToken(environment);
     return read(environment, token.isEmpty() ? PLACEHOLDER_TOKEN : token);
   }
 
-  public static String token(Environment environment) {
-    return environment.textOrReportMissing("VAULT_TOKEN", "your token, or run 'vault login'");
+  public static String readToken(Environment environment) {
+    return environment.textOrAddProblem("VAULT_TOKEN", "your token, or run 'vault login'");
   }
 
   /** Returns {@code VAULT_NAMESPACE}, which is empty for the root namespace. */
@@ -167,7 +167,7 @@ public final class VaultVariables {
     return path.equals("root") ? "" : path;
   }
 
-  public static VaultSettings settings(Environment environment) {
+  public static VaultSettings readSettings(Environment environment) {
     ClusterSecret secret = read(environment, PLACEHOLDER_TOKEN);
     List<URI> addresses = VaultAddressParser.read(environment);
     return secret.toVaultSettings(addresses, ProxySettings.readForCli(environment, addresses));
@@ -182,12 +182,12 @@ public final class VaultVariables {
             "headers", environment.text("VAULT_HEADERS"),
             "tls_server_name", environment.text("VAULT_TLS_SERVER_NAME"));
     for (Map.Entry<String, List<String>> key : PEM_VARIABLES) {
-      List<String> definedNames = definedVariables(environment, key.getValue());
-      if (!definedNames.isEmpty()) {
-        variablesByKey.put(key.getKey(), definedNames.getFirst());
-        readPem(environment, definedNames.getFirst())
+      List<String> defined = definedVariables(environment, key.getValue());
+      if (!defined.isEmpty()) {
+        variablesByKey.put(key.getKey(), defined.getFirst());
+        readPem(environment, defined.getFirst())
             .ifPresent(pem -> json.addProperty(key.getKey(), pem));
-        ignored.addAll(definedNames.subList(1, definedNames.size()));
+        ignored.addAll(defined.subList(1, defined.size()));
       }
     }
     InputProblems problems = environment.problems();
@@ -231,7 +231,7 @@ public final class VaultVariables {
       String problem =
           variable.equals("VAULT_CLIENT_KEY")
               ? "doesn't name a readable file"
-              : "is %s, which can't be read".formatted(SecretLookalikes.quote(file));
+              : "is %s, which can't be read".formatted(SecretLookalikes.quoteOrHide(file));
       environment.problems().add(variable, problem + ". Set it to the path of a PEM file");
       return Optional.empty();
     }
@@ -245,7 +245,7 @@ public final class VaultVariables {
               .flatMap(file -> readPemFile(environment, "VAULT_CAPATH", file.toString()).stream())
               .collect(Collectors.joining("\n")));
     } catch (IOException | UncheckedIOException | InvalidPathException unreadable) {
-      environment.reportInvalid(
+      environment.addInvalid(
           "VAULT_CAPATH", ", which can't be read. Set it to a directory of PEM files");
       return Optional.empty();
     }

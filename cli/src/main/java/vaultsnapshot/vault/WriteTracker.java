@@ -17,7 +17,7 @@ public final class WriteTracker {
   private boolean mayHaveWriteInFlight;
   private boolean hasCasConflict;
 
-  /** Tracks the task's {@link DataApi} writes and deletes on this thread. Calls can't nest. */
+  /** Tracks the task's {@link LogicalApi} writes and deletes on this thread. Calls can't nest. */
   public void runTracked(IoRunnable task) throws IOException, InterruptedException {
     CURRENT_TRACKER.set(this);
     try {

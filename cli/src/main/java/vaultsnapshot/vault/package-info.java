@@ -1,6 +1,6 @@
 /**
  * The requests to Vault that only the CLI sends, built on {@code VaultClient} and {@code
- * VaultSession}. Start reading at {@code DataApi}. {@code VaultVariables} reads the user's
+ * VaultSession}. Start reading at {@code LogicalApi}. {@code VaultVariables} reads the user's
  * connection settings.
  */
 @NullMarked

@@ -37,7 +37,7 @@ final class ProfileFilesTest {
           styled.append(List.of("\n", "\r\n", "\n\n", "\n    # a = b\n").get(random.nextInt(4)));
         }
       }
-      assertThat(parse(ProfileFiles.normalize(styled.toString())))
+      assertThat(parse(ProfileFiles.toSdkSyntax(styled.toString())))
           .as(styled.toString())
           .isEqualTo(parse(plain.toString()));
     }

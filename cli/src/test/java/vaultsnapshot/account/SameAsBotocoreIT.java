@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.commands.CommandLineProcess;
 import vaultsnapshot.support.servers.InstalledTools;
@@ -91,8 +91,9 @@ final class SameAsBotocoreIT {
   private record Run(int exitCode, String output, String requests) {}
 
   private Run botocore(String variables, String options) throws Exception {
-    String python = Printable.shellWord(InstalledTools.localstackPython().toString());
-    String script = Printable.shellWord(TESTS.resolve("python/list_with_botocore.py").toString());
+    String python = TerminalText.shellQuote(InstalledTools.localstackPython().toString());
+    String script =
+        TerminalText.shellQuote(TESTS.resolve("python/list_with_botocore.py").toString());
     return run(variables, python + " " + script + " " + options);
   }
 

@@ -31,7 +31,7 @@ final class InheritedOptionsTest {
         .filteredOn(command -> !EXEMPT.contains(command.getCommandName()))
         .filteredOn(command ->
             has(command, option)
-                != CommandRenderer.inheritedBy(command.getCommandName()).contains(setting))
+                != CommandRenderer.settingsAcceptedBy(command.getCommandName()).contains(setting))
         .map(CommandLine::getCommandName)
         .isEmpty();
   }

@@ -10,15 +10,15 @@ import java.util.Map;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.InputProblems;
-import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.stream.TempFile;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.login.VaultToken;
 import vaultsnapshot.recovery.pause.ClusterConnection;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
-import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.SealCipher;
 import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
@@ -33,7 +33,7 @@ record DirectConnection(LocalCluster cluster, VaultClient client, Path temporary
     Map<String, String> variables = cluster.variables();
     VaultClient client =
         new VaultClient(
-            VaultVariables.settings(new Environment(variables, new InputProblems())),
+            VaultVariables.readSettings(new Environment(variables, new InputProblems())),
             Instant.now().plus(Duration.ofMinutes(10)));
     return new DirectConnection(cluster, client, folder);
   }
@@ -47,17 +47,16 @@ record DirectConnection(LocalCluster cluster, VaultClient client, Path temporary
   }
 
   @Override
-  public UnpackedArchive takeSnapshot(VaultSession session, StagedFile file)
+  public UnpackedArchive takeSnapshot(VaultSession session, TempFile file)
       throws IOException, InterruptedException {
     return new SnapshotApi(session)
         .download(_ -> {}, archive -> new UnpackedArchive(archive, file));
   }
 
   @Override
-  public OpenSnapshot decrypt(SealedSnapshot.Archive fresh) throws IOException {
+  public UnsealedSnapshot decrypt(SealedSnapshot.Archive fresh) throws IOException {
     String[] shares = cluster.keys().unsealKeys().toArray(String[]::new);
-    return new SealedSnapshot(fresh)
-        .unseal(SealKeyUnwrapper.forKey(OpenableSnapshots.combine(shares)));
+    return new SealedSnapshot(fresh).unseal(SealCipher.forKey(OpenableSnapshots.combine(shares)));
   }
 
   @Override

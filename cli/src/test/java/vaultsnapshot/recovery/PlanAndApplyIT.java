@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.apply.PlannedRun;
-import vaultsnapshot.recovery.cluster.PollingClock;
+import vaultsnapshot.recovery.cluster.Poller;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.pause.CurrentClusterReader;
 import vaultsnapshot.recovery.pause.PauseRunner;
@@ -27,18 +27,18 @@ import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.recover.PlannedRecover;
 import vaultsnapshot.recovery.recover.SearchContext;
+import vaultsnapshot.recovery.recover.model.KvChoice;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
-import vaultsnapshot.recovery.recover.model.SecretChoice;
 import vaultsnapshot.recovery.recover.model.Selection;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.undo.Incident;
 import vaultsnapshot.recovery.undo.PlannedUndo;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.LocalCluster;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 /** Plans and applies both commands without {@code cli}. Each needs a pause and an API write. */
 @Tag("both-products")
@@ -70,14 +70,14 @@ final class PlanAndApplyIT {
         Selection.of(List.of(RequestedPath.of("auth/web/"), RequestedPath.of("kv/web")));
     RecoveryRequest request =
         new RecoveryRequest(
-            DataApi.of(connection.logIn(), ""),
+            LogicalApi.of(connection.logIn(), ""),
             paths,
             paths,
             Selection.of(List.of()),
             Optional.empty(),
             Set.of(),
-            SecretChoice.WHOLE_VALUE);
-    try (OpenSnapshot before = snapshotBeforeLosing("web");
+            KvChoice.WHOLE_VALUE);
+    try (UnsealedSnapshot before = snapshotBeforeLosing("web");
         CurrentClusterReader reader = new CurrentClusterReader(connection)) {
       PlannedRecover.Inputs inputs =
           new PlannedRecover.Inputs(before, reader, new SearchContext(true, Set.of()), listener);
@@ -91,12 +91,12 @@ final class PlanAndApplyIT {
   void undoWritesItsPlan() throws Exception {
     UndoSelection everything =
         new UndoSelection("", Set.of(), Set.of(), Set.of(), Set.of(), Set.of());
-    try (OpenSnapshot before = snapshotBeforeLosing("shop");
+    try (UnsealedSnapshot before = snapshotBeforeLosing("shop");
         CurrentClusterReader reader = new CurrentClusterReader(connection)) {
       Incident incident =
           new Incident(
               before,
-              reader.readWithoutTokenCheck().snapshot(),
+              reader.readWithoutPauseCheck().snapshot(),
               "",
               true,
               TimeWindow.UNLIMITED,
@@ -108,7 +108,7 @@ final class PlanAndApplyIT {
     }
   }
 
-  private static OpenSnapshot snapshotBeforeLosing(String team) throws IOException {
+  private static UnsealedSnapshot snapshotBeforeLosing(String team) throws IOException {
     api.post("sys/auth/" + team, Json.of("type", "userpass"));
     api.post("auth/" + team + "/users/ann", Json.of("password", "right"));
     api.post("kv/" + team, Json.of("owner", team));
@@ -123,14 +123,10 @@ final class PlanAndApplyIT {
     Path backup = folder.resolve(team + "-backup.snap");
     PauseRunner pause =
         new PauseRunner(
-            connection,
-            run.planPauseOnce().orElseThrow(),
-            () -> Files.createFile(backup),
-            listener);
+            connection, run.preparePause().orElseThrow(), () -> Files.createFile(backup), listener);
 
     RunResult result =
-        run.finalResult(
-            new PlanRunner(run.writePlan(), PollingClock.REAL_TIME, _ -> {}).run(pause));
+        run.finalResult(new PlanRunner(run.writePlan(), Poller.REAL_TIME, _ -> {}).run(pause));
 
     assertThat(result.status()).isEqualTo(RunResult.Status.COMPLETE);
     assertThat(result.writtenPaths())

@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;
-import vaultsnapshot.recovery.pause.PauseActivity;
-import vaultsnapshot.recovery.pause.PauseCheck;
+import vaultsnapshot.recovery.pause.ClusterActivity;
 import vaultsnapshot.recovery.pause.PauseListener;
 import vaultsnapshot.recovery.pause.PauseResult;
 import vaultsnapshot.recovery.pause.PauseRunner;
+import vaultsnapshot.recovery.pause.PostPauseCheck;
 import vaultsnapshot.recovery.recover.PlannedRecover;
 import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
@@ -62,7 +62,7 @@ final class RecordingListener
   }
 
   @Override
-  public void onChecked(PauseCheck check, PauseResult result) {
+  public void onChecked(PostPauseCheck check, PauseResult result) {
     events.add("checked");
   }
 
@@ -84,10 +84,10 @@ final class RecordingListener
   public void onPostponed(Duration time) {}
 
   @Override
-  public void onAttemptAborted(PauseActivity activity) {}
+  public void onAttemptAborted(ClusterActivity activity) {}
 
   @Override
-  public void onPausedFor(Duration time) {}
+  public void onStillPaused(Duration time) {}
 
   @Override
   public void onCannotEndPauseYet(Optional<Exception> first, IOException reason) {}

@@ -44,7 +44,7 @@ final class BackupStackTest {
   }
 
   private static BackupStack stack(String state, Map<String, String> parameters) {
-    AwsAccount account = new AwsAccount(NoAws.choice(), "eu-west-1", Optional.empty());
+    AwsClients account = new AwsClients(NoAws.choice(), "eu-west-1", Optional.empty());
     return new BackupStack(
         account, "backups", "id", state, Instant.EPOCH, Instant.EPOCH, parameters, Map.of());
   }

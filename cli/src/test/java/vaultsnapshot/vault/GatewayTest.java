@@ -50,13 +50,13 @@ final class GatewayTest {
       })
   void gatewaysAnswerIsNeitherASuccessNorVaultsRefusal(int status, String body) {
     gateway.answer("/vault" + DATA, text(status, body));
-    DataApi api = api("/vault");
+    LogicalApi api = api("/vault");
     assertThat(
             List.<ThrowingCallable>of(
                 () -> api.write("secret/db", Json.of()),
                 () -> api.delete("secret/db"),
                 () -> api.read("secret/db"),
-                () -> api.canRead("secret/db")))
+                () -> api.tryRead("secret/db")))
         .allSatisfy(call ->
             assertThatThrownBy(call)
                 .is(PERMANENT)
@@ -68,7 +68,7 @@ final class GatewayTest {
   void gatewayIsNamedOnceVaultHasResponded() throws Exception {
     MockResponse page = text(404, "<html>Not found</html>");
     gateway.answer("/vault" + DATA, page, FOUND, page, text(429, "Slow down"));
-    DataApi api = api("/vault");
+    LogicalApi api = api("/vault");
 
     assertThatThrownBy(() -> api.read("secret/db")).hasMessageNotContaining("earlier responses");
     assertThat(api.read("secret/db")).isPresent();
@@ -145,7 +145,7 @@ final class GatewayTest {
     return gateway.requests().stream().map(RecordedRequest::getTarget).toList();
   }
 
-  private DataApi api(String... paths) {
+  private LogicalApi api(String... paths) {
     Map<String, String> variables =
         Map.of(
             "VAULT_ADDR",
@@ -153,8 +153,8 @@ final class GatewayTest {
             "VAULT_HEADERS",
             Json.of("Proxy-Authorization", "Bearer " + TOKEN).toString());
     VaultSettings settings =
-        VaultVariables.settings(new Environment(variables, new InputProblems()));
-    return DataApi.of(
+        VaultVariables.readSettings(new Environment(variables, new InputProblems()));
+    return LogicalApi.of(
         closeables.add(new TestVaultClient(settings)).client(), new Secret("hvs.token"), "");
   }
 }

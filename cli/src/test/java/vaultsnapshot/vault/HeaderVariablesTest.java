@@ -23,7 +23,7 @@ final class HeaderVariablesTest {
   void problemNamesTheVariableAndNoValue(String headers, String problem) {
     Environment environment =
         VaultVariables.withBaoVariables(Map.of("BAO_ADDR", "https://a", "BAO_HEADERS", headers));
-    VaultVariables.settings(environment);
+    VaultVariables.readSettings(environment);
     assertThat(environment.problems().messages())
         .singleElement()
         .asString()

@@ -40,7 +40,7 @@ final class ParallelismTest {
             inFlight.decrementAndGet();
             return FakeVault.json(200, "{\"data\": {}}");
           });
-      DataApi api = DataApi.of(client, new Secret("token"), "");
+      LogicalApi api = LogicalApi.of(client, new Secret("token"), "");
 
       ParallelCalls.run(
           3 * limit,

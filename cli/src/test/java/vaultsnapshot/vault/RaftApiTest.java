@@ -108,6 +108,6 @@ final class RaftApiTest {
   }
 
   private void join() throws Exception {
-    SystemApi.of(client.client()).join(node.address(), LEADER);
+    NodeApi.of(client.client()).join(node.address(), LEADER);
   }
 }

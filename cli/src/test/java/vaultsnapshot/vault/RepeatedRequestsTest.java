@@ -48,7 +48,7 @@ final class RepeatedRequestsTest {
     balancer.answer(DATA, error(status, error), json(200, "{}"));
 
     client.login(session.node(), APP_ROLE);
-    DataApi.of(session, "").write("secret/db", Json.of());
+    LogicalApi.of(session, "").write("secret/db", Json.of());
 
     assertThat(balancer.requests(LOGIN)).hasSize(2);
     assertThat(balancer.requests(DATA)).hasSize(2);
@@ -66,7 +66,8 @@ final class RepeatedRequestsTest {
     balancer.answer(LOGIN, text(status, body)).answer(DATA, text(status, body));
 
     assertThatThrownBy(() -> client.login(session.node(), APP_ROLE)).is(TEMPORARY);
-    assertThatThrownBy(() -> DataApi.of(session, "").write("secret/db", Json.of())).is(TEMPORARY);
+    assertThatThrownBy(() -> LogicalApi.of(session, "").write("secret/db", Json.of()))
+        .is(TEMPORARY);
 
     assertThat(balancer.requests()).hasSize(2);
   }
@@ -76,7 +77,7 @@ final class RepeatedRequestsTest {
     balancer.answer(DATA, SEALED).answer(FakeVault.SNAPSHOT, SEALED);
 
     assertThatThrownBy(
-            () -> DataApi.of(SessionPinning.pinned(session), "").write("secret/db", Json.of()))
+            () -> LogicalApi.of(SessionPinning.pinned(session), "").write("secret/db", Json.of()))
         .hasMessageContaining("Unseal the node");
     assertThatThrownBy(() -> SessionPinning.pinned(session).startDownload())
         .hasMessageContaining("Unseal the node");
@@ -90,9 +91,9 @@ final class RepeatedRequestsTest {
     balancer.answer("/v1/sys/unseal", SEALED).answer("/v1/sys/storage/raft/bootstrap", SEALED);
 
     assertThatThrownBy(
-            () -> SystemApi.of(client.client()).unseal(balancer.address(), new Secret("key")))
+            () -> NodeApi.of(client.client()).unseal(balancer.address(), new Secret("key")))
         .is(TEMPORARY);
-    assertThatThrownBy(() -> SystemApi.of(client.client()).bootstrap(balancer.address()))
+    assertThatThrownBy(() -> NodeApi.of(client.client()).bootstrap(balancer.address()))
         .is(TEMPORARY);
 
     assertThat(balancer.requests()).hasSize(2);

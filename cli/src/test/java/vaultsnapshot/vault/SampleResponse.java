@@ -24,7 +24,7 @@ public enum SampleResponse {
     this.body = body;
   }
 
-  /** Tells {@link WriteTracker} as {@link DataApi} does, and throws if this is an error. */
+  /** Tells {@link WriteTracker} as {@link LogicalApi} does, and throws if this is an error. */
   public void receive() throws VaultException {
     if (this == ACCEPTED) {
       WriteTracker.recordAcceptedWrite();

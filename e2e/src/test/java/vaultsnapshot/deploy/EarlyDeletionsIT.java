@@ -79,7 +79,7 @@ final class EarlyDeletionsIT {
       JsonObject list =
           Json.parseObject(cli.run("list --json").assertExitCode(0).out()).orElseThrow();
       assertThat(list.has("deletedEarly")).isTrue();
-      return Json.texts(list, "deletedEarly");
+      return Json.textList(list, "deletedEarly");
     }
   }
 

@@ -446,7 +446,7 @@ final class FindBucketIT {
     assertThat(cli.run("list").err())
         .contains("overwritten before their retention period expired: " + keys.getFirst() + ". ");
     assertThat(
-            Json.texts(
+            Json.textList(
                 Json.parseObject(cli.run("list --json").out()).orElseThrow(), "deletedEarly"))
         .containsExactly(keys.getFirst());
   }

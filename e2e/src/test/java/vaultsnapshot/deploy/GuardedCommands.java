@@ -15,8 +15,8 @@ import mockwebserver3.MockResponse;
 import mockwebserver3.RecordedRequest;
 import okio.Buffer;
 import vaultsnapshot.cli.Commands;
-import vaultsnapshot.cli.context.ClusterChoice;
 import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.cli.context.StackSelection;
 import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.CommandRunner;
@@ -63,7 +63,7 @@ final class GuardedCommands implements AutoCloseable {
             new SafeOutput(err),
             false,
             InstantSource.offset(InstantSource.system(), later),
-            new ClusterChoice(samConfig));
+            new StackSelection(samConfig));
     try {
       int code = new Commands(context).run(command.split(" "));
       return new Result(

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import vaultsnapshot.stack.samconfig.SamEnvironment;
+import vaultsnapshot.stack.samconfig.SamConfigEnv;
 import vaultsnapshot.support.manual.Page;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 
@@ -30,7 +30,7 @@ final class LostRegion {
     this.newCluster = newCluster;
     saved = lost.saveProject();
     samConfig = saved.resolve("samconfig.toml");
-    SamEnvironment.read(samConfig).withParameter("RetentionDays", RETENTION).writeFile();
+    SamConfigEnv.read(samConfig).withParameter("RetentionDays", RETENTION).writeFile();
     newCluster.ca().writePem(saved.resolve("vault-ca.pem"));
     Files.writeString(saved.resolve("token"), newCluster.keys().rootToken());
     Files.write(saved.resolve("old-keys"), lost.keys().quorum());
@@ -54,7 +54,7 @@ final class LostRegion {
   /** Copies the retention periods, and removes the old environment. */
   void editSamConfig() throws IOException {
     String text =
-        SamEnvironment.read(samConfig)
+        SamConfigEnv.read(samConfig)
             .forEnvironment("recovery")
             .withParameter("RetentionDays", RETENTION)
             .fileText();

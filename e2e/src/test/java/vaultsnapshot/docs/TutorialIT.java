@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.fakes.LoopbackServer;
 import vaultsnapshot.support.manual.Page;
@@ -222,7 +222,7 @@ final class TutorialIT {
                 "-XX:TieredStopAtLevel=1",
                 "-Dproduct=" + Product.chosen(),
                 "-Dserver=" + Product.chosen().program())
-            .map(Printable::shellWord)
+            .map(TerminalText::shellQuote)
             .collect(Collectors.joining(" "));
     return new Terminal(folder, userWithDecoys(folder)).run("exec " + command, answers);
   }

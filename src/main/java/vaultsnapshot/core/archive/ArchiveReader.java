@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Read in the same order: the entries, {@link #readSums}, then {@link #readSealedSums}. To
  * verify the archive, continue with {@link #finishTar} and {@link #finishGzip}.
  */
-public final class ArchiveReader implements ArchiveContent {
+public final class ArchiveReader implements ArchiveCursor {
   static final String META_FILE = "meta.json";
   static final String STATE_FILE = "state.bin";
   static final String SUMS_FILE = "SHA256SUMS";
@@ -26,49 +26,49 @@ public final class ArchiveReader implements ArchiveContent {
   /** The archive member that contains SHA256SUMS, encrypted with the cluster's seal. */
   static final String SEALED_SUMS_FILE = "SHA256SUMS.sealed";
 
-  private final GzipContent gzipContent;
-  private final TarReader tarReader;
+  private final GzipReader gzip;
+  private final TarReader tar;
   private final String metaJson;
   private final SnapshotMeta meta;
-  private final Instant time;
-  private final MemberContent stateContent;
+  private final Instant takenAt;
+  private final TarMemberReader state;
   private Closeable ownedStream = () -> {};
   private long entryCount;
   private byte @Nullable [] sums;
   private byte @Nullable [] sealedSums;
 
-  record Scan(long entryCount, LongLivedSize longLivedSize, SealLayout sealLayout) {}
+  record Scan(long entryCount, LongLivedSize longLivedSize, SealLayoutCheck sealLayoutCheck) {}
 
   /** Opens an archive without verifying checksums. Never closes the stream. */
   public ArchiveReader(InputStream archive) throws IOException {
-    this(new CompressedBytes(archive, /* onBytes= */ (_, _) -> {}));
-    stateContent.disableHashing();
+    this(new CompressedInput(archive, /* onBytes= */ (_, _) -> {}));
+    state.disableHashing();
   }
 
   /** Like the public constructor, but closing the reader closes the stream. */
-  public static ArchiveReader openUnverified(InputStream archive) throws IOException {
+  public static ArchiveReader openOwning(InputStream archive) throws IOException {
     ArchiveReader reader = new ArchiveReader(archive);
     reader.ownedStream = archive;
     return reader;
   }
 
   /** Opens an archive with hashing, for {@link ArchiveVerifier#unpack}. Never closes the stream. */
-  public static ArchiveReader openForUnpacking(InputStream archive) throws IOException {
-    return new ArchiveReader(new CompressedBytes(archive, /* onBytes= */ (_, _) -> {}));
+  public static ArchiveReader openHashing(InputStream archive) throws IOException {
+    return new ArchiveReader(new CompressedInput(archive, /* onBytes= */ (_, _) -> {}));
   }
 
   /** Reads {@code meta.json}. Hashes all members, for {@link ArchiveVerifier#verifyEnd}. */
-  ArchiveReader(CompressedBytes compressedBytes) throws IOException {
-    gzipContent = GzipContent.open(compressedBytes);
-    tarReader = new TarReader(gzipContent);
-    metaJson = new String(tarReader.readSmallMember(META_FILE), StandardCharsets.UTF_8);
+  ArchiveReader(CompressedInput compressedInput) throws IOException {
+    gzip = GzipReader.open(compressedInput);
+    tar = new TarReader(gzip);
+    metaJson = new String(tar.readSmallMember(META_FILE), StandardCharsets.UTF_8);
     meta = SnapshotMeta.parse(metaJson);
-    time = tarReader.lastMemberTime();
-    stateContent = tarReader.open(STATE_FILE);
-    if (stateContent.sizeBytes() != meta.stateSizeBytes()) {
+    takenAt = tar.lastMemberTime();
+    state = tar.open(STATE_FILE);
+    if (state.sizeBytes() != meta.stateSizeBytes()) {
       throw new DamagedArchiveException(
           "state.bin has %d bytes, but meta.json says %d"
-              .formatted(stateContent.sizeBytes(), meta.stateSizeBytes()));
+              .formatted(state.sizeBytes(), meta.stateSizeBytes()));
     }
   }
 
@@ -82,19 +82,19 @@ public final class ArchiveReader implements ArchiveContent {
   }
 
   @Override
-  public Instant time() {
-    return time;
+  public Instant takenAt() {
+    return takenAt;
   }
 
   @Override
   public Optional<byte[]> readEntry() throws IOException {
-    int length = EntryLimit.requireWithinLimit(readNextEntryLength());
-    return length == 0 ? Optional.empty() : Optional.of(stateContent.read(length));
+    int length = EntrySizeLimit.requireWithinLimit(readNextEntryLength());
+    return length == 0 ? Optional.empty() : Optional.of(state.read(length));
   }
 
   /** Sets the hash of {@code state.bin}, which the caller closes. Call it before any entry. */
-  void hashStateWith(StreamHash hash) {
-    stateContent.hashWith(hash);
+  void setStateHash(StreamHasher hash) {
+    state.hashWith(hash);
   }
 
   /**
@@ -103,29 +103,30 @@ public final class ArchiveReader implements ArchiveContent {
    */
   Scan scanEntries(int maxHeadBytes, EntryHead.Receiver onEntry) throws IOException {
     EntryHead entry = new EntryHead(maxHeadBytes);
-    SealLayout sealLayout = new SealLayout();
+    SealLayoutCheck sealLayoutCheck = new SealLayoutCheck();
     long longLivedEntries = 0;
     long longLivedBytes = 0;
-    while (stateContent.remaining() > 0) {
-      long offset = stateContent.sizeBytes() - stateContent.remaining();
+    while (state.remaining() > 0) {
+      long offset = state.sizeBytes() - state.remaining();
       long length = readNextEntryLength();
-      int headBytes = entry.read(stateContent, length);
+      int headBytes = entry.read(state, length);
       if (!entry.isShortLived()) {
         longLivedEntries++;
         longLivedBytes += length;
       }
-      sealLayout.add(entry);
+      sealLayoutCheck.add(entry);
       onEntry.accept(entry, offset, length);
-      stateContent.skip(length - headBytes);
+      state.skip(length - headBytes);
     }
-    return new Scan(entryCount, new LongLivedSize(longLivedEntries, longLivedBytes), sealLayout);
+    return new Scan(
+        entryCount, new LongLivedSize(longLivedEntries, longLivedBytes), sealLayoutCheck);
   }
 
   @Override
   public byte[] readSums() throws IOException {
     if (sums == null) {
-      tarReader.finishMember(stateContent, STATE_FILE);
-      sums = tarReader.readSmallMember(SUMS_FILE);
+      tar.finishMember(state, STATE_FILE);
+      sums = tar.readSmallMember(SUMS_FILE);
     }
     return sums;
   }
@@ -133,32 +134,32 @@ public final class ArchiveReader implements ArchiveContent {
   @Override
   public byte[] readSealedSums() throws IOException {
     if (sealedSums == null) {
-      sealedSums = tarReader.readSmallMember(SEALED_SUMS_FILE);
+      sealedSums = tar.readSmallMember(SEALED_SUMS_FILE);
     }
     return sealedSums;
   }
 
   /** Reads the tar archive to its end, and returns the reader, which has all members' hashes. */
   TarReader finishTar() throws IOException {
-    tarReader.finish();
-    return tarReader;
+    tar.finish();
+    return tar;
   }
 
   /** Checks the gzip trailer, and that nothing follows it. */
   void finishGzip() throws IOException {
-    gzipContent.finish();
+    gzip.finish();
   }
 
   /** Returns the length of the next entry, or 0 at the end of {@code state.bin}. */
   private long readNextEntryLength() throws IOException {
-    if (stateContent.remaining() == 0) {
+    if (state.remaining() == 0) {
       return 0;
     }
     long length = readVarint();
-    if (length < 1 || length > stateContent.remaining()) {
+    if (length < 1 || length > state.remaining()) {
       throw new DamagedArchiveException(
           "its Vault data is corrupt (entry %d of state.bin has an invalid length: %s bytes, with %d bytes left)"
-              .formatted(entryCount, Long.toUnsignedString(length), stateContent.remaining()));
+              .formatted(entryCount, Long.toUnsignedString(length), state.remaining()));
     }
     entryCount++;
     return length;
@@ -167,8 +168,8 @@ public final class ArchiveReader implements ArchiveContent {
   /** Reads a varint: 7 bits per byte, lowest first, with the high bit set if more follow. */
   private long readVarint() throws IOException {
     long length = 0;
-    for (int shift = 0; shift < Long.SIZE && stateContent.remaining() > 0; shift += 7) {
-      int nextByte = stateContent.read();
+    for (int shift = 0; shift < Long.SIZE && state.remaining() > 0; shift += 7) {
+      int nextByte = state.read();
       length |= (long) (nextByte & 0x7f) << shift;
       if (nextByte < 0x80) {
         return length;
@@ -180,7 +181,7 @@ public final class ArchiveReader implements ArchiveContent {
 
   @Override
   public void close() throws IOException {
-    gzipContent.close();
+    gzip.close();
     ownedStream.close();
   }
 }

@@ -27,7 +27,8 @@ public final class ArchiveVerifier {
 
   /** Reads and verifies an archive to its end, on one core. Doesn't close the stream. */
   public static VerifiedSnapshot verify(InputStream archive) throws IOException {
-    return verify(archive, Cores.ONE, LongLivedSize.REQUIRED_HEAD_BYTES, (_, _, _) -> {}, _ -> {});
+    return verify(
+        archive, Threading.SINGLE, LongLivedSize.KEY_PROBE_BYTES, (_, _, _) -> {}, _ -> {});
   }
 
   /**
@@ -42,12 +43,13 @@ public final class ArchiveVerifier {
     EntryHead.Receiver receiver =
         (entry, _, _) ->
             onEntry.accept(new String(entry.key(), StandardCharsets.UTF_8), entry.value());
-    return verify(archive, Cores.SEVERAL, ENTRY_HEAD_BYTES, receiver, /* onSealedSums= */ _ -> {});
+    return verify(
+        archive, Threading.PARALLEL, ENTRY_HEAD_BYTES, receiver, /* onSealedSums= */ _ -> {});
   }
 
   /** Verifies an archive, and passes its seal's records to {@code sealCollector}. */
   public static VerifiedSnapshot verify(
-      InputStream archive, Cores cores, SealFingerprint.Collector sealCollector)
+      InputStream archive, Threading cores, SealFingerprint.Collector sealCollector)
       throws IOException {
     EntryHead.Receiver onEntry = (entry, _, _) -> sealCollector.addEntry(entry);
     return verify(archive, cores, ENTRY_HEAD_BYTES, onEntry, sealCollector::addSealedSums);
@@ -55,27 +57,27 @@ public final class ArchiveVerifier {
 
   private static VerifiedSnapshot verify(
       InputStream archive,
-      Cores cores,
+      Threading cores,
       int entryHeadBytes,
       EntryHead.Receiver onEntry,
       Consumer<byte[]> onSealedSums)
       throws IOException {
     Crc32c crc32c = new Crc32c();
-    try (StreamHash archiveHash = new StreamHash(cores);
-        StreamHash stateHash = new StreamHash(cores)) {
-      CompressedBytes compressedBytes =
-          new CompressedBytes(
+    try (StreamHasher archiveHash = new StreamHasher(cores);
+        StreamHasher stateHash = new StreamHasher(cores)) {
+      CompressedInput compressedInput =
+          new CompressedInput(
               archive,
               (bytes, length) -> {
                 archiveHash.add(bytes, 0, length);
                 crc32c.update(bytes, length);
               });
-      try (ArchiveReader reader = new ArchiveReader(compressedBytes)) {
-        reader.hashStateWith(stateHash);
+      try (ArchiveReader reader = new ArchiveReader(compressedInput)) {
+        reader.setStateHash(stateHash);
         ArchiveReader.Scan scan = reader.scanEntries(entryHeadBytes, onEntry);
-        List<String> unknownContent = verifyEnd(reader, scan.sealLayout(), onSealedSums);
+        List<String> unknownContent = verifyEnd(reader, scan.sealLayoutCheck(), onSealedSums);
         return new VerifiedSnapshot(
-            compressedBytes.bytesRead(),
+            compressedInput.bytesRead(),
             archiveHash.finish(),
             crc32c.base64(),
             reader.meta(),
@@ -87,7 +89,7 @@ public final class ArchiveVerifier {
   }
 
   /**
-   * Verifies a new reader from {@link ArchiveReader#openForUnpacking} on several cores, copies its
+   * Verifies a new reader from {@link ArchiveReader#openHashing} on several cores, copies its
    * {@code state.bin} to {@code stateOutput}, and describes any unknown content.
    */
   public static List<String> unpack(
@@ -96,16 +98,16 @@ public final class ArchiveVerifier {
       int entryHeadBytes,
       EntryHead.Receiver onEntry)
       throws IOException {
-    try (StreamHash hash = new StreamHash(Cores.SEVERAL, stateOutput)) {
-      reader.hashStateWith(hash);
+    try (StreamHasher hash = new StreamHasher(Threading.PARALLEL, stateOutput)) {
+      reader.setStateHash(hash);
       ArchiveReader.Scan scan = reader.scanEntries(entryHeadBytes, onEntry);
-      return verifyEnd(reader, scan.sealLayout(), /* onSealedSums= */ _ -> {});
+      return verifyEnd(reader, scan.sealLayoutCheck(), /* onSealedSums= */ _ -> {});
     }
   }
 
   /** Reads and verifies what follows {@code state.bin}, and describes any unknown content. */
   static List<String> verifyEnd(
-      ArchiveReader reader, SealLayout sealLayout, Consumer<byte[]> onSealedSums)
+      ArchiveReader reader, SealLayoutCheck sealLayoutCheck, Consumer<byte[]> onSealedSums)
       throws IOException {
     byte[] sums = reader.readSums();
     // Only check that SHA256SUMS.sealed isn't empty, because decrypting it needs the seal.
@@ -117,7 +119,7 @@ public final class ArchiveVerifier {
     }
     TarReader tarReader = reader.finishTar();
     List<String> unknownContent = new ArrayList<>();
-    sealLayout.describeIfUnsupported().ifPresent(unknownContent::add);
+    sealLayoutCheck.unsupportedReason().ifPresent(unknownContent::add);
     unknownContent.addAll(tarReader.describeUnknownMembers());
     unknownContent.addAll(Sha256Sums.verify(sums, tarReader.sha256ByMember()));
     reader.finishGzip();

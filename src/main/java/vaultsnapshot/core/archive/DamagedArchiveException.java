@@ -17,7 +17,7 @@ public final class DamagedArchiveException extends ExplainedException {
   private final Kind kind;
 
   /** 0 unless {@link #forTrailingBytes} created this exception. */
-  private long intactArchiveBytes;
+  private long trailingDataOffset;
 
   /** A new download might not have the damage, unless it is permanent. */
   private enum Kind {
@@ -71,17 +71,17 @@ public final class DamagedArchiveException extends ExplainedException {
         new DamagedArchiveException(
             "it has trailing data, such as output from another program. Its first %1$d bytes are a complete snapshot, which you can extract with 'head -c %1$d'"
                 .formatted(intactBytes));
-    failure.intactArchiveBytes = intactBytes;
+    failure.trailingDataOffset = intactBytes;
     return failure;
   }
 
   /** Returns the archive's size, if the file's only fault is that extra bytes follow it. */
-  public OptionalLong intactArchiveBytes() {
-    return intactArchiveBytes > 0 ? OptionalLong.of(intactArchiveBytes) : OptionalLong.empty();
+  public OptionalLong trailingDataOffset() {
+    return trailingDataOffset > 0 ? OptionalLong.of(trailingDataOffset) : OptionalLong.empty();
   }
 
   /** Adds a hint about auto-unseal if the archive, a download from Vault, is truncated. */
-  public DamagedArchiveException withDownloadHint() {
+  public DamagedArchiveException withSealHint() {
     // The hint becomes part of the problem, so that a reworded message keeps it.
     return kind == Kind.TRUNCATED ? new DamagedArchiveException(problem + ". " + SEAL_HINT) : this;
   }
@@ -92,10 +92,10 @@ public final class DamagedArchiveException extends ExplainedException {
   }
 
   /** Makes clear that a fresh snapshot is damaged, and that stored backups aren't affected. */
-  public ExplainedException rewordForLiveSnapshot() {
+  public ExplainedException rewordForFreshSnapshot() {
     return new ExplainedException(
         "This command needs a fresh snapshot of the running cluster, but the one that Vault sent is unusable: %s. Your existing backups aren't affected."
-            .formatted(withDownloadHint().problem),
+            .formatted(withSealHint().problem),
         this);
   }
 }

@@ -29,7 +29,7 @@ public final class EntryHead {
   }
 
   /** Reads as much of the next entry as fits, and returns the number of bytes read. */
-  int read(MemberContent stateContent, long sizeBytes) throws IOException {
+  int read(TarMemberReader stateContent, long sizeBytes) throws IOException {
     limit = (int) Math.min(sizeBytes, bytes.length);
     stateContent.read(bytes, limit);
     keyEnd = enterField(0);

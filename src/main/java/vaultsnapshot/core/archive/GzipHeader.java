@@ -19,17 +19,17 @@ final class GzipHeader {
 
   private GzipHeader() {}
 
-  static void skip(CompressedBytes bytes) throws IOException {
+  static void skip(CompressedInput bytes) throws IOException {
     skipMagicNumber(bytes);
-    int method = bytes.readRequired();
+    int method = bytes.readOrThrow();
     if (method != DEFLATE) {
       throw new DamagedArchiveException(
           "its gzip header is corrupt (unknown compression method " + method + ")");
     }
-    int flags = bytes.readRequired();
+    int flags = bytes.readOrThrow();
     skipBytes(bytes, IGNORED_BYTES);
     if ((flags & EXTRA_FLAG) != 0) {
-      skipBytes(bytes, bytes.readRequired() | bytes.readRequired() << 8);
+      skipBytes(bytes, bytes.readOrThrow() | bytes.readOrThrow() << 8);
     }
     if ((flags & NAME_FLAG) != 0) {
       skipText(bytes);
@@ -42,12 +42,12 @@ final class GzipHeader {
     }
   }
 
-  private static void skipMagicNumber(CompressedBytes bytes) throws IOException {
+  private static void skipMagicNumber(CompressedInput bytes) throws IOException {
     int firstByte = bytes.read();
     if (firstByte < 0) {
       throw new DamagedArchiveException("it is empty. The server or the connection sent no data");
     }
-    int secondByte = bytes.readRequired();
+    int secondByte = bytes.readOrThrow();
     if (firstByte != 0x1f || secondByte != 0x8b) {
       throw new DamagedArchiveException(
           "it isn't a gzip archive (it begins with the bytes %02x %02x instead of 1f 8b)%s"
@@ -63,8 +63,8 @@ final class GzipHeader {
     };
   }
 
-  private static void skipText(CompressedBytes bytes) throws IOException {
-    for (int length = 0; bytes.readRequired() != 0; length++) {
+  private static void skipText(CompressedInput bytes) throws IOException {
+    for (int length = 0; bytes.readOrThrow() != 0; length++) {
       if (length == MAX_TEXT_BYTES) {
         throw new DamagedArchiveException(
             "Vault can't read its gzip header (the name or comment is longer than %s bytes)"
@@ -73,9 +73,9 @@ final class GzipHeader {
     }
   }
 
-  private static void skipBytes(CompressedBytes bytes, int count) throws IOException {
+  private static void skipBytes(CompressedInput bytes, int count) throws IOException {
     for (int skipped = 0; skipped < count; skipped++) {
-      bytes.readRequired();
+      bytes.readOrThrow();
     }
   }
 }

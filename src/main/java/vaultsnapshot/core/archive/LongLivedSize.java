@@ -6,7 +6,7 @@ package vaultsnapshot.core.archive;
  */
 public record LongLivedSize(long entries, long bytes) {
   /** This many bytes from the start of a storage entry show whether it is short-lived. */
-  static final int REQUIRED_HEAD_BYTES = 128;
+  static final int KEY_PROBE_BYTES = 128;
 
   /**
    * Returns whether the storage key between {@code start} and {@code end} belongs to short-lived

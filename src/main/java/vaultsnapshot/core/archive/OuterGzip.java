@@ -25,20 +25,20 @@ public final class OuterGzip extends BulkReadInputStream {
   private final InputStream storedFile;
   private final MessageDigest sha256 = Sha256.newDigest();
   private final Crc32c crc32c = new Crc32c();
-  private final CompressedBytes compressedBytes;
-  private final GzipContent content;
+  private final CompressedInput compressedInput;
+  private final GzipReader content;
   private boolean hasEnded;
 
   private OuterGzip(InputStream storedFile) throws IOException {
     this.storedFile = storedFile;
-    this.compressedBytes =
-        new CompressedBytes(
+    this.compressedInput =
+        new CompressedInput(
             storedFile,
             (bytes, length) -> {
               sha256.update(bytes, 0, length);
               crc32c.update(bytes, length);
             });
-    this.content = GzipContent.open(compressedBytes);
+    this.content = GzipReader.open(compressedInput);
     content.setErrorLocation("the outer gzip layer");
   }
 
@@ -49,10 +49,10 @@ public final class OuterGzip extends BulkReadInputStream {
    */
   public static InputStream stripIfPresent(InputStream storedFile) throws IOException {
     try {
-      PushbackInputStream rewindableFile = new PushbackInputStream(storedFile, FORMAT_PROBE_BYTES);
-      byte[] firstBytes = rewindableFile.readNBytes(FORMAT_PROBE_BYTES);
-      rewindableFile.unread(firstBytes);
-      return isDoubleGzipped(firstBytes) ? new OuterGzip(rewindableFile) : rewindableFile;
+      PushbackInputStream file = new PushbackInputStream(storedFile, FORMAT_PROBE_BYTES);
+      byte[] firstBytes = file.readNBytes(FORMAT_PROBE_BYTES);
+      file.unread(firstBytes);
+      return isDoubleGzipped(firstBytes) ? new OuterGzip(file) : file;
     } catch (IOException failure) {
       storedFile.close();
       throw failure;
@@ -66,19 +66,19 @@ public final class OuterGzip extends BulkReadInputStream {
   public static VerifiedSnapshot verify(InputStream storedFile, Runnable onOuterLayer)
       throws IOException {
     InputStream archive = stripIfPresent(storedFile);
-    if (!(archive instanceof OuterGzip outerLayer)) {
+    if (!(archive instanceof OuterGzip outer)) {
       return ArchiveVerifier.verify(archive, (_, _) -> {});
     }
     onOuterLayer.run();
-    VerifiedSnapshot innerSnapshot = ArchiveVerifier.verify(outerLayer, (_, _) -> {});
+    VerifiedSnapshot inner = ArchiveVerifier.verify(outer, (_, _) -> {});
     return new VerifiedSnapshot(
-        outerLayer.compressedBytes.bytesRead(),
-        HexFormat.of().formatHex(outerLayer.sha256.digest()),
-        outerLayer.crc32c.base64(),
-        innerSnapshot.meta(),
-        innerSnapshot.entryCount(),
-        innerSnapshot.longLivedSize(),
-        innerSnapshot.unknownContent());
+        outer.compressedInput.bytesRead(),
+        HexFormat.of().formatHex(outer.sha256.digest()),
+        outer.crc32c.base64(),
+        inner.meta(),
+        inner.entryCount(),
+        inner.longLivedSize(),
+        inner.unknownContent());
   }
 
   /** Returns whether the file with these first bytes is a gzip file that contains another one. */
@@ -112,8 +112,8 @@ public final class OuterGzip extends BulkReadInputStream {
       finish();
       return -1;
     }
-    int count = content.advanceUpTo(length);
-    System.arraycopy(content.window(), content.position() - count, buffer, offset, count);
+    int count = content.readAtMost(length);
+    System.arraycopy(content.buffer(), content.position() - count, buffer, offset, count);
     return count;
   }
 
@@ -126,7 +126,7 @@ public final class OuterGzip extends BulkReadInputStream {
       content.finish();
     } catch (DamagedArchiveException damaged) {
       // Replace the advice to cut off the extra bytes, because they may be part of the snapshot.
-      throw damaged.intactArchiveBytes().isPresent()
+      throw damaged.trailingDataOffset().isPresent()
           ? new DamagedArchiveException(
               "other data follows its outer gzip layer. Unpack it with gunzip, and try the new file")
           : damaged;

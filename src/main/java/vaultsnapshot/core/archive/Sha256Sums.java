@@ -23,15 +23,15 @@ final class Sha256Sums {
    */
   static List<String> verify(byte[] content, Map<String, String> sha256ByMember)
       throws DamagedArchiveException {
-    Set<String> unlistedMembers =
+    Set<String> unlisted =
         new HashSet<>(List.of(ArchiveReader.META_FILE, ArchiveReader.STATE_FILE));
-    List<String> unknownLines = new ArrayList<>();
+    List<String> ignoredLines = new ArrayList<>();
     int lineNumber = 0;
     for (String line : new String(content, StandardCharsets.ISO_8859_1).lines().toList()) {
       lineNumber++;
       Matcher matcher = LINE_PATTERN.matcher(line);
       if (!matcher.matches() || !sha256ByMember.containsKey(matcher.group(2))) {
-        unknownLines.add("SHA256SUMS line " + lineNumber);
+        ignoredLines.add("SHA256SUMS line " + lineNumber);
         continue;
       }
       String name = matcher.group(2);
@@ -41,12 +41,12 @@ final class Sha256Sums {
             "its content doesn't match its checksum (the SHA-256 of %s is %s, but SHA256SUMS says %s)"
                 .formatted(TarReader.printableName(name), actualSha256, matcher.group(1)));
       }
-      unlistedMembers.remove(name);
+      unlisted.remove(name);
     }
-    if (!unlistedMembers.isEmpty()) {
+    if (!unlisted.isEmpty()) {
       throw new DamagedArchiveException(
-          "SHA256SUMS doesn't list " + String.join(" and ", unlistedMembers));
+          "SHA256SUMS doesn't list " + String.join(" and ", unlisted));
     }
-    return unknownLines;
+    return ignoredLines;
   }
 }

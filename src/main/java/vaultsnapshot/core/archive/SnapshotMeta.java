@@ -12,10 +12,10 @@ import vaultsnapshot.core.text.Json;
  * @param id the server's name for the snapshot; a restore ignores it
  * @param index the index of the last Raft log entry in the snapshot, at least 1
  * @param term the Raft term of that entry, at least 1
- * @param nodes the host and port of each member of the cluster, for traffic between nodes
+ * @param addresses the host and port of each member of the cluster, for traffic between nodes
  */
 public record SnapshotMeta(
-    long version, String id, long index, long term, long stateSizeBytes, Set<String> nodes) {
+    long version, String id, long index, long term, long stateSizeBytes, Set<String> addresses) {
   /** The only version of the snapshot format that Vault and OpenBao have ever written. */
   static final long KNOWN_VERSION = 1;
 
@@ -25,7 +25,7 @@ public record SnapshotMeta(
             .orElseThrow(() -> new DamagedArchiveException("meta.json isn't a JSON object"));
     return new SnapshotMeta(
         requirePositiveNumber(json, "Version"),
-        Json.printableText(json, "ID")
+        Json.escapedText(json, "ID")
             .orElseThrow(() ->
                 new DamagedArchiveException(
                     "its metadata is invalid (ID in meta.json isn't a string)")),
@@ -37,7 +37,7 @@ public record SnapshotMeta(
 
   private static Set<String> parseNodeAddresses(JsonObject json) {
     return Json.objects(Json.objectOrEmpty(json, "Configuration"), "Servers").stream()
-        .flatMap(server -> Json.printableText(server, "Address").stream())
+        .flatMap(server -> Json.escapedText(server, "Address").stream())
         .collect(Collectors.toUnmodifiableSet());
   }
 

@@ -43,13 +43,13 @@ final class TarReader {
           ArchiveReader.SUMS_FILE,
           ArchiveReader.SEALED_SUMS_FILE);
 
-  private static final String END_MARKER_PART = "the tar end marker";
+  private static final String END_MARKER = "the tar end marker";
 
-  private final GzipContent content;
+  private final GzipReader content;
   private final Map<String, String> sha256ByMember = new LinkedHashMap<>();
   private Instant lastMemberTime = Instant.EPOCH;
 
-  TarReader(GzipContent content) {
+  TarReader(GzipReader content) {
     this.content = content;
   }
 
@@ -57,7 +57,7 @@ final class TarReader {
    * Skips unknown members and opens the next known one, which must be {@code name}. Read it to its
    * end, then call {@link #finishMember}.
    */
-  MemberContent open(String name) throws IOException {
+  TarMemberReader open(String name) throws IOException {
     content.setErrorLocation(name);
     TarHeader header =
         readNextKnownHeader(name)
@@ -72,7 +72,7 @@ final class TarReader {
       throw new DamagedArchiveException(name + " isn't a regular file");
     }
     lastMemberTime = header.time();
-    return new MemberContent(content, header.sizeBytes());
+    return new TarMemberReader(content, header.sizeBytes());
   }
 
   /** Returns when the last opened member was written, rounded to seconds. */
@@ -82,14 +82,14 @@ final class TarReader {
 
   /** Reads the next known member, which must be {@code name}, into memory. */
   byte[] readSmallMember(String name) throws IOException {
-    MemberContent member = open(name);
+    TarMemberReader member = open(name);
     byte[] bytes = readSmallMember(member, name);
     finishMember(member, name);
     return bytes;
   }
 
   /** Saves the member's hash and skips the zeros that fill its last block. */
-  void finishMember(MemberContent member, String name) throws IOException {
+  void finishMember(TarMemberReader member, String name) throws IOException {
     skipPadding(member, name);
     if (sha256ByMember.put(name, member.finishSha256()) != null) {
       throw new DamagedArchiveException("it contains the file '" + printableName(name) + "' twice");
@@ -101,11 +101,11 @@ final class TarReader {
 
   /** Reads the rest of the archive, which ends with at least two blocks of zeros. */
   void finish() throws IOException {
-    content.setErrorLocation(END_MARKER_PART);
-    Optional<TarHeader> duplicateHeader = readNextKnownHeader(END_MARKER_PART);
-    if (duplicateHeader.isPresent()) {
+    content.setErrorLocation(END_MARKER);
+    Optional<TarHeader> duplicate = readNextKnownHeader(END_MARKER);
+    if (duplicate.isPresent()) {
       throw new DamagedArchiveException(
-          "it contains the file '" + duplicateHeader.get().name() + "' twice");
+          "it contains the file '" + duplicate.get().name() + "' twice");
     }
     long zeroBytes = 0;
     do {
@@ -139,19 +139,19 @@ final class TarReader {
   }
 
   /** Skips unknown members. Returns nothing at the end of the archive. */
-  private Optional<TarHeader> readNextKnownHeader(String nextPart) throws IOException {
+  private Optional<TarHeader> readNextKnownHeader(String location) throws IOException {
     for (byte[] block = readBlock(); !TarHeader.isAllZeros(block); block = readBlock()) {
-      TarHeader header = TarHeader.parse(block, nextPart);
+      TarHeader header = TarHeader.parse(block, location);
       if (header.type() == TarHeader.TYPE_PAX) {
-        MemberContent paxRecords = new MemberContent(content, header.sizeBytes());
+        TarMemberReader paxRecords = new TarMemberReader(content, header.sizeBytes());
         byte[] bytes = readSmallMember(paxRecords, "the pax header");
         skipPadding(paxRecords, "the pax header");
-        header = withPaxRecords(TarHeader.parse(readBlock(), nextPart), bytes);
+        header = withPaxRecords(TarHeader.parse(readBlock(), location), bytes);
       }
       if (REQUIRED_MEMBERS.contains(header.name())) {
         return Optional.of(header);
       }
-      MemberContent unknownMember = new MemberContent(content, header.sizeBytes());
+      TarMemberReader unknownMember = new TarMemberReader(content, header.sizeBytes());
       unknownMember.skip(unknownMember.remaining());
       finishMember(unknownMember, header.name());
     }
@@ -162,12 +162,12 @@ final class TarReader {
       throws DamagedArchiveException {
     String name = header.name();
     long sizeBytes = header.sizeBytes();
-    Matcher recordMatcher = PAX_RECORD.matcher(new String(paxRecords, StandardCharsets.UTF_8));
-    while (recordMatcher.find()) {
-      if (recordMatcher.group(1).equals("path")) {
-        name = recordMatcher.group(2);
-      } else if (recordMatcher.group(1).equals("size")) {
-        sizeBytes = parsePaxSize(recordMatcher.group(2));
+    Matcher matcher = PAX_RECORD.matcher(new String(paxRecords, StandardCharsets.UTF_8));
+    while (matcher.find()) {
+      if (matcher.group(1).equals("path")) {
+        name = matcher.group(2);
+      } else if (matcher.group(1).equals("size")) {
+        sizeBytes = parsePaxSize(matcher.group(2));
       }
     }
     return new TarHeader(name, header.type(), sizeBytes, header.time());
@@ -181,7 +181,7 @@ final class TarReader {
     return Long.parseLong(digits);
   }
 
-  private static byte[] readSmallMember(MemberContent member, String name) throws IOException {
+  private static byte[] readSmallMember(TarMemberReader member, String name) throws IOException {
     if (member.sizeBytes() > MAX_SMALL_MEMBER_BYTES) {
       throw new DamagedArchiveException(
           "part of the archive is too large to restore (%s has %d bytes, but Vault accepts at most %d)"
@@ -190,7 +190,7 @@ final class TarReader {
     return member.read((int) member.sizeBytes());
   }
 
-  private void skipPadding(MemberContent member, String name) throws IOException {
+  private void skipPadding(TarMemberReader member, String name) throws IOException {
     byte[] padding = new byte[(int) (-member.sizeBytes() & (BLOCK_BYTES - 1))];
     content.readFully(padding);
     if (!TarHeader.isAllZeros(padding)) {

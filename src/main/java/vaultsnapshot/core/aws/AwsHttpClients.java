@@ -26,10 +26,10 @@ public final class AwsHttpClients {
     Environment environment = new Environment(variables, new InputProblems());
     ProxySettings httpProxy = ProxySettings.read(environment, "HTTP_PROXY");
     ProxySettings httpsProxy = ProxySettings.read(environment, "HTTPS_PROXY");
-    if (httpsProxy.proxy().isEmpty()) {
+    if (httpsProxy.proxyUrl().isEmpty()) {
       httpsProxy = httpProxy;
     }
-    if (httpsProxy.proxy().isEmpty()) {
+    if (httpsProxy.proxyUrl().isEmpty()) {
       // No variable is set. Keep the SDK's defaults, which also read Java's system properties.
       return Apache5HttpClient.builder();
     }

@@ -25,7 +25,7 @@ public final class NativeCrypto {
       // The provider's bundled library is for x86-64. The one for ARM is on the library path.
       System.setProperty("com.amazon.corretto.crypto.provider.useExternalLib", "true");
     }
-    Security.insertProviderAt(new WithoutKeyAgreement(AmazonCorrettoCryptoProvider.INSTANCE), 1);
+    Security.insertProviderAt(new FilteredProvider(AmazonCorrettoCryptoProvider.INSTANCE), 1);
   }
 
   /** Returns whether the provider is installed, and its native library works. */
@@ -47,7 +47,7 @@ public final class NativeCrypto {
    * Leaves TLS key agreement to the JDK. Java 27 asks for a "Generic" secret, which the provider's
    * ECDH rejects, and Lambda updates its Java without a deployment.
    */
-  private static final class WithoutKeyAgreement extends Provider {
+  private static final class FilteredProvider extends Provider {
     /** Digests, ciphers and MACs process bulk data. The others save CPU time in a cold start. */
     private static final Set<String> DELEGATED_SERVICE_TYPES =
         Set.of(
@@ -61,7 +61,7 @@ public final class NativeCrypto {
 
     private final Provider delegate;
 
-    WithoutKeyAgreement(Provider delegate) {
+    FilteredProvider(Provider delegate) {
       super(delegate.getName(), delegate.getVersionStr(), delegate.getInfo());
       this.delegate = delegate;
     }

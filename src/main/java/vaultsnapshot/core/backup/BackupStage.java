@@ -1,6 +1,6 @@
 package vaultsnapshot.core.backup;
 
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
 
 /** The stages of a backup. Receipts and logs have their labels, so don't rename them. */
 enum BackupStage {
@@ -37,6 +37,6 @@ enum BackupStage {
   RETENTION;
 
   String label() {
-    return RecordJson.jsonName(this);
+    return JsonMapper.kebabCase(this);
   }
 }

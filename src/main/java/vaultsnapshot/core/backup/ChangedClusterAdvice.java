@@ -2,7 +2,7 @@ package vaultsnapshot.core.backup;
 
 import java.util.Optional;
 import vaultsnapshot.core.s3.BucketObject;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.http.VaultException;
 
@@ -18,7 +18,7 @@ public final class ChangedClusterAdvice {
     if (refusal.canRetry() || otherClusterId.isEmpty()) {
       return Optional.empty();
     }
-    String otherId = Printable.escapeLine(otherClusterId.get());
+    String otherId = TerminalText.escapeLine(otherClusterId.get());
     return refusal
         .messageWithoutAdvice()
         .map(message ->

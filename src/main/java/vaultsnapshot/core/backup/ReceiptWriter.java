@@ -16,7 +16,7 @@ import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.vault.login.SessionEndResult;
 
 /** Writes the receipts of snapshots, and rebuilds lost ones. */
-record ReceiptWriter(RunContext run, RunState state, SnapshotName name) {
+record ReceiptWriter(BackupContext run, BackupState state, SnapshotName name) {
   /** Another run may have stored the snapshot just now, and may still be writing its receipt. */
   private static final Duration RECEIPT_POLL_INTERVAL = Duration.ofSeconds(1);
 
@@ -28,7 +28,7 @@ record ReceiptWriter(RunContext run, RunState state, SnapshotName name) {
         Receipt.of(
             name,
             snapshot.bucketObject(),
-            snapshot.content(),
+            snapshot.verified(),
             state.attempts(),
             state.sessionEndResult().flatMap(ReceiptWriter::tokenRevoked),
             state.stageTimer().durations());
@@ -37,8 +37,8 @@ record ReceiptWriter(RunContext run, RunState state, SnapshotName name) {
   }
 
   /** Returns the receipt's field, which is absent if there was no token to revoke. */
-  private static Optional<Boolean> tokenRevoked(SessionEndResult revocation) {
-    return switch (revocation) {
+  private static Optional<Boolean> tokenRevoked(SessionEndResult result) {
+    return switch (result) {
       case SessionEndResult.Revoked _ -> Optional.of(true);
       case SessionEndResult.Failed _ -> Optional.of(false);
       case SessionEndResult.NotNeeded _, SessionEndResult.NotRenewed _ -> Optional.empty();
@@ -48,7 +48,7 @@ record ReceiptWriter(RunContext run, RunState state, SnapshotName name) {
   /** Returns the receipt that an earlier run wrote. If there is none, rebuilds and writes it. */
   Receipt findOrRebuild() throws IOException, InterruptedException {
     for (int waitCount = 0; ; waitCount++) {
-      Optional<Receipt> receipt = run.catalog().findReceipt(name);
+      Optional<Receipt> receipt = run.catalog().readReceipt(name);
       if (receipt.isPresent()) {
         return receipt.get().withStatus(ReceiptStatus.ALREADY_STORED);
       }
@@ -67,7 +67,7 @@ record ReceiptWriter(RunContext run, RunState state, SnapshotName name) {
     } catch (BucketException failure) {
       try {
         Optional<String> storedSha256 =
-            catalog.findReceipt(name).map(storedReceipt -> storedReceipt.object().sha256());
+            catalog.readReceipt(name).map(stored -> stored.object().sha256());
         if (storedSha256.equals(Optional.of(receipt.object().sha256()))) {
           return;
         }
@@ -79,7 +79,7 @@ record ReceiptWriter(RunContext run, RunState state, SnapshotName name) {
   }
 
   private ExplainedException deletedSnapshotError() {
-    state.recordOutcome(RunState.StorageOutcome.UNUSABLE);
+    state.recordOutcome(BackupState.StorageOutcome.EXISTING_UNUSABLE);
     return new ExplainedException(
         "This event repeats an earlier backup, whose snapshot %s has just been deleted from S3. To take a new backup, run 'vault-snapshot backup'."
             .formatted(name.key()));
@@ -87,17 +87,15 @@ record ReceiptWriter(RunContext run, RunState state, SnapshotName name) {
 
   private Receipt rebuild() throws IOException, InterruptedException {
     SnapshotCatalog catalog = run.catalog();
-    BucketObject objectVersion = catalog.find(name).orElseThrow(() -> deletedSnapshotError());
+    BucketObject object = catalog.head(name).orElseThrow(() -> deletedSnapshotError());
     ProgressListener listener = run.dependencies().progressListener();
-    LongConsumer onBytes =
-        listener.forStage(BackupStage.READ_BACK.label(), objectVersion.sizeBytes());
+    LongConsumer onBytes = listener.forStage(BackupStage.READ_BACK.label(), object.sizeBytes());
     StageTimer timer = state.stageTimer();
     VerifiedSnapshot snapshot;
     try {
-      snapshot =
-          timer.callStage(BackupStage.READ_BACK, () -> catalog.verify(objectVersion, onBytes));
+      snapshot = timer.time(BackupStage.READ_BACK, () -> catalog.verify(object, onBytes));
     } catch (DamagedArchiveException damaged) {
-      state.recordOutcome(RunState.StorageOutcome.UNUSABLE);
+      state.recordOutcome(BackupState.StorageOutcome.EXISTING_UNUSABLE);
       throw new ExplainedException(
           "An earlier attempt at this backup left an unusable snapshot in S3. %s: %s. Delete that snapshot, then invoke the function with {} to take a new one. Later backups aren't affected"
               .formatted(name.key(), damaged.getMessage()),
@@ -106,7 +104,7 @@ record ReceiptWriter(RunContext run, RunState state, SnapshotName name) {
     Receipt receipt =
         Receipt.of(
             name,
-            objectVersion,
+            object,
             snapshot,
             /* attempts= */ 1,
             /* tokenRevoked= */ Optional.empty(),

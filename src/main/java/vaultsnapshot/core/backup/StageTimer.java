@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.tasks.IoRunnable;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.telemetry.Log;
 
 /** Times and logs the stages of one backup. A stage can contain another. */
@@ -18,7 +18,7 @@ final class StageTimer {
   private final InstantSource clock;
   private final Log log;
   private final Map<String, Duration> durations = new LinkedHashMap<>();
-  private BackupStage currentStage = BackupStage.START;
+  private BackupStage stageToReport = BackupStage.START;
 
   /** The innermost stage that is running; empty between stages. */
   private Optional<BackupStage> runningStage = Optional.empty();
@@ -28,14 +28,14 @@ final class StageTimer {
     this.log = log;
   }
 
-  <T> T callStage(BackupStage newStage, Task<T> task) throws IOException, InterruptedException {
+  <T> T time(BackupStage newStage, IoSupplier<T> task) throws IOException, InterruptedException {
     Optional<BackupStage> outerStage = runningStage;
     runningStage = Optional.of(newStage);
-    currentStage = newStage;
+    stageToReport = newStage;
     Instant start = clock.instant();
     T result;
     try {
-      result = task.run();
+      result = task.get();
     } finally {
       runningStage = outerStage;
     }
@@ -43,8 +43,9 @@ final class StageTimer {
     return result;
   }
 
-  void runStage(BackupStage newStage, IoRunnable action) throws IOException, InterruptedException {
-    callStage(
+  void timeAction(BackupStage newStage, IoRunnable action)
+      throws IOException, InterruptedException {
+    time(
         newStage,
         () -> {
           action.run();
@@ -53,7 +54,7 @@ final class StageTimer {
   }
 
   private void complete(BackupStage completedStage, Instant start) {
-    currentStage = runningStage.orElse(completedStage);
+    stageToReport = runningStage.orElse(completedStage);
     Duration duration = Duration.between(start, clock.instant());
     durations.merge(completedStage.label(), duration, Duration::plus);
     log.info(
@@ -63,8 +64,8 @@ final class StageTimer {
   }
 
   /** Returns the stage that is running, or the stage that failed. */
-  BackupStage currentStage() {
-    return currentStage;
+  BackupStage stageToReport() {
+    return stageToReport;
   }
 
   /** Returns the total time of each stage's successful runs, in order of first completion. */

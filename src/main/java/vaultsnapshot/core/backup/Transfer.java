@@ -16,10 +16,10 @@ import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.s3.SnapshotUpload;
 import vaultsnapshot.core.s3.UnclearCommitException;
 import vaultsnapshot.core.secret.Login;
-import vaultsnapshot.core.stream.CopyingInputStream;
 import vaultsnapshot.core.stream.ProgressInputStream;
-import vaultsnapshot.core.stream.StagedFile;
-import vaultsnapshot.core.tasks.BoundedCall;
+import vaultsnapshot.core.stream.TeeInputStream;
+import vaultsnapshot.core.stream.TempFile;
+import vaultsnapshot.core.tasks.DeadlineCall;
 import vaultsnapshot.core.vault.SnapshotDownload;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
@@ -36,8 +36,8 @@ import vaultsnapshot.core.vault.login.VaultToken;
  * <p>The Vault token is revoked afterwards, or before the upload if {@code STAGING} is {@code tmp}.
  */
 final class Transfer {
-  private final RunContext run;
-  private final RunState state;
+  private final BackupContext run;
+  private final BackupState state;
   private final StageTimer stageTimer;
   private final VaultClient vault;
   private final Login login;
@@ -51,8 +51,8 @@ final class Transfer {
 
   /** Creates a transfer, to be run once. {@code previousSnapshot} is the bucket's newest. */
   Transfer(
-      RunContext run,
-      RunState state,
+      BackupContext run,
+      BackupState state,
       VaultClient vault,
       Login login,
       Optional<BucketObject> previousSnapshot) {
@@ -81,37 +81,37 @@ final class Transfer {
     try (Download download = startDownload();
         SnapshotUpload upload = startUpload(download)) {
       VerifiedSnapshot snapshot =
-          callStageWithDeadline(
+          timeWithDeadline(
               BackupStage.TRANSFER,
               () -> verifyAndUpload(download, upload),
               download.body()::abort);
-      download.node().requireFresh(snapshot.meta().index());
+      download.node().requireFreshIndex(snapshot.meta().index());
       return commit(upload, snapshot);
     }
   }
 
   private VerifiedSnapshot verifyAndUpload(Download download, SnapshotUpload upload)
       throws IOException, InterruptedException {
-    VerifiedSnapshot verifiedSnapshot =
-        ArchiveVerifier.verify(new CopyingInputStream(bodyWithProgress(download), upload));
+    VerifiedSnapshot verified =
+        ArchiveVerifier.verify(new TeeInputStream(bodyWithProgress(download), upload));
     upload.sendRemainingParts();
-    return verifiedSnapshot;
+    return verified;
   }
 
   /** Downloads the snapshot to a file first. If the upload fails, only the upload is repeated. */
   private CommittedSnapshot transferThroughFile() throws IOException, InterruptedException {
-    try (StagedFile file = StagedFile.createIn(run.dependencies().temporaryDirectory())) {
-      StagedSnapshot stagedSnapshot = state.runWithRetries(() -> downloadTo(file));
-      stageTimer.runStage(BackupStage.REVOKE, this::endSession);
-      return state.runWithRetries(() -> uploadFile(stagedSnapshot));
+    try (TempFile file = TempFile.createIn(run.dependencies().temporaryDirectory())) {
+      StagedSnapshot staged = state.runWithRetries(() -> downloadTo(file));
+      stageTimer.timeAction(BackupStage.REVOKE, this::endSession);
+      return state.runWithRetries(() -> uploadFile(staged));
     }
   }
 
-  private StagedSnapshot downloadTo(StagedFile file) throws IOException, InterruptedException {
+  private StagedSnapshot downloadTo(TempFile file) throws IOException, InterruptedException {
     file.clear();
     Download download = startDownload();
     try (download) {
-      callStageWithDeadline(
+      timeWithDeadline(
           BackupStage.DOWNLOAD,
           () -> bodyWithProgress(download).transferTo(file),
           download.body()::abort);
@@ -119,26 +119,24 @@ final class Transfer {
     // Verify only after the download. Doing both at once would slow the download, and keep Vault
     // busy for longer.
     VerifiedSnapshot snapshot =
-        callStageWithDeadline(
-            BackupStage.VERIFY, () -> ArchiveVerifier.verify(file.open()), () -> {});
-    download.node().requireFresh(snapshot.meta().index());
+        timeWithDeadline(BackupStage.VERIFY, () -> ArchiveVerifier.verify(file.open()), () -> {});
+    download.node().requireFreshIndex(snapshot.meta().index());
     return new StagedSnapshot(file, snapshot, download);
   }
 
-  private CommittedSnapshot uploadFile(StagedSnapshot stagedSnapshot)
+  private CommittedSnapshot uploadFile(StagedSnapshot staged)
       throws IOException, InterruptedException {
-    try (SnapshotUpload upload = startUpload(stagedSnapshot.download())) {
-      callStageWithDeadline(
-          BackupStage.UPLOAD, () -> sendFileParts(stagedSnapshot, upload), () -> {});
-      return commit(upload, stagedSnapshot.content());
+    try (SnapshotUpload upload = startUpload(staged.download())) {
+      timeWithDeadline(BackupStage.UPLOAD, () -> sendFileParts(staged, upload), () -> {});
+      return commit(upload, staged.verified());
     }
   }
 
   /** Returns the number of bytes uploaded. */
-  private long sendFileParts(StagedSnapshot stagedSnapshot, SnapshotUpload upload)
+  private long sendFileParts(StagedSnapshot staged, SnapshotUpload upload)
       throws IOException, InterruptedException {
-    Optional<Long> sizeBytes = Optional.of(stagedSnapshot.content().sizeBytes());
-    long uploadedBytes = withProgress(stagedSnapshot.file().open(), sizeBytes).transferTo(upload);
+    Optional<Long> sizeBytes = Optional.of(staged.verified().sizeBytes());
+    long uploadedBytes = withProgress(staged.file().open(), sizeBytes).transferTo(upload);
     upload.sendRemainingParts();
     return uploadedBytes;
   }
@@ -149,9 +147,9 @@ final class Transfer {
       return;
     }
     BackupWarnings warnings = new BackupWarnings(run.dependencies().log());
-    SessionEndResult sessionEndResult = session.get().withDeadline(run.revocationDeadline()).end();
-    state.recordSessionEnd(sessionEndResult);
-    switch (sessionEndResult) {
+    SessionEndResult result = session.get().withDeadline(run.revocationDeadline()).revokeOrRenew();
+    state.recordSessionEnd(result);
+    switch (result) {
       case SessionEndResult.Revoked _, SessionEndResult.NotNeeded _ -> {}
       case SessionEndResult.Failed failed -> warnings.warnTokenNotRevoked(failed.reason());
       case SessionEndResult.NotRenewed notRenewed ->
@@ -161,18 +159,16 @@ final class Transfer {
   }
 
   private Download startDownload() throws IOException, InterruptedException {
-    ActiveNode foundNode =
-        stageTimer.callStage(BackupStage.ACTIVE_NODE, () -> run.findActiveNode(vault));
+    ActiveNode found = stageTimer.time(BackupStage.ACTIVE_NODE, () -> run.findActiveNode(vault));
     VaultSession openSession =
-        stageTimer.callStage(
+        stageTimer.time(
             BackupStage.LOGIN,
-            () -> session.isPresent() ? session.get().withNode(foundNode) : logIn(foundNode));
+            () -> session.isPresent() ? session.get().withNode(found) : logIn(found));
     session = Optional.of(openSession);
-    ActiveNode node =
-        stageTimer.callStage(BackupStage.RAFT_INDEX, () -> vault.requireStillActive(foundNode));
+    ActiveNode node = stageTimer.time(BackupStage.RAFT_INDEX, () -> vault.recheckActiveNode(found));
     Instant takenAt = run.now();
     SnapshotDownload body =
-        stageTimer.callStage(BackupStage.SNAPSHOT_REQUEST, () -> requestSnapshot(openSession));
+        stageTimer.time(BackupStage.SNAPSHOT_REQUEST, () -> requestSnapshot(openSession));
     return new Download(body, node.withAddress(body.nodeAddress()), takenAt);
   }
 
@@ -191,7 +187,7 @@ final class Transfer {
       return openSession.startDownload();
     } catch (VaultException.PermissionDenied denied) {
       // A stored token needs no login, so this is the first request that can refuse it.
-      throw openSession.token().kind() == VaultToken.Kind.FROM_SECRET
+      throw openSession.token().kind() == VaultToken.Kind.STORED
           ? ChangedClusterAdvice.explainIfClusterChanged(
                   denied, openSession.node(), previousSnapshot)
               .orElse(denied)
@@ -200,7 +196,7 @@ final class Transfer {
   }
 
   private SnapshotUpload startUpload(Download download) throws IOException, InterruptedException {
-    Optional<RetentionDays> retentionDays = run.storage().retentionDays();
+    Optional<RetentionDays> retentionDays = run.s3Settings().retentionDays();
     Map<String, String> metadata =
         ObjectMetadata.forNewSnapshot(
             run.requestId(),
@@ -223,25 +219,25 @@ final class Transfer {
   private CommittedSnapshot commit(SnapshotUpload upload, VerifiedSnapshot snapshot)
       throws IOException, InterruptedException {
     try {
-      BucketObject bucketObject =
-          stageTimer.callStage(
+      BucketObject object =
+          stageTimer.time(
               BackupStage.COMMIT,
               () -> upload.commit(snapshot.sizeBytes(), snapshot.crc32c(), run.deadline()));
-      state.recordOutcome(RunState.StorageOutcome.COMMITTED);
-      return new CommittedSnapshot(snapshot, bucketObject);
+      state.recordOutcome(BackupState.StorageOutcome.COMMITTED);
+      return new CommittedSnapshot(snapshot, object);
     } catch (UnclearCommitException | InterruptedException unclearOutcome) {
-      state.recordOutcome(RunState.StorageOutcome.UNCLEAR);
+      state.recordOutcome(BackupState.StorageOutcome.COMMIT_UNKNOWN);
       throw unclearOutcome;
     }
   }
 
   /** Runs a stage. At the run's deadline, calls {@code abort} to unblock a read, and fails. */
-  private <T> T callStageWithDeadline(BackupStage stage, Callable<T> call, Runnable abort)
+  private <T> T timeWithDeadline(BackupStage stage, Callable<T> call, Runnable abort)
       throws IOException, InterruptedException {
     try {
-      return stageTimer.callStage(stage, () -> BoundedCall.run(call, run.deadline(), abort));
+      return stageTimer.time(stage, () -> DeadlineCall.run(call, run.deadline(), abort));
     } catch (DamagedArchiveException damaged) {
-      throw damaged.withDownloadHint();
+      throw damaged.withSealHint();
     }
   }
 
@@ -251,7 +247,7 @@ final class Transfer {
 
   /** Reports the reads as progress of the current stage, so call this within that stage. */
   private InputStream withProgress(InputStream stream, Optional<Long> sizeBytes) {
-    String stage = stageTimer.currentStage().label();
+    String stage = stageTimer.stageToReport().label();
     ProgressListener listener = run.dependencies().progressListener();
     return new ProgressInputStream(stream, bytes -> listener.onProgress(stage, bytes, sizeBytes));
   }
@@ -266,5 +262,5 @@ final class Transfer {
   }
 
   /** A verified snapshot in a temporary file. The closed download supplies its metadata. */
-  private record StagedSnapshot(StagedFile file, VerifiedSnapshot content, Download download) {}
+  private record StagedSnapshot(TempFile file, VerifiedSnapshot verified, Download download) {}
 }

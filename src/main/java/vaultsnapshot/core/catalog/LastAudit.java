@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
 
 /**
  * The result of the latest backup audit: those fields of its JSON record in S3 that the CLI reads.
@@ -52,7 +52,7 @@ public record LastAudit(
     String key = keys.getLast();
     String text = catalog.bucket().readText(key, MAX_BYTES).orElse("");
     try {
-      return Optional.of(RecordJson.read(Json.parseObject(text).orElseThrow(), LastAudit.class));
+      return Optional.of(JsonMapper.read(Json.parseObject(text).orElseThrow(), LastAudit.class));
     } catch (RuntimeException unreadable) { // The exception depends on the field's type.
       throw new ExplainedException(
           "The backup audit's result file %s is damaged. Audits still run and alert, but save no result until this file is seven days old. If this error repeats and you don't want to wait, delete the file."
@@ -62,7 +62,7 @@ public record LastAudit(
   }
 
   /** Returns whether a defect still holds after a later read has failed. */
-  public static boolean isPermanentDefect(String defect) {
+  public static boolean outlastsFailedRead(String defect) {
     return isDamage(defect) || defect.startsWith(StoredSnapshotCheck.MOVED_MESSAGE_PREFIX);
   }
 
@@ -77,7 +77,7 @@ public record LastAudit(
   }
 
   /** Returns a short reason if the audit found this snapshot damaged, moved or unreadable. */
-  public Optional<String> summarizeDefectOf(ListedSnapshot snapshot) {
+  public Optional<String> findDefectOf(ListedSnapshot snapshot) {
     for (SnapshotVerdict verdict : snapshots) {
       if (verdict.key().equals(snapshot.name().key())
           && verdict.storedAt().equals(snapshot.storedAt())) {

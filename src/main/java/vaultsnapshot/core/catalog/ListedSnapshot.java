@@ -20,7 +20,7 @@ public record ListedSnapshot(
   /** Returns true if the listing alone proves that the snapshot was taken before {@code time}. */
   public boolean wasCertainlyTakenBefore(Instant time) {
     return storedAt.plus(EventReader.FUTURE_TOLERANCE).isBefore(time)
-        || name.scheduledAt().plus(EventReader.MAX_EVENT_AGE).isBefore(time);
+        || name.timestamp().plus(EventReader.MAX_EVENT_AGE).isBefore(time);
   }
 
   /**
@@ -28,6 +28,6 @@ public record ListedSnapshot(
    * never happens in a normal backup, but a wrong clock or a manual copy can cause it.
    */
   public boolean isMisdated() {
-    return name.scheduledAt().isAfter(storedAt.plus(EventReader.FUTURE_TOLERANCE));
+    return name.timestamp().isAfter(storedAt.plus(EventReader.FUTURE_TOLERANCE));
   }
 }

@@ -10,7 +10,7 @@ import vaultsnapshot.core.aws.NativeCrypto;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.config.Version;
 import vaultsnapshot.core.s3.BucketObject;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 
 /**
@@ -60,18 +60,18 @@ public final class ObjectMetadata {
     metadata.put(KEY_SHARES, Integer.toString(node.keyShares()));
     metadata.put(KEY_THRESHOLD, Integer.toString(node.keyThreshold()));
     metadata.put(ACTIVE_NODE, node.address().toString());
-    metadata.put(APPLIED_INDEX, Long.toString(node.raftAppliedIndex()));
+    metadata.put(APPLIED_INDEX, Long.toString(node.highestRaftIndex()));
     metadata.put(TAKEN_AT, takenAt.toString());
     if (previousSnapshot.isPresent()) {
       BucketObject previous = previousSnapshot.get();
       metadata.put(PREVIOUS_KEY, previous.key());
       describeClusterChange(
-              previous, Optional.of(node.clusterId()), Optional.of(node.raftAppliedIndex()))
+              previous, Optional.of(node.clusterId()), Optional.of(node.highestRaftIndex()))
           .ifPresent(reason -> metadata.put(CLUSTER_CHANGE, reason));
     }
     metadata.put(CRYPTO_PROVIDER, NativeCrypto.describeProvider());
     metadata.put(TOOL_VERSION, Version.NUMBER);
-    metadata.put(TAKEN_BY, RecordJson.jsonName(takenBy));
+    metadata.put(TAKEN_BY, JsonMapper.kebabCase(takenBy));
     days.ifPresent(retention -> metadata.put(RETENTION_DAYS, retention.text()));
     // Drop empty values, because S3 doesn't store them. The version is empty if Vault hides it.
     metadata.values().removeIf(String::isEmpty);
@@ -80,7 +80,7 @@ public final class ObjectMetadata {
 
   /** Returns empty for snapshots of releases up to 0.10, which didn't record what took them. */
   static Optional<Boolean> isFromFunction(BucketObject object) {
-    return text(object, TAKEN_BY).map(RecordJson.jsonName(TakenBy.FUNCTION)::equals);
+    return text(object, TAKEN_BY).map(JsonMapper.kebabCase(TakenBy.FUNCTION)::equals);
   }
 
   /** Returns the retention settings of the function that stored the snapshot, if it had any. */
@@ -129,7 +129,7 @@ public final class ObjectMetadata {
    * delivers some events late.
    */
   public static Instant takenAt(SnapshotName name, BucketObject object) {
-    return takenAt(object).orElse(name.scheduledAt()).truncatedTo(ChronoUnit.SECONDS);
+    return takenAt(object).orElse(name.timestamp()).truncatedTo(ChronoUnit.SECONDS);
   }
 
   /** Returns when the download of the snapshot began; empty if another program stored it. */
@@ -155,12 +155,12 @@ public final class ObjectMetadata {
    * index, so it isn't detected.
    */
   private static Optional<String> describeClusterChange(
-      BucketObject earlierSnapshot, Optional<String> id, Optional<Long> index) {
-    Optional<String> oldId = earlierSnapshot.clusterId();
+      BucketObject earlier, Optional<String> id, Optional<Long> index) {
+    Optional<String> oldId = earlier.clusterId();
     if (oldId.isPresent() && id.isPresent() && !oldId.equals(id)) {
       return Optional.of("The cluster ID changed from " + oldId.get() + " to " + id.get());
     }
-    Optional<Long> oldIndex = longValue(earlierSnapshot, APPLIED_INDEX);
+    Optional<Long> oldIndex = longValue(earlier, APPLIED_INDEX);
     if (oldIndex.isPresent() && index.isPresent() && oldIndex.get() > index.get()) {
       return Optional.of("The Raft index decreased from " + oldIndex.get() + " to " + index.get());
     }

@@ -17,7 +17,7 @@ import vaultsnapshot.core.config.Version;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
 
 /**
  * Describes a stored snapshot. The backup function stores the receipt as JSON next to the snapshot,
@@ -122,47 +122,47 @@ public record Receipt(
    */
   public static Receipt of(
       SnapshotName name,
-      BucketObject bucketObject,
+      BucketObject stored,
       VerifiedSnapshot snapshot,
       int attempts,
       Optional<Boolean> tokenRevoked,
       Map<String, Duration> durations) {
     return new Receipt(
         ReceiptStatus.STORED,
-        ObjectMetadata.text(bucketObject, ObjectMetadata.TOOL_VERSION).orElse(Version.NUMBER),
+        ObjectMetadata.text(stored, ObjectMetadata.TOOL_VERSION).orElse(Version.NUMBER),
         new Run(
-            name.scheduledAt(),
-            ObjectMetadata.takenAt(bucketObject),
+            name.timestamp(),
+            ObjectMetadata.takenAt(stored),
             attempts,
             tokenRevoked,
-            ObjectMetadata.text(bucketObject, ObjectMetadata.CRYPTO_PROVIDER)
+            ObjectMetadata.text(stored, ObjectMetadata.CRYPTO_PROVIDER)
                 .orElseGet(NativeCrypto::describeProvider),
             durations),
         new Cluster(
             name.cluster(),
-            bucketObject.clusterId(),
-            ObjectMetadata.text(bucketObject, ObjectMetadata.VAULT_VERSION),
-            ObjectMetadata.text(bucketObject, ObjectMetadata.SEAL_TYPE),
-            ObjectMetadata.intValue(bucketObject, ObjectMetadata.KEY_SHARES),
-            ObjectMetadata.intValue(bucketObject, ObjectMetadata.KEY_THRESHOLD),
-            ObjectMetadata.text(bucketObject, ObjectMetadata.ACTIVE_NODE)),
+            stored.clusterId(),
+            ObjectMetadata.text(stored, ObjectMetadata.VAULT_VERSION),
+            ObjectMetadata.text(stored, ObjectMetadata.SEAL_TYPE),
+            ObjectMetadata.intValue(stored, ObjectMetadata.KEY_SHARES),
+            ObjectMetadata.intValue(stored, ObjectMetadata.KEY_THRESHOLD),
+            ObjectMetadata.text(stored, ObjectMetadata.ACTIVE_NODE)),
         new StoredObject(
-            bucketObject.bucket(),
-            bucketObject.key(),
-            bucketObject.versionId(),
+            stored.bucket(),
+            stored.key(),
+            stored.versionId(),
             snapshot.sizeBytes(),
             snapshot.sha256(),
             snapshot.crc32c()),
         new Content(
             snapshot.meta().index(),
             snapshot.meta().term(),
-            ObjectMetadata.longValue(bucketObject, ObjectMetadata.APPLIED_INDEX)
+            ObjectMetadata.longValue(stored, ObjectMetadata.APPLIED_INDEX)
                 .map(appliedIndex -> snapshot.meta().index() >= appliedIndex),
             snapshot.entryCount(),
             Optional.of(snapshot.longLivedSize()),
             snapshot.unknownContent()),
-        ObjectMetadata.text(bucketObject, ObjectMetadata.PREVIOUS_KEY),
-        ObjectMetadata.text(bucketObject, ObjectMetadata.CLUSTER_CHANGE));
+        ObjectMetadata.text(stored, ObjectMetadata.PREVIOUS_KEY),
+        ObjectMetadata.text(stored, ObjectMetadata.CLUSTER_CHANGE));
   }
 
   public Receipt withStatus(ReceiptStatus newStatus) {
@@ -176,11 +176,11 @@ public record Receipt(
    */
   public long sizeDropPercent(Receipt previous) {
     if (content.lasting.isPresent() && previous.content.lasting.isPresent()) {
-      LongLivedSize previousSize = previous.content.lasting.get();
-      LongLivedSize currentSize = content.lasting.get();
+      LongLivedSize before = previous.content.lasting.get();
+      LongLivedSize after = content.lasting.get();
       return Math.max(
-          dropPercent(previousSize.bytes(), currentSize.bytes()),
-          dropPercent(previousSize.entries(), currentSize.entries()));
+          dropPercent(before.bytes(), after.bytes()),
+          dropPercent(before.entries(), after.entries()));
     }
     return Math.max(
         sizeDropPercent(previous.object.sizeBytes),
@@ -192,16 +192,14 @@ public record Receipt(
   }
 
   /** Rounds up, so that a drop slightly above the alarm's threshold still triggers the alarm. */
-  private static long dropPercent(long previousSize, long currentSize) {
-    return currentSize >= previousSize
-        ? 0
-        : Math.ceilDiv((previousSize - currentSize) * 100, previousSize);
+  private static long dropPercent(long before, long after) {
+    return after >= before ? 0 : Math.ceilDiv((before - after) * 100, before);
   }
 
   /** Puts the status, location and size first, because people look for them first. */
   public String toJson() {
     JsonObject json = new JsonObject();
-    for (Map.Entry<String, JsonElement> field : RecordJson.toObject(this).entrySet()) {
+    for (Map.Entry<String, JsonElement> field : JsonMapper.toObject(this).entrySet()) {
       if (field.getValue() instanceof JsonObject part) {
         part.entrySet().forEach(each -> json.add(each.getKey(), each.getValue()));
       } else {
@@ -213,7 +211,7 @@ public record Receipt(
       orderedJson.add(name, json.remove(name));
     }
     json.asMap().forEach(orderedJson::add);
-    return RecordJson.format(orderedJson);
+    return JsonMapper.format(orderedJson);
   }
 
   /** Parses a receipt, and ignores unknown fields. Error messages name {@code receiptKey}. */
@@ -227,7 +225,7 @@ public record Receipt(
       nestedJson.add(part, json);
     }
     try {
-      return RecordJson.read(nestedJson, Receipt.class);
+      return JsonMapper.read(nestedJson, Receipt.class);
     } catch (RuntimeException unreadable) { // The exception depends on the field's type.
       throw invalidReceiptError(receiptKey, "is damaged: " + unreadable.getMessage());
     }

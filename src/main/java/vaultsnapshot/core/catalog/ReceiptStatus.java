@@ -1,6 +1,6 @@
 package vaultsnapshot.core.catalog;
 
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
 
 /** The result of a successful backup run. */
 public enum ReceiptStatus {
@@ -11,6 +11,6 @@ public enum ReceiptStatus {
 
   /** Returns the status as in the JSON, such as {@code already-stored}. */
   public String label() {
-    return RecordJson.jsonName(this);
+    return JsonMapper.kebabCase(this);
   }
 }

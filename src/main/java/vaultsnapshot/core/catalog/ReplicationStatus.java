@@ -45,14 +45,13 @@ public record ReplicationStatus(String replica, Instant expectedSince, State sta
   private static State findState(
       SnapshotCatalog catalog, SnapshotListing listing, Instant expectedSince, Instant now)
       throws IOException, InterruptedException {
-    Optional<ListedSnapshot> snapshotPastMaxDelay =
+    Optional<ListedSnapshot> oldEnough =
         listing.snapshots().stream()
             .filter(snapshot -> !snapshot.storedAt().plus(MAX_DELAY).isAfter(now))
             .findFirst();
-    if (snapshotPastMaxDelay.isPresent()) {
-      State state = stateOf(catalog, snapshotPastMaxDelay.get());
-      if (state != State.STOPPED
-          || !snapshotPastMaxDelay.get().storedAt().isBefore(expectedSince)) {
+    if (oldEnough.isPresent()) {
+      State state = readStateIfLate(catalog, oldEnough.get());
+      if (state != State.STOPPED || !oldEnough.get().storedAt().isBefore(expectedSince)) {
         return state;
       }
     }
@@ -61,13 +60,13 @@ public record ReplicationStatus(String replica, Instant expectedSince, State sta
     if (listing.snapshots().isEmpty()) {
       return State.WAITING;
     }
-    State newestState = stateOf(catalog, listing.snapshots().getFirst());
+    State newestState = readStateIfLate(catalog, listing.snapshots().getFirst());
     return newestState == State.OK || newestState == State.FAILED ? newestState : State.WAITING;
   }
 
-  private static State stateOf(SnapshotCatalog catalog, ListedSnapshot snapshot)
+  private static State readStateIfLate(SnapshotCatalog catalog, ListedSnapshot snapshot)
       throws IOException, InterruptedException {
-    Optional<BucketObject> object = catalog.find(snapshot.name());
+    Optional<BucketObject> object = catalog.head(snapshot.name());
     return switch (object.flatMap(BucketObject::replicationStatus).orElse("")) {
       // S3's API reference has both spellings.
       case "COMPLETED", "COMPLETE" -> State.OK;

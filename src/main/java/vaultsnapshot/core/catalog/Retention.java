@@ -44,7 +44,7 @@ public final class Retention {
       return new RetentionPeriod(snapshot, Optional.of(tier), end, /* isLongTerm= */ false);
     }
 
-    public SnapshotName name() {
+    public SnapshotName snapshotName() {
       return snapshot.name();
     }
 
@@ -65,12 +65,12 @@ public final class Retention {
      * tag's lifecycle rule applies as soon as the tag is set, because by then the snapshot is at
      * least as old as the rule's expiration days.
      */
-    public String expiryTag() {
-      return (name().isManual() ? RetentionTier.MANUAL : RetentionTier.HOURLY).tagValue();
+    public String deletionTag() {
+      return (snapshotName().isManual() ? RetentionTier.MANUAL : RetentionTier.HOURLY).tagValue();
     }
 
-    public boolean isExpiredByTag(Optional<String> tag) {
-      return tag.equals(Optional.of(expiryTag()));
+    public boolean isDeletionTag(Optional<String> tag) {
+      return tag.equals(Optional.of(deletionTag()));
     }
   }
 
@@ -107,10 +107,9 @@ public final class Retention {
           periods.add(
               snapshot.name().isPreRestoreBackup() ? period.extendedToLongestTier(days) : period);
         } else {
-          LocalDate previousSnapshotDay =
-              i == 0 ? LocalDate.MIN : scheduledDay(oldestFirst.get(i - 1), 0);
+          LocalDate previousDay = i == 0 ? LocalDate.MIN : scheduledDay(oldestFirst.get(i - 1), 0);
           ListedSnapshot next = oldestFirst.get(Math.min(i + 1, oldestFirst.size() - 1));
-          periods.add(periodOfScheduled(previousSnapshotDay, snapshot, next, days));
+          periods.add(periodOfScheduled(previousDay, snapshot, next, days));
         }
       }
     }
@@ -119,25 +118,21 @@ public final class Retention {
 
   /** Returns the longest period among the tiers that a scheduled snapshot qualifies for. */
   private static RetentionPeriod periodOfScheduled(
-      LocalDate previousSnapshotDay,
-      ListedSnapshot snapshot,
-      ListedSnapshot nextSnapshot,
-      RetentionDays days) {
+      LocalDate previousDay, ListedSnapshot snapshot, ListedSnapshot next, RetentionDays days) {
     // Count the hourly tier's period from when the next snapshot was stored, because until then
     // this snapshot was the latest backup.
-    RetentionPeriod hourlyPeriod =
-        RetentionPeriod.startingAt(snapshot, RetentionTier.HOURLY, nextSnapshot.storedAt(), days);
-    List<RetentionPeriod> longTermPeriods =
+    RetentionPeriod hourly =
+        RetentionPeriod.startingAt(snapshot, RetentionTier.HOURLY, next.storedAt(), days);
+    List<RetentionPeriod> longTerm =
         Stream.of(RetentionTier.DAILY, RetentionTier.WEEKLY, RetentionTier.MONTHLY)
             .flatMap(tier ->
-                periodStartInTier(tier, previousSnapshotDay, snapshot, nextSnapshot).stream()
+                retentionStartIn(tier, previousDay, snapshot, next).stream()
                     .map(start -> RetentionPeriod.startingAt(snapshot, tier, start, days)))
             .toList();
-    RetentionPeriod longestPeriod =
-        longTermPeriods.stream()
-            .reduce(hourlyPeriod, (one, other) -> other.end().isBefore(one.end()) ? one : other);
-    return new RetentionPeriod(
-        snapshot, longestPeriod.tier(), longestPeriod.end(), !longTermPeriods.isEmpty());
+    RetentionPeriod longest =
+        longTerm.stream()
+            .reduce(hourly, (one, other) -> other.end().isBefore(one.end()) ? one : other);
+    return new RetentionPeriod(snapshot, longest.tier(), longest.end(), !longTerm.isEmpty());
   }
 
   /**
@@ -146,26 +141,23 @@ public final class Retention {
    * substitute for later days, weeks or months that began without a snapshot, the period starts
    * with the last of them.
    */
-  private static Optional<Instant> periodStartInTier(
-      RetentionTier tier,
-      LocalDate previousSnapshotDay,
-      ListedSnapshot snapshot,
-      ListedSnapshot nextSnapshot) {
+  private static Optional<Instant> retentionStartIn(
+      RetentionTier tier, LocalDate previousDay, ListedSnapshot snapshot, ListedSnapshot next) {
     LocalDate day = scheduledDay(snapshot, 0);
     // Go back only 23 hours for the daily tier. When daylight saving time begins, two daily backups
     // can be 23 hours apart, on the same UTC day, and the second must count as the next day's.
-    LocalDate lastPeriodStartBeforeNext =
-        tier.firstDayOfPeriod(scheduledDay(nextSnapshot, tier == RetentionTier.DAILY ? 23 : 24));
-    if (lastPeriodStartBeforeNext.isAfter(day)) {
-      return Optional.of(lastPeriodStartBeforeNext.atStartOfDay().toInstant(ZoneOffset.UTC));
+    LocalDate lastFirstDay =
+        tier.firstCalendarDay(scheduledDay(next, tier == RetentionTier.DAILY ? 23 : 24));
+    if (lastFirstDay.isAfter(day)) {
+      return Optional.of(lastFirstDay.atStartOfDay().toInstant(ZoneOffset.UTC));
     }
-    return previousSnapshotDay.isBefore(tier.firstDayOfPeriod(day))
+    return previousDay.isBefore(tier.firstCalendarDay(day))
         ? Optional.of(snapshot.storedAt())
         : Optional.empty();
   }
 
   private static LocalDate scheduledDay(ListedSnapshot snapshot, int hoursEarlier) {
-    Instant time = snapshot.name().scheduledAt().minus(Duration.ofHours(hoursEarlier));
+    Instant time = snapshot.name().timestamp().minus(Duration.ofHours(hoursEarlier));
     return LocalDate.ofInstant(time, ZoneOffset.UTC);
   }
 }

@@ -24,18 +24,19 @@ public record RetentionDecrease(
    * Returns whether the delay has started, and its end will expire daily, weekly or monthly
    * snapshots that the earlier setting would have kept.
    */
-  public boolean expiresLongTermSnapshots(List<ListedSnapshot> snapshots) {
+  public boolean willExpireLongTerm(List<ListedSnapshot> snapshots) {
     if (appliesAt.isEmpty()) {
       return false;
     }
     Set<SnapshotName> keptUnderOldDays =
         Retention.periodsOf(snapshots, oldDays).stream()
             .filter(period -> period.isLongTerm() && period.end().isAfter(appliesAt.get()))
-            .map(RetentionPeriod::name)
+            .map(RetentionPeriod::snapshotName)
             .collect(Collectors.toSet());
     return Retention.periodsOf(snapshots, newDays).stream()
         .anyMatch(period ->
-            keptUnderOldDays.contains(period.name()) && !period.end().isAfter(appliesAt.get()));
+            keptUnderOldDays.contains(period.snapshotName())
+                && !period.end().isAfter(appliesAt.get()));
   }
 
   public String describe() {

@@ -32,8 +32,7 @@ public final class RetentionHistory {
    * The shortest periods that apply while a decrease is pending. Only the snapshots just before and
    * after the change show when the delay began, so they must not expire until it is over.
    */
-  private static final RetentionDays MIN_RETENTION_DURING_DELAY =
-      new RetentionDays(DELAY_DAYS, 1, 1, 1);
+  private static final RetentionDays MIN_DURING_DELAY = new RetentionDays(DELAY_DAYS, 1, 1, 1);
 
   /** How many snapshots in a row are searched for a setting. Those of the CLI record none. */
   private static final int MAX_SNAPSHOTS_SEARCHED = 5;
@@ -70,22 +69,20 @@ public final class RetentionHistory {
     }
 
     // Yesterday's setting always counts, so a decrease that the sampling misses still waits a day.
-    Optional<ListedSnapshot> dayOldSnapshot = lastStoredBy(time.minus(Duration.ofDays(1)));
-    if (dayOldSnapshot.isEmpty()) {
+    Optional<ListedSnapshot> dayOld = lastStoredBy(time.minus(Duration.ofDays(1)));
+    if (dayOld.isEmpty()) {
       return Optional.empty();
     }
-    Optional<RetentionDays> yesterdaysSetting =
-        readSettingAsOf(dayOldSnapshot.get(), /* maxSearched= */ 1);
-    if (yesterdaysSetting.isEmpty()) {
+    Optional<RetentionDays> yesterday = readSettingAsOf(dayOld.get(), /* maxSearched= */ 1);
+    if (yesterday.isEmpty()) {
       return Optional.empty();
     }
 
-    RetentionDays longestRetention = currentSetting.get().maxPerTier(yesterdaysSetting.get());
-    for (RetentionDecrease decrease : findDecreasesPendingAt(time, currentSetting.get())) {
-      longestRetention =
-          longestRetention.maxPerTier(decrease.oldDays()).maxPerTier(MIN_RETENTION_DURING_DELAY);
+    RetentionDays longest = currentSetting.get().maxPerTier(yesterday.get());
+    for (RetentionDecrease decrease : findPendingAt(time, currentSetting.get())) {
+      longest = longest.maxPerTier(decrease.oldDays()).maxPerTier(MIN_DURING_DELAY);
     }
-    return Optional.of(longestRetention);
+    return Optional.of(longest);
   }
 
   /**
@@ -98,69 +95,66 @@ public final class RetentionHistory {
     if (oldestFirst.isEmpty()) {
       return days;
     }
-    RetentionDays shortestRetention = days;
+    RetentionDays shortest = days;
     Duration day = Duration.ofDays(1);
     for (Instant time = start; !time.plus(day).isAfter(end); time = time.plus(day)) {
-      shortestRetention =
-          shortestRetention.minPerTier(readSettingAsOf(sampleAt(time)).orElse(days));
+      shortest = shortest.minPerTier(readSettingAsOf(sampleAt(time)).orElse(days));
     }
-    return shortestRetention;
+    return shortest;
   }
 
   /** Returns the decreases that the last backup didn't apply yet, newest first. */
   public List<RetentionDecrease> findPendingDecreases() throws IOException, InterruptedException {
     return currentSetting.isEmpty() || oldestFirst.isEmpty()
         ? List.of()
-        : findDecreasesPendingAt(listing.lastStoredAt(), currentSetting.get());
+        : findPendingAt(listing.lastStoredAt(), currentSetting.get());
   }
 
   /**
    * Returns the decreases to {@code newDays} whose delay isn't over at this time. It goes back one
    * day at a time. A day whose setting has a longer period than all later days shows a decrease.
    */
-  private List<RetentionDecrease> findDecreasesPendingAt(Instant time, RetentionDays newDays)
+  private List<RetentionDecrease> findPendingAt(Instant time, RetentionDays newDays)
       throws IOException, InterruptedException {
-    List<RetentionDecrease> pendingDecreases = new ArrayList<>();
-    RetentionDays longestOfLaterDays = newDays;
+    List<RetentionDecrease> pending = new ArrayList<>();
+    RetentionDays longestSince = newDays;
     for (int daysAgo = 1; daysAgo <= DELAY_DAYS; daysAgo++) {
       ListedSnapshot sample = sampleAt(time.minus(Duration.ofDays(daysAgo)));
       RetentionDays oldDays = readSettingAsOf(sample).orElse(newDays);
-      if (longestOfLaterDays.isAtLeast(oldDays)) {
+      if (longestSince.isAtLeast(oldDays)) {
         continue;
       }
-      longestOfLaterDays = longestOfLaterDays.maxPerTier(oldDays);
+      longestSince = longestSince.maxPerTier(oldDays);
 
-      Optional<ListedSnapshot> firstAfterDecrease =
-          findFirstAfterDecrease(sample, oldDays, newDays);
-      if (firstAfterDecrease.isEmpty() || !isDelayOver(firstAfterDecrease.get(), time, newDays)) {
-        Optional<Instant> appliesAt =
-            firstAfterDecrease.map(firstSnapshot -> firstSnapshot.storedAt().plus(DELAY));
-        pendingDecreases.add(new RetentionDecrease(oldDays, newDays, appliesAt));
+      Optional<ListedSnapshot> firstAfter = findFirstLowered(sample, oldDays, newDays);
+      if (firstAfter.isEmpty() || !isDelayOver(firstAfter.get(), time, newDays)) {
+        Optional<Instant> appliesAt = firstAfter.map(first -> first.storedAt().plus(DELAY));
+        pending.add(new RetentionDecrease(oldDays, newDays, appliesAt));
       }
     }
-    return pendingDecreases;
+    return pending;
   }
 
   /**
    * Finds the first snapshot after {@code sample} that shows the decrease, by binary search.
    * Returns nothing if no backup has run with the new setting yet.
    */
-  private Optional<ListedSnapshot> findFirstAfterDecrease(
+  private Optional<ListedSnapshot> findFirstLowered(
       ListedSnapshot sample, RetentionDays oldDays, RetentionDays newDays)
       throws IOException, InterruptedException {
-    Optional<ListedSnapshot> firstSnapshot = Optional.empty();
+    Optional<ListedSnapshot> first = Optional.empty();
     int low = oldestFirst.indexOf(sample) + 1;
     int high = oldestFirst.size();
     while (low < high) {
       int middle = (low + high) / 2;
       if (showsDecrease(oldestFirst.get(middle), oldDays, newDays)) {
-        firstSnapshot = Optional.of(oldestFirst.get(middle));
+        first = Optional.of(oldestFirst.get(middle));
         high = middle;
       } else {
         low = middle + 1;
       }
     }
-    return firstSnapshot;
+    return first;
   }
 
   /**
@@ -179,25 +173,24 @@ public final class RetentionHistory {
     return !longerOfThenAndNow.isAtLeast(oldDays);
   }
 
-  /** {@code firstAfterDecrease} is the oldest remaining snapshot that has the new setting. */
-  private boolean isDelayOver(
-      ListedSnapshot firstAfterDecrease, Instant time, RetentionDays newDays)
+  /** {@code firstAfter} is the oldest remaining snapshot that has the new setting. */
+  private boolean isDelayOver(ListedSnapshot firstAfter, Instant time, RetentionDays newDays)
       throws IOException, InterruptedException {
-    if (isAtLeastDaysOld(firstAfterDecrease, DELAY_DAYS, time)) {
+    if (isAtLeastDaysOld(firstAfter, DELAY_DAYS, time)) {
       return true;
     }
     // After the delay, the snapshots around the change expire, so a recent one can seem to be the
     // first with the new setting. Assume that the real first one has expired if this one's
     // predecessor is gone, and was old enough to expire under the new hourly period.
-    ListedSnapshot lastBeforeDecrease =
-        oldestFirst.get(oldestFirst.indexOf(firstAfterDecrease) - 1);
-    return isAtLeastDaysOld(lastBeforeDecrease, DELAY_DAYS, time)
-        && isAtLeastDaysOld(firstAfterDecrease, newDays.hourly(), time)
-        && followsGap(firstAfterDecrease);
+    ListedSnapshot lastBefore = oldestFirst.get(oldestFirst.indexOf(firstAfter) - 1);
+    return isAtLeastDaysOld(lastBefore, DELAY_DAYS, time)
+        && isAtLeastDaysOld(firstAfter, newDays.hourly(), time)
+        && isPredecessorGone(firstAfter);
   }
 
   /** Returns whether the snapshot that this one's metadata names as the previous one is gone. */
-  private boolean followsGap(ListedSnapshot snapshot) throws IOException, InterruptedException {
+  private boolean isPredecessorGone(ListedSnapshot snapshot)
+      throws IOException, InterruptedException {
     Optional<String> previousKey =
         findObject(snapshot)
             .flatMap(object -> ObjectMetadata.text(object, ObjectMetadata.PREVIOUS_KEY));
@@ -251,7 +244,7 @@ public final class RetentionHistory {
   private Optional<BucketObject> findObject(ListedSnapshot snapshot)
       throws IOException, InterruptedException {
     if (!objectCache.containsKey(snapshot.name())) {
-      catalog.find(snapshot.name()).ifPresent(object -> objectCache.put(snapshot.name(), object));
+      catalog.head(snapshot.name()).ifPresent(object -> objectCache.put(snapshot.name(), object));
     }
     return Optional.ofNullable(objectCache.get(snapshot.name()));
   }

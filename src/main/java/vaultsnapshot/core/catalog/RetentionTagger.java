@@ -26,7 +26,7 @@ public final class RetentionTagger {
    * The limit on the snapshots that one backup examines. It applies separately to recently expired
    * and to long-overdue snapshots. Tagging one snapshot costs up to six S3 requests.
    */
-  private static final int MAX_SNAPSHOTS_EXAMINED = 1_000;
+  private static final int MAX_EXAMINED = 1_000;
 
   /**
    * Each hour since the previous backup lets the tagger pass this many more unchanged snapshots in
@@ -61,9 +61,9 @@ public final class RetentionTagger {
 
     // Both lists start with the most recently expired snapshot. The overdue ones, which S3 should
     // have deleted by now, are therefore the tail of the expired ones.
-    List<RetentionPeriod> expired = expiry.periodsExpiredBy(now);
+    List<RetentionPeriod> expired = expiry.periodsEndedBy(now);
     List<RetentionPeriod> overdue =
-        expiry.periodsExpiredBy(now.minus(SnapshotExpiry.MAX_DELETION_LAG));
+        expiry.periodsEndedBy(now.minus(SnapshotExpiry.MAX_DELETION_LAG));
     List<RetentionPeriod> recent = expired.subList(0, expired.size() - overdue.size());
 
     // Tagging can stop once it finds existing tags: earlier backups have tagged all snapshots that
@@ -80,7 +80,7 @@ public final class RetentionTagger {
 
   private static long hoursSincePreviousBackup(SnapshotListing listing) {
     Instant now = listing.lastStoredAt();
-    List<ListedSnapshot> newestFirst = listing.scheduledOrElseManual();
+    List<ListedSnapshot> newestFirst = listing.scheduledOrAllIfNone();
     return newestFirst.stream()
         .map(ListedSnapshot::storedAt)
         .filter(now::isAfter)
@@ -100,8 +100,8 @@ public final class RetentionTagger {
     List<RetentionPeriod> ordered = new ArrayList<>();
     for (boolean isManual : List.of(false, true)) {
       overduePeriods.stream()
-          .filter(period -> period.name().isManual() == isManual)
-          .max(Comparator.comparing(RetentionPeriod::name, SnapshotName.OLDEST_FIRST))
+          .filter(period -> period.snapshotName().isManual() == isManual)
+          .max(Comparator.comparing(RetentionPeriod::snapshotName, SnapshotName.OLDEST_FIRST))
           .ifPresent(ordered::add);
     }
 
@@ -118,15 +118,14 @@ public final class RetentionTagger {
       throws IOException, InterruptedException {
     int unchangedInARow = 0;
     int failuresInARow = 0;
-    for (RetentionPeriod period :
-        periods.subList(0, Math.min(MAX_SNAPSHOTS_EXAMINED, periods.size()))) {
+    for (RetentionPeriod period : periods.subList(0, Math.min(MAX_EXAMINED, periods.size()))) {
       unchangedInARow++;
       try {
-        Optional<String> tag = catalog.readRetentionTag(period.name());
-        boolean isTagged = period.isExpiredByTag(tag);
+        Optional<String> tag = catalog.readRetentionTag(period.snapshotName());
+        boolean isTagged = period.isDeletionTag(tag);
         // Check the expiry again, because a tag or a change of the cluster can extend the period.
-        if (!isTagged && !expiry.findExpiryTimeOrLongest(period, tag).isAfter(now)) {
-          catalog.putRetentionTag(period.name(), period.expiryTag());
+        if (!isTagged && !expiry.readTaggingTimeOrMax(period, tag).isAfter(now)) {
+          catalog.putRetentionTag(period.snapshotName(), period.deletionTag());
           taggedCount++;
           unchangedInARow = 0;
           failuresInARow = 0;
@@ -151,10 +150,10 @@ public final class RetentionTagger {
       throws IOException, InterruptedException {
     for (int i = keysOldestFirst.size() - 2; i > 0; i--) {
       String key = keysOldestFirst.get(i);
-      if (catalog.bucket().readTags(key).containsKey(RetentionTier.TAG_KEY)) {
+      if (catalog.bucket().readTags(key).containsKey(RetentionTier.EXPIRY_TAG)) {
         return;
       }
-      catalog.bucket().replaceTags(key, RetentionTier.TAG_KEY, RetentionTier.HOURLY.tagValue());
+      catalog.bucket().replaceTags(key, RetentionTier.EXPIRY_TAG, RetentionTier.HOURLY.tagValue());
     }
   }
 }

@@ -20,7 +20,7 @@ public enum RetentionTier {
    * to {@code hourly} (for every scheduled snapshot) or {@code manual} once a snapshot's retention
    * period has expired. Objects without this tag never expire.
    */
-  public static final String TAG_KEY = "retention";
+  public static final String EXPIRY_TAG = "retention";
 
   private static final int MANUAL_DAYS = 90;
 
@@ -30,7 +30,7 @@ public enum RetentionTier {
   }
 
   /** A retention tag with the name of any tier marks the object for expiration. */
-  public static boolean isExpiryTagValue(String value) {
+  public static boolean isTierTagValue(String value) {
     return Stream.of(values()).anyMatch(tier -> tier.tagValue().equals(value));
   }
 
@@ -45,7 +45,7 @@ public enum RetentionTier {
   }
 
   /** Returns the first day of the calendar week or month, or for other tiers, the day itself. */
-  LocalDate firstDayOfPeriod(LocalDate day) {
+  LocalDate firstCalendarDay(LocalDate day) {
     return switch (this) {
       case WEEKLY -> day.with(TemporalAdjusters.previousOrSame(DayOfWeek.MONDAY));
       case MONTHLY -> day.withDayOfMonth(1);

@@ -39,15 +39,15 @@ public record SharedPrefixCheck(SnapshotCatalog catalog) {
    * @throws IOException if a snapshot can't be read, unless the others show the problem
    */
   public Optional<String> findProblem() throws IOException, InterruptedException {
-    return findProblem(catalog::find);
+    return findProblem(catalog::head);
   }
 
   /** Lets the caller read the metadata, so that other checks can share the S3 requests. */
   public Optional<String> findProblem(Lookup lookup) throws IOException, InterruptedException {
-    Map<String, String> descriptionsById = new TreeMap<>();
+    Map<String, String> clustersById = new TreeMap<>();
     String previousId = "";
     Set<String> reappearedIds = new HashSet<>();
-    List<BucketException> refusals = new ArrayList<>();
+    List<BucketException> denials = new ArrayList<>();
     for (ListedSnapshot snapshot : listSnapshotsToCheck()) {
       Optional<BucketObject> object = Optional.empty();
       try {
@@ -56,12 +56,12 @@ public record SharedPrefixCheck(SnapshotCatalog catalog) {
         if (!failure.isPermanentDenial()) {
           throw failure;
         }
-        refusals.add(failure);
+        denials.add(failure);
       }
       String id = object.flatMap(BucketObject::clusterId).orElse(previousId);
       if (!id.equals(previousId)) {
         String description = object.map(ObjectMetadata::describeCluster).orElseThrow();
-        if (descriptionsById.putIfAbsent(id, description) != null) {
+        if (clustersById.putIfAbsent(id, description) != null) {
           reappearedIds.add(id);
         }
         previousId = id;
@@ -71,12 +71,10 @@ public record SharedPrefixCheck(SnapshotCatalog catalog) {
       return Optional.of(
           "Several clusters store their snapshots in %s: %s. You could restore the wrong cluster's data. Give each its own CLUSTER_NAME (the stack parameter ClusterName). After that, this warning clears within %s days, or sooner with frequent backups"
               .formatted(
-                  catalog.keyPrefix(),
-                  String.join(", ", descriptionsById.values()),
-                  MAX_AGE.toDays()));
+                  catalog.keyPrefix(), String.join(", ", clustersById.values()), MAX_AGE.toDays()));
     }
-    if (!refusals.isEmpty()) {
-      throw refusals.getFirst();
+    if (!denials.isEmpty()) {
+      throw denials.getFirst();
     }
     return Optional.empty();
   }
@@ -85,11 +83,13 @@ public record SharedPrefixCheck(SnapshotCatalog catalog) {
     // Skip the backups taken before a restore: with a wrong CLUSTER_NAME, a restore stores
     // one snapshot of another cluster here.
     List<ListedSnapshot> snapshots =
-        catalog.list().stream().filter(snapshot -> !snapshot.name().isPreRestoreBackup()).toList();
+        catalog.listNewestFirst().stream()
+            .filter(snapshot -> !snapshot.name().isPreRestoreBackup())
+            .toList();
     long recentCount =
         snapshots.stream()
-            .map(snapshot -> snapshot.name().scheduledAt())
-            .filter(time -> time.plus(MAX_AGE).isAfter(snapshots.getFirst().name().scheduledAt()))
+            .map(snapshot -> snapshot.name().timestamp())
+            .filter(time -> time.plus(MAX_AGE).isAfter(snapshots.getFirst().name().timestamp()))
             .count();
     return snapshots.stream()
         .limit(Math.clamp(recentCount, MIN_SNAPSHOTS_CHECKED, MAX_SNAPSHOTS_CHECKED))

@@ -21,7 +21,7 @@ import vaultsnapshot.core.telemetry.Log;
  */
 public final class SizeDrop {
   /** Beyond this many snapshots, the search for one that the function took goes by names alone. */
-  private static final int MAX_SNAPSHOTS_SEARCHED = 20;
+  private static final int MAX_HEAD_REQUESTS = 20;
 
   /** Slightly less than an hour, because an hourly schedule's events aren't exactly punctual. */
   private static final Duration ABOUT_AN_HOUR = Duration.ofMinutes(58);
@@ -49,12 +49,12 @@ public final class SizeDrop {
    *
    * @return the percentage; empty if there is no earlier snapshot, or its size can't be read
    */
-  public static Optional<Long> readLargestPercent(Receipt receipt, SnapshotCatalog catalog, Log log)
+  public static Optional<Long> readMaxDropPercent(Receipt receipt, SnapshotCatalog catalog, Log log)
       throws InterruptedException {
     SizeDrop drop = new SizeDrop(receipt, catalog, log);
     List<Long> percentages = new ArrayList<>();
     for (SnapshotName baseline : drop.findBaselines()) {
-      drop.readDropPercentSince(baseline).ifPresent(percentages::add);
+      drop.readDropPercent(baseline).ifPresent(percentages::add);
     }
     return percentages.stream().max(Long::compare);
   }
@@ -74,24 +74,24 @@ public final class SizeDrop {
     Set<SnapshotName> baselines = new LinkedHashSet<>();
     if (previous.isPresent()) {
       baselines.add(previous.get());
-      if (!isFromFunction(previous.get())) {
-        findFunctionSnapshotBefore(previous.get()).ifPresent(baselines::add);
+      if (!isFromLambda(previous.get())) {
+        findLambdaSnapshotBefore(previous.get()).ifPresent(baselines::add);
       }
       findSnapshotAnHourBefore(newSnapshot, previous.get()).ifPresent(baselines::add);
     }
     return baselines;
   }
 
-  private Optional<SnapshotName> findFunctionSnapshotBefore(SnapshotName name)
+  private Optional<SnapshotName> findLambdaSnapshotBefore(SnapshotName name)
       throws InterruptedException {
     List<SnapshotName> newestFirst = listSnapshotsBefore(name);
-    for (SnapshotName each : newestFirst.stream().limit(MAX_SNAPSHOTS_SEARCHED).toList()) {
-      if (isFromFunction(each)) {
+    for (SnapshotName each : newestFirst.stream().limit(MAX_HEAD_REQUESTS).toList()) {
+      if (isFromLambda(each)) {
         return Optional.of(each);
       }
     }
     return newestFirst.stream()
-        .skip(MAX_SNAPSHOTS_SEARCHED)
+        .skip(MAX_HEAD_REQUESTS)
         .filter(each -> !each.isManual())
         .findFirst();
   }
@@ -102,15 +102,15 @@ public final class SizeDrop {
    */
   private Optional<SnapshotName> findSnapshotAnHourBefore(
       SnapshotName newSnapshot, SnapshotName previous) throws InterruptedException {
-    Instant anHourEarlier = newSnapshot.scheduledAt().minus(ABOUT_AN_HOUR);
-    Predicate<SnapshotName> isRecent = name -> name.scheduledAt().isAfter(anHourEarlier);
+    Instant anHourEarlier = newSnapshot.timestamp().minus(ABOUT_AN_HOUR);
+    Predicate<SnapshotName> isRecent = name -> name.timestamp().isAfter(anHourEarlier);
     if (newSnapshot.isManual() || !isRecent.test(previous)) {
       return Optional.empty();
     }
-    List<SnapshotName> scheduledSnapshots =
+    List<SnapshotName> scheduled =
         listSnapshotsBefore(newSnapshot).stream().filter(each -> !each.isManual()).toList();
-    return scheduledSnapshots.stream().anyMatch(isRecent)
-        ? scheduledSnapshots.stream().filter(isRecent.negate()).findFirst()
+    return scheduled.stream().anyMatch(isRecent)
+        ? scheduled.stream().filter(isRecent.negate()).findFirst()
         : Optional.empty();
   }
 
@@ -127,7 +127,7 @@ public final class SizeDrop {
 
   private List<SnapshotName> list() throws InterruptedException {
     try {
-      return catalog.list().stream().map(ListedSnapshot::name).toList();
+      return catalog.listNewestFirst().stream().map(ListedSnapshot::name).toList();
     } catch (IOException failure) {
       log.warn(
           "Skipped the size comparison with earlier snapshots, because the bucket can't be listed.",
@@ -136,21 +136,21 @@ public final class SizeDrop {
     }
   }
 
-  private boolean isFromFunction(SnapshotName name) throws InterruptedException {
+  private boolean isFromLambda(SnapshotName name) throws InterruptedException {
     try {
-      return catalog.find(name).flatMap(ObjectMetadata::isFromFunction).orElse(!name.isManual());
+      return catalog.head(name).flatMap(ObjectMetadata::isFromFunction).orElse(!name.isManual());
     } catch (IOException unreadable) {
       // Only a local run gives a scheduled name to a snapshot without metrics, and that is rare.
       return !name.isManual();
     }
   }
 
-  private Optional<Long> readDropPercentSince(SnapshotName previous) throws InterruptedException {
+  private Optional<Long> readDropPercent(SnapshotName previous) throws InterruptedException {
     try {
-      Optional<Receipt> previousReceipt = catalog.findReceipt(previous);
+      Optional<Receipt> previousReceipt = catalog.readReceipt(previous);
       return previousReceipt.isPresent()
           ? previousReceipt.map(receipt::sizeDropPercent)
-          : catalog.find(previous).map(BucketObject::sizeBytes).map(receipt::sizeDropPercent);
+          : catalog.head(previous).map(BucketObject::sizeBytes).map(receipt::sizeDropPercent);
     } catch (IOException failure) {
       log.warn(
           "No size drop reported: the previous receipt can't be read",

@@ -16,7 +16,7 @@ import vaultsnapshot.core.catalog.Retention.RetentionPeriod;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 
 /**
  * Finds the snapshots whose retention period has expired. Most of them get a tag that lets S3
@@ -36,14 +36,14 @@ public final class SnapshotExpiry {
   private final Map<SnapshotName, RetentionPeriod> periods = new LinkedHashMap<>();
 
   /** The metadata that was read. Each snapshot's is also needed for its two neighbors. */
-  private final Map<SnapshotName, BucketObject> objectCache = new HashMap<>();
+  private final Map<SnapshotName, BucketObject> headCache = new HashMap<>();
 
   public SnapshotExpiry(SnapshotCatalog catalog, SnapshotListing listing, RetentionDays days) {
     this.catalog = catalog;
     this.listing = listing;
     this.days = days;
     Retention.periodsOf(listing.snapshots(), days)
-        .forEach(period -> periods.put(period.name(), period));
+        .forEach(period -> periods.put(period.snapshotName(), period));
   }
 
   public RetentionDays days() {
@@ -55,7 +55,7 @@ public final class SnapshotExpiry {
   }
 
   /** Returns the retention periods that have ended by this time, most recently ended first. */
-  public List<RetentionPeriod> periodsExpiredBy(Instant time) {
+  public List<RetentionPeriod> periodsEndedBy(Instant time) {
     return periods.values().stream()
         .filter(period -> !period.end().isAfter(time))
         .sorted(Comparator.comparing(RetentionPeriod::end).reversed())
@@ -69,23 +69,23 @@ public final class SnapshotExpiry {
    */
   public boolean isTaggedToExpire(SnapshotName name) throws InterruptedException {
     try {
-      return periodOf(name).isExpiredByTag(catalog.readRetentionTag(name))
-          || !catalog.isListed(name);
+      return periodOf(name).isDeletionTag(catalog.readRetentionTag(name))
+          || !catalog.isStillListed(name);
     } catch (BucketException unreadableTag) {
       return false;
     }
   }
 
   /** Returns whether the last backup may have tagged a listed snapshot to expire. */
-  public boolean mayBeTaggedToExpire(SnapshotName name) {
+  public boolean mayHaveBeenTagged(SnapshotName name) {
     RetentionPeriod period = periods.get(name);
     if (period == null) {
       return false;
     }
     Instant lastBackupTime = listing.lastStoredAt();
-    Instant earliestDeletionTime =
-        RetentionTag.expiryTimeOf(period.expiryTag(), period.snapshot().storedAt(), days);
-    boolean isOldEnoughForLifecycleRule = !earliestDeletionTime.isAfter(lastBackupTime);
+    Instant deletableAt =
+        RetentionTag.expiryTimeOf(period.deletionTag(), period.snapshot().storedAt(), days);
+    boolean isOldEnoughForLifecycleRule = !deletableAt.isAfter(lastBackupTime);
 
     // Allow an extra day. If S3 has deleted a neighbor since the tagging, the period can now seem
     // longer: it counts from a later snapshot, or the snapshot has become the first of its day.
@@ -94,12 +94,12 @@ public final class SnapshotExpiry {
   }
 
   /**
-   * Like {@link #findExpiryTime}, but assumes the longest tier's period if a snapshot can't be
+   * Like {@link #readTaggingTime}, but assumes the longest tier's period if a snapshot can't be
    * read, because a failed read must never shorten retention.
    */
-  public Instant findExpiryTimeOrLongest(RetentionPeriod period, Optional<String> tag)
+  public Instant readTaggingTimeOrMax(RetentionPeriod period, Optional<String> tag)
       throws IOException, InterruptedException {
-    return findExpiryTime(period, tag).orElse(period.extendedToLongestTier(days).end());
+    return readTaggingTime(period, tag).orElse(period.extendedToLongestTier(days).end());
   }
 
   /**
@@ -107,7 +107,7 @@ public final class SnapshotExpiry {
    * snapshot that can't be read. The existing retention tag can extend the period, and so can a
    * change of the cluster just before or after the snapshot. Costs up to three S3 requests.
    */
-  public Optional<Instant> findExpiryTime(RetentionPeriod period, Optional<String> tag)
+  public Optional<Instant> readTaggingTime(RetentionPeriod period, Optional<String> tag)
       throws IOException, InterruptedException {
     Instant storedAt = period.snapshot().storedAt();
     RetentionPeriod periodWithTag =
@@ -119,7 +119,7 @@ public final class SnapshotExpiry {
       return Optional.of(normalEnd);
     }
     return readWithNeighbors(period.snapshot())
-        .map(neighborhood -> hasClusterChange(neighborhood) ? longestEnd : normalEnd);
+        .map(objects -> hasClusterChange(objects) ? longestEnd : normalEnd);
   }
 
   /**
@@ -135,7 +135,7 @@ public final class SnapshotExpiry {
     int newerIndex = index - 1;
     List<BucketObject> oldestFirst = new ArrayList<>();
     for (int i = olderIndex; i >= newerIndex; i--) {
-      Optional<BucketObject> object = findObject(newestFirst.get(i).name());
+      Optional<BucketObject> object = head(newestFirst.get(i).name());
       if (object.isEmpty()) {
         return Optional.empty();
       }
@@ -156,14 +156,13 @@ public final class SnapshotExpiry {
             i -> ObjectMetadata.clusterChangedBetween(oldestFirst.get(i - 1), oldestFirst.get(i)));
   }
 
-  private Optional<BucketObject> findObject(SnapshotName name)
-      throws IOException, InterruptedException {
-    if (!objectCache.containsKey(name)) {
+  private Optional<BucketObject> head(SnapshotName name) throws IOException, InterruptedException {
+    if (!headCache.containsKey(name)) {
       // Treat a refused request like a missing snapshot.
-      Task.runOrEmptyOnPermanentFailure(() -> catalog.find(name))
+      IoSupplier.emptyOnPermanentFailure(() -> catalog.head(name))
           .flatMap(found -> found)
-          .ifPresent(object -> objectCache.put(name, object));
+          .ifPresent(object -> headCache.put(name, object));
     }
-    return Optional.ofNullable(objectCache.get(name));
+    return Optional.ofNullable(headCache.get(name));
   }
 }

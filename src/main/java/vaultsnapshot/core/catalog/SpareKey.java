@@ -7,8 +7,8 @@ import java.util.Optional;
 import vaultsnapshot.core.archive.SealFingerprint;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
+import vaultsnapshot.core.text.TerminalText;
 
 /**
  * A cluster's root key, encrypted with its recovery keys. This class only parses and formats the
@@ -57,7 +57,7 @@ public record SpareKey(
     Optional<Long> version = Json.wholeNumber(json, VERSION_FIELD);
     if (version.isEmpty() || version.get() != FORMAT_VERSION) {
       throw new ExplainedException(
-          Printable.escapeLine(name)
+          TerminalText.escapeLine(name)
               + (version.orElse(0L) > FORMAT_VERSION
                   ? " is a spare key in a newer format. Use a newer version of vault-snapshot."
                   : " isn't a spare key file, or is incomplete, so it can't decrypt snapshots. Use an intact copy of the file that 'vault-snapshot spare-key' created."));
@@ -103,14 +103,14 @@ public record SpareKey(
     ExplainedException damagedError(String field) {
       return new ExplainedException(
           "The spare key %s is damaged: its field '%s' is missing or invalid. Use another copy."
-              .formatted(Printable.escapeLine(name), field));
+              .formatted(TerminalText.escapeLine(name), field));
     }
   }
 
   public String toJson() {
     JsonObject json = Json.of(VERSION_FIELD, FORMAT_VERSION);
-    json.asMap().putAll(RecordJson.toObject(this).asMap());
-    return RecordJson.format(json);
+    json.asMap().putAll(JsonMapper.toObject(this).asMap());
+    return JsonMapper.format(json);
   }
 
   /**

@@ -12,7 +12,7 @@ import vaultsnapshot.core.s3.BucketException;
 public record SpareKeyStore(Bucket bucket) {
   /** The IAM policies in template.yaml prevent both Lambda functions from writing here. */
   public String prefix() {
-    return bucket.settings().keyPrefix() + "spare-keys/";
+    return bucket.settings().clusterPrefix() + "spare-keys/";
   }
 
   /** Returns the S3 keys of the spare key files, oldest first. */
@@ -36,7 +36,7 @@ public record SpareKeyStore(Bucket bucket) {
                 prefix(),
                 SnapshotName.formatTime(Instant.parse(spareKey.createdAt())),
                 Sha256.hex(json.getBytes(StandardCharsets.UTF_8)));
-    bucket.putIdempotently(key, json);
+    bucket.createJsonOrMatch(key, json);
     return key;
   }
 }

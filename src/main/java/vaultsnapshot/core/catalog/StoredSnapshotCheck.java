@@ -6,21 +6,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
-import vaultsnapshot.core.archive.Cores;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.SealFingerprint;
+import vaultsnapshot.core.archive.Threading;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
-import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.tasks.IoSupplier;
+import vaultsnapshot.core.text.TerminalText;
 
 /**
  * Reads a stored snapshot completely, and compares it with its receipt and S3's checksum. {@code
  * onBytes} receives the number of bytes read so far, beginning with 0.
  */
-public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongConsumer onBytes) {
+public record StoredSnapshotCheck(SnapshotCatalog catalog, Threading cores, LongConsumer onBytes) {
   private static final String MISSING_RECEIPT_MESSAGE = "The receipt is missing";
 
   /** The prefix of a moved snapshot's problem. Don't reword it: stored audit records contain it. */
@@ -32,7 +32,7 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
    *
    * @param receiptError why the receipt can't be read, although it exists
    */
-  public record RestoreCheckResult(SnapshotResult snapshot, Optional<String> receiptError) {}
+  public record RestoreCheckResult(VerificationResult snapshot, Optional<String> receiptError) {}
 
   private record ReceiptLookup(Optional<Receipt> receipt, Optional<String> error) {
     List<String> problems() {
@@ -47,14 +47,14 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
    * @param isExpiring tells whether S3 may have expired the receipt before the snapshot. It only
    *     runs if the receipt is missing
    */
-  public SnapshotResult check(
-      SnapshotName name, BucketObject objectVersion, Task<Boolean> isExpiring)
+  public VerificationResult check(
+      SnapshotName name, BucketObject version, IoSupplier<Boolean> isExpiring)
       throws IOException, InterruptedException {
     ReceiptLookup lookup = lookUpReceipt(name);
     boolean hasReceiptExpired =
-        lookup.problems().equals(List.of(MISSING_RECEIPT_MESSAGE)) && isExpiring.run();
+        lookup.problems().equals(List.of(MISSING_RECEIPT_MESSAGE)) && isExpiring.get();
     List<String> problems = hasReceiptExpired ? List.of() : lookup.problems();
-    return check(objectVersion, new SealFingerprint.Collector(), lookup.receipt(), problems);
+    return check(version, new SealFingerprint.Collector(), lookup.receipt(), problems);
   }
 
   /**
@@ -62,25 +62,25 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
    * unreadable receipt doesn't count as a problem of the snapshot.
    */
   public RestoreCheckResult checkForRestore(
-      SnapshotName name, BucketObject objectVersion, SealFingerprint.Collector sealCollector)
+      SnapshotName name, BucketObject version, SealFingerprint.Collector seal)
       throws IOException, InterruptedException {
     ReceiptLookup lookup = lookUpReceipt(name);
     return new RestoreCheckResult(
-        check(objectVersion, sealCollector, lookup.receipt(), List.of()), lookup.error());
+        check(version, seal, lookup.receipt(), List.of()), lookup.error());
   }
 
-  private SnapshotResult check(
-      BucketObject objectVersion,
-      SealFingerprint.Collector sealCollector,
+  private VerificationResult check(
+      BucketObject version,
+      SealFingerprint.Collector seal,
       Optional<Receipt> receipt,
       List<String> receiptProblems)
       throws IOException, InterruptedException {
     List<String> problems = new ArrayList<>();
     Optional<VerifiedSnapshot> content = Optional.empty();
-    Optional<String> unreadable = objectVersion.whyNotReadable(catalog.bucket().settings());
+    Optional<String> unreadable = version.archivedMessage(catalog.bucket().settings());
     if (unreadable.isEmpty()) {
       try {
-        content = Optional.of(catalog.verify(objectVersion, onBytes, cores, sealCollector));
+        content = Optional.of(catalog.verify(version, onBytes, cores, seal));
       } catch (DamagedArchiveException damaged) {
         problems.add(damaged.getMessage());
       }
@@ -88,25 +88,25 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
       problems.add("The snapshot can't be read. " + unreadable.get());
     }
     problems.addAll(receiptProblems);
-    receipt.ifPresent(expected -> problems.addAll(differences(objectVersion, expected)));
+    receipt.ifPresent(expected -> problems.addAll(differences(version, expected)));
     content.ifPresent(verified -> {
-      problems.addAll(differences(objectVersion, verified));
+      problems.addAll(differences(version, verified));
       receipt.ifPresent(expected -> problems.addAll(differences(expected, verified)));
     });
-    Optional<String> oldPrefix = receipt.flatMap(expected -> oldPrefix(objectVersion, expected));
+    Optional<String> oldPrefix = receipt.flatMap(expected -> oldPrefix(version, expected));
     // A moved snapshot always has the problem of a different key. If that is all, it is intact.
     if (oldPrefix.isPresent() && problems.size() == 1) {
       problems.set(
           0,
           MOVED_MESSAGE_PREFIX
-              + Printable.escapeLine(oldPrefix.get())
+              + TerminalText.escapeLine(oldPrefix.get())
               + ", so it may belong to another cluster");
     }
-    return new SnapshotResult(objectVersion.key(), objectVersion.sizeBytes(), content, problems);
+    return new VerificationResult(version.key(), version.sizeBytes(), content, problems);
   }
 
   /** Returns whether a snapshot's only problem is that its receipt has another S3 prefix. */
-  public static boolean isOnlyUnderOtherKey(SnapshotResult result) {
+  public static boolean isIntactButMoved(VerificationResult result) {
     return result.problems().stream().anyMatch(problem -> problem.startsWith(MOVED_MESSAGE_PREFIX));
   }
 
@@ -133,7 +133,7 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
 
   private ReceiptLookup lookUpReceipt(SnapshotName name) throws IOException, InterruptedException {
     try {
-      return new ReceiptLookup(catalog.findReceipt(name), Optional.empty());
+      return new ReceiptLookup(catalog.readReceipt(name), Optional.empty());
     } catch (InvalidInputException unreadable) {
       return new ReceiptLookup(Optional.empty(), Optional.of(unreadable.getMessage()));
     } catch (BucketException failure) {

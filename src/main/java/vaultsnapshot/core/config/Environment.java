@@ -18,7 +18,7 @@ public record Environment(Map<String, String> variables, InputProblems problems)
   }
 
   /** If the variable is unset or blank, adds a problem and returns an empty string. */
-  public String textOrReportMissing(String name, String description) {
+  public String textOrAddProblem(String name, String description) {
     return text(name)
         .orElseGet(() -> {
           problems.add(name, "isn't set. Set it to " + description);
@@ -33,7 +33,7 @@ public record Environment(Map<String, String> variables, InputProblems problems)
    * @param advice the rest of the message after "NAME is 'value'", including its leading
    *     punctuation, such as ". Use stream or tmp"
    */
-  public void reportInvalid(String name, String advice) {
-    problems.add(name, "is " + SecretLookalikes.quote(text(name).orElse("")) + advice);
+  public void addInvalid(String name, String advice) {
+    problems.add(name, "is " + SecretLookalikes.quoteOrHide(text(name).orElse("")) + advice);
   }
 }

@@ -22,21 +22,21 @@ public record GatewayHeaders(Map<String, Secret> valuesByName) {
    * Matches the names of headers that users may not configure, because this client sets them
    * itself. Vault's CLI also refuses custom headers that start with X-Vault-.
    */
-  private static final Pattern RESERVED_NAME_PATTERN =
+  private static final Pattern RESERVED_NAME =
       Pattern.compile(
           "(?i)X-Vault-.*|Host|Connection|Expect|Content-Length|(Accept|Transfer)-Encoding");
 
   /** Redacting a shorter header value, such as "1", would make error messages unreadable. */
   private static final int MIN_SECRET_LENGTH = 4;
 
-  private static final Pattern TOKEN_IN_VALUE = Pattern.compile("[^\\s;,=\"]{12,}");
+  private static final Pattern LONG_WORD = Pattern.compile("[^\\s;,=\"]{12,}");
 
   /**
    * Parses a JSON object of header names and values, as in {@code VAULT_HEADERS}. Use the result
    * only if {@code problems} is empty. Error messages quote neither names nor values, because a
    * user may have swapped them and put a secret into the name.
    */
-  public static GatewayHeaders read(String settingName, String text, InputProblems problems) {
+  public static GatewayHeaders parse(String settingName, String text, InputProblems problems) {
     Optional<JsonObject> json = Json.parseHandWritten(text);
     if (json.isEmpty()) {
       problems.add(
@@ -61,7 +61,7 @@ public record GatewayHeaders(Map<String, Secret> valuesByName) {
   private static Optional<String> findProblem(String name, Optional<String> value) {
     if (!NAME_PATTERN.matcher(name).matches()) {
       return Optional.of("has an invalid header name. Names can't contain spaces or colons");
-    } else if (RESERVED_NAME_PATTERN.matcher(name).matches()) {
+    } else if (RESERVED_NAME.matcher(name).matches()) {
       return Optional.of(
           "has a reserved header. Remove Host, Connection, Expect, Content-Length, Accept-Encoding, Transfer-Encoding, and any header that starts with X-Vault-");
     } else if (value.filter(text -> VALUE_PATTERN.matcher(text.strip()).matches()).isEmpty()) {
@@ -82,7 +82,7 @@ public record GatewayHeaders(Map<String, Secret> valuesByName) {
         .filter(value -> value.length() >= MIN_SECRET_LENGTH)
         .flatMap(value ->
             Stream.concat(
-                Stream.of(value), TOKEN_IN_VALUE.matcher(value).results().map(MatchResult::group)))
+                Stream.of(value), LONG_WORD.matcher(value).results().map(MatchResult::group)))
         .map(Secret::new)
         .toList();
   }

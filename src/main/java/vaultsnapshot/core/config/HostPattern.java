@@ -21,7 +21,7 @@ public record HostPattern(String host, boolean hasWildcard, Optional<Integer> po
           "(\\*\\.)?([a-z0-9](?:[a-z0-9._-]*[a-z0-9])?|\\[[0-9a-f:.]+])(?::(\\d{1,5}))?");
 
   /** If {@code text} isn't a valid pattern, adds a problem and returns empty. */
-  public static Optional<HostPattern> read(
+  public static Optional<HostPattern> parse(
       String settingName, String text, InputProblems problems) {
     Matcher matcher = SYNTAX.matcher(text.toLowerCase(Locale.ROOT));
     if (matcher.matches()) {

@@ -21,7 +21,7 @@ public record IgnoredSettings(
   /** Returns sentences, without their periods, for the error of a failed connection. */
   public List<String> describe() {
     List<String> sentences = new ArrayList<>();
-    describeSkippedCaCertificates().ifPresent(sentences::add);
+    describeSkippedCas().ifPresent(sentences::add);
     emptyCaFile.ifPresent(
         file -> sentences.add("VAULT_CACERT is '%s', which is an empty file".formatted(file)));
     if (!variableNames.isEmpty()) {
@@ -41,7 +41,7 @@ public record IgnoredSettings(
         .toList();
   }
 
-  public Optional<String> describeSkippedCaCertificates() {
+  public Optional<String> describeSkippedCas() {
     return skippedCaCertificates.isEmpty()
         ? Optional.empty()
         : Optional.of(

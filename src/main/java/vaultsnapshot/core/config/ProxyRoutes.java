@@ -34,12 +34,12 @@ public final class ProxyRoutes extends DefaultRoutePlanner {
   public static CredentialsProvider credentialsProvider(ProxySettings... proxies) {
     BasicCredentialsProvider provider = new BasicCredentialsProvider();
     for (ProxySettings settings : proxies) {
-      if (settings.proxy().isPresent()
+      if (settings.proxyUrl().isPresent()
           && !settings.isSocks()
-          && settings.credentials().isPresent()) {
-        String[] userAndPassword = settings.credentials().get().value().split(":", 2);
+          && settings.userInfo().isPresent()) {
+        String[] userAndPassword = settings.userInfo().get().value().split(":", 2);
         provider.setCredentials(
-            new AuthScope(toHttpHost(settings.proxy().get())),
+            new AuthScope(toHttpHost(settings.proxyUrl().get())),
             new UsernamePasswordCredentials(
                 userAndPassword[0],
                 (userAndPassword.length > 1 ? userAndPassword[1] : "").toCharArray()));

@@ -13,16 +13,16 @@ import java.util.Optional;
  * A proxy, and the hosts that are reached without it. The variables are interpreted as in {@code
  * vault} and {@code bao}.
  *
- * @param proxy the proxy's address, without user name and password. Its scheme is http or socks5
- * @param credentials the user name and password for the proxy, separated by a colon
- * @param vaultProxyVariable the Vault variable that names the proxy, if any. Such a proxy is used
- *     for all hosts, even for loopback
+ * @param proxyUrl the proxy's address, without user name and password. Its scheme is http or socks5
+ * @param userInfo the user name and password for the proxy, separated by a colon
+ * @param forcedByVariable the Vault variable that names the proxy, if any. Such a proxy is used for
+ *     all hosts, even for loopback
  */
 public record ProxySettings(
-    Optional<URI> proxy,
-    Optional<Secret> credentials,
+    Optional<URI> proxyUrl,
+    Optional<Secret> userInfo,
     List<String> noProxyEntries,
-    Optional<String> vaultProxyVariable) {
+    Optional<String> forcedByVariable) {
   public static final ProxySettings NONE =
       new ProxySettings(Optional.empty(), Optional.empty(), List.of(), Optional.empty());
 
@@ -116,19 +116,17 @@ public record ProxySettings(
     boolean isDirect =
         VaultAddressParser.isLoopback(address)
             || noProxyEntries.stream().anyMatch(entry -> matchesNoProxyEntry(entry, address));
-    return isDirect && vaultProxyVariable.isEmpty() ? Optional.empty() : proxy;
+    return isDirect && forcedByVariable.isEmpty() ? Optional.empty() : proxyUrl;
   }
 
   public boolean isSocks() {
-    return proxy.filter(address -> address.getScheme().equals(SOCKS_SCHEME)).isPresent();
+    return proxyUrl.filter(address -> address.getScheme().equals(SOCKS_SCHEME)).isPresent();
   }
 
   /** Returns whether requests to an address would leave this machine without TLS. */
   public boolean sendsPlaintextOffHost(URI address) {
     return address.getScheme().equals("http")
-        && proxyFor(address)
-            .filter(proxyAddress -> !VaultAddressParser.isLoopback(proxyAddress))
-            .isPresent();
+        && proxyFor(address).filter(via -> !VaultAddressParser.isLoopback(via)).isPresent();
   }
 
   private static boolean matchesNoProxyEntry(String entry, URI address) {

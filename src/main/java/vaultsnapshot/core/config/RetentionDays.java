@@ -18,15 +18,15 @@ public record RetentionDays(int hourly, int daily, int weekly, int monthly) {
   private static final String VALUE_DESCRIPTION =
       "the number of days to keep hourly, daily, weekly and monthly snapshots, such as 2,14,60,400";
 
-  public static void reportIfUnset(Environment environment) {
-    environment.textOrReportMissing(VARIABLE, VALUE_DESCRIPTION);
+  public static void addProblemIfUnset(Environment environment) {
+    environment.textOrAddProblem(VARIABLE, VALUE_DESCRIPTION);
   }
 
   static Optional<RetentionDays> read(Environment environment) {
     Optional<String> text = environment.text(VARIABLE);
     Optional<RetentionDays> days = text.flatMap(RetentionDays::parse);
     if (text.isPresent() && days.isEmpty()) {
-      environment.reportInvalid(VARIABLE, ". Set it to " + VALUE_DESCRIPTION);
+      environment.addInvalid(VARIABLE, ". Set it to " + VALUE_DESCRIPTION);
     }
     return days;
   }

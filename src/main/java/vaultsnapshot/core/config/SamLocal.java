@@ -12,7 +12,7 @@ public final class SamLocal {
   }
 
   /** Call this after reading all settings, so that their problems are known. */
-  public static void addEnvFileHintIfInvalid(Environment environment) {
+  public static void addEnvJsonHint(Environment environment) {
     if (isLocalRun(environment) && !environment.problems().messages().isEmpty()) {
       environment
           .problems()

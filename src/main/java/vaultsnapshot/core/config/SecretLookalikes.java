@@ -52,7 +52,7 @@ public final class SecretLookalikes {
   private SecretLookalikes() {}
 
   /** Returns a setting's value in quotes, or a placeholder if it may be a secret. */
-  public static String quote(String value) {
+  public static String quoteOrHide(String value) {
     return mayBeSecret(value) ? "(hidden: looks like a secret)" : "'" + value + "'";
   }
 

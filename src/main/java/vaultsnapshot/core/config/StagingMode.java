@@ -12,7 +12,7 @@ public enum StagingMode {
   public static StagingMode read(Environment environment) {
     String value = environment.text(VARIABLE).orElse("stream");
     if (!value.matches("(?i)stream|tmp")) {
-      environment.reportInvalid(VARIABLE, ". Use stream or tmp");
+      environment.addInvalid(VARIABLE, ". Use stream or tmp");
     }
     return value.equalsIgnoreCase("tmp") ? TMP : STREAM;
   }

@@ -28,8 +28,7 @@ public record StorageSettings(
     Optional<RetentionDays> retentionDays) {
   public static final String KMS_KEY_VARIABLE = "ENCRYPTION_KEY";
 
-  private static final Pattern CLUSTER_NAME_PATTERN =
-      Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]{0,62}");
+  private static final Pattern VALID_CLUSTER = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]{0,62}");
 
   private static final String BUCKET_VARIABLE = "SNAPSHOT_BUCKET";
   private static final String CLUSTER_VARIABLE = "CLUSTER_NAME";
@@ -47,7 +46,7 @@ public record StorageSettings(
   }
 
   public static boolean isValidClusterName(String name) {
-    return CLUSTER_NAME_PATTERN.matcher(name).matches();
+    return VALID_CLUSTER.matcher(name).matches();
   }
 
   public static boolean isValidLabel(String text) {
@@ -57,20 +56,20 @@ public record StorageSettings(
   /** Reads the settings. Use the result only if {@code environment.problems()} is empty. */
   public static StorageSettings read(Environment environment) {
     StorageSettings settings = readWithOptionalCluster(environment);
-    environment.textOrReportMissing(CLUSTER_VARIABLE, "the cluster's prefix in the bucket");
+    environment.textOrAddProblem(CLUSTER_VARIABLE, "the cluster's prefix in the bucket");
     return settings;
   }
 
   /** Doesn't require {@code CLUSTER_NAME}, for commands that write nothing to the bucket. */
   public static StorageSettings readWithOptionalCluster(Environment environment) {
-    String bucket = environment.textOrReportMissing(BUCKET_VARIABLE, "the name of the S3 bucket");
+    String bucket = environment.textOrAddProblem(BUCKET_VARIABLE, "the name of the S3 bucket");
     if (!bucket.isEmpty() && !bucket.matches("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]")) {
-      environment.reportInvalid(
+      environment.addInvalid(
           BUCKET_VARIABLE, ", which isn't a bucket name. Use a name such as vault-snapshots");
     }
     String cluster = environment.text(CLUSTER_VARIABLE).orElse("");
     if (!cluster.isEmpty() && !isValidClusterName(cluster)) {
-      environment.reportInvalid(
+      environment.addInvalid(
           CLUSTER_VARIABLE,
           ". Use up to 63 letters, digits, dots, dashes and underscores, and begin with a letter or digit");
     }
@@ -96,7 +95,7 @@ public record StorageSettings(
   }
 
   /** Returns the cluster's prefix, such as {@code production/}, without {@code parentPrefix}. */
-  public String keyPrefix() {
+  public String clusterPrefix() {
     return cluster.isEmpty() ? "" : cluster + "/";
   }
 

@@ -15,7 +15,7 @@ import vaultsnapshot.core.errors.InputProblems;
  * explicit port and no slash at its end, so that different spellings of an address are equal.
  */
 public final class VaultAddressParser {
-  private static final String VARIABLE = "VAULT_ADDR";
+  private static final String VAULT_ADDR = "VAULT_ADDR";
   private static final String EXAMPLE = "an address such as https://vault.example.com:8200";
 
   /** Replaces {@link URI#getHost}, which doesn't support host names with an underscore. */
@@ -39,24 +39,23 @@ public final class VaultAddressParser {
 
   /** Reads the addresses in {@code VAULT_ADDR}, which are separated by commas. */
   public static List<URI> read(Environment environment) {
-    String value = environment.textOrReportMissing(VARIABLE, EXAMPLE);
+    String value = environment.textOrAddProblem(VAULT_ADDR, EXAMPLE);
     // Test the whole value, because the parts of a split secret can look harmless.
-    boolean isQuotable = !value.contains("@") && !SecretLookalikes.mayBeSecret(value);
+    boolean isSafeToShow = !value.contains("@") && !SecretLookalikes.mayBeSecret(value);
     return Stream.of(value.split("[,\\s]+"))
         .filter(text -> !text.isEmpty())
-        .flatMap(text -> read(text, isQuotable, environment.problems()).stream())
+        .flatMap(text -> read(text, isSafeToShow, environment.problems()).stream())
         .distinct()
         .toList();
   }
 
-  private static Optional<URI> read(String text, boolean isQuotable, InputProblems problems) {
+  private static Optional<URI> read(String text, boolean isSafeToShow, InputProblems problems) {
     try {
       return Optional.of(parse(text));
     } catch (UnusableAddressException unusable) {
-      String shownAddress = isQuotable ? "'" + text + "'" : "an address";
+      String shown = isSafeToShow ? "'" + text + "'" : "an address";
       problems.add(
-          VARIABLE,
-          "is %s, which %s. Use %s".formatted(shownAddress, unusable.getMessage(), EXAMPLE));
+          VAULT_ADDR, "is %s, which %s. Use %s".formatted(shown, unusable.getMessage(), EXAMPLE));
       return Optional.empty();
     }
   }

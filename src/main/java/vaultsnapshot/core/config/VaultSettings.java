@@ -34,10 +34,10 @@ public record VaultSettings(
    * @param connect the timeout for connecting, and for each read during the TLS handshake
    * @param firstByte the maximum wait for the response headers of a snapshot download or a restore.
    *     Vault reads its whole database before it responds to a download
-   * @param stall the maximum wait for the next bytes of a response body, and for the response
+   * @param idle the maximum wait for the next bytes of a response body, and for the response
    *     headers of most other requests
    */
-  public record Timeouts(Duration connect, Duration firstByte, Duration stall) {
+  public record Timeouts(Duration connect, Duration firstByte, Duration idle) {
     public static final Timeouts DEFAULT =
         new Timeouts(Duration.ofSeconds(5), Duration.ofMinutes(10), Duration.ofSeconds(60));
   }

@@ -40,9 +40,9 @@ public final class InputProblems {
 
   /** Appends how many texts were left out, as in "a, b, ... (and 7 more)". */
   public static String joinFirstTen(Collection<String> texts, String separator) {
-    String shownTexts = texts.stream().limit(MAX_SHOWN).collect(Collectors.joining(separator));
-    int omittedCount = texts.size() - MAX_SHOWN;
-    return omittedCount <= 0 ? shownTexts : "%s (and %d more)".formatted(shownTexts, omittedCount);
+    String shown = texts.stream().limit(MAX_SHOWN).collect(Collectors.joining(separator));
+    int omitted = texts.size() - MAX_SHOWN;
+    return omitted <= 0 ? shown : "%s (and %d more)".formatted(shown, omitted);
   }
 
   public InputProblems copy() {

@@ -6,9 +6,9 @@ import java.util.Optional;
 /**
  * A validated event of the backup function.
  *
- * @param scheduledAt the time in the snapshot's name, in whole seconds. It is the event's time, or
+ * @param timestamp the time in the snapshot's name, in whole seconds. It is the event's time, or
  *     the current time if the event has no time or is more than a day old
- * @param oldEventTime the event's time if it is more than a day old. If a snapshot is already
+ * @param staleEventTime the event's time if it is more than a day old. If a snapshot is already
  *     stored for that time but has no receipt, the run writes the receipt instead of taking a new
  *     snapshot
  * @param label the label of a manual snapshot; empty for a scheduled snapshot
@@ -16,8 +16,8 @@ import java.util.Optional;
  */
 public record BackupRequest(
     Action action,
-    Instant scheduledAt,
-    Optional<Instant> oldEventTime,
+    Instant timestamp,
+    Optional<Instant> staleEventTime,
     Optional<String> label,
     String requestId) {
   /** The label of a manual snapshot, unless the user chooses one. */

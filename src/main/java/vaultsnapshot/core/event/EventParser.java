@@ -17,7 +17,7 @@ import vaultsnapshot.core.text.Json;
  * and rejects unknown keys, except in a schedule's event. Without this, a misspelled key would
  * start an ordinary backup.
  *
- * @param detailKeys the keys of the event's detail object, such as "action", which are also
+ * @param allowedKeys the keys of the event's detail object, such as "action", which are also
  *     accepted at the top level
  * @param acceptsPipelines whether pipelines may send the event: Step Functions, Terraform, and
  *     custom EventBridge sources
@@ -25,7 +25,7 @@ import vaultsnapshot.core.text.Json;
  *     an empty event
  */
 record EventParser(
-    Set<String> detailKeys,
+    Set<String> allowedKeys,
     boolean acceptsPipelines,
     String emptyEventAdvice,
     InputProblems problems) {
@@ -94,7 +94,7 @@ record EventParser(
 
   private JsonObject collectDetail(JsonObject event) {
     JsonObject detail = parseObject("detail", String.valueOf(event.get("detail")));
-    for (String key : detailKeys) {
+    for (String key : allowedKeys) {
       if (event.has(key) && detail.has(key)) {
         problems.add(key, "is set twice in the event. Keep only the value under \"detail\"");
       } else if (event.has(key)) {
@@ -123,7 +123,7 @@ record EventParser(
   private void checkKeys(Set<String> keys) {
     List<String> unknownKeys =
         keys.stream()
-            .filter(key -> !ENVELOPE_KEYS.contains(key) && !detailKeys.contains(key))
+            .filter(key -> !ENVELOPE_KEYS.contains(key) && !allowedKeys.contains(key))
             .filter(key -> !key.matches(CONSOLE_TEST_KEY_REGEX))
             .filter(key -> !(acceptsPipelines && PIPELINE_KEYS.contains(key)))
             .toList();

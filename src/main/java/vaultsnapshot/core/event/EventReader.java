@@ -42,12 +42,12 @@ public final class EventReader {
   private final InputProblems problems;
 
   private EventReader(String event, EventParser parser) {
-    EventParser.ParsedEvent parsedEvent = parser.parse(event);
-    this.event = parsedEvent.event();
-    this.isFromPipeline = parsedEvent.isFromPipeline();
+    EventParser.ParsedEvent parsed = parser.parse(event);
+    this.event = parsed.event();
+    this.isFromPipeline = parsed.isFromPipeline();
     this.detail = this.event.getDetail();
     this.problems = parser.problems();
-    checkKeys(new TreeSet<>(parser.detailKeys()));
+    checkKeys(new TreeSet<>(parser.allowedKeys()));
   }
 
   /**
@@ -95,11 +95,11 @@ public final class EventReader {
     Optional<String> label = parseLabel();
     boolean needsDefaultLabel =
         action == Action.BACKUP && (time.isEmpty() || isFromPipeline) && label.isEmpty();
-    Optional<Instant> oldTime = time.filter(given -> given.isBefore(now.minus(MAX_EVENT_AGE)));
+    Optional<Instant> staleTime = time.filter(given -> given.isBefore(now.minus(MAX_EVENT_AGE)));
     return new BackupRequest(
         action,
-        (oldTime.isPresent() ? now : time.orElse(now)).truncatedTo(ChronoUnit.SECONDS),
-        oldTime,
+        (staleTime.isPresent() ? now : time.orElse(now)).truncatedTo(ChronoUnit.SECONDS),
+        staleTime,
         needsDefaultLabel ? Optional.of(BackupRequest.DEFAULT_MANUAL_LABEL) : label,
         requestId);
   }
@@ -130,17 +130,14 @@ public final class EventReader {
   }
 
   private Optional<String> parseLabel() {
-    Optional<Object> givenValue = detailValue(LABEL_KEY);
+    Optional<Object> given = detailValue(LABEL_KEY);
     Optional<String> label =
-        givenValue
-            .filter(String.class::isInstance)
-            .map(Object::toString)
-            .flatMap(Labels::normalize);
-    if (givenValue.isPresent() && label.isEmpty()) {
+        given.filter(String.class::isInstance).map(Object::toString).flatMap(Labels::normalize);
+    if (given.isPresent() && label.isEmpty()) {
       problems.add(
           "detail.label",
           "is '%s'. %s. The label must be a JSON string"
-              .formatted(givenValue.get(), Labels.FORMAT_ADVICE));
+              .formatted(given.get(), Labels.FORMAT_ADVICE));
     }
     return label;
   }

@@ -21,7 +21,7 @@ public record BucketConfiguration(Bucket bucket) {
     GetBucketVersioningRequest request =
         GetBucketVersioningRequest.builder().bucket(bucket.name()).build();
     return bucket
-        .sendIgnoringMissing(request, bucket.s3()::getBucketVersioning)
+        .sendOrEmptyIfAbsent(request, bucket.s3()::getBucketVersioning)
         .filter(response -> response.status() == BucketVersioningStatus.ENABLED)
         .isPresent();
   }
@@ -30,7 +30,7 @@ public record BucketConfiguration(Bucket bucket) {
     GetPublicAccessBlockRequest request =
         GetPublicAccessBlockRequest.builder().bucket(bucket.name()).build();
     return bucket
-        .sendIgnoringMissing(request, bucket.s3()::getPublicAccessBlock)
+        .sendOrEmptyIfAbsent(request, bucket.s3()::getPublicAccessBlock)
         .map(GetPublicAccessBlockResponse::publicAccessBlockConfiguration)
         .filter(BucketConfiguration::blocksAllPublicAccess)
         .isPresent();
@@ -50,7 +50,7 @@ public record BucketConfiguration(Bucket bucket) {
     GetBucketLifecycleConfigurationRequest request =
         GetBucketLifecycleConfigurationRequest.builder().bucket(bucket.name()).build();
     return bucket
-        .sendIgnoringMissing(request, bucket.s3()::getBucketLifecycleConfiguration)
+        .sendOrEmptyIfAbsent(request, bucket.s3()::getBucketLifecycleConfiguration)
         .stream()
         .flatMap(response -> response.rules().stream())
         .map(LifecycleRule::of)
@@ -61,7 +61,7 @@ public record BucketConfiguration(Bucket bucket) {
   public Optional<String> readPolicy() throws BucketException, InterruptedException {
     GetBucketPolicyRequest request = GetBucketPolicyRequest.builder().bucket(bucket.name()).build();
     return bucket
-        .sendIgnoringMissing(request, bucket.s3()::getBucketPolicy)
+        .sendOrEmptyIfAbsent(request, bucket.s3()::getBucketPolicy)
         .map(GetBucketPolicyResponse::policy);
   }
 
@@ -81,7 +81,7 @@ public record BucketConfiguration(Bucket bucket) {
     GetBucketEncryptionRequest request =
         GetBucketEncryptionRequest.builder().bucket(bucket.name()).build();
     try {
-      return bucket.sendIgnoringMissing(request, bucket.s3()::getBucketEncryption).stream()
+      return bucket.sendOrEmptyIfAbsent(request, bucket.s3()::getBucketEncryption).stream()
           .flatMap(response -> response.serverSideEncryptionConfiguration().rules().stream())
           .flatMap(rule -> Stream.ofNullable(rule.applyServerSideEncryptionByDefault()))
           .findFirst();

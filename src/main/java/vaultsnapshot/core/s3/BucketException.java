@@ -30,7 +30,7 @@ public class BucketException extends ExplainedException {
   /** Returns whether a policy may have rejected an upload for not naming a KMS key. */
   public boolean mayNeedKmsKey() {
     return getCause() instanceof AwsServiceException error
-        && S3ErrorHints.deniesUpload(new AwsErrorResponse(error));
+        && S3ErrorHints.isExplicitUploadDeny(new AwsErrorResponse(error));
   }
 
   /** Returns whether the object's KMS key can't be used, as when it is disabled or deleted. */

@@ -8,7 +8,7 @@ import java.util.Set;
 import software.amazon.awssdk.services.s3.model.ChecksumType;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import vaultsnapshot.core.config.StorageSettings;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 
 /**
  * The attributes and metadata of one S3 object version.
@@ -114,7 +114,7 @@ public record BucketObject(
    * Returns why the object can't be read now and what to do, or empty if it is readable. The text
    * can end with a shell command.
    */
-  public Optional<String> whyNotReadable(StorageSettings settings) {
+  public Optional<String> archivedMessage(StorageSettings settings) {
     return switch (availability) {
       case READABLE -> Optional.empty();
       case RESTORING ->
@@ -133,7 +133,7 @@ public record BucketObject(
     // archive instead of making a temporary copy.
     String request = storageClass.equals(INTELLIGENT_TIERING) ? "'{}'" : "Days=7";
     return "aws s3api restore-object --bucket %s --key %s --restore-request %s"
-        .formatted(bucket, Printable.shellWord(settings.fullKey(key)), request);
+        .formatted(bucket, TerminalText.shellQuote(settings.fullKey(key)), request);
   }
 
   /** Returns the backup run's ID, or empty if another tool stored the snapshot. */

@@ -24,9 +24,9 @@ public record DeletedVersions(Bucket bucket) {
   public List<DeletedObject> list() throws BucketException, InterruptedException {
     ListObjectVersionsRequest.Builder request =
         ListObjectVersionsRequest.builder()
-            .encodingType(bucket.encodingFor(bucket.settings().keyPrefix()))
+            .encodingType(bucket.keyEncodingFor(bucket.settings().clusterPrefix()))
             .bucket(bucket.name())
-            .prefix(bucket.settings().fullKey(bucket.settings().keyPrefix()));
+            .prefix(bucket.settings().fullKey(bucket.settings().clusterPrefix()));
     Map<String, List<ObjectVersion>> versions = new TreeMap<>();
     Map<String, List<Instant>> markerTimes = new HashMap<>();
     PaginationGuard pagination = new PaginationGuard(bucket.settings());
@@ -68,18 +68,18 @@ public record DeletedVersions(Bucket bucket) {
    * marker does.
    */
   private Optional<DeletedObject> findDeletion(
-      List<ObjectVersion> versionsNewestFirst, List<Instant> markerTimes) {
-    ObjectVersion originalVersion = versionsNewestFirst.getLast();
-    if (Boolean.TRUE.equals(originalVersion.isLatest())) {
+      List<ObjectVersion> newestFirst, List<Instant> markerTimes) {
+    ObjectVersion original = newestFirst.getLast();
+    if (Boolean.TRUE.equals(original.isLatest())) {
       return Optional.empty();
     }
-    String key = bucket.withoutParentPrefix(originalVersion.key());
-    Instant storedAt = originalVersion.lastModified();
+    String key = bucket.relativeKey(original.key());
+    Instant storedAt = original.lastModified();
     return Stream.concat(
-            versionsNewestFirst.reversed().stream().skip(1).map(ObjectVersion::lastModified),
+            newestFirst.reversed().stream().skip(1).map(ObjectVersion::lastModified),
             markerTimes.stream().filter(time -> !time.isBefore(storedAt)))
         .min(Comparator.naturalOrder())
-        .map(deletedAt -> new DeletedObject(key, originalVersion.versionId(), storedAt, deletedAt));
+        .map(deletedAt -> new DeletedObject(key, original.versionId(), storedAt, deletedAt));
   }
 
   /** Returns empty if S3 has permanently removed the original version since it was listed. */
@@ -88,7 +88,7 @@ public record DeletedVersions(Bucket bucket) {
     HeadObjectRequest request =
         bucket.headObjectRequest(deleted.key()).versionId(deleted.versionId()).build();
     Optional<HeadObjectResponse> head =
-        bucket.sendIgnoringMissing(request, bucket.s3()::headObject);
+        bucket.sendOrEmptyIfAbsent(request, bucket.s3()::headObject);
     return head.isEmpty()
         ? Optional.empty()
         : Optional.of(BucketObject.of(bucket.settings(), deleted.key(), head.get()));

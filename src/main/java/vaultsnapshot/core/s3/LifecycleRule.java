@@ -57,7 +57,7 @@ public record LifecycleRule(
         andOperator
             .map(LifecycleRuleAndOperator::prefix)
             .or(() -> filter.map(LifecycleRuleFilter::prefix))
-            .or(() -> prefixWithoutFilter(rule))
+            .or(() -> legacyPrefix(rule))
             .orElse(""),
         tags,
         expirationDays,
@@ -72,8 +72,7 @@ public record LifecycleRule(
         Optional.ofNullable(rule.abortIncompleteMultipartUpload())
             .map(AbortIncompleteMultipartUpload::daysAfterInitiation),
         Optional.ofNullable(rule.noncurrentVersionExpiration())
-            .filter(noncurrentExpiry ->
-                Optional.ofNullable(noncurrentExpiry.newerNoncurrentVersions()).orElse(0) == 0)
+            .filter(expiry -> Optional.ofNullable(expiry.newerNoncurrentVersions()).orElse(0) == 0)
             .map(NoncurrentVersionExpiration::noncurrentDays),
         Stream.of(
                 filter.map(LifecycleRuleFilter::objectSizeGreaterThan),
@@ -84,7 +83,7 @@ public record LifecycleRule(
   }
 
   @SuppressWarnings("deprecation") // Other tools still write this older form.
-  private static Optional<String> prefixWithoutFilter(
+  private static Optional<String> legacyPrefix(
       software.amazon.awssdk.services.s3.model.LifecycleRule rule) {
     return Optional.ofNullable(rule.prefix());
   }
@@ -95,7 +94,7 @@ public record LifecycleRule(
   }
 
   /** Returns whether the rule applies to every object under the prefix that has the rule's tags. */
-  public boolean coversPrefix(String keyPrefix) {
+  public boolean coversAllUnder(String keyPrefix) {
     return keyPrefix.startsWith(prefix) && !filtersBySize;
   }
 }

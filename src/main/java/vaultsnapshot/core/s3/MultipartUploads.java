@@ -25,7 +25,7 @@ import vaultsnapshot.core.stream.Crc32c;
 /** The requests for the multipart uploads in a {@link Bucket}. */
 public record MultipartUploads(Bucket bucket) {
   /** An attempt to upload a part may take this long, plus one second for each MiB. */
-  private static final Duration MIN_PART_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration BASE_TIMEOUT = Duration.ofSeconds(60);
 
   private static final int MIB = 1 << 20;
 
@@ -67,18 +67,18 @@ public record MultipartUploads(Bucket bucket) {
             .partNumber(partNumber)
             .checksumCRC32C(crc32c)
             .build();
-    Duration timeout = MIN_PART_TIMEOUT.plusSeconds(length / MIB);
+    Duration timeout = BASE_TIMEOUT.plusSeconds(length / MIB);
     UploadPartResponse response =
         bucket.send(
             request,
             overrides -> overrides.apiCallAttemptTimeout(timeout),
             partRequest -> bucket.s3().uploadPart(partRequest, part));
     // Some S3-compatible stores return no checksum, so a missing checksum counts as a match.
-    String receivedCrc32c = Optional.ofNullable(response.checksumCRC32C()).orElse(crc32c);
-    if (!receivedCrc32c.equals(crc32c)) {
+    String received = Optional.ofNullable(response.checksumCRC32C()).orElse(crc32c);
+    if (!received.equals(crc32c)) {
       throw BucketException.retryable(
           "%s: part %d was corrupted in transit to S3 (CRC32C %s sent, %s received). Check proxies and gateways in between"
-              .formatted(bucket.settings().s3Url(key), partNumber, crc32c, receivedCrc32c));
+              .formatted(bucket.settings().s3Url(key), partNumber, crc32c, received));
     }
     return CompletedPart.builder()
         .partNumber(partNumber)
@@ -116,16 +116,16 @@ public record MultipartUploads(Bucket bucket) {
             .key(bucket.settings().fullKey(key))
             .uploadId(uploadId)
             .build();
-    bucket.sendIgnoringMissing(request, bucket.s3()::abortMultipartUpload);
+    bucket.sendOrEmptyIfAbsent(request, bucket.s3()::abortMultipartUpload);
   }
 
   /** Returns this cluster's uploads that were neither completed nor aborted. */
   public List<MultipartUpload> listUnfinished() throws BucketException, InterruptedException {
     ListMultipartUploadsRequest.Builder request =
         ListMultipartUploadsRequest.builder()
-            .encodingType(bucket.encodingFor(bucket.settings().keyPrefix()))
+            .encodingType(bucket.keyEncodingFor(bucket.settings().clusterPrefix()))
             .bucket(bucket.name())
-            .prefix(bucket.settings().fullKey(bucket.settings().keyPrefix()));
+            .prefix(bucket.settings().fullKey(bucket.settings().clusterPrefix()));
     List<MultipartUpload> uploads = new ArrayList<>();
     PaginationGuard pagination = new PaginationGuard(bucket.settings());
     ListMultipartUploadsResponse page;

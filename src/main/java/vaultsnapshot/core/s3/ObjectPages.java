@@ -17,10 +17,10 @@ public final class ObjectPages {
   public ObjectPages(Bucket bucket, Optional<String> startAfter) {
     this.bucket = bucket;
     pagination = new PaginationGuard(bucket.settings());
-    request = bucket.listObjectsRequest(bucket.settings().keyPrefix());
+    request = bucket.listObjectsRequest(bucket.settings().clusterPrefix());
     startAfter.map(bucket.settings()::fullKey).ifPresent(request::startAfter);
     // The response repeats this key too, which includes the prefix.
-    startAfter.ifPresent(key -> request.encodingType(bucket.encodingFor(key)));
+    startAfter.ifPresent(key -> request.encodingType(bucket.keyEncodingFor(key)));
   }
 
   public boolean hasNext() {
@@ -36,8 +36,7 @@ public final class ObjectPages {
             Objects.requireNonNullElse(page.isTruncated(), !token.isEmpty()), token);
     request.startAfter(null).continuationToken(token);
     return page.contents().stream()
-        .map(
-            object -> object.copy(builder -> builder.key(bucket.withoutParentPrefix(object.key()))))
+        .map(object -> object.copy(builder -> builder.key(bucket.relativeKey(object.key()))))
         .toList();
   }
 }

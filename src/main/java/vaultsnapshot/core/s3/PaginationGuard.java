@@ -22,13 +22,11 @@ final class PaginationGuard {
 
   /** Fails if the listing is truncated, but the tokens don't lead to a new page. */
   boolean hasNextPage(boolean isTruncated, @Nullable String... tokens) throws BucketException {
-    List<String> nextTokens =
-        Arrays.stream(tokens).map(token -> Objects.toString(token, "")).toList();
-    if (isTruncated
-        && (nextTokens.stream().allMatch(String::isEmpty) || !seenTokens.add(nextTokens))) {
+    List<String> next = Arrays.stream(tokens).map(token -> Objects.toString(token, "")).toList();
+    if (isTruncated && (next.stream().allMatch(String::isEmpty) || !seenTokens.add(next))) {
       throw new BucketException(
           "%s: the listing is incomplete, because the server truncated it without a new token for the next page. Check your S3-compatible store, and any proxy or cache in front of it"
-              .formatted(settings.s3Url(settings.keyPrefix())));
+              .formatted(settings.s3Url(settings.clusterPrefix())));
     }
     return isTruncated;
   }

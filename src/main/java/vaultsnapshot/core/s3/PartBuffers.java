@@ -32,7 +32,7 @@ public final class PartBuffers {
    * least 5 MiB each. A function with 512 MB uses parts of 13 MiB. That allows 126 GiB, twice as
    * much as a backup is estimated to transfer in 30 minutes.
    */
-  public static PartBuffers forHeap() {
+  public static PartBuffers sizedForHeap() {
     return new PartBuffers(bufferSizeMib(Runtime.getRuntime().maxMemory()) * MIB);
   }
 

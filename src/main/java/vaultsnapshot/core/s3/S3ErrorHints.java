@@ -25,7 +25,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
 
   private static final String ROLE_POLICY = "the IAM role's policy";
 
-  private static final String LIST_PERMISSION_HINT =
+  private static final String LIST_BUCKET_HINT =
       ". Without s3:ListBucket, S3 returns 403 instead of 404 for a missing object";
 
   private static final String NOT_FROM_S3_ADVICE =
@@ -36,7 +36,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
           + ROLE_POLICY
           + " and in the key policy. Check that the key is enabled and in the bucket's region";
 
-  private static final String KEY_ID_ADVICE =
+  private static final String WITH_KEY_ID =
       "with the key's ARN as --key-id. For a stored object, 'aws s3api head-object' shows the ARN as SSEKMSKeyId";
 
   private static final String DELETED_KEY_ADVICE =
@@ -90,10 +90,10 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
           accessDeniedAdvice(response.message()) + proxyHint(response.error());
       case "KMS.DisabledException" ->
           "The KMS key that encrypts this object is disabled, so nothing that it encrypts can be read or stored. Run 'aws kms enable-key' "
-              + KEY_ID_ADVICE;
+              + WITH_KEY_ID;
       case "KMS.KMSInvalidStateException", "KMS.InvalidStateException" ->
           "The KMS key that encrypts this object is probably pending deletion. Once its waiting period ends, every snapshot that it encrypts is lost for good. Run 'aws kms cancel-key-deletion' and then 'aws kms enable-key' now, "
-              + KEY_ID_ADVICE;
+              + WITH_KEY_ID;
       case "KMS.NotFoundException" ->
           operation == S3Operation.GET || operation == S3Operation.HEAD
               ? "The KMS key that encrypts this object doesn't exist. " + DELETED_KEY_ADVICE
@@ -135,12 +135,12 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
   }
 
   /** Returns whether a Deny statement rejected an upload, as one that requires a KMS key does. */
-  static boolean deniesUpload(AwsErrorResponse response) {
+  static boolean isExplicitUploadDeny(AwsErrorResponse response) {
     Matcher denial = DENIAL_REASON.matcher(response.message());
-    return denial.find() && deniesUpload(denial);
+    return denial.find() && isExplicitUploadDeny(denial);
   }
 
-  private static boolean deniesUpload(Matcher denial) {
+  private static boolean isExplicitUploadDeny(Matcher denial) {
     return denial.group("denying") != null && denial.group("action").equals("s3:PutObject");
   }
 
@@ -154,14 +154,14 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
             ? "A statement in %s denies %s. Change that statement, because an Allow statement can't override it"
                 .formatted(describePolicy(denial.group("denying")), permission)
             : "Allow " + permission + " in " + describePolicy(denial.group("lacking"));
-    if (deniesUpload(denial)) {
+    if (isExplicitUploadDeny(denial)) {
       return hint
           + ". Exception: if the statement only requires an encryption header, leave it, and set EncryptionKey (a stack parameter) to the ARN of the required KMS key. For the CLI's own uploads, put that ARN in the environment variable "
           + StorageSettings.KMS_KEY_VARIABLE;
     }
     return action.equals(S3Operation.LIST.iamAction()) && operation != S3Operation.LIST
         ? "%s%s. If the policy has a condition on s3:prefix, change its operator to StringLikeIfExists"
-            .formatted(hint, LIST_PERMISSION_HINT)
+            .formatted(hint, LIST_BUCKET_HINT)
         : hint;
   }
 
@@ -173,7 +173,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
     return switch (operation) {
       case HEAD, GET ->
           "%s and s3:ListBucket on %s in %s%s. If the object is encrypted with KMS, also allow kms:Decrypt on its key"
-              .formatted(allowAdvice, bucketArn(), ROLE_POLICY, LIST_PERMISSION_HINT);
+              .formatted(allowAdvice, bucketArn(), ROLE_POLICY, LIST_BUCKET_HINT);
       case CREATE_UPLOAD, UPLOAD_PART, COMPLETE_UPLOAD, PUT ->
           "%s. If the bucket is encrypted with KMS, also allow kms:GenerateDataKey and kms:Decrypt on its key"
               .formatted(allowInRoleAdvice);
@@ -188,12 +188,12 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
     if (!action.startsWith("s3:ListBucket")) {
       return bucketArn()
           + (isAccessPoint() ? "/object/" : "/")
-          + settings.fullKey(settings.keyPrefix())
+          + settings.fullKey(settings.clusterPrefix())
           + "*";
     }
     // s3:ListBucketMultipartUploads doesn't support the condition key s3:prefix.
     return operation == S3Operation.LIST
-        ? bucketArn() + " (s3:prefix " + settings.fullKey(settings.keyPrefix()) + "*)"
+        ? bucketArn() + " (s3:prefix " + settings.fullKey(settings.clusterPrefix()) + "*)"
         : bucketArn();
   }
 

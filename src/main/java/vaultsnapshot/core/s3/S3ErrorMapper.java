@@ -41,7 +41,7 @@ public record S3ErrorMapper(
             + " wasn't sent, because the run timed out. The log shows how long each stage took");
   }
 
-  InterruptedException clearInterruptAndWrap(SdkException cause) {
+  InterruptedException toInterrupted(SdkException cause) {
     Thread.interrupted();
     InterruptedException interrupted =
         new InterruptedException(describeRequest() + " was interrupted");
@@ -52,7 +52,7 @@ public record S3ErrorMapper(
   public BucketException explain(SdkException failure) {
     return failure instanceof AwsServiceException error
         ? explainErrorResponse(error)
-        : explainMissingResponse(failure);
+        : explainClientError(failure);
   }
 
   private BucketException explainErrorResponse(AwsServiceException error) {
@@ -63,7 +63,7 @@ public record S3ErrorMapper(
     return new BucketException(message, isRetryable(error, response.codeOrStatus()), error);
   }
 
-  private BucketException explainMissingResponse(SdkException failure) {
+  private BucketException explainClientError(SdkException failure) {
     Optional<String> permanentReason =
         AwsSettingsError.explain(failure).or(() -> untrustedCertificateMessage(failure));
     String reason = permanentReason.orElseGet(() -> connectionFailureMessage(failure));
@@ -115,16 +115,15 @@ public record S3ErrorMapper(
         return "the response wasn't valid XML" + PROXY_ADVICE;
       }
     }
-    String rootCauseText = Failures.causeChain(failure).getLast().toString();
+    String rootCause = Failures.causeChain(failure).getLast().toString();
     // By default, the SDK puts the bucket's name in the host name. Not every store supports that.
-    if (rootCauseText.contains(" " + settings.bucket() + ".")
-        && !rootCauseText.contains(".amazonaws.")) {
-      return rootCauseText
+    if (rootCause.contains(" " + settings.bucket() + ".") && !rootCause.contains(".amazonaws.")) {
+      return rootCause
           + ". This host name can't be resolved. Your S3-compatible store probably expects the bucket's name in the path: set S3_PATH_STYLE=true";
     }
     return Failures.causeChain(failure).stream().anyMatch(UnknownHostException.class::isInstance)
         ? "%s. This host name can't be resolved. Check DNS, the VPC's endpoint for S3, and AWS_ENDPOINT_URL_S3"
-            .formatted(rootCauseText)
-        : rootCauseText + ". Retries failed too. " + NETWORK_ADVICE;
+            .formatted(rootCause)
+        : rootCause + ". Retries failed too. " + NETWORK_ADVICE;
   }
 }

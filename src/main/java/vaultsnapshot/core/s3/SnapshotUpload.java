@@ -18,7 +18,7 @@ import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadResponse;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.CreateMultipartUploadResponse;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 
 /**
  * An output stream that sends a snapshot to S3 as a multipart upload, several parts at a time. The
@@ -61,7 +61,7 @@ public final class SnapshotUpload extends OutputStream {
     this.key = key;
     this.metadata = Map.copyOf(metadata);
     this.buffers = buffers;
-    CreateMultipartUploadResponse response = bucket.uploads().create(key, metadata);
+    CreateMultipartUploadResponse response = bucket.multipart().create(key, metadata);
     this.uploadId = response.uploadId();
     this.kmsKeyArn = Optional.ofNullable(response.ssekmsKeyId());
   }
@@ -119,14 +119,14 @@ public final class SnapshotUpload extends OutputStream {
    */
   public BucketObject commit(long sizeBytes, String crc32c, Instant deadline)
       throws IOException, InterruptedException {
-    List<CompletedPart> completedParts = awaitParts();
+    List<CompletedPart> completed = awaitParts();
     canAbort = false;
     try {
       CompleteMultipartUploadResponse response =
           bucket
-              .withDeadline(deadline.minus(lookupTime(deadline)))
-              .uploads()
-              .complete(key, uploadId, completedParts, sizeBytes, crc32c);
+              .withDeadline(deadline.minus(lookupReserve(deadline)))
+              .multipart()
+              .complete(key, uploadId, completed, sizeBytes, crc32c);
       return new BucketObject(
           bucket.name(),
           key,
@@ -149,12 +149,12 @@ public final class SnapshotUpload extends OutputStream {
    * only headers that the store supports. The request lists a part that doesn't exist, so that it
    * stores nothing. Call {@link #sendRemainingParts} first.
    */
-  public void testCommit() throws IOException, InterruptedException {
+  public void probeCommit() throws IOException, InterruptedException {
     CompletedPart missingPart =
         awaitParts().getLast().copy(part -> part.partNumber(parts.size() + 1));
     try {
       bucket
-          .uploads()
+          .multipart()
           .complete(key, uploadId, List.of(missingPart), 0, missingPart.checksumCRC32C());
     } catch (BucketException refused) {
       // An error about the missing part is expected, but differs between object stores. So fail
@@ -169,31 +169,31 @@ public final class SnapshotUpload extends OutputStream {
   private BucketObject resolveFailedCommit(
       BucketException failure, long sizeBytes, String crc32c, Instant deadline)
       throws BucketException, InterruptedException {
-    Optional<BucketObject> storedObject;
+    Optional<BucketObject> stored;
     try {
-      storedObject = bucket.withDeadline(deadline).headWithChecksum(key);
+      stored = bucket.withDeadline(deadline).headWithChecksum(key);
     } catch (BucketException lookupFailure) {
       throw new UnclearCommitException(failure, lookupFailure);
     }
-    if (storedObject.isEmpty() && failure.getCause() instanceof SdkClientException) {
+    if (stored.isEmpty() && failure.getCause() instanceof SdkClientException) {
       // S3 didn't respond to the commit, and may still complete it.
       throw new UnclearCommitException(failure);
     }
     Optional<String> runId = Optional.ofNullable(metadata.get(BucketObject.RUN_ID_KEY));
-    if (storedObject.isPresent()
-        && storedObject.get().sizeBytes() == sizeBytes
-        && storedObject.get().crc32c().equals(Optional.of(crc32c))
-        && storedObject.get().runId().equals(runId)) {
-      return storedObject.get();
+    if (stored.isPresent()
+        && stored.get().sizeBytes() == sizeBytes
+        && stored.get().crc32c().equals(Optional.of(crc32c))
+        && stored.get().runId().equals(runId)) {
+      return stored.get();
     }
     // The lookup shows that this upload stored nothing, so it is safe to abort the upload.
     canAbort = true;
-    throw storedObject.isPresent()
-        ? new AlreadyCommittedException(bucket.settings(), storedObject.get(), failure)
+    throw stored.isPresent()
+        ? new AlreadyCommittedException(bucket.settings(), stored.get(), failure)
         : failure;
   }
 
-  private static Duration lookupTime(Instant deadline) {
+  private static Duration lookupReserve(Instant deadline) {
     Duration halfRemaining = Duration.between(Instant.now(), deadline).dividedBy(2);
     return halfRemaining.compareTo(MAX_LOOKUP_TIME) < 0 ? halfRemaining : MAX_LOOKUP_TIME;
   }
@@ -216,7 +216,7 @@ public final class SnapshotUpload extends OutputStream {
   private void abort() throws IOException {
     boolean wasInterrupted = Thread.interrupted();
     try {
-      bucket.withDeadline(Instant.now().plus(ABORT_TIMEOUT)).uploads().abort(key, uploadId);
+      bucket.withDeadline(Instant.now().plus(ABORT_TIMEOUT)).multipart().abort(key, uploadId);
     } catch (InterruptedException interrupted) {
       wasInterrupted = true;
       throw interruptedError(interrupted);
@@ -255,7 +255,7 @@ public final class SnapshotUpload extends OutputStream {
   private CompletedPart uploadPart(int partNumber, byte[] partBytes, int length)
       throws IOException, InterruptedException {
     try {
-      return bucket.uploads().sendPart(key, uploadId, partNumber, partBytes, length);
+      return bucket.multipart().sendPart(key, uploadId, partNumber, partBytes, length);
     } catch (IOException failure) {
       partFailures.add(failure);
       throw failure;
@@ -265,11 +265,11 @@ public final class SnapshotUpload extends OutputStream {
   }
 
   private List<CompletedPart> awaitParts() throws IOException, InterruptedException {
-    List<CompletedPart> completedParts = new ArrayList<>();
+    List<CompletedPart> completed = new ArrayList<>();
     for (Future<CompletedPart> part : parts) {
-      completedParts.add(Task.await(part));
+      completed.add(IoSupplier.await(part));
     }
-    return completedParts;
+    return completed;
   }
 
   private static InterruptedIOException interruptedError(InterruptedException cause) {

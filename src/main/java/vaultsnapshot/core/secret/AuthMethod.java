@@ -22,13 +22,13 @@ enum AuthMethod {
   private final List<String> selectingKeys;
 
   /** The keys that select it only if no method's {@link #selectingKeys} key is present. */
-  private final List<String> weaklySelectingKeys;
+  private final List<String> fallbackKeys;
 
   private final List<String> otherKeys;
 
-  AuthMethod(List<String> selectingKeys, List<String> weaklySelectingKeys, List<String> otherKeys) {
+  AuthMethod(List<String> selectingKeys, List<String> fallbackKeys, List<String> otherKeys) {
     this.selectingKeys = selectingKeys;
-    this.weaklySelectingKeys = weaklySelectingKeys;
+    this.fallbackKeys = fallbackKeys;
     this.otherKeys = otherKeys;
   }
 
@@ -40,17 +40,16 @@ enum AuthMethod {
   static AuthMethod infer(Predicate<String> hasKey) {
     return Stream.concat(
             Stream.of(values()).filter(method -> method.selectingKeys.stream().anyMatch(hasKey)),
-            Stream.of(values())
-                .filter(method -> method.weaklySelectingKeys.stream().anyMatch(hasKey)))
+            Stream.of(values()).filter(method -> method.fallbackKeys.stream().anyMatch(hasKey)))
         .findFirst()
         .orElse(AWS);
   }
 
   /** Returns the keys from which {@link #infer} concludes a method. */
-  static Stream<String> selectingKeys() {
+  static Stream<String> inferenceKeys() {
     return Stream.of(values())
-        .flatMap(method ->
-            Stream.concat(method.selectingKeys.stream(), method.weaklySelectingKeys.stream()));
+        .flatMap(
+            method -> Stream.concat(method.selectingKeys.stream(), method.fallbackKeys.stream()));
   }
 
   /** Returns all names for a message, as in "token, approle or jwt". */
@@ -67,6 +66,6 @@ enum AuthMethod {
   }
 
   Stream<String> keys() {
-    return Stream.of(selectingKeys, weaklySelectingKeys, otherKeys).flatMap(List::stream);
+    return Stream.of(selectingKeys, fallbackKeys, otherKeys).flatMap(List::stream);
   }
 }

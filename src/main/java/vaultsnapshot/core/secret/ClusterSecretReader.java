@@ -38,7 +38,7 @@ final class ClusterSecretReader {
   /** Lets the reader continue after a problem that leaves the auth method unknown. */
   private static final Login PLACEHOLDER_LOGIN = new Login.Token(new Secret(""));
 
-  private static final String HEADER_VALUE_PATTERN = "[!-~]+";
+  private static final String HEADER_VALUE = "[!-~]+";
 
   /** Older secrets may still have these keys, which are ignored. VAULT_ADDR sets the address. */
   private static final Set<String> OBSOLETE_KEYS = Set.of("address", "namespace");
@@ -53,7 +53,7 @@ final class ClusterSecretReader {
   private final Map<String, String> unreadKeys = new LinkedHashMap<>();
 
   /** The keys that were looked up, present or not, in their documented spelling. */
-  private final Set<String> requestedKeys = new TreeSet<>();
+  private final Set<String> lookedUpKeys = new TreeSet<>();
 
   /** The normalized keys whose values are null or blank. */
   private final Set<String> blankKeys = new HashSet<>();
@@ -78,7 +78,7 @@ final class ClusterSecretReader {
                   .map("has a JSON syntax error near "::concat)
                   .orElse("isn't a JSON object, or has a duplicate key")
               + ". Use a value such as {\"role_id\": \"...\", \"secret_id\": \"...\"}. Store it from a file, because some shells strip the quotes");
-      return reader.consumeConnectionSettings(PLACEHOLDER_LOGIN);
+      return reader.consumeSettings(PLACEHOLDER_LOGIN);
     }
 
     json.get().entrySet().forEach(reader::addMember);
@@ -132,7 +132,7 @@ final class ClusterSecretReader {
         consumeText("method")
             .map(name -> name.toLowerCase(Locale.ROOT))
             .orElseGet(() -> AuthMethod.infer(this::hasKey).id());
-    ClusterSecret secret = consumeConnectionSettings(consumeLogin(method));
+    ClusterSecret secret = consumeSettings(consumeLogin(method));
 
     List<String> unknownKeyNames = new ArrayList<>();
     for (String key : unreadKeys.values()) {
@@ -145,7 +145,7 @@ final class ClusterSecretReader {
               () -> unknownKeyNames.add(safeDisplayName(key)));
     }
     if (!unknownKeyNames.isEmpty()) {
-      reportIncompleteLogin(secret.login(), InputProblems.joinFirstTen(unknownKeyNames, ", "));
+      checkMisnamedLogin(secret.login(), InputProblems.joinFirstTen(unknownKeyNames, ", "));
     }
     return secret;
   }
@@ -154,10 +154,10 @@ final class ClusterSecretReader {
     if (SecretKeyNames.isKnown(extraKey)) {
       return Optional.of(
           "isn't used by the %s auth method, which reads %s. Remove the key, or set 'method' to an auth method that uses it"
-              .formatted(method, String.join(", ", requestedKeys)));
+              .formatted(method, String.join(", ", lookedUpKeys)));
     }
     return SecretKeyNames.knownKeysSimilarTo(extraKey)
-        .filter(known -> requestedKeys.contains(known) && !hasKey(known))
+        .filter(known -> lookedUpKeys.contains(known) && !hasKey(known))
         .findFirst()
         .map(known ->
             "looks like a misspelling of "
@@ -170,7 +170,7 @@ final class ClusterSecretReader {
    * credential. That is possible for an AppRole login without secret_id, and for an AWS login that
    * was chosen only because the secret has no other credentials.
    */
-  private void reportIncompleteLogin(Login login, String unknownKeys) {
+  private void checkMisnamedLogin(Login login, String unknownKeys) {
     String problem = "is missing, and the secret has unknown keys: " + unknownKeys + ". ";
     if (login instanceof Login.AppRole && !hasKey("secret_id")) {
       addProblem(
@@ -185,7 +185,7 @@ final class ClusterSecretReader {
     }
   }
 
-  private ClusterSecret consumeConnectionSettings(Login login) {
+  private ClusterSecret consumeSettings(Login login) {
     Pem.Bundle caBundle =
         consumeText("ca_cert")
             .map(pem -> Pem.parseCaBundle(displayNameOf.apply("ca_cert"), pem, problems))
@@ -199,14 +199,14 @@ final class ClusterSecretReader {
         consumeText("allowed_hosts").stream()
             .flatMap(hosts -> Stream.of(hosts.split(",")))
             .flatMap(host ->
-                HostPattern.read(displayNameOf.apply("allowed_hosts"), host.strip(), problems)
+                HostPattern.parse(displayNameOf.apply("allowed_hosts"), host.strip(), problems)
                     .stream())
             .toList();
     Optional<ClientCertificate> clientCertificate =
         consumeClientCertificate(/* isRequired= */ login instanceof Login.Cert);
     GatewayHeaders headers =
         consumeText("headers")
-            .map(text -> GatewayHeaders.read(displayNameOf.apply("headers"), text, problems))
+            .map(text -> GatewayHeaders.parse(displayNameOf.apply("headers"), text, problems))
             .orElse(GatewayHeaders.NONE);
 
     List<String> unknownKeys = unreadKeys.values().stream().map(this::safeDisplayName).toList();
@@ -260,38 +260,35 @@ final class ClusterSecretReader {
       case TOKEN ->
           new Login.Token(
               new Secret(
-                  consumeText("token", HEADER_VALUE_PATTERN, "a token without spaces")
-                      .orElseGet(() -> reportMissing("token", method))));
+                  consumeText("token", HEADER_VALUE, "a token without spaces")
+                      .orElseGet(() -> emptyAndReport("token", method))));
       case APPROLE ->
           new Login.AppRole(
-              mount,
-              consumeRequiredText("role_id", method),
-              consumeText("secret_id").map(Secret::new));
+              mount, consumeRequired("role_id", method), consumeText("secret_id").map(Secret::new));
       case USERPASS ->
-          new Login.Userpass(
-              mount, consumeRequiredText("username", method), consumePassword(method));
+          new Login.Userpass(mount, consumeRequired("username", method), consumePassword(method));
       case LDAP ->
-          new Login.Ldap(mount, consumeRequiredText("username", method), consumePassword(method));
+          new Login.Ldap(mount, consumeRequired("username", method), consumePassword(method));
       case CERT -> new Login.Cert(mount, consumeText("role"));
       case AWS ->
           new Login.Aws(
               mount,
               consumeText("role"),
-              consumeText("server_id", HEADER_VALUE_PATTERN, "a string without spaces"),
+              consumeText("server_id", HEADER_VALUE, "a string without spaces"),
               consumeText(
                   "sts_region", "[a-z]{2,4}(-[a-z]+)+-[0-9]{1,2}", "a Region such as eu-west-1"),
-              blankCredentialKeys());
+              blankLoginFields());
       case JWT ->
-          new Login.Jwt(mount, consumeText("role"), new Secret(consumeRequiredText("jwt", method)));
+          new Login.Jwt(mount, consumeText("role"), new Secret(consumeRequired("jwt", method)));
     };
   }
 
   /** Returns the blank credentials that caused the fallback to aws, for a failed login's error. */
-  private List<String> blankCredentialKeys() {
+  private List<String> blankLoginFields() {
     if (hasKey("method") || AuthMethod.AWS.keys().anyMatch(this::hasKey)) {
       return List.of();
     }
-    return AuthMethod.selectingKeys().filter(key -> blankKeys.contains(normalize(key))).toList();
+    return AuthMethod.inferenceKeys().filter(key -> blankKeys.contains(normalize(key))).toList();
   }
 
   /**
@@ -299,15 +296,15 @@ final class ClusterSecretReader {
    * trailing line breaks, which come from files and command output.
    */
   private Secret consumePassword(String method) {
-    consumeRequiredText("password", method);
+    consumeRequired("password", method);
     return new Secret(Json.text(json, "password").orElse("").replaceFirst("[\\r\\n]+$", ""));
   }
 
-  private String consumeRequiredText(String key, String method) {
-    return consumeText(key).orElseGet(() -> reportMissing(key, method));
+  private String consumeRequired(String key, String method) {
+    return consumeText(key).orElseGet(() -> emptyAndReport(key, method));
   }
 
-  private String reportMissing(String key, String method) {
+  private String emptyAndReport(String key, String method) {
     // If the key is present, its value is invalid, which has already been reported.
     if (!hasKey(key)) {
       addProblem(key, "is missing. The " + method + " auth method requires it");
@@ -325,7 +322,7 @@ final class ClusterSecretReader {
   }
 
   private Optional<String> consumeText(String key) {
-    requestedKeys.add(key);
+    lookedUpKeys.add(key);
     unreadKeys.remove(normalize(key));
     Optional<String> text = Json.text(json, normalize(key)).map(String::strip);
     if (hasKey(key) && text.isEmpty()) {

@@ -40,15 +40,15 @@ public sealed interface Login {
    * @param serverId the value of the header X-Vault-AWS-IAM-Server-ID, if Vault requires it
    * @param stsRegion the Region of the STS endpoint; empty for the global endpoint, whose requests
    *     are signed for us-east-1
-   * @param blankCredentialKeys the secret's blank keys that would have selected another auth method
-   *     if they had a value
+   * @param blankLoginFields the secret's blank keys that would have selected another auth method if
+   *     they had a value
    */
   record Aws(
       String mount,
       Optional<String> role,
       Optional<String> serverId,
       Optional<String> stsRegion,
-      List<String> blankCredentialKeys)
+      List<String> blankLoginFields)
       implements Login {}
 
   record Jwt(String mount, Optional<String> role, Secret jwt) implements Login {}

@@ -20,7 +20,7 @@ import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.ConnectionHelp;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InputProblems;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 
 /**
  * Reads certificates and private keys in PEM (RFC 7468).
@@ -93,7 +93,7 @@ public final class Pem {
                     .generateCertificate(new ByteArrayInputStream(blocks.get(i))));
       } catch (CertificateException unreadable) {
         String reason =
-            Printable.escapeLine(
+            TerminalText.escapeLine(
                 String.valueOf(Failures.causeChain(unreadable).getLast().getMessage()));
         skipReasons.add("certificate %d of %d (%s)".formatted(i + 1, blocks.size(), reason));
       }
@@ -141,9 +141,9 @@ public final class Pem {
             pkcs8 -> KEY_ALGORITHMS.stream().flatMap(name -> tryDecodeKey(name, pkcs8).stream()));
   }
 
-  private static List<byte[]> decodeBlocks(String blockLabel, String pem) {
-    String begin = "-----BEGIN " + blockLabel + "-----";
-    return Pattern.compile(begin + "(?:([^-]*)-----END " + blockLabel + "-----)?")
+  private static List<byte[]> decodeBlocks(String labelRegex, String pem) {
+    String begin = "-----BEGIN " + labelRegex + "-----";
+    return Pattern.compile(begin + "(?:([^-]*)-----END " + labelRegex + "-----)?")
         .matcher(normalize(pem))
         .results()
         // A block without its END line gets invalid base64, so that the decoder throws.

@@ -19,11 +19,10 @@ final class Pkcs8 {
   private static final int SEQUENCE = 0x30;
   private static final int EC_PARAMETERS = 0xA0;
 
-  private static final byte[] VERSION = HexFormat.of().parseHex("020100");
+  private static final byte[] VERSION_0 = HexFormat.of().parseHex("020100");
 
   /** The OID rsaEncryption, and NULL as its parameters. */
-  private static final byte[] RSA_ALGORITHM_ID =
-      HexFormat.of().parseHex("06092a864886f70d0101010500");
+  private static final byte[] RSA_ALGORITHM = HexFormat.of().parseHex("06092a864886f70d0101010500");
 
   /** The OID id-ecPublicKey. Its parameters are the curve. */
   private static final byte[] EC_ALGORITHM_OID = HexFormat.of().parseHex("06072a8648ce3d0201");
@@ -32,7 +31,7 @@ final class Pkcs8 {
 
   /** Converts the content of {@code BEGIN RSA PRIVATE KEY} (PKCS#1). */
   static byte[] wrapRsaKey(byte[] key) {
-    return wrap(encodeElement(SEQUENCE, RSA_ALGORITHM_ID), key);
+    return wrap(encodeElement(SEQUENCE, RSA_ALGORITHM), key);
   }
 
   /** Converts an {@code EC PRIVATE KEY} (RFC 5915). Returns empty unless it names its curve. */
@@ -50,7 +49,7 @@ final class Pkcs8 {
   }
 
   private static byte[] wrap(byte[] algorithm, byte[] key) {
-    return encodeElement(SEQUENCE, VERSION, algorithm, encodeElement(OCTET_STRING, key));
+    return encodeElement(SEQUENCE, VERSION_0, algorithm, encodeElement(OCTET_STRING, key));
   }
 
   /** Reads the content of a DER element. No part of an EC key is longer than 255 bytes. */

@@ -7,10 +7,10 @@ import java.util.stream.Stream;
 
 /** Recognizes the JSON keys of the Secrets Manager secret, and decides which are safe to log. */
 final class SecretKeyNames {
-  private static final List<String> COMMON_KEYS =
+  private static final List<String> SHARED_KEYS =
       List.of("method", "mount", "ca_cert", "tls_server_name", "allowed_hosts", "headers");
   private static final List<String> KNOWN_KEYS =
-      Stream.concat(COMMON_KEYS.stream(), Stream.of(AuthMethod.values()).flatMap(AuthMethod::keys))
+      Stream.concat(SHARED_KEYS.stream(), Stream.of(AuthMethod.values()).flatMap(AuthMethod::keys))
           .distinct()
           .toList();
 
@@ -60,16 +60,16 @@ final class SecretKeyNames {
             || knownKeysSimilarTo(key).findAny().isPresent());
   }
 
-  private static boolean isWithinEditDistance(int maxEdits, String firstText, String secondText) {
-    if (Math.abs(firstText.length() - secondText.length()) > maxEdits) {
+  private static boolean isWithinEditDistance(int maxEdits, String first, String second) {
+    if (Math.abs(first.length() - second.length()) > maxEdits) {
       return false;
-    } else if (firstText.isEmpty() || secondText.isEmpty()) {
+    } else if (first.isEmpty() || second.isEmpty()) {
       return true;
-    } else if (firstText.charAt(0) == secondText.charAt(0)) {
-      return isWithinEditDistance(maxEdits, firstText.substring(1), secondText.substring(1));
+    } else if (first.charAt(0) == second.charAt(0)) {
+      return isWithinEditDistance(maxEdits, first.substring(1), second.substring(1));
     }
-    return isWithinEditDistance(maxEdits - 1, firstText.substring(1), secondText.substring(1))
-        || isWithinEditDistance(maxEdits - 1, firstText.substring(1), secondText)
-        || isWithinEditDistance(maxEdits - 1, firstText, secondText.substring(1));
+    return isWithinEditDistance(maxEdits - 1, first.substring(1), second.substring(1))
+        || isWithinEditDistance(maxEdits - 1, first.substring(1), second)
+        || isWithinEditDistance(maxEdits - 1, first, second.substring(1));
   }
 }

@@ -51,8 +51,8 @@ public record SecretStore(SecretsManagerClient client, String secretId) implemen
   }
 
   private GetSecretValueResponse fetch(Instant deadline) throws ExplainedException {
-    Duration remainingTime = Duration.between(Instant.now(), deadline);
-    if (!remainingTime.isPositive()) {
+    Duration timeLeft = Duration.between(Instant.now(), deadline);
+    if (!timeLeft.isPositive()) {
       throw new ExplainedException(
           "The Secrets Manager secret %s wasn't read, because the run timed out. The log shows how long each stage took."
               .formatted(secretId));
@@ -61,7 +61,7 @@ public record SecretStore(SecretsManagerClient client, String secretId) implemen
       return client.getSecretValue(request ->
           request
               .secretId(secretId)
-              .overrideConfiguration(overrides -> overrides.apiCallTimeout(remainingTime)));
+              .overrideConfiguration(overrides -> overrides.apiCallTimeout(timeLeft)));
     } catch (AwsServiceException error) {
       AwsErrorResponse response = new AwsErrorResponse(error);
       throw readError(response.describe() + advice(response), error);
@@ -78,7 +78,7 @@ public record SecretStore(SecretsManagerClient client, String secretId) implemen
   /** Returns the secret's value as text, even if it was stored as binary. */
   public static String secretText(GetSecretValueResponse response) {
     return Optional.ofNullable(response.secretString())
-        .map(TextDecoder::repair)
+        .map(TextDecoder::fixEncoding)
         .orElseGet(() -> TextDecoder.decode(response.secretBinary().asByteArray()));
   }
 

@@ -8,7 +8,7 @@ import java.util.Queue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 
 /**
  * Writes to an underlying stream on a background thread, so that the caller can continue. If the
@@ -19,7 +19,7 @@ public final class BackgroundOutputStream extends OutputStream {
   static final int BUFFER_BYTES = 256 << 10;
 
   /** With this many buffers waiting, further writes block, so that memory use stays constant. */
-  static final int MAX_PENDING_BUFFERS = 8;
+  static final int MAX_PENDING = 8;
 
   private final OutputStream out;
   private final ExecutorService executor =
@@ -57,8 +57,7 @@ public final class BackgroundOutputStream extends OutputStream {
 
   private void submitBuffer() throws IOException {
     byte[] fullBuffer = buffer;
-    buffer =
-        pendingWrites.size() < MAX_PENDING_BUFFERS ? new byte[BUFFER_BYTES] : awaitOldestWrite();
+    buffer = pendingWrites.size() < MAX_PENDING ? new byte[BUFFER_BYTES] : awaitOldestWrite();
     filledBytes = 0;
     pendingWrites.add(
         executor.submit(() -> {
@@ -70,7 +69,7 @@ public final class BackgroundOutputStream extends OutputStream {
   /** Returns the written buffer. A failed write stays queued, so that later flushes fail too. */
   private byte[] awaitOldestWrite() throws IOException {
     try {
-      byte[] freeBuffer = Task.await(pendingWrites.element());
+      byte[] freeBuffer = IoSupplier.await(pendingWrites.element());
       pendingWrites.remove();
       return freeBuffer;
     } catch (InterruptedException interrupted) {

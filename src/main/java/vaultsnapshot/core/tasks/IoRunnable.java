@@ -2,7 +2,7 @@ package vaultsnapshot.core.tasks;
 
 import java.io.IOException;
 
-/** A {@link Task} without a result. */
+/** A {@link IoSupplier} without a result. */
 @FunctionalInterface
 public interface IoRunnable {
   void run() throws IOException, InterruptedException;

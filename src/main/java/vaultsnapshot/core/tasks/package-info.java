@@ -1,4 +1,4 @@
-/** Runs work that can block. {@code BoundedCall} aborts a call at a deadline. */
+/** Runs work that can block. {@code DeadlineCall} aborts a call at a deadline. */
 @NullMarked
 package vaultsnapshot.core.tasks;
 

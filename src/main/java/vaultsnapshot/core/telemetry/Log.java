@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 
 /**
  * Writes log lines as JSON objects. Use it instead of Lambda's own logger, which would wrap each
@@ -21,7 +21,7 @@ import vaultsnapshot.core.text.Printable;
  * @param isPlainText whether to write only warnings and errors, as plain sentences instead of JSON
  */
 public record Log(
-    PrintStream out, InstantSource clock, List<LogField> contextFields, boolean isPlainText) {
+    PrintStream out, InstantSource clock, List<LogField> context, boolean isPlainText) {
   enum Level {
     INFO,
     WARN,
@@ -45,7 +45,7 @@ public record Log(
   /** Returns a log that adds these fields to every line. */
   public Log withFields(LogField... fields) {
     return new Log(
-        out, clock, Stream.concat(contextFields.stream(), Stream.of(fields)).toList(), isPlainText);
+        out, clock, Stream.concat(context.stream(), Stream.of(fields)).toList(), isPlainText);
   }
 
   public void info(String message, LogField... fields) {
@@ -92,14 +92,14 @@ public record Log(
   }
 
   private JsonObject line(Level level, String message, LogField... fields) {
-    JsonObject line = baseLine(level);
+    JsonObject line = startLine(level);
     line.addProperty("message", message);
-    Stream.concat(contextFields.stream(), Stream.of(fields))
+    Stream.concat(context.stream(), Stream.of(fields))
         .forEach(field -> line.add(field.name(), field.value()));
     return line;
   }
 
-  JsonObject baseLine(Level level) {
+  JsonObject startLine(Level level) {
     return Json.of("timestamp", TIMESTAMP_FORMAT.format(clock.instant()), "level", level.name());
   }
 
@@ -112,7 +112,7 @@ public record Log(
       return;
     }
     String text = isPlainText ? toWarningSentence(line) : line.toString();
-    out.writeBytes((Printable.escapeLine(text) + "\n").getBytes(StandardCharsets.UTF_8));
+    out.writeBytes((TerminalText.escapeLine(text) + "\n").getBytes(StandardCharsets.UTF_8));
     out.flush();
   }
 

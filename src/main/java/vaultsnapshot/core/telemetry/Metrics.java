@@ -28,7 +28,7 @@ public record Metrics(Log log, String cluster) {
     write(Json.of("ClusterChanged", clusterChanged ? 1 : 0, "SizeDropPercent", sizeDropPercent));
   }
 
-  public void writeNewestAge(long seconds) {
+  public void writeSnapshotAge(long seconds) {
     write(Json.of(NEWEST_AGE_SECONDS, seconds));
   }
 
@@ -44,7 +44,7 @@ public record Metrics(Log log, String cluster) {
             "Dimensions", List.of(List.of(CLUSTER_DIMENSION)),
             "Metrics", values.keySet().stream().map(name -> Json.of("Name", name)).toList());
     // Lambda drops these lines, and so the metrics, unless its log level includes INFO.
-    JsonObject line = log.baseLine(Log.Level.INFO);
+    JsonObject line = log.startLine(Log.Level.INFO);
     line.add(
         "_aws", Json.of("Timestamp", log.clock().millis(), "CloudWatchMetrics", List.of(metrics)));
     line.addProperty(CLUSTER_DIMENSION, cluster);

@@ -11,7 +11,7 @@ public final class Amounts {
   private Amounts() {}
 
   /** Pluralizes a singular noun as needed, as in "1 node" or "3 entries". */
-  public static String count(long number, String noun) {
+  public static String pluralize(long number, String noun) {
     if (number == 1) {
       return "1 " + noun;
     }
@@ -19,7 +19,7 @@ public final class Amounts {
   }
 
   /** Formats a size in decimal units, as in "512 B", "14.2 kB" or "1.3 GB". */
-  public static String size(long bytes) {
+  public static String formatSize(long bytes) {
     if (bytes < 1000) {
       return bytes + " B";
     }
@@ -39,8 +39,9 @@ public final class Amounts {
       return "just now";
     }
     if (age.toHours() < 2) {
-      return count(age.toMinutes(), "minute") + " ago";
+      return pluralize(age.toMinutes(), "minute") + " ago";
     }
-    return (age.toDays() < 2 ? count(age.toHours(), "hour") : count(age.toDays(), "day")) + " ago";
+    return (age.toDays() < 2 ? pluralize(age.toHours(), "hour") : pluralize(age.toDays(), "day"))
+        + " ago";
   }
 }

@@ -56,13 +56,13 @@ public final class Json {
       Pattern.compile(
           "\"(?:[^\"\\\\]|\\\\.)*+\"|-?(?:0|[1-9][0-9]*+)(?:[.][0-9]++)?+(?:[eE][-+]?[0-9]++)?+");
 
-  private static final Gson GSON =
+  private static final Gson LENIENT_GSON =
       new GsonBuilder().setObjectToNumberStrategy(ToNumberPolicy.LONG_OR_DOUBLE).create();
 
   private Json() {}
 
   public static Map<String, Object> parseMap(String json) {
-    return GSON.fromJson(json, new TypeToken<Map<String, Object>>() {});
+    return LENIENT_GSON.fromJson(json, new TypeToken<Map<String, Object>>() {});
   }
 
   /**
@@ -88,7 +88,7 @@ public final class Json {
           list.stream()
               .map(Json::toElement)
               .collect(JsonArray::new, JsonArray::add, JsonArray::addAll);
-      case String _, Number _, Boolean _ -> GSON.toJsonTree(value);
+      case String _, Number _, Boolean _ -> LENIENT_GSON.toJsonTree(value);
       case null -> JsonNull.INSTANCE;
       default -> throw new IllegalArgumentException("No JSON value: " + value.getClass());
     };
@@ -104,9 +104,9 @@ public final class Json {
 
   /** Replaces numbers that are too long for Gson with placeholder strings while it parses. */
   private static Optional<JsonObject> parseWithLongNumbers(String text) {
-    String placeholderPrefix = UUID.randomUUID().toString();
+    String prefix = UUID.randomUUID().toString();
     Map<String, JsonPrimitive> numbers = new HashMap<>();
-    String textWithPlaceholders =
+    String replaced =
         STRING_OR_NUMBER
             .matcher(text)
             .replaceAll(match -> {
@@ -114,13 +114,13 @@ public final class Json {
               if (token.startsWith("\"") || token.length() < LONG_NUMBER_LENGTH) {
                 return Matcher.quoteReplacement(token);
               }
-              String name = placeholderPrefix + numbers.size();
+              String name = prefix + numbers.size();
               numbers.put(name, new JsonPrimitive(new BigDecimal(token)));
               return "\"" + name + "\"";
             });
     return numbers.isEmpty()
         ? Optional.empty()
-        : parseObject(textWithPlaceholders, STRICT_PARSER)
+        : parseObject(replaced, STRICT_PARSER)
             .map(object -> restoreLongNumbers(object, numbers).getAsJsonObject());
   }
 
@@ -144,18 +144,18 @@ public final class Json {
   }
 
   /** Compares every digit of numbers. Gson's {@code equals} compares only about the first 16. */
-  public static boolean isIdentical(JsonElement one, JsonElement other) {
+  public static boolean equalsExactly(JsonElement one, JsonElement other) {
     return switch (one) {
       case JsonObject object ->
           other instanceof JsonObject members
               && object.keySet().equals(members.keySet())
               && object.keySet().stream()
-                  .allMatch(name -> isIdentical(object.get(name), members.get(name)));
+                  .allMatch(name -> equalsExactly(object.get(name), members.get(name)));
       case JsonArray array ->
           other instanceof JsonArray members
               && array.size() == members.size()
               && IntStream.range(0, array.size())
-                  .allMatch(index -> isIdentical(array.get(index), members.get(index)));
+                  .allMatch(index -> equalsExactly(array.get(index), members.get(index)));
       case JsonPrimitive value ->
           value.equals(other) && value.getAsString().equals(other.getAsString());
       default -> one.equals(other);
@@ -197,8 +197,8 @@ public final class Json {
   }
 
   /** Returns the string at {@code name}, with its line breaks and control characters escaped. */
-  public static Optional<String> printableText(JsonObject object, String name) {
-    return text(object, name).map(Printable::escapeLine);
+  public static Optional<String> escapedText(JsonObject object, String name) {
+    return text(object, name).map(TerminalText::escapeLine);
   }
 
   /** Returns the integer at {@code name}, or empty if there is none or it doesn't fit a long. */
@@ -206,7 +206,7 @@ public final class Json {
     return primitive(object, name).filter(JsonPrimitive::isNumber).flatMap(Json::toLong);
   }
 
-  public static Optional<Boolean> flag(JsonObject object, String name) {
+  public static Optional<Boolean> bool(JsonObject object, String name) {
     return primitive(object, name).filter(JsonPrimitive::isBoolean).map(JsonElement::getAsBoolean);
   }
 
@@ -224,7 +224,7 @@ public final class Json {
   }
 
   /** Returns an array's strings, numbers and booleans as text. A missing array counts as empty. */
-  public static List<String> texts(JsonObject object, String name) {
+  public static List<String> textList(JsonObject object, String name) {
     return arrayElements(object, name, JsonPrimitive.class).map(JsonElement::getAsString).toList();
   }
 

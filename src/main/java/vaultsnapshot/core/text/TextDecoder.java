@@ -37,7 +37,7 @@ public final class TextDecoder {
    * Repairs text that the AWS CLI read from a file. The AWS CLI keeps byte order marks, and on
    * Windows it decodes every file as Windows-1252.
    */
-  public static String repair(String text) {
+  public static String fixEncoding(String text) {
     boolean isMisread = MISREAD_BOM.matcher(text).matches();
     return decode(text.getBytes(isMisread ? Charset.forName("windows-1252") : UTF_8));
   }

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.tasks.Sleeper;
-import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.http.VaultException;
@@ -21,9 +21,9 @@ public record ElectionWait(InstantSource clock, Sleeper sleeper) {
       new ElectionWait(InstantSource.system(), Thread::sleep);
 
   /** The time after which a command starts no further search. */
-  public static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(30);
+  public static final Duration CLI_TIMEOUT = Duration.ofSeconds(30);
 
-  private static final Duration COMMAND_DELAY = Duration.ofSeconds(1);
+  private static final Duration CLI_DELAY = Duration.ofSeconds(1);
 
   private static final List<Duration> BACKUP_DELAYS =
       List.of(
@@ -33,11 +33,11 @@ public record ElectionWait(InstantSource clock, Sleeper sleeper) {
           Duration.ofSeconds(8));
 
   /** Finds the active node. Retries every transient failure, because a backup runs unattended. */
-  public ActiveNode findActiveNodeForBackup(VaultClient vault, Log log, Instant deadline)
+  public ActiveNode findForBackup(VaultClient vault, Log log, Instant deadline)
       throws IOException, InterruptedException {
     try {
       return new Retries(BACKUP_DELAYS, clock, sleeper, log, deadline)
-          .run(vault::findActiveNodeOrDiagnose);
+          .run(vault::requireActiveNode);
     } catch (VaultException failure) {
       // Make the failure non-retryable, so that the transfer's retries don't repeat the wait.
       throw new VaultException(failure.getMessage(), failure);
@@ -48,20 +48,20 @@ public record ElectionWait(InstantSource clock, Sleeper sleeper) {
    * Retries only if the first search finds a cluster without a leader, so that the user hears of a
    * mistyped address or a sealed cluster at once. {@code onWait} runs once, when the wait begins.
    */
-  public <T> T searchForCommand(Task<T> search, Runnable onWait)
+  public <T> T searchFromCli(IoSupplier<T> search, Runnable onWait)
       throws IOException, InterruptedException {
-    Instant searchDeadline = clock.instant().plus(COMMAND_TIMEOUT);
+    Instant deadline = clock.instant().plus(CLI_TIMEOUT);
     try {
-      return search.run();
+      return search.get();
     } catch (VaultException.NoLeader noLeader) {
       onWait.run();
     }
     while (true) {
-      sleeper.sleep(COMMAND_DELAY);
+      sleeper.sleep(CLI_DELAY);
       try {
-        return search.run();
+        return search.get();
       } catch (VaultException failure) {
-        if (!failure.canRetry() || !clock.instant().isBefore(searchDeadline)) {
+        if (!failure.canRetry() || !clock.instant().isBefore(deadline)) {
           throw failure;
         }
       }

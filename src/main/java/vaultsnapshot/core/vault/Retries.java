@@ -9,8 +9,8 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.tasks.Sleeper;
-import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.vault.http.VaultException;
 
@@ -43,11 +43,11 @@ public final class Retries {
   }
 
   /** Runs {@code task} until it succeeds, fails permanently, or no attempt or time is left. */
-  public <T> T run(Task<T> task) throws IOException, InterruptedException {
+  public <T> T run(IoSupplier<T> task) throws IOException, InterruptedException {
     for (Duration baseDelay : delays) {
       Instant attemptStart = clock.instant();
       try {
-        return task.run();
+        return task.get();
       } catch (ExplainedException failure) {
         Duration delay = delayAfter(failure, baseDelay);
         if (!failure.canRetry() || !hasTimeForRetry(attemptStart, delay)) {
@@ -62,16 +62,16 @@ public final class Retries {
         sleeper.sleep(delay);
       }
     }
-    return task.run();
+    return task.get();
   }
 
   private static Duration delayAfter(Exception failure, Duration baseDelay) {
     // Add jitter, so that Lambda functions that failed at the same time don't all retry together.
     long percent = ThreadLocalRandom.current().nextLong(75, 126);
-    Duration jitteredDelay = baseDelay.multipliedBy(percent).dividedBy(100);
+    Duration jittered = baseDelay.multipliedBy(percent).dividedBy(100);
     Duration retryAfter =
         failure instanceof VaultException vaultFailure ? vaultFailure.retryAfter() : Duration.ZERO;
-    return retryAfter.compareTo(jitteredDelay) > 0 ? retryAfter : jitteredDelay;
+    return retryAfter.compareTo(jittered) > 0 ? retryAfter : jittered;
   }
 
   /** Returns whether an attempt as long as the last one would end before the deadline. */

@@ -21,11 +21,11 @@ import vaultsnapshot.core.vault.http.VaultOperation;
 public final class SnapshotDownload extends BulkReadInputStream {
   private final OpenResponse response;
   private final InputStream in;
-  private final Duration stallTimeout;
+  private final Duration idleTimeout;
   private long bytesRead;
 
   /** Throws if the response is an error or isn't a gzip archive. */
-  SnapshotDownload(OpenResponse response, Duration stallTimeout) throws IOException {
+  SnapshotDownload(OpenResponse response, Duration idleTimeout) throws IOException {
     if (response.status() != 200) {
       throw response.readAndClose().toException();
     }
@@ -39,7 +39,7 @@ public final class SnapshotDownload extends BulkReadInputStream {
     }
     this.response = response;
     this.in = response.body();
-    this.stallTimeout = stallTimeout;
+    this.idleTimeout = idleTimeout;
   }
 
   /** Returns the address of the node that sends the snapshot, after redirects. */
@@ -65,18 +65,18 @@ public final class SnapshotDownload extends BulkReadInputStream {
       bytesRead += Math.max(0, count);
       return count;
     } catch (SocketTimeoutException stalled) {
-      throw downloadStoppedError(
-          "no data for " + stallTimeout.toSeconds() + " s. Check the load on the node", stalled);
+      throw stoppedError(
+          "no data for " + idleTimeout.toSeconds() + " s. Check the load on the node", stalled);
     } catch (IOException failure) {
-      IOException redactedFailure = ConnectionErrorMapper.withoutResponseData(failure);
-      throw downloadStoppedError(
+      IOException redacted = ConnectionErrorMapper.withoutResponseData(failure);
+      throw stoppedError(
           "%s. Check the node's log, http_write_timeout in the listener's configuration, and the timeouts of load balancers and firewalls"
-              .formatted(redactedFailure.getMessage()),
-          redactedFailure);
+              .formatted(redacted.getMessage()),
+          redacted);
     }
   }
 
-  private VaultException downloadStoppedError(String reason, IOException cause) {
+  private VaultException stoppedError(String reason, IOException cause) {
     return VaultException.connectionFailed(
         "%sthe download stopped after %s bytes: %s"
             .formatted(VaultOperation.SNAPSHOT.errorPrefix(response.address()), bytesRead, reason),

@@ -30,10 +30,11 @@ import vaultsnapshot.core.vault.login.LoginApi;
  * Calls the HTTP API of Vault and OpenBao.
  *
  * <p>A request is retried only if no node has processed it. Every call ends at the client's
- * deadline, except for the calls of the CLI's {@code DataApi}, which each have their own timeout.
+ * deadline, except for the calls of the CLI's {@code LogicalApi}, which each have their own
+ * timeout.
  *
  * <p>Use one client for each run, on one thread. There are two exceptions: any thread may call
- * {@link SnapshotDownload#abort}, and several threads may share a {@code DataApi}.
+ * {@link SnapshotDownload#abort}, and several threads may share a {@code LogicalApi}.
  */
 public final class VaultClient implements AutoCloseable {
   /**
@@ -95,7 +96,7 @@ public final class VaultClient implements AutoCloseable {
 
   /** With a pin, the copy sends its requests only to the pinned node. */
   public VaultClient pinnedTo(Optional<ActiveNodePin> pin) {
-    return new VaultClient(sender.pinnedTo(pin), awsSigner);
+    return new VaultClient(sender.withPin(pin), awsSigner);
   }
 
   public List<URI> addresses() {
@@ -138,13 +139,13 @@ public final class VaultClient implements AutoCloseable {
    * than with {@link #findActiveNode()}, but distinguishes a cluster without a leader from an
    * unreachable leader.
    */
-  public ActiveNode findActiveNodeOrDiagnose() throws VaultException, InterruptedException {
+  public ActiveNode requireActiveNode() throws VaultException, InterruptedException {
     sender.transport().closeIdleConnections();
     return new ClusterDiscovery(addresses(), sender).findActiveNodeOrDiagnose();
   }
 
   /** Chooses the configured address for data reads and writes. Sends no token. */
-  public ServingAddress chooseAddress() throws VaultException, InterruptedException {
+  public ServingAddress chooseDataAddress() throws VaultException, InterruptedException {
     sender.transport().closeIdleConnections();
     return new ClusterDiscovery(addresses(), sender).chooseAddress();
   }
@@ -156,14 +157,12 @@ public final class VaultClient implements AutoCloseable {
    *
    * @return a copy of {@code node} with the higher of its previous index and the new index
    */
-  public ActiveNode requireStillActive(ActiveNode node)
-      throws VaultException, InterruptedException {
-    LeaderStatus leadership =
-        new NodeStatusReader(sender).readLeaderStatusPreferringActive(node.address());
-    if (!leadership.isLeader()) {
+  public ActiveNode recheckActiveNode(ActiveNode node) throws VaultException, InterruptedException {
+    LeaderStatus status = new NodeStatusReader(sender).pollForActiveNode(node.address());
+    if (!status.isLeader()) {
       throw ActiveNodePin.noLongerActiveError(node.address());
     }
-    return node.withIndexAtLeast(leadership.appliedIndex());
+    return node.withIndexAtLeast(status.appliedIndex());
   }
 
   /**
@@ -172,8 +171,8 @@ public final class VaultClient implements AutoCloseable {
    * for each connection doesn't count, because the client keeps using its connection to the active
    * node.
    */
-  public boolean isBalancedPerRequest(ActiveNode node) throws VaultException, InterruptedException {
-    requireStillActive(node);
+  public boolean probeRequestBalancer(ActiveNode node) throws VaultException, InterruptedException {
+    recheckActiveNode(node);
     try {
       for (int i = 0; i < BALANCER_PROBE_COUNT; i++) {
         if (!new NodeStatusReader(sender).readLeaderStatus(node.address()).isLeader()) {
@@ -200,7 +199,7 @@ public final class VaultClient implements AutoCloseable {
    * path prefix. The result is then the gateway's first configured address.
    */
   public URI reachableAddressOf(URI reportedAddress) {
-    return sender.trustedHosts().addressesFor(reportedAddress).getFirst();
+    return sender.trustedHosts().routesTo(reportedAddress).getFirst();
   }
 
   /** Returns whether the server's binary includes the web UI at {@code /ui}. */

@@ -17,10 +17,10 @@ import vaultsnapshot.core.vault.login.TokenStatus;
 import vaultsnapshot.core.vault.login.VaultToken;
 
 /** Sends requests with one token to the active node. They time out at the client's deadline. */
-public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token) {
+public record VaultSession(VaultClient client, ActiveNode node, VaultToken token) {
 
   public VaultSession withDeadline(Instant deadline) {
-    return new VaultSession(vault.withDeadline(deadline), node, token);
+    return new VaultSession(client.withDeadline(deadline), node, token);
   }
 
   public VaultSession withTimeout(Duration timeout) {
@@ -28,11 +28,11 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
   }
 
   public VaultSession withRateLimitWait(RateLimitWait wait) {
-    return new VaultSession(vault.withRateLimitWait(wait), node, token);
+    return new VaultSession(client.withRateLimitWait(wait), node, token);
   }
 
   public VaultSession withNode(ActiveNode activeNode) {
-    return new VaultSession(vault, activeNode, token);
+    return new VaultSession(client, activeNode, token);
   }
 
   /** Takes a path without {@code /v1/}. Returns values such as "read", "root" or "deny". */
@@ -40,7 +40,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     VaultRequest request =
         request(VaultOperation.CAPABILITIES).withBody(Json.of("paths", List.of(path)));
     List<String> capabilities =
-        Json.texts(vault.sender().sendForJson(node.address(), request), path);
+        Json.textList(client.sender().sendForJson(node.address(), request), path);
     if (capabilities.isEmpty()) {
       throw VaultOperation.CAPABILITIES.missingContentError(node.address(), "list for " + path);
     }
@@ -55,8 +55,8 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
   /** Returns a download, which you must close. This takes minutes if the database is large. */
   public SnapshotDownload startDownload() throws VaultException, InterruptedException {
     VaultRequest request = request(VaultOperation.SNAPSHOT);
-    RequestSender sender = vault.sender();
-    Duration stallTimeout = sender.settings().timeouts().stall();
+    RequestSender sender = client.sender();
+    Duration stallTimeout = sender.settings().timeouts().idle();
     return sender.send(
         node.address(), request, response -> new SnapshotDownload(response, stallTimeout));
   }
@@ -70,11 +70,11 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
    * Revokes a token from a login. Renews a supplied token instead, so that it doesn't expire before
    * the next backup. Works even if this thread was interrupted.
    */
-  public SessionEndResult end() throws InterruptedException {
+  public SessionEndResult revokeOrRenew() throws InterruptedException {
     boolean wasInterrupted = Thread.interrupted();
     try {
       return switch (token.kind()) {
-        case FROM_USER, FROM_SECRET -> renewIfNeeded();
+        case FROM_USER, STORED -> renewIfNeeded();
         case BATCH ->
             new SessionEndResult.NotNeeded(
                 "Vault can't revoke batch tokens; they expire on their own, so no action is needed.");
@@ -110,11 +110,11 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
   private SessionEndResult revoke() throws InterruptedException {
     Instant now = Instant.now();
     // Leave half of the time for the retry.
-    Duration halfRemaining = Duration.between(now, vault.sender().deadline()).dividedBy(2);
+    Duration halfRemaining = Duration.between(now, client.sender().deadline()).dividedBy(2);
     SessionEndResult result = withDeadline(now.plus(halfRemaining)).revokeAtNode();
     if (result instanceof SessionEndResult.Failed) {
       try {
-        ActiveNode leader = vault.findActiveNode();
+        ActiveNode leader = client.findActiveNode();
         boolean isSameCluster = leader.clusterId().equals(node.clusterId());
         return isSameCluster ? withNode(leader).revokeAtNode() : result;
       } catch (VaultException noActiveNode) {
@@ -138,7 +138,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
 
   /** Sends a request with the token, and returns the response, whatever its status. */
   public VaultResponse send(VaultOperation operation) throws VaultException, InterruptedException {
-    return vault.sender().send(node.address(), request(operation));
+    return client.sender().send(node.address(), request(operation));
   }
 
   private VaultRequest request(VaultOperation operation) {

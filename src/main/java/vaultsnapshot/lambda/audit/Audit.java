@@ -24,9 +24,9 @@ import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.config.Version;
 import vaultsnapshot.core.telemetry.Log;
-import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.core.text.RecordJson;
-import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
+import vaultsnapshot.core.text.JsonMapper;
+import vaultsnapshot.core.text.TerminalText;
+import vaultsnapshot.lambda.audit.AuditRecord.AuditEntry;
 import vaultsnapshot.lambda.audit.AuditRecord.AuditedSpareKey;
 import vaultsnapshot.lambda.audit.AuditRecord.Loss;
 import vaultsnapshot.lambda.audit.ReadBackCheck.Contents;
@@ -76,7 +76,7 @@ public final class Audit {
    * others, because they don't show that the schedule works.
    */
   public SnapshotAge readAge() throws IOException, InterruptedException {
-    List<ListedSnapshot> snapshots = catalog.readListing().scheduledOrElseManual();
+    List<ListedSnapshot> snapshots = catalog.readListing().scheduledOrAllIfNone();
     if (snapshots.isEmpty()) {
       return new SnapshotAge(settings.cluster(), /* newest= */ Optional.empty(), now());
     }
@@ -94,28 +94,28 @@ public final class Audit {
    * Runs all checks, but stores no record for the next audit. This is for local test runs, whose
    * record would mark problems as known, so that the next real audit would send no alert.
    */
-  public AuditReport runWithoutRecord() throws IOException, InterruptedException {
+  public AuditReport runReadOnly() throws IOException, InterruptedException {
     return run(/* storesRecord= */ false);
   }
 
   private AuditReport run(boolean storesRecord) throws IOException, InterruptedException {
     SnapshotListing listing = catalog.readListing();
-    AuditRecords records = new AuditRecords(catalog, listing);
-    AuditRecords.EarlierAudits earlierAudits = records.read(now(), problems);
+    AuditRecordStore records = new AuditRecordStore(catalog, listing);
+    AuditRecordStore.EarlierAudits earlierAudits = records.read(now(), problems);
     Optional<AuditRecord> previous = earlierAudits.previousRecord();
-    previous.ifPresent(problems::markAsKnown);
+    previous.ifPresent(problems::loadKnown);
 
     List<TrackedSnapshot> snapshots = pairWithRecord(listing.snapshots(), previous);
     checkListing(listing, snapshots);
-    checkSharedPrefixAndKmsKeys(snapshots);
-    problems.tryCheck("incomplete uploads", this::checkUploads);
+    checkPrefixAndKmsKeys(snapshots);
+    problems.runOrReport("incomplete uploads", this::checkUploads);
     checkBucket();
     Optional<ReplicationStatus> replication = checkReplication(listing, previous);
     List<Loss> losses = checkRetention(listing, earlierAudits);
     snapshots = new TagCheck(catalog, listing, now(), problems, log).run(snapshots);
     List<AuditedSpareKey> knownSpareKeys = previous.map(AuditRecord::spareKeys).orElse(List.of());
     SpareKeyCheck spareKeyCheck = new SpareKeyCheck(catalog.bucket(), knownSpareKeys, problems);
-    spareKeyCheck.checkObjects(now());
+    spareKeyCheck.checkStoredKeys(now());
     ReadBackCheck.Result readBack = readBack(snapshots, previous);
 
     // If this audit couldn't read the newest snapshot, use what an earlier one has read.
@@ -134,7 +134,7 @@ public final class Audit {
             losses,
             problems.texts(),
             problems.codedProblems(),
-            spareKeyCheck.recordEntries(),
+            spareKeyCheck.auditedKeys(),
             seal,
             unrecognizedParts,
             replication,
@@ -142,7 +142,7 @@ public final class Audit {
             settings.retentionDays().map(RetentionDays::text),
             readBack.postponed());
     if (storesRecord && earlierAudits.mayStoreRecord()) {
-      problems.tryCheck(records.prefix(), () -> records.store(record));
+      problems.runOrReport(records.prefix(), () -> records.store(record));
     }
     return new AuditReport(
         settings.cluster(),
@@ -166,7 +166,7 @@ public final class Audit {
     for (TrackedSnapshot snapshot : snapshots) {
       checkReceipt(snapshot, expiry);
     }
-    for (ListedSnapshot listed : listing.misdatedSnapshots()) {
+    for (ListedSnapshot listed : listing.futureDated()) {
       problems.add(
           ProblemCode.SNAPSHOT_MISDATED,
           listed.name().key(),
@@ -187,13 +187,12 @@ public final class Audit {
   }
 
   /** Both checks need the recent snapshots' metadata, so they share their requests. */
-  private void checkSharedPrefixAndKmsKeys(List<TrackedSnapshot> snapshots)
-      throws InterruptedException {
+  private void checkPrefixAndKmsKeys(List<TrackedSnapshot> snapshots) throws InterruptedException {
     String prefix = catalog.keyPrefix();
     SharedPrefixCheck check = new SharedPrefixCheck(catalog);
-    RecentKmsKeyCheck lookup = new RecentKmsKeyCheck(catalog, snapshots, problems);
+    KmsProbingLookup lookup = new KmsProbingLookup(catalog, snapshots, problems);
     Consumer<String> report = problem -> problems.add(ProblemCode.SHARED_PREFIX, prefix, problem);
-    problems.tryCheck(prefix, () -> check.findProblem(lookup).ifPresent(report));
+    problems.runOrReport(prefix, () -> check.findProblem(lookup).ifPresent(report));
   }
 
   private void checkReceipt(TrackedSnapshot snapshot, SnapshotExpiry expiry)
@@ -201,14 +200,14 @@ public final class Audit {
     ListedSnapshot listed = snapshot.listed();
     SnapshotName name = listed.name();
     if (!listed.hasReceipt()
-        && name.scheduledAt().plus(Backup.MAX_RUN_TIME).isBefore(now())
+        && name.timestamp().plus(Backup.MAX_EVENT_TIME).isBefore(now())
         && !isExpiring(snapshot, expiry)) {
       Optional<String> label = name.label().map(text -> ",\"detail\":{\"label\":\"" + text + "\"}");
       problems.add(
           ProblemCode.RECEIPT_MISSING,
           name.key(),
           "An interrupted backup stored this snapshot but no receipt (.json metadata file). You can restore the snapshot without it. To create the receipt and clear this warning, invoke the snapshot function with {\"time\":\"%s\"%s}"
-              .formatted(name.scheduledAt(), label.orElse("")));
+              .formatted(name.timestamp(), label.orElse("")));
     }
   }
 
@@ -219,12 +218,12 @@ public final class Audit {
   private static boolean isExpiring(TrackedSnapshot snapshot, SnapshotExpiry expiry)
       throws InterruptedException {
     SnapshotName name = snapshot.listed().name();
-    boolean mayHaveExpired = snapshot.audited().isExpiring() || expiry.mayBeTaggedToExpire(name);
+    boolean mayHaveExpired = snapshot.entry().isExpiring() || expiry.mayHaveBeenTagged(name);
     return mayHaveExpired && expiry.isTaggedToExpire(name);
   }
 
   private void checkUploads() throws IOException, InterruptedException {
-    for (MultipartUpload upload : catalog.bucket().uploads().listUnfinished()) {
+    for (MultipartUpload upload : catalog.bucket().multipart().listUnfinished()) {
       if (Duration.between(upload.initiated(), now()).compareTo(MAX_UPLOAD_AGE) > 0) {
         problems.add(
             ProblemCode.INCOMPLETE_UPLOAD,
@@ -234,8 +233,8 @@ public final class Audit {
                 .formatted(
                     upload.initiated(),
                     settings.bucket(),
-                    Printable.shellWord(upload.key()),
-                    Printable.shellWord(upload.uploadId())));
+                    TerminalText.shellQuote(upload.key()),
+                    TerminalText.shellQuote(upload.uploadId())));
       }
     }
   }
@@ -244,7 +243,7 @@ public final class Audit {
     for (BucketCheck.BucketFinding finding : new BucketCheck(catalog.bucket()).collectFindings()) {
       SetupReport.Check check = finding.check();
       if (check.result() != SetupReport.Result.PASSED) {
-        problems.add(ProblemCode.BUCKET_SETTING, check.name(), finding.facts(), check.finding());
+        problems.add(ProblemCode.BUCKET_SETTING, check.name(), finding.faultIds(), check.finding());
       }
     }
   }
@@ -261,7 +260,7 @@ public final class Audit {
     Instant since = known.map(ReplicationStatus::expectedSince).orElse(now());
     try {
       ReplicationStatus status = ReplicationStatus.check(catalog, listing, arn, since, now());
-      List<String> facts = List.of(arn, RecordJson.jsonName(status.state()));
+      List<String> facts = List.of(arn, JsonMapper.kebabCase(status.state()));
       status
           .problem()
           .ifPresent(
@@ -275,16 +274,16 @@ public final class Audit {
   }
 
   private List<Loss> checkRetention(
-      SnapshotListing listing, AuditRecords.EarlierAudits earlierAudits)
+      SnapshotListing listing, AuditRecordStore.EarlierAudits earlierAudits)
       throws InterruptedException {
     RetentionDays days = settings.retentionDays().orElseThrow();
     LossCheck lossCheck = new LossCheck(catalog, listing, days, earlierAudits, now(), problems);
     List<Loss> losses = new ArrayList<>();
-    problems.tryCheck(catalog.keyPrefix(), () -> losses.addAll(lossCheck.run()));
+    problems.runOrReport(catalog.keyPrefix(), () -> losses.addAll(lossCheck.run()));
 
     RetentionCheck retentionCheck = new RetentionCheck(catalog, listing, days, problems);
-    retentionCheck.checkNewest();
-    retentionCheck.checkDecrease();
+    retentionCheck.checkNewestTags();
+    retentionCheck.checkLowered();
     return losses;
   }
 
@@ -294,7 +293,7 @@ public final class Audit {
     ReadBackCheck check = new ReadBackCheck(catalog.withDeadline(deadline), log, clock);
     ReadBackCheck.Result readBack = check.run(snapshots, previous.flatMap(AuditRecord::postponed));
 
-    for (AuditedSnapshot entry : readBack.entries()) {
+    for (AuditEntry entry : readBack.entries()) {
       entry.defect().ifPresent(defect -> reportDefect(entry, defect));
     }
     if (readBack.keysRead().isEmpty() && readBack.postponedCount() > 0) {
@@ -308,19 +307,19 @@ public final class Audit {
 
   static List<TrackedSnapshot> pairWithRecord(
       List<ListedSnapshot> snapshots, Optional<AuditRecord> previousRecord) {
-    Map<String, AuditedSnapshot> known = new HashMap<>();
+    Map<String, AuditEntry> known = new HashMap<>();
     previousRecord.ifPresent(
         record -> record.snapshots().forEach(snapshot -> known.put(snapshot.key(), snapshot)));
     List<TrackedSnapshot> pairs = new ArrayList<>();
     for (ListedSnapshot listed : snapshots) {
-      Optional<AuditedSnapshot> entry = Optional.ofNullable(known.get(listed.name().key()));
-      pairs.add(new TrackedSnapshot(listed, AuditedSnapshot.of(listed, entry)));
+      Optional<AuditEntry> entry = Optional.ofNullable(known.get(listed.name().key()));
+      pairs.add(new TrackedSnapshot(listed, AuditEntry.of(listed, entry)));
     }
     return pairs;
   }
 
   /** Every audit reports a defect again, until the snapshot is gone or passes a later read. */
-  private void reportDefect(AuditedSnapshot snapshot, String defect) {
+  private void reportDefect(AuditEntry snapshot, String defect) {
     ProblemCode code = ReadBackCheck.codeOf(defect);
     if (code == ProblemCode.SNAPSHOT_TOO_LARGE) {
       problems.add(code, catalog.keyPrefix(), ReadBackCheck.TOO_LARGE_MESSAGE);

@@ -13,7 +13,7 @@ import vaultsnapshot.core.catalog.RetentionTier;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
 
 /**
  * The state that one backup audit stores in S3, as JSON, for the next. The next audit needs it
@@ -36,7 +36,7 @@ import vaultsnapshot.core.text.RecordJson;
  */
 record AuditRecord(
     Instant finishedAt,
-    List<AuditedSnapshot> snapshots,
+    List<AuditEntry> snapshots,
     List<Loss> losses,
     List<String> problems,
     List<CodedProblem> codedProblems,
@@ -75,7 +75,7 @@ record AuditRecord(
    *     1970
    * @param defect the problem that the last verification found; absent if the snapshot was good
    */
-  record AuditedSnapshot(
+  record AuditEntry(
       String key,
       Instant storedAt,
       Optional<Instant> verifiedAt,
@@ -87,7 +87,7 @@ record AuditRecord(
      * Returns the previous entry, or a new one. If the S3 object was replaced, the new entry counts
      * as last verified in 1970, so that the snapshot is read soon.
      */
-    static AuditedSnapshot of(ListedSnapshot listed, Optional<AuditedSnapshot> previousEntry) {
+    static AuditEntry of(ListedSnapshot listed, Optional<AuditEntry> previousEntry) {
       Optional<Instant> verifiedAt = previousEntry.map(_ -> Instant.EPOCH);
       return previousEntry
           .filter(entry -> entry.storedAt().equals(listed.storedAt()))
@@ -95,13 +95,12 @@ record AuditRecord(
     }
 
     /** Only a receipt or delete marker is left, so the scheduled time replaces the upload's. */
-    static AuditedSnapshot ofMissing(SnapshotName name) {
-      return unread(name.key(), name.scheduledAt(), /* verifiedAt= */ Optional.empty());
+    static AuditEntry ofMissing(SnapshotName name) {
+      return unread(name.key(), name.timestamp(), /* verifiedAt= */ Optional.empty());
     }
 
-    private static AuditedSnapshot unread(
-        String key, Instant storedAt, Optional<Instant> verifiedAt) {
-      return new AuditedSnapshot(
+    private static AuditEntry unread(String key, Instant storedAt, Optional<Instant> verifiedAt) {
+      return new AuditEntry(
           key, storedAt, verifiedAt, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
@@ -116,12 +115,12 @@ record AuditRecord(
       return tag.equals(Optional.of(RetentionTier.HOURLY.tagValue()));
     }
 
-    AuditedSnapshot withTag(Optional<String> newTag, Optional<Instant> readAt) {
-      return new AuditedSnapshot(key, storedAt, verifiedAt, newTag, readAt, defect);
+    AuditEntry withTag(Optional<String> newTag, Optional<Instant> readAt) {
+      return new AuditEntry(key, storedAt, verifiedAt, newTag, readAt, defect);
     }
 
-    AuditedSnapshot withVerification(Instant time, Optional<String> newDefect) {
-      return new AuditedSnapshot(key, storedAt, Optional.of(time), tag, tagReadAt, newDefect);
+    AuditEntry withRead(Instant time, Optional<String> newDefect) {
+      return new AuditEntry(key, storedAt, Optional.of(time), tag, tagReadAt, newDefect);
     }
   }
 
@@ -132,11 +131,11 @@ record AuditRecord(
    *     is unknown which snapshots are missing
    */
   record Loss(Instant noticedAt, List<String> keys) {
-    static Loss ofWholePrefix(Instant noticedAt) {
+    static Loss ofDeletedPrefix(Instant noticedAt) {
       return new Loss(noticedAt, List.of());
     }
 
-    boolean isWholePrefix() {
+    boolean isPrefixDeleted() {
       return keys.isEmpty();
     }
   }
@@ -151,7 +150,7 @@ record AuditRecord(
   record AuditedSpareKey(String key, String sha256, Optional<Instant> missingSince) {}
 
   String toJson() {
-    JsonObject json = RecordJson.toObject(this);
+    JsonObject json = JsonMapper.toObject(this);
     // Write this unused field, because earlier versions can't read an audit record without it.
     json.add("retentionDays", new JsonObject());
     return json.toString();
@@ -159,7 +158,7 @@ record AuditRecord(
 
   static AuditRecord fromJson(String key, String text) throws InvalidInputException {
     try {
-      return RecordJson.read(Json.parseObject(text).orElseThrow(), AuditRecord.class);
+      return JsonMapper.read(Json.parseObject(text).orElseThrow(), AuditRecord.class);
     } catch (RuntimeException unreadable) { // The exception depends on the field's type.
       throw new InvalidInputException(
           key,

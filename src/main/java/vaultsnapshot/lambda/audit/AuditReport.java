@@ -1,7 +1,7 @@
 package vaultsnapshot.lambda.audit;
 
 import java.util.List;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
 
 /**
  * The result of an audit.
@@ -33,6 +33,6 @@ public record AuditReport(
   }
 
   public String toJson() {
-    return RecordJson.formatResult("audited", passed(), this);
+    return JsonMapper.formatReport("audited", passed(), this);
   }
 }

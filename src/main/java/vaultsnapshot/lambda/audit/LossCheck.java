@@ -19,11 +19,11 @@ record LossCheck(
     SnapshotCatalog catalog,
     SnapshotListing listing,
     RetentionDays retentionDays,
-    AuditRecords.EarlierAudits earlierAudits,
+    AuditRecordStore.EarlierAudits earlierAudits,
     Instant now,
     ProblemList problems) {
   /** How long a deletion is reported. S3 erases deleted snapshots after seven days. */
-  static final Duration REPORTING_PERIOD = Duration.ofDays(7);
+  static final Duration UNDELETE_WINDOW = Duration.ofDays(7);
 
   private static final int MAX_KEYS_IN_MESSAGE = 5;
 
@@ -43,7 +43,7 @@ record LossCheck(
       losses.add(new Loss(now, List.copyOf(newlyLostKeys)));
     }
     if (earlierAudits.wasPrefixDeleted()) {
-      losses.add(Loss.ofWholePrefix(now));
+      losses.add(Loss.ofDeletedPrefix(now));
     }
 
     losses.forEach(this::report);
@@ -54,25 +54,24 @@ record LossCheck(
   private List<Loss> earlierLossesToRepeat(Set<String> existingKeys) {
     return earlierAudits.previousRecord().stream()
         .flatMap(record -> record.losses().stream())
-        .filter(loss -> loss.noticedAt().plus(REPORTING_PERIOD).isAfter(now))
-        .filter(loss -> loss.isWholePrefix() || !existingKeys.containsAll(loss.keys()))
+        .filter(loss -> loss.noticedAt().plus(UNDELETE_WINDOW).isAfter(now))
+        .filter(loss -> loss.isPrefixDeleted() || !existingKeys.containsAll(loss.keys()))
         .toList();
   }
 
   /** Runs both searches. If the one that needs S3 fails, the other still runs. */
   private Set<String> findLostKeys(LostSnapshotSearch search) throws InterruptedException {
-    Set<String> versionHistoryKeys = new TreeSet<>();
-    problems.tryCheck(
-        "deleted snapshots", () -> versionHistoryKeys.addAll(search.findInVersionHistory()));
+    Set<String> deletedKeys = new TreeSet<>();
+    problems.runOrReport("deleted snapshots", () -> deletedKeys.addAll(search.findInS3Versions()));
 
-    Set<String> lostKeys = new TreeSet<>(versionHistoryKeys);
-    lostKeys.addAll(search.findByRecordAndReceipts(versionHistoryKeys));
+    Set<String> lostKeys = new TreeSet<>(deletedKeys);
+    lostKeys.addAll(search.findByLastAuditOrReceipt(deletedKeys));
     return lostKeys;
   }
 
   private void report(Loss loss) {
     ProblemCode code =
-        loss.isWholePrefix() ? ProblemCode.PREFIX_DELETED : ProblemCode.SNAPSHOTS_DELETED;
+        loss.isPrefixDeleted() ? ProblemCode.PREFIX_DELETED : ProblemCode.SNAPSHOTS_DELETED;
     List<String> facts = new ArrayList<>(loss.keys());
     facts.add("noticedAt=" + loss.noticedAt());
     problems.add(code, catalog.keyPrefix(), facts, describe(loss));
@@ -80,7 +79,7 @@ record LossCheck(
 
   private static String describe(Loss loss) {
     List<String> keys = loss.keys();
-    if (loss.isWholePrefix()) {
+    if (loss.isPrefixDeleted()) {
       return "Everything under the cluster's S3 prefix was deleted, including all snapshots. The backup audit noticed this at %s.%s"
           .formatted(loss.noticedAt(), UNDELETE_ADVICE);
     }

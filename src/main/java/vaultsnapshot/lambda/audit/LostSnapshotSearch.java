@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.backup.Backup;
-import vaultsnapshot.core.catalog.EarlyDeletions;
+import vaultsnapshot.core.catalog.DeletionFinder;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.Retention;
 import vaultsnapshot.core.catalog.Retention.RetentionPeriod;
@@ -25,8 +25,8 @@ import vaultsnapshot.core.catalog.SnapshotListing;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.event.EventReader;
-import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
+import vaultsnapshot.core.tasks.IoSupplier;
+import vaultsnapshot.lambda.audit.AuditRecord.AuditEntry;
 
 /**
  * Finds the S3 keys of lost snapshots: those that were deleted before their retention period
@@ -44,7 +44,7 @@ record LostSnapshotSearch(
   private static final RetentionDays MIN_RETENTION_DAYS = new RetentionDays(1, 1, 1, 1);
 
   Set<String> existingKeys() {
-    return Stream.concat(listing.snapshots().stream(), listing.misdatedSnapshots().stream())
+    return Stream.concat(listing.snapshots().stream(), listing.futureDated().stream())
         .map(listed -> listed.name().key())
         .collect(Collectors.toSet());
   }
@@ -52,27 +52,26 @@ record LostSnapshotSearch(
   /**
    * Returns the lost snapshots that the last audit's record lists, or whose receipts still exist.
    *
-   * @param otherLostKeys the result of {@link #findInVersionHistory}, which must run first. A
-   *     snapshot's retention period depends on which others existed, such as an earlier one that
-   *     day
+   * @param deletedKeys the result of {@link #findInS3Versions}, which must run first. A snapshot's
+   *     retention period depends on which others existed, such as an earlier one that day
    */
-  List<String> findByRecordAndReceipts(Set<String> otherLostKeys) {
-    Map<SnapshotName, AuditedSnapshot> missingByName = missingSnapshots(otherLostKeys);
+  List<String> findByLastAuditOrReceipt(Set<String> deletedKeys) {
+    Map<SnapshotName, AuditEntry> missingByName = missingSnapshots(deletedKeys);
 
     // Calculate the periods as if nothing had been deleted.
     List<ListedSnapshot> allSnapshots = new ArrayList<>(listing.snapshots());
     missingByName.forEach((name, entry) -> allSnapshots.add(entry.toListed(name)));
     // A snapshot may have expired just before RetentionDays was raised. Unlike in
-    // shortestRetentionSince, an unknown earlier setting counts as unchanged.
-    RetentionDays shorterDays =
+    // shortestDaysSince, an unknown earlier setting counts as unchanged.
+    RetentionDays knownDays =
         previousRecord
             .flatMap(LostSnapshotSearch::retentionDaysOf)
             .orElse(retentionDays)
             .minPerTier(retentionDays);
 
     List<String> lostKeys = new ArrayList<>();
-    for (RetentionPeriod period : Retention.periodsOf(allSnapshots, shorterDays)) {
-      AuditedSnapshot snapshot = missingByName.get(period.name());
+    for (RetentionPeriod period : Retention.periodsOf(allSnapshots, knownDays)) {
+      AuditEntry snapshot = missingByName.get(period.snapshotName());
       if (snapshot != null && !mayHaveExpired(period, snapshot.tag())) {
         lostKeys.add(snapshot.key());
       }
@@ -81,16 +80,16 @@ record LostSnapshotSearch(
   }
 
   /** Returns the snapshots that once existed and are gone now, whether expired or lost. */
-  private Map<SnapshotName, AuditedSnapshot> missingSnapshots(Set<String> otherLostKeys) {
-    Map<SnapshotName, AuditedSnapshot> missingByName = new HashMap<>();
+  private Map<SnapshotName, AuditEntry> missingSnapshots(Set<String> deletedKeys) {
+    Map<SnapshotName, AuditEntry> missingByName = new HashMap<>();
     Stream.concat(
-            otherLostKeys.stream().flatMap(key -> catalog.parseName(key).stream()),
+            deletedKeys.stream().flatMap(key -> catalog.parseName(key).stream()),
             listing.orphanedReceipts().stream().filter(this::mayBeNewerThanRecord))
-        .forEach(name -> missingByName.put(name, AuditedSnapshot.ofMissing(name)));
+        .forEach(name -> missingByName.put(name, AuditEntry.ofMissing(name)));
 
     // The record's entry replaces a bare name, because it has the tag and the upload time.
     Set<String> existingKeys = existingKeys();
-    for (AuditedSnapshot recorded : previousRecord.map(AuditRecord::snapshots).orElse(List.of())) {
+    for (AuditEntry recorded : previousRecord.map(AuditRecord::snapshots).orElse(List.of())) {
       if (!existingKeys.contains(recorded.key())) {
         catalog.parseName(recorded.key()).ifPresent(name -> missingByName.put(name, recorded));
       }
@@ -101,20 +100,20 @@ record LostSnapshotSearch(
   /** Returns whether a snapshot may have been stored too late for the last audit to record it. */
   private boolean mayBeNewerThanRecord(SnapshotName name) {
     return previousRecord.isEmpty()
-        || name.scheduledAt()
+        || name.timestamp()
             .plus(EventReader.MAX_EVENT_AGE)
             .isAfter(previousRecord.get().finishedAt());
   }
 
   /**
    * Returns whether a lifecycle rule, rather than a person, may have deleted a missing snapshot.
-   * {@link AuditedSnapshot#tag} explains the recorded tag.
+   * {@link AuditEntry#tag} explains the recorded tag.
    */
   private boolean mayHaveExpired(RetentionPeriod period, Optional<String> recordedTag) {
     if (isTooYoungForLifecycleRule(period)) {
       return false;
     }
-    if (period.isExpiredByTag(recordedTag)) {
+    if (period.isDeletionTag(recordedTag)) {
       return true;
     }
 
@@ -124,18 +123,17 @@ record LostSnapshotSearch(
       return !period.end().isAfter(nowWithSlack);
     }
     String tag = recordedTag.get();
-    Instant expiryTime =
-        RetentionTag.expiryTimeOf(tag, period.snapshot().storedAt(), retentionDays);
+    Instant expiry = RetentionTag.expiryTimeOf(tag, period.snapshot().storedAt(), retentionDays);
     // A tag that keeps the snapshot, such as until-2028-01-31, has a fixed date.
-    boolean keepsSnapshot = !RetentionTier.isExpiryTagValue(tag);
-    return !expiryTime.isAfter(keepsSnapshot ? now : nowWithSlack);
+    boolean keepsSnapshot = !RetentionTier.isTierTagValue(tag);
+    return !expiry.isAfter(keepsSnapshot ? now : nowWithSlack);
   }
 
   /** Whatever its tag, S3 expires no object that is younger than the rule's expiration days. */
   private boolean isTooYoungForLifecycleRule(RetentionPeriod period) {
-    RetentionDays shortestDays =
-        previousRecord.map(this::shortestRetentionSince).orElse(retentionDays);
-    return RetentionTag.expiryTimeOf(period.expiryTag(), period.snapshot().storedAt(), shortestDays)
+    RetentionDays shortestDays = previousRecord.map(this::shortestDaysSince).orElse(retentionDays);
+    return RetentionTag.expiryTimeOf(
+            period.deletionTag(), period.snapshot().storedAt(), shortestDays)
         .isAfter(now);
   }
 
@@ -143,11 +141,11 @@ record LostSnapshotSearch(
    * Returns the lost snapshots that the last audit's record doesn't list. Returns nothing if
    * s3:ListBucketVersions is denied, as it is with an earlier template.
    */
-  List<String> findInVersionHistory() throws IOException, InterruptedException {
-    Task<List<String>> search;
+  List<String> findInS3Versions() throws IOException, InterruptedException {
+    IoSupplier<List<String>> search;
     if (previousRecord.isPresent()) {
       search = () -> searchVersionsStoredSince(previousRecord.get());
-    } else if (new AuditRecords(catalog, listing).hasOnlyMarker()) {
+    } else if (new AuditRecordStore(catalog, listing).areRecordsGone()) {
       // Audits have run before, but their records are gone.
       search = this::searchAllRecentDeletions;
     } else {
@@ -155,7 +153,7 @@ record LostSnapshotSearch(
       return List.of();
     }
     Set<String> existingKeys = existingKeys();
-    return Task.runOrEmptyOnPermanentFailure(search).orElse(List.of()).stream()
+    return IoSupplier.emptyOnPermanentFailure(search).orElse(List.of()).stream()
         .filter(key -> !existingKeys.contains(key))
         .toList();
   }
@@ -164,21 +162,21 @@ record LostSnapshotSearch(
       throws IOException, InterruptedException {
     // Start before the last audit ended, because its listing lacks uploads that were still running.
     // Skip old snapshots, whose tier is unknown once S3 has erased their expired neighbors.
-    Instant unlistedSince = lastRecord.finishedAt().minus(Backup.MAX_RUN_TIME);
-    Instant oldestReported = now.minus(LossCheck.REPORTING_PERIOD);
+    Instant unlistedSince = lastRecord.finishedAt().minus(Backup.MAX_EVENT_TIME);
+    Instant oldestReported = now.minus(LossCheck.UNDELETE_WINDOW);
     Instant searchStart = Collections.max(List.of(unlistedSince, oldestReported));
     // If audits were missed, snapshots may have expired under the last audit's setting.
-    RetentionDays shortestDays = shortestRetentionSince(lastRecord);
+    RetentionDays shortestDays = shortestDaysSince(lastRecord);
     Set<String> recorded =
-        lastRecord.snapshots().stream().map(AuditedSnapshot::key).collect(Collectors.toSet());
-    return new EarlyDeletions(catalog)
-        .findStoredAfter(searchStart, listing, shortestDays).stream()
+        lastRecord.snapshots().stream().map(AuditEntry::key).collect(Collectors.toSet());
+    return new DeletionFinder(catalog)
+        .findEarlyStoredAfter(searchStart, listing, shortestDays).stream()
             .filter(key -> !recorded.contains(key))
             .toList();
   }
 
   /** Returns the shortest periods that may have applied since that audit. */
-  private RetentionDays shortestRetentionSince(AuditRecord lastRecord) {
+  private RetentionDays shortestDaysSince(AuditRecord lastRecord) {
     return retentionDaysOf(lastRecord).orElse(MIN_RETENTION_DAYS).minPerTier(retentionDays);
   }
 
@@ -187,12 +185,12 @@ record LostSnapshotSearch(
    * deletes the audit's records, whose names contain the date too.
    */
   private List<String> searchAllRecentDeletions() throws IOException, InterruptedException {
-    Instant searchStart = now.minus(LossCheck.REPORTING_PERIOD);
+    Instant searchStart = now.minus(LossCheck.UNDELETE_WINDOW);
     // S3 can delete a snapshot days after it was tagged, so the settings of that time apply.
     Instant earliestTagTime = searchStart.minus(SnapshotExpiry.MAX_DELETION_LAG);
     RetentionHistory history = new RetentionHistory(catalog, listing);
-    return new EarlyDeletions(catalog)
-        .findDeletedAfter(
+    return new DeletionFinder(catalog)
+        .findEarlyDeletedAfter(
             searchStart,
             listing,
             () -> history.readShortestRetention(earliestTagTime, now, retentionDays));

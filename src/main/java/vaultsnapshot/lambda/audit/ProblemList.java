@@ -11,7 +11,7 @@ import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.telemetry.Log;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
 import vaultsnapshot.lambda.audit.AuditReport.AuditProblem;
 
 /** Collects and logs the problems of an audit, and knows which ones the last audit reported too. */
@@ -34,7 +34,7 @@ final class ProblemList {
    * problem, because each is logged at once as new or known. The constructor can't take the record,
    * because a failure to read it is a problem too.
    */
-  void markAsKnown(AuditRecord record) {
+  void loadKnown(AuditRecord record) {
     if (!problems.isEmpty()) {
       throw new IllegalStateException("Problems were added before the known ones were marked");
     }
@@ -52,7 +52,7 @@ final class ProblemList {
   void add(ProblemCode code, String subject, List<String> facts, String message) {
     // Ignore the request ID in S3's messages, which differs in every audit.
     String text = subject + ": " + message.replaceAll(AwsErrorResponse.REQUEST_ID_PATTERN, "");
-    CodedProblem codedProblem = new CodedProblem(RecordJson.jsonName(code), subject, facts);
+    CodedProblem codedProblem = new CodedProblem(JsonMapper.kebabCase(code), subject, facts);
     boolean isNew = !knownProblems.contains(text, codedProblem);
 
     boolean isDuplicate = problems.containsKey(text);
@@ -67,7 +67,7 @@ final class ProblemList {
   }
 
   /** If the check throws, reports that and returns false, so that the audit continues. */
-  boolean tryCheck(String subject, IoRunnable check) throws InterruptedException {
+  boolean runOrReport(String subject, IoRunnable check) throws InterruptedException {
     try {
       check.run();
       return true;

@@ -9,22 +9,22 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import vaultsnapshot.core.archive.Cores;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.SealFingerprint;
+import vaultsnapshot.core.archive.Threading;
 import vaultsnapshot.core.catalog.LastAudit;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotName;
-import vaultsnapshot.core.catalog.SnapshotResult;
 import vaultsnapshot.core.catalog.StoredSnapshotCheck;
 import vaultsnapshot.core.catalog.StoredSnapshotCheck.RestoreCheckResult;
+import vaultsnapshot.core.catalog.VerificationResult;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.telemetry.Log;
-import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
+import vaultsnapshot.lambda.audit.AuditRecord.AuditEntry;
 import vaultsnapshot.lambda.audit.AuditRecord.Postponed;
 
 /**
@@ -33,14 +33,14 @@ import vaultsnapshot.lambda.audit.AuditRecord.Postponed;
  */
 final class ReadBackCheck {
   // Don't reword these: audit records store a defect as text, and codeOf matches its start.
-  private static final String NOT_REPLICATED_PREFIX = "S3 failed to copy the snapshot";
-  private static final String TOO_LARGE_PREFIX =
+  private static final String NOT_REPLICATED_START = "S3 failed to copy the snapshot";
+  private static final String TOO_LARGE_START =
       "The backup audit can't verify snapshots of this size";
-  private static final String ARCHIVED_PREFIX =
+  private static final String ARCHIVED_START =
       "The audit can't verify this snapshot until you retrieve it";
 
   static final String TOO_LARGE_MESSAGE =
-      TOO_LARGE_PREFIX
+      TOO_LARGE_START
           + " before the function's timeout. If the stack parameter TimeoutMinutes is 15, set it to 30. Or verify them with the CLI instead: vault-snapshot verify";
 
   private final Log log;
@@ -49,7 +49,7 @@ final class ReadBackCheck {
   private final StoredSnapshotCheck snapshotCheck;
 
   /** A snapshot in the bucket, and what earlier audits found out about it. */
-  record TrackedSnapshot(ListedSnapshot listed, AuditedSnapshot audited) {}
+  record TrackedSnapshot(ListedSnapshot listed, AuditEntry entry) {}
 
   /** What a read has found in an intact snapshot. */
   record Contents(SealFingerprint seal, List<String> unrecognizedParts) {}
@@ -61,7 +61,7 @@ final class ReadBackCheck {
    * @param newestContents empty unless this audit has read the newest snapshot and found it intact
    */
   record Result(
-      List<AuditedSnapshot> entries,
+      List<AuditEntry> entries,
       List<String> keysRead,
       Optional<Postponed> postponed,
       Optional<Contents> newestContents) {
@@ -71,12 +71,12 @@ final class ReadBackCheck {
   }
 
   /** A failed read counts as a read too, unless the snapshot is archived or gone. */
-  private record Attempt(AuditedSnapshot entry, boolean countsAsRead, Optional<Contents> contents) {
-    static Attempt skipped(AuditedSnapshot entry) {
+  private record Attempt(AuditEntry entry, boolean countsAsRead, Optional<Contents> contents) {
+    static Attempt skipped(AuditEntry entry) {
       return new Attempt(entry, /* countsAsRead= */ false, /* contents= */ Optional.empty());
     }
 
-    static Attempt failed(AuditedSnapshot entry) {
+    static Attempt failed(AuditEntry entry) {
       return new Attempt(entry, /* countsAsRead= */ true, /* contents= */ Optional.empty());
     }
   }
@@ -85,12 +85,12 @@ final class ReadBackCheck {
     this.log = log;
     this.clock = clock;
     this.catalog = catalog;
-    this.snapshotCheck = new StoredSnapshotCheck(catalog, Cores.ONE, bytes -> {});
+    this.snapshotCheck = new StoredSnapshotCheck(catalog, Threading.SINGLE, bytes -> {});
   }
 
   /** Returns the kind of a defect, which an earlier audit or release may have recorded. */
   static ProblemCode codeOf(String defect) {
-    if (defect.startsWith(TOO_LARGE_PREFIX)) {
+    if (defect.startsWith(TOO_LARGE_START)) {
       return ProblemCode.SNAPSHOT_TOO_LARGE;
     }
     if (defect.startsWith(LastAudit.DAMAGED_MESSAGE_PREFIX)) {
@@ -99,14 +99,14 @@ final class ReadBackCheck {
     if (defect.startsWith(StoredSnapshotCheck.MOVED_MESSAGE_PREFIX)) {
       return ProblemCode.SNAPSHOT_MOVED;
     }
-    if (defect.startsWith(ARCHIVED_PREFIX)) {
+    if (defect.startsWith(ARCHIVED_START)) {
       return ProblemCode.SNAPSHOT_ARCHIVED;
     }
     if (defect.startsWith(LastAudit.UNREADABLE_MESSAGE_PREFIX)) {
       return ProblemCode.SNAPSHOT_UNREADABLE;
     }
     // The only remaining defect is an unreadable receipt.
-    return defect.startsWith(NOT_REPLICATED_PREFIX)
+    return defect.startsWith(NOT_REPLICATED_START)
         ? ProblemCode.SNAPSHOT_NOT_REPLICATED
         : ProblemCode.RECEIPT_UNREADABLE;
   }
@@ -117,8 +117,8 @@ final class ReadBackCheck {
    */
   Result run(List<TrackedSnapshot> snapshots, Optional<Postponed> backlog)
       throws InterruptedException {
-    Map<String, AuditedSnapshot> entries = new LinkedHashMap<>();
-    snapshots.forEach(snapshot -> entries.put(snapshot.audited().key(), snapshot.audited()));
+    Map<String, AuditEntry> entries = new LinkedHashMap<>();
+    snapshots.forEach(snapshot -> entries.put(snapshot.entry().key(), snapshot.entry()));
     List<String> keysRead = new ArrayList<>();
     Optional<Contents> newestContents = Optional.empty();
     List<TrackedSnapshot> readable =
@@ -135,10 +135,9 @@ final class ReadBackCheck {
     TrackedSnapshot newest = readable.getFirst();
     List<TrackedSnapshot> older = readable.subList(1, readable.size());
     List<String> postponedKeys = new ArrayList<>();
-    List<TrackedSnapshot> order =
-        ReadOrder.chooseSnapshots(newest, older, backlog, clock.instant());
+    List<TrackedSnapshot> order = ReadOrder.choose(newest, older, backlog, clock.instant());
     for (TrackedSnapshot snapshot : order) {
-      String key = snapshot.audited().key();
+      String key = snapshot.entry().key();
       boolean isFirstRead = keysRead.isEmpty();
       Optional<Attempt> attempt = hasTime() ? verify(snapshot, isFirstRead) : Optional.empty();
       if (attempt.isEmpty()) {
@@ -154,7 +153,7 @@ final class ReadBackCheck {
         newestContents = attempt.get().contents();
       }
     }
-    Optional<Postponed> postponed = Postponed.of(postponedKeys, newest.audited().key());
+    Optional<Postponed> postponed = Postponed.of(postponedKeys, newest.entry().key());
     return new Result(List.copyOf(entries.values()), keysRead, postponed, newestContents);
   }
 
@@ -163,11 +162,11 @@ final class ReadBackCheck {
    * return a checksum. The oldest snapshot is the likeliest to need a retired key, which KMS can
    * delete long before the next read.
    */
-  private Optional<AuditedSnapshot> testKmsKey(TrackedSnapshot oldest) throws InterruptedException {
+  private Optional<AuditEntry> testKmsKey(TrackedSnapshot oldest) throws InterruptedException {
     try {
-      catalog.findWithChecksum(oldest.listed().name());
+      catalog.headWithChecksum(oldest.listed().name());
     } catch (BucketException failure) {
-      if (failure.isPermanentDenial() && oldest.audited().defect().isEmpty()) {
+      if (failure.isPermanentDenial() && oldest.entry().defect().isEmpty()) {
         return Optional.of(withDefect(oldest, unreadableMessage(failure)));
       }
     }
@@ -181,13 +180,13 @@ final class ReadBackCheck {
       return Optional.of(lookUpAndRead(snapshot));
     } catch (IOException | RuntimeException failure) {
       if (hasTime()) {
-        return Optional.of(assessFailure(snapshot, failure));
+        return Optional.of(assess(snapshot, failure));
       }
       if (!isFirstRead) {
         return Optional.empty();
       }
       // This read had all the time, so a retry won't help. A timeout disproves no earlier defect.
-      String defect = snapshot.audited().defect().orElse(TOO_LARGE_MESSAGE);
+      String defect = snapshot.entry().defect().orElse(TOO_LARGE_MESSAGE);
       return Optional.of(Attempt.failed(withDefect(snapshot, defect)));
     }
   }
@@ -195,15 +194,15 @@ final class ReadBackCheck {
   private Attempt lookUpAndRead(TrackedSnapshot snapshot) throws IOException, InterruptedException {
     BucketObject version =
         catalog
-            .findWithChecksum(snapshot.listed().name())
+            .headWithChecksum(snapshot.listed().name())
             .orElseThrow(() -> new ExplainedException(SnapshotCatalog.LISTED_BUT_404_MESSAGE));
 
     // With Intelligent-Tiering, only an object's metadata shows that it is archived.
-    Optional<String> archiveProblem = version.whyNotReadable(catalog.bucket().settings());
+    Optional<String> archiveProblem = version.archivedMessage(catalog.bucket().settings());
     if (archiveProblem.isPresent()) {
       String defect =
           "%s. Also exclude the snapshots from the bucket's Intelligent-Tiering archive configuration. %s"
-              .formatted(ARCHIVED_PREFIX, archiveProblem.get());
+              .formatted(ARCHIVED_START, archiveProblem.get());
       return Attempt.skipped(withDefect(snapshot, permanentDefect(snapshot).orElse(defect)));
     }
     return read(snapshot, version);
@@ -214,21 +213,20 @@ final class ReadBackCheck {
     SnapshotName name = snapshot.listed().name();
     SealFingerprint.Collector sealCollector = new SealFingerprint.Collector();
     RestoreCheckResult check = snapshotCheck.checkForRestore(name, version, sealCollector);
-    SnapshotResult result = check.snapshot();
+    VerificationResult result = check.snapshot();
     if (!result.problems().isEmpty()) {
-      return Attempt.failed(withDefect(snapshot, describeProblems(result, name, version)));
+      return Attempt.failed(withDefect(snapshot, describe(result, name, version)));
     }
 
-    List<String> unrecognizedParts = result.content().orElseThrow().unknownContent();
+    List<String> unrecognizedParts = result.verified().orElseThrow().unknownContent();
     Contents contents = new Contents(sealCollector.result(), unrecognizedParts);
-    AuditedSnapshot entry =
-        snapshot.audited().withVerification(clock.instant(), findMinorDefect(check, version));
+    AuditEntry entry = snapshot.entry().withRead(clock.instant(), findMinorDefect(check, version));
     return new Attempt(entry, /* countsAsRead= */ true, Optional.of(contents));
   }
 
-  private static String describeProblems(
-      SnapshotResult result, SnapshotName name, BucketObject version) {
-    if (StoredSnapshotCheck.isOnlyUnderOtherKey(result)) {
+  private static String describe(
+      VerificationResult result, SnapshotName name, BucketObject version) {
+    if (StoredSnapshotCheck.isIntactButMoved(result)) {
       return result.problems().getFirst() + ". Check that before you restore it.";
     }
     String problems =
@@ -241,7 +239,7 @@ final class ReadBackCheck {
   private static Optional<String> findMinorDefect(RestoreCheckResult check, BucketObject version) {
     if (version.replicationStatus().equals(Optional.of("FAILED"))) {
       return Optional.of(
-          NOT_REPLICATED_PREFIX
+          NOT_REPLICATED_START
               + " to the replica bucket and won't try again. Check the replica bucket's policy, versioning and KMS key, then copy the object with S3 Batch Replication (docs/setup/replica.md).");
     }
     String message =
@@ -249,11 +247,10 @@ final class ReadBackCheck {
     return check.receiptError().map(error -> message + error + ".");
   }
 
-  private Attempt assessFailure(TrackedSnapshot snapshot, Exception failure)
-      throws InterruptedException {
+  private Attempt assess(TrackedSnapshot snapshot, Exception failure) throws InterruptedException {
     if (isGone(snapshot)) {
       // It has expired during the audit. If it was deleted, the next audit reports that.
-      return Attempt.skipped(snapshot.audited());
+      return Attempt.skipped(snapshot.entry());
     }
     log.errorIfBug("Reading a snapshot failed unexpectedly", failure);
     String defect = permanentDefect(snapshot).orElseGet(() -> unreadableMessage(failure));
@@ -262,7 +259,7 @@ final class ReadBackCheck {
 
   private boolean isGone(TrackedSnapshot snapshot) throws InterruptedException {
     try {
-      return !catalog.isListed(snapshot.listed().name());
+      return !catalog.isStillListed(snapshot.listed().name());
     } catch (IOException listingFailure) {
       return false;
     }
@@ -270,11 +267,11 @@ final class ReadBackCheck {
 
   /** Returns an earlier audit's defect that only a complete read could disprove. */
   private static Optional<String> permanentDefect(TrackedSnapshot snapshot) {
-    return snapshot.audited().defect().filter(LastAudit::isPermanentDefect);
+    return snapshot.entry().defect().filter(LastAudit::outlastsFailedRead);
   }
 
-  private AuditedSnapshot withDefect(TrackedSnapshot snapshot, String defect) {
-    return snapshot.audited().withVerification(clock.instant(), Optional.of(defect));
+  private AuditEntry withDefect(TrackedSnapshot snapshot, String defect) {
+    return snapshot.entry().withRead(clock.instant(), Optional.of(defect));
   }
 
   private static String unreadableMessage(Exception failure) {

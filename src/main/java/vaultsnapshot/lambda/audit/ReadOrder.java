@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
+import vaultsnapshot.lambda.audit.AuditRecord.AuditEntry;
 import vaultsnapshot.lambda.audit.AuditRecord.Postponed;
 import vaultsnapshot.lambda.audit.ReadBackCheck.TrackedSnapshot;
 
@@ -22,31 +22,30 @@ final class ReadOrder {
    * How many older snapshots of each kind one audit verifies. With the default settings, daily
    * audits get through all snapshots older than 30 days within a week.
    */
-  private static final int MAX_PER_QUEUE = 3;
+  private static final int MAX_PER_KIND = 3;
 
   /** Leaves room for one retry beside the routine reads. */
-  private static final int MAX_OLDER_SNAPSHOTS = MAX_PER_QUEUE + 1;
+  private static final int MAX_OLDER_SNAPSHOTS = MAX_PER_KIND + 1;
 
   private ReadOrder() {}
 
   /** Returns the snapshots to verify, in order. The newest is always the first or the second. */
-  static List<TrackedSnapshot> chooseSnapshots(
+  static List<TrackedSnapshot> choose(
       TrackedSnapshot newest,
-      List<TrackedSnapshot> olderSnapshots,
-      Optional<Postponed> postponedReads,
+      List<TrackedSnapshot> older,
+      Optional<Postponed> backlog,
       Instant now) {
     Stream<TrackedSnapshot> postponedSnapshots =
-        postponedReads.stream()
+        backlog.stream()
             .flatMap(reads -> reads.older().stream())
-            .flatMap(key ->
-                olderSnapshots.stream().filter(snapshot -> snapshot.audited().key().equals(key)));
+            .flatMap(key -> older.stream().filter(snapshot -> snapshot.entry().key().equals(key)));
     List<TrackedSnapshot> order =
         new ArrayList<>(
-            Stream.concat(postponedSnapshots, snapshotsToReread(olderSnapshots, now))
+            Stream.concat(postponedSnapshots, dueForRead(older, now))
                 .distinct()
                 .limit(MAX_OLDER_SNAPSHOTS)
                 .toList());
-    boolean wereOnlyOlderPostponed = postponedReads.isPresent() && !postponedReads.get().newest();
+    boolean wereOnlyOlderPostponed = backlog.isPresent() && !backlog.get().newest();
     boolean readsOlderFirst = wereOnlyOlderPostponed && !order.isEmpty();
     order.add(readsOlderFirst ? 1 : 0, newest);
     return order;
@@ -56,28 +55,27 @@ final class ReadOrder {
    * Returns the snapshots that haven't been read for 30 days, and those with a defect. One retry
    * goes first and the others last, so that neither kind can use up all reads.
    */
-  private static Stream<TrackedSnapshot> snapshotsToReread(
-      List<TrackedSnapshot> olderSnapshots, Instant now) {
+  private static Stream<TrackedSnapshot> dueForRead(List<TrackedSnapshot> older, Instant now) {
     List<TrackedSnapshot> longestUnreadFirst =
-        olderSnapshots.stream().sorted(Comparator.comparing(ReadOrder::lastReadAt)).toList();
-    List<TrackedSnapshot> retries =
-        longestUnreadFirst.stream().filter(ReadOrder::hasDefect).limit(MAX_PER_QUEUE).toList();
+        older.stream().sorted(Comparator.comparing(ReadOrder::lastReadAt)).toList();
+    List<TrackedSnapshot> defective =
+        longestUnreadFirst.stream().filter(ReadOrder::hasDefect).limit(MAX_PER_KIND).toList();
     Stream<TrackedSnapshot> routineReads =
         longestUnreadFirst.stream()
             .filter(snapshot ->
                 !hasDefect(snapshot)
                     && !lastReadAt(snapshot).plus(VERIFICATION_INTERVAL).isAfter(now))
-            .limit(MAX_PER_QUEUE);
-    return Stream.of(retries.stream().limit(1), routineReads, retries.stream().skip(1))
+            .limit(MAX_PER_KIND);
+    return Stream.of(defective.stream().limit(1), routineReads, defective.stream().skip(1))
         .flatMap(queue -> queue);
   }
 
   private static boolean hasDefect(TrackedSnapshot tracked) {
-    return tracked.audited().defect().isPresent();
+    return tracked.entry().defect().isPresent();
   }
 
   private static Instant lastReadAt(TrackedSnapshot tracked) {
-    AuditedSnapshot audited = tracked.audited();
+    AuditEntry audited = tracked.entry();
     return audited.verifiedAt().orElse(audited.storedAt());
   }
 }

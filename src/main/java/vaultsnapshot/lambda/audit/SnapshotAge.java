@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
 
 /**
  * The age of the newest scheduled snapshot.
@@ -34,6 +34,6 @@ public record SnapshotAge(String cluster, Optional<Newest> newest, Instant now) 
     JsonObject json = Json.of("status", "measured", "cluster", cluster);
     newest.ifPresent(snapshot -> json.addProperty("newestKey", snapshot.key()));
     json.addProperty("newestAgeSeconds", seconds());
-    return RecordJson.format(json);
+    return JsonMapper.format(json);
   }
 }

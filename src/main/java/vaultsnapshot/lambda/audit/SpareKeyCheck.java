@@ -19,7 +19,7 @@ import vaultsnapshot.core.catalog.SpareKeyStore;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.s3.BucketObject;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.lambda.audit.AuditRecord.AuditedSpareKey;
 
 /**
@@ -37,43 +37,43 @@ final class SpareKeyCheck {
   private static final String PURPOSE_MESSAGE =
       "Spare keys let you decrypt snapshots if Vault's auto-unseal KMS key is lost.";
 
-  private static final String RUN_COMMAND_ADVICE = "Run 'vault-snapshot spare-key'";
+  private static final String RUN_SPARE_KEY = "Run 'vault-snapshot spare-key'";
 
   private final SpareKeyStore store;
   private final ProblemList problems;
-  private final Map<String, AuditedSpareKey> recordEntries = new TreeMap<>();
+  private final Map<String, AuditedSpareKey> auditedKeys = new TreeMap<>();
   private final List<SpareKey> intactKeys = new ArrayList<>();
 
-  SpareKeyCheck(Bucket bucket, List<AuditedSpareKey> before, ProblemList problems) {
+  SpareKeyCheck(Bucket bucket, List<AuditedSpareKey> previous, ProblemList problems) {
     this.store = new SpareKeyStore(bucket);
     this.problems = problems;
-    before.forEach(spareKey -> recordEntries.put(spareKey.key(), spareKey));
+    previous.forEach(spareKey -> auditedKeys.put(spareKey.key(), spareKey));
   }
 
-  /** Returns the spare keys for the next audit, once {@link #checkObjects} has updated them. */
-  List<AuditedSpareKey> recordEntries() {
-    return List.copyOf(recordEntries.values());
+  /** Returns the spare keys for the next audit, once {@link #checkStoredKeys} has updated them. */
+  List<AuditedSpareKey> auditedKeys() {
+    return List.copyOf(auditedKeys.values());
   }
 
   /** Reports the spare keys in S3 or the last record that are missing, modified or expiring. */
-  void checkObjects(Instant now) throws InterruptedException {
-    Set<String> objectKeys = new TreeSet<>(recordEntries.keySet());
-    problems.tryCheck(store.prefix(), () -> objectKeys.addAll(store.list()));
+  void checkStoredKeys(Instant now) throws InterruptedException {
+    Set<String> objectKeys = new TreeSet<>(auditedKeys.keySet());
+    problems.runOrReport(store.prefix(), () -> objectKeys.addAll(store.list()));
     for (String key : objectKeys) {
-      problems.tryCheck(key, () -> checkObject(key, now));
+      problems.runOrReport(key, () -> checkObject(key, now));
     }
   }
 
   private void checkObject(String key, Instant now) throws IOException, InterruptedException {
-    Optional<AuditedSpareKey> before = Optional.ofNullable(recordEntries.get(key));
+    Optional<AuditedSpareKey> previous = Optional.ofNullable(auditedKeys.get(key));
     Optional<String> text = store.readText(key);
     if (text.isEmpty()) {
-      before.ifPresent(spareKey -> reportLoss(spareKey, now));
+      previous.ifPresent(spareKey -> reportLoss(spareKey, now));
       return;
     }
     String sha256 = Sha256.hex(text.get().getBytes(StandardCharsets.UTF_8));
-    String expectedSha256 = before.map(AuditedSpareKey::sha256).orElse(sha256);
-    recordEntries.put(key, new AuditedSpareKey(key, expectedSha256, Optional.empty()));
+    String expectedSha256 = previous.map(AuditedSpareKey::sha256).orElse(sha256);
+    auditedKeys.put(key, new AuditedSpareKey(key, expectedSha256, Optional.empty()));
     if (!sha256.equals(expectedSha256)) {
       problems.add(
           ProblemCode.SPARE_KEY_CHANGED,
@@ -86,17 +86,18 @@ final class SpareKeyCheck {
     try {
       intactKeys.add(SpareKey.fromJson(key, text.get()));
     } catch (ExplainedException unreadable) {
-      recordEntries.remove(key);
+      auditedKeys.remove(key);
       problems.add(ProblemCode.SPARE_KEY_UNREADABLE, key, unreadable.getMessage());
     }
     Bucket bucket = store.bucket();
-    if (bucket.readTags(key).containsKey(RetentionTier.TAG_KEY)) {
+    if (bucket.readTags(key).containsKey(RetentionTier.EXPIRY_TAG)) {
       String bucketName = bucket.settings().bucket();
       problems.add(
           ProblemCode.SPARE_KEY_TAGGED,
           key,
           "S3 will delete this spare key, because it has the tag '%s'. %s To keep the file, remove the tag: aws s3api delete-object-tagging --bucket %s --key %s"
-              .formatted(RetentionTier.TAG_KEY, PURPOSE_MESSAGE, bucketName, quotedObjectKey(key)));
+              .formatted(
+                  RetentionTier.EXPIRY_TAG, PURPOSE_MESSAGE, bucketName, quotedObjectKey(key)));
     }
     if (bucket.head(key).flatMap(BucketObject::replicationStatus).equals(Optional.of("FAILED"))) {
       problems.add(
@@ -111,10 +112,10 @@ final class SpareKeyCheck {
     String key = spareKey.key();
     Instant missingSince = spareKey.missingSince().orElse(now);
     if (missingSince.plus(LOSS_REPORTING_PERIOD).isBefore(now)) {
-      recordEntries.remove(key);
+      auditedKeys.remove(key);
       return;
     }
-    recordEntries.put(key, new AuditedSpareKey(key, spareKey.sha256(), Optional.of(missingSince)));
+    auditedKeys.put(key, new AuditedSpareKey(key, spareKey.sha256(), Optional.of(missingSince)));
     problems.add(
         ProblemCode.SPARE_KEY_MISSING,
         key,
@@ -124,16 +125,16 @@ final class SpareKeyCheck {
 
   private String replacementAdvice(String key) {
     return "%s to create a new one. Older snapshots may still need the original, so also download it from the S3 version history. To find it, run: aws s3api list-object-versions --bucket %s --prefix %s"
-        .formatted(RUN_COMMAND_ADVICE, store.bucket().settings().bucket(), quotedObjectKey(key));
+        .formatted(RUN_SPARE_KEY, store.bucket().settings().bucket(), quotedObjectKey(key));
   }
 
   private String quotedObjectKey(String key) {
-    return Printable.shellWord(store.bucket().settings().fullKey(key));
+    return TerminalText.shellQuote(store.bucket().settings().fullKey(key));
   }
 
   /**
    * Reports a problem if no spare key matches the newest snapshot's KMS key, root key and recovery
-   * keys. Call it after {@link #checkObjects}, which finds the intact spare keys.
+   * keys. Call it after {@link #checkStoredKeys}, which finds the intact spare keys.
    */
   void checkMatchesNewestSnapshot(SealFingerprint newestSeal) {
     // Skip the check if there is no intact spare key to compare, or if the cluster no longer uses
@@ -151,7 +152,7 @@ final class SpareKeyCheck {
           ProblemCode.ROOT_KEY_CHANGED,
           store.prefix(),
           "You need a new spare key, because the cluster's root key or KMS key has changed. %s %s now to protect new snapshots. Keep the old spare keys for older snapshots."
-              .formatted(PURPOSE_MESSAGE, RUN_COMMAND_ADVICE));
+              .formatted(PURPOSE_MESSAGE, RUN_SPARE_KEY));
     } else if (keysForRootKey.stream()
         .noneMatch(
             spareKey -> spareKey.recoveryKeyEntrySha256().equals(newestSeal.recoveryKeySha256()))) {
@@ -159,7 +160,7 @@ final class SpareKeyCheck {
           ProblemCode.RECOVERY_KEYS_CHANGED,
           store.prefix(),
           "Create a new spare key, because the cluster's recovery keys may have changed, and the existing spare key works only with the old ones. %s %s now, and enter the current recovery keys."
-              .formatted(PURPOSE_MESSAGE, RUN_COMMAND_ADVICE));
+              .formatted(PURPOSE_MESSAGE, RUN_SPARE_KEY));
     }
   }
 }

@@ -22,7 +22,7 @@ import vaultsnapshot.core.catalog.SnapshotExpiry;
 import vaultsnapshot.core.catalog.SnapshotListing;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.telemetry.Log;
-import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
+import vaultsnapshot.lambda.audit.AuditRecord.AuditEntry;
 import vaultsnapshot.lambda.audit.ReadBackCheck.TrackedSnapshot;
 
 /**
@@ -39,10 +39,10 @@ import vaultsnapshot.lambda.audit.ReadBackCheck.TrackedSnapshot;
  */
 final class TagCheck {
   /** The reads per queue with hourly backups. More frequent ones raise it in proportion. */
-  private static final int BASE_READS_PER_AUDIT = 100;
+  private static final int READS_PER_QUEUE = 100;
 
   /** The limit that backups every five minutes reach. */
-  private static final int MAX_READS = 12 * BASE_READS_PER_AUDIT;
+  private static final int MAX_READS = 12 * READS_PER_QUEUE;
 
   /** Each failure is reported separately, so after this many, the rest is postponed. */
   private static final int MAX_FAILURES = 100;
@@ -59,7 +59,7 @@ final class TagCheck {
   private final Log log;
 
   /** The entries for the audit's record, by S3 key. A check that throws keeps its changes. */
-  private final Map<String, AuditedSnapshot> entries = new HashMap<>();
+  private final Map<String, AuditEntry> entries = new HashMap<>();
 
   /** The S3 keys of the overdue snapshots that lack the expiry tag. */
   private final List<String> untaggedKeys = new ArrayList<>();
@@ -85,14 +85,14 @@ final class TagCheck {
 
   /** Checks the tags, and returns the same snapshots with the tags to record. Call it only once. */
   List<TrackedSnapshot> run(List<TrackedSnapshot> snapshots) throws InterruptedException {
-    snapshots.forEach(snapshot -> entries.put(snapshot.audited().key(), snapshot.audited()));
+    snapshots.forEach(snapshot -> entries.put(snapshot.entry().key(), snapshot.entry()));
 
     // Predict the tags first, because the reads correct them. A period identifies its snapshot.
-    List<RetentionPeriod> expiringPeriods = expiry.periodsExpiredBy(nextAuditTime());
+    List<RetentionPeriod> expiringPeriods = expiry.periodsEndedBy(nextAuditTime());
     expiringPeriods.forEach(this::assumeExpiryTagUntilRead);
     List<RetentionPeriod> queue = expiringPeriods.stream().sorted(this::compareReadOrder).toList();
     int postponedCount = checkUpToLimit(queue, this::checkExpiring);
-    postponedCount += checkUpToLimit(periodsNoLongerExpiring(), this::checkNoLongerExpiring);
+    postponedCount += checkUpToLimit(extendedPeriods(), this::checkExtended);
 
     reportUntagged();
     if (postponedCount > 0) {
@@ -102,15 +102,15 @@ final class TagCheck {
     return snapshots.stream()
         .map(snapshot ->
             new TrackedSnapshot(
-                snapshot.listed(), Objects.requireNonNull(entries.get(snapshot.audited().key()))))
+                snapshot.listed(), Objects.requireNonNull(entries.get(snapshot.entry().key()))))
         .toList();
   }
 
   /** Without this, the expiry of a snapshot whose tag isn't read would look like a deletion. */
   private void assumeExpiryTagUntilRead(RetentionPeriod period) {
-    AuditedSnapshot entry = entryFor(period);
+    AuditEntry entry = entryFor(period);
     if (entry.tag().isEmpty()) {
-      putEntry(entry.withTag(Optional.of(period.expiryTag()), entry.tagReadAt()));
+      putEntry(entry.withTag(Optional.of(period.deletionTag()), entry.tagReadAt()));
     }
   }
 
@@ -141,14 +141,13 @@ final class TagCheck {
 
   /** Checks the start of the queue, and returns how many snapshots are left to later audits. */
   private int checkUpToLimit(List<RetentionPeriod> queue, Check check) throws InterruptedException {
-    int limit =
-        Math.clamp(BASE_READS_PER_AUDIT * backupsPerDay() / 24, BASE_READS_PER_AUDIT, MAX_READS);
+    int limit = Math.clamp(READS_PER_QUEUE * backupsPerDay() / 24, READS_PER_QUEUE, MAX_READS);
     int checkedCount = 0;
     for (RetentionPeriod period : queue) {
       if (checkedCount == limit || failureCount == MAX_FAILURES) {
         break;
       }
-      if (!problems.tryCheck(period.name().key(), () -> check.run(period))) {
+      if (!problems.runOrReport(period.snapshotName().key(), () -> check.run(period))) {
         failureCount++;
         prioritizeForNextAudit(period);
       }
@@ -159,32 +158,32 @@ final class TagCheck {
 
   private long backupsPerDay() {
     Instant dayAgo = listing.lastStoredAt().minus(Duration.ofDays(1));
-    return listing.scheduledOrElseManual().stream()
+    return listing.scheduledOrAllIfNone().stream()
         .filter(snapshot -> snapshot.storedAt().isAfter(dayAgo))
         .count();
   }
 
   private void checkExpiring(RetentionPeriod period) throws IOException, InterruptedException {
-    Optional<String> tag = catalog.readRetentionTag(period.name());
-    if (period.isExpiredByTag(tag)) {
-      recordRead(period, tag);
+    Optional<String> tag = catalog.readRetentionTag(period.snapshotName());
+    if (period.isDeletionTag(tag)) {
+      markAsRead(period, tag);
       return;
     }
-    Optional<Instant> expiryTime = expiry.findExpiryTime(period, tag);
+    Optional<Instant> expiryTime = expiry.readTaggingTime(period, tag);
     if (expiryTime.isEmpty()) {
       // The snapshot or an adjacent one can't be read, perhaps because S3 has just expired it. That
       // is no reason to record this snapshot as kept, so use its current or last known tag.
-      recordRead(period, tag.or(entryFor(period)::tag));
+      markAsRead(period, tag.or(entryFor(period)::tag));
       return;
     }
 
     String predictedTag =
         expiryTime.get().isAfter(nextAuditTime())
             ? RetentionTag.valueToKeepUntil(expiryTime.get())
-            : period.expiryTag();
-    recordRead(period, Optional.of(predictedTag));
+            : period.deletionTag();
+    markAsRead(period, Optional.of(predictedTag));
     if (isOverdue(expiryTime.get())) {
-      reportOverdue(period);
+      handleOverdue(period);
     }
   }
 
@@ -195,12 +194,11 @@ final class TagCheck {
   private boolean isOverdue(Instant expiryTime) throws IOException, InterruptedException {
     Instant daysAgo = listing.lastStoredAt().minus(SnapshotExpiry.MAX_DELETION_LAG);
     // Count from a backup that really ran, because only backups tag snapshots.
-    Instant overdueCutoff = listing.lastStoredAtUpTo(daysAgo);
-    return expiryTime.isBefore(overdueCutoff) && hasCurrentSettingAppliedSince(overdueCutoff);
+    Instant overdueCutoff = listing.lastStoredUpTo(daysAgo);
+    return expiryTime.isBefore(overdueCutoff) && isSettingUnchangedSince(overdueCutoff);
   }
 
-  private boolean hasCurrentSettingAppliedSince(Instant time)
-      throws IOException, InterruptedException {
+  private boolean isSettingUnchangedSince(Instant time) throws IOException, InterruptedException {
     return history.findPendingDecreases().isEmpty()
         && history.readEffectiveRetentionAt(time).orElse(retentionDays).equals(retentionDays);
   }
@@ -210,17 +208,20 @@ final class TagCheck {
    * retention=kept}. That can last for months, so it is reported separately: only a new problem
    * sends an alert, and a lasting one for all snapshots would hide a later denial of all tagging.
    */
-  private void reportOverdue(RetentionPeriod period) throws IOException, InterruptedException {
+  private void handleOverdue(RetentionPeriod period) throws IOException, InterruptedException {
     if (RetentionTag.KEEP_FOREVER_VALUE.equals(
-        catalog.bucket().readTags(period.name().receiptKey()).get(RetentionTier.TAG_KEY))) {
+        catalog
+            .bucket()
+            .readTags(period.snapshotName().receiptKey())
+            .get(RetentionTier.EXPIRY_TAG))) {
       problems.add(
           ProblemCode.TAG_MISSING,
-          period.name().key(),
+          period.snapshotName().key(),
           "This snapshot should have expired, but the function can't tag it for expiration while its receipt has retention=kept. Remove that tag, or keep the snapshot too (see \"Stop keeping a snapshot\" in docs/operate/retention.md).");
       prioritizeForNextAudit(period);
       return;
     }
-    untaggedKeys.add(period.name().key());
+    untaggedKeys.add(period.snapshotName().key());
     if (untaggedKeys.size() <= MAX_KEYS_IN_MESSAGE) {
       prioritizeForNextAudit(period);
     }
@@ -246,7 +247,7 @@ final class TagCheck {
    * Returns snapshots that an audit recorded as expiring before RetentionDays was raised again, the
    * long-term ones first. Unless the record is corrected, their deletion would pass for an expiry.
    */
-  private List<RetentionPeriod> periodsNoLongerExpiring() {
+  private List<RetentionPeriod> extendedPeriods() {
     return Retention.periodsOf(listing.snapshots(), retentionDays).stream()
         .filter(period -> period.end().isAfter(nextAuditTime()))
         .filter(period -> entryFor(period).isExpiring())
@@ -256,34 +257,33 @@ final class TagCheck {
         .toList();
   }
 
-  private void checkNoLongerExpiring(RetentionPeriod period)
-      throws IOException, InterruptedException {
+  private void checkExtended(RetentionPeriod period) throws IOException, InterruptedException {
     // A snapshot that S3 has just expired has no tag either.
     boolean expiresAnyway =
-        period.isExpiredByTag(catalog.readRetentionTag(period.name()))
-            || catalog.find(period.name()).isEmpty();
+        period.isDeletionTag(catalog.readRetentionTag(period.snapshotName()))
+            || catalog.head(period.snapshotName()).isEmpty();
     if (expiresAnyway) {
-      recordRead(period, entryFor(period).tag());
+      markAsRead(period, entryFor(period).tag());
     } else {
       putEntry(entryFor(period).withTag(Optional.empty(), /* readAt= */ Optional.empty()));
     }
   }
 
-  private void recordRead(RetentionPeriod period, Optional<String> tag) {
+  private void markAsRead(RetentionPeriod period, Optional<String> tag) {
     putEntry(entryFor(period).withTag(tag, Optional.of(now)));
   }
 
-  /** Call it after {@link #recordRead}, which would overwrite the status. */
+  /** Call it after {@link #markAsRead}, which would overwrite the status. */
   private void prioritizeForNextAudit(RetentionPeriod period) {
-    putEntry(TagReadStatus.withProblem(entryFor(period)));
+    putEntry(TagReadStatus.markProblem(entryFor(period)));
   }
 
-  private void putEntry(AuditedSnapshot entry) {
+  private void putEntry(AuditEntry entry) {
     entries.put(entry.key(), entry);
   }
 
-  private AuditedSnapshot entryFor(RetentionPeriod period) {
-    return Objects.requireNonNull(entries.get(period.name().key()));
+  private AuditEntry entryFor(RetentionPeriod period) {
+    return Objects.requireNonNull(entries.get(period.snapshotName().key()));
   }
 
   private Instant nextAuditTime() {

@@ -2,7 +2,7 @@ package vaultsnapshot.lambda.audit;
 
 import java.time.Instant;
 import java.util.Optional;
-import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
+import vaultsnapshot.lambda.audit.AuditRecord.AuditEntry;
 
 /** What became of the last read of a snapshot's tag, in the order in which audits read tags. */
 enum TagReadStatus {
@@ -14,7 +14,7 @@ enum TagReadStatus {
   /** The audit's record has no field for the status, so this read time stands for a problem. */
   private static final Instant PROBLEM_MARKER_TIME = Instant.EPOCH;
 
-  static TagReadStatus of(AuditedSnapshot snapshot) {
+  static TagReadStatus of(AuditEntry snapshot) {
     if (snapshot.tagReadAt().isEmpty()) {
       return NEVER_READ;
     }
@@ -22,7 +22,7 @@ enum TagReadStatus {
   }
 
   /** Returns the same entry with the status {@link #HAD_PROBLEM}. */
-  static AuditedSnapshot withProblem(AuditedSnapshot snapshot) {
+  static AuditEntry markProblem(AuditEntry snapshot) {
     return snapshot.withTag(snapshot.tag(), Optional.of(PROBLEM_MARKER_TIME));
   }
 }

@@ -21,7 +21,7 @@ import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.s3.BucketConfiguration;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.LifecycleRule;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 
 /**
  * Compares the bucket's settings with those that the CloudFormation template creates.
@@ -39,10 +39,10 @@ public record BucketCheck(Bucket bucket) {
   /**
    * The result of one check.
    *
-   * @param facts each fault that the check found, without wording. The backup audit stores them to
-   *     recognize known faults, so don't change them
+   * @param faultIds each fault that the check found, without wording. The backup audit stores them
+   *     to recognize known faults, so don't change them
    */
-  public record BucketFinding(SetupReport.Check check, List<String> facts) {}
+  public record BucketFinding(SetupReport.Check check, List<String> faultIds) {}
 
   private record Assessment(SetupReport.Result result, String text, Collection<String> facts) {
     static Assessment passed(String text) {
@@ -63,18 +63,18 @@ public record BucketCheck(Bucket bucket) {
         runCheck("bucket: policy", () -> checkPolicy(config.readPolicy())));
   }
 
-  private static BucketFinding runCheck(String name, Task<Assessment> check)
+  private static BucketFinding runCheck(String name, IoSupplier<Assessment> check)
       throws InterruptedException {
     Assessment found;
     try {
-      found = check.run();
+      found = check.get();
     } catch (IOException failure) {
-      boolean isHarmless =
+      boolean isUnavailable =
           failure instanceof BucketException bucketFailure
               && (bucketFailure.canRetry() || bucketFailure.isUnsupported());
       String text = "The setting couldn't be read: " + failure.getMessage();
-      String fact = isHarmless ? "unavailable" : "refused";
-      found = new Assessment(isHarmless ? WARNING : FAILED, text, List.of(fact));
+      String fact = isUnavailable ? "unavailable" : "refused";
+      found = new Assessment(isUnavailable ? WARNING : FAILED, text, List.of(fact));
     }
     return new BucketFinding(
         new SetupReport.Check(name, found.result(), found.text()), List.copyOf(found.facts()));
@@ -97,14 +97,15 @@ public record BucketCheck(Bucket bucket) {
   private Assessment checkLifecycle(List<LifecycleRule> allRules) {
     List<LifecycleRule> rules =
         allRules.stream()
-            .filter(rule -> rule.enabled() && rule.overlapsPrefix(bucket.settings().keyPrefix()))
+            .filter(
+                rule -> rule.enabled() && rule.overlapsPrefix(bucket.settings().clusterPrefix()))
             .toList();
     // A rule that deletes only noncurrent versions is dangerous too. A DELETE without a version ID
     // makes the newest snapshot a noncurrent version, which must stay so that you can undelete it.
     List<LifecycleRule> harmful =
         rules.stream()
             .filter(rule -> rule.expiresAnyVersions() || rule.archivesObjects())
-            .filter(rule -> !rule.tags().containsKey(RetentionTier.TAG_KEY))
+            .filter(rule -> !rule.tags().containsKey(RetentionTier.EXPIRY_TAG))
             .toList();
     Map<String, List<String>> idsByHarm = new TreeMap<>();
     for (LifecycleRule rule : harmful) {
@@ -117,8 +118,8 @@ public record BucketCheck(Bucket bucket) {
       return new Assessment(
           FAILED,
           "%s Restrict these rules to objects with the tag '%s', which the function adds only to snapshots that may expire. Or limit them to a prefix without snapshots."
-              .formatted(String.join(" ", reasons), RetentionTier.TAG_KEY),
-          harmful.stream().map(BucketCheck::harmFact).toList());
+              .formatted(String.join(" ", reasons), RetentionTier.EXPIRY_TAG),
+          harmful.stream().map(BucketCheck::faultId).toList());
     }
     Map<String, String> differences = differencesFromTemplate(rules);
     return differences.isEmpty()
@@ -130,7 +131,7 @@ public record BucketCheck(Bucket bucket) {
             differences.keySet());
   }
 
-  private static String harmFact(LifecycleRule harmful) {
+  private static String faultId(LifecycleRule harmful) {
     String versions =
         harmful.expiresCurrentVersions() || harmful.archivesObjects() ? "current" : "noncurrent";
     return "removes-%s:%s:%s".formatted(versions, harmful.id(), new TreeMap<>(harmful.tags()));
@@ -159,7 +160,7 @@ public record BucketCheck(Bucket bucket) {
       String tag = tier.tagValue();
       List<LifecycleRule> tierRules =
           rules.stream()
-              .filter(rule -> rule.tags().equals(Map.of(RetentionTier.TAG_KEY, tag)))
+              .filter(rule -> rule.tags().equals(Map.of(RetentionTier.EXPIRY_TAG, tag)))
               .toList();
       Optional<Integer> found = shortestDays(tierRules, LifecycleRule::expirationDays);
       Optional<Integer> expectedDays = days.map(tier::daysToKeep).or(() -> found);
@@ -193,8 +194,8 @@ public record BucketCheck(Bucket bucket) {
     rules.stream()
         .filter(rule ->
             rule.expiresAnyVersions()
-                && !RetentionTier.isExpiryTagValue(
-                    rule.tags().getOrDefault(RetentionTier.TAG_KEY, "")))
+                && !RetentionTier.isTierTagValue(
+                    rule.tags().getOrDefault(RetentionTier.EXPIRY_TAG, "")))
         .forEach(rule ->
             differences.put(
                 "removes-kept:" + rule.id(),
@@ -218,32 +219,28 @@ public record BucketCheck(Bucket bucket) {
       List<LifecycleRule> rules, Function<LifecycleRule, Optional<Integer>> days) {
     return rules.stream()
         .anyMatch(rule ->
-            rule.coversPrefix(bucket.settings().keyPrefix()) && days.apply(rule).isPresent());
+            rule.coversAllUnder(bucket.settings().clusterPrefix()) && days.apply(rule).isPresent());
   }
 
   private Assessment checkPolicy(Optional<String> json) {
     BucketPolicy policy = BucketPolicy.parse(json);
-    Map<String, String> unprovenDenials = missingDenials(policy);
-    if (unprovenDenials.isEmpty()) {
+    Map<String, String> lacking = missingDenials(policy);
+    if (lacking.isEmpty()) {
       return Assessment.passed("The bucket policy protects the snapshots.");
     }
-    Collection<String> absentDenials =
-        missingDenials(policy.assumingUnknownConditionsHold()).values();
-    List<String> unconfirmedDenials =
-        unprovenDenials.values().stream()
-            .filter(denial -> !absentDenials.contains(denial))
-            .toList();
+    Collection<String> absent = missingDenials(policy.assumingUnknownConditionsHold()).values();
+    List<String> uncertain =
+        lacking.values().stream().filter(denial -> !absent.contains(denial)).toList();
     List<String> sentences = new ArrayList<>();
-    if (!absentDenials.isEmpty()) {
-      sentences.add("The bucket policy doesn't deny " + String.join(" or ", absentDenials) + ".");
+    if (!absent.isEmpty()) {
+      sentences.add("The bucket policy doesn't deny " + String.join(" or ", absent) + ".");
     }
-    if (!unconfirmedDenials.isEmpty()) {
+    if (!uncertain.isEmpty()) {
       sentences.add(
           "This check can't confirm that the bucket policy denies %s. The statement is missing, has a condition that the check can't evaluate, or exempts every role or user, as role/* in AdministratorArns does."
-              .formatted(String.join(" or ", unconfirmedDenials)));
+              .formatted(String.join(" or ", uncertain)));
     }
-    return new Assessment(
-        WARNING, String.join(" ", sentences) + HOW_TO_FIX, unprovenDenials.keySet());
+    return new Assessment(WARNING, String.join(" ", sentences) + HOW_TO_FIX, lacking.keySet());
   }
 
   /** Returns the text of each denial that the policy lacks, by its fact. */
@@ -251,7 +248,7 @@ public record BucketCheck(Bucket bucket) {
     StorageSettings settings = bucket.settings();
     // BucketPolicy takes ARNs without a partition. The snapshot's name is only a sample.
     String bucketArn = "s3:::" + settings.bucket();
-    String snapshotArn = bucketArn + "/" + settings.keyPrefix() + "20261122T020000Z.snap";
+    String snapshotArn = bucketArn + "/" + settings.clusterPrefix() + "20261122T020000Z.snap";
     Map<String, String> textsByFact = new LinkedHashMap<>();
     if (!policy.deniesPlainHttp("s3:GetObject", snapshotArn)
         || !policy.deniesPlainHttp("s3:PutObject", snapshotArn)) {

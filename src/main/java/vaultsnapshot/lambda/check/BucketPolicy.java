@@ -28,11 +28,11 @@ final class BucketPolicy {
   private static final String IS_AWS_SERVICE_KEY = "aws:principalisawsservice";
 
   /** The condition keys by which a statement can name its exceptions. */
-  private static final Set<String> IDENTITY_KEYS =
+  private static final Set<String> PRINCIPAL_KEYS =
       Set.of("aws:principalarn", "aws:principalservicename", "aws:userid", "aws:username");
 
   /** Made-up principals. An exemption that matches one is too broad to count. */
-  private static final List<String> UNRELATED_PRINCIPALS =
+  private static final List<String> SAMPLE_STRANGERS =
       List.of("arn:*:iam::000000000000:role/stranger", "arn:*:iam::000000000000:user/stranger");
 
   /** The known condition keys of a user's request with TLS. It has no If-None-Match header. */
@@ -51,7 +51,7 @@ final class BucketPolicy {
   private record Condition(String operator, String key, List<String> values) {
     /** Returns whether the test holds for a request, or empty if this class can't tell. */
     Optional<Boolean> holdsFor(Map<String, String> requestContext) {
-      if (IDENTITY_KEYS.contains(key)) {
+      if (PRINCIPAL_KEYS.contains(key)) {
         return trueOrUnknown(exemptsOnlyNamedPrincipals());
       }
       if (key.equals(IF_NONE_MATCH_KEY)) {
@@ -62,7 +62,7 @@ final class BucketPolicy {
 
     private boolean exemptsOnlyNamedPrincipals() {
       boolean isNegated = operator.matches("(ForAllValues:|ForAnyValue:)?(String|Arn)Not\\w+");
-      return isNegated && values.stream().allMatch(BucketPolicy::isSpecificPrincipal);
+      return isNegated && values.stream().allMatch(BucketPolicy::isNarrowExemption);
     }
 
     /** In IAM, "Null": "true" and a negated operator hold for a request that lacks the key. */
@@ -110,15 +110,13 @@ final class BucketPolicy {
   }
 
   boolean denies(String action, String resource) {
-    return conditionsOfDenyingStatements(action, resource, TLS_REQUEST_CONTEXT)
-        .findAny()
-        .isPresent();
+    return denialConditions(action, resource, TLS_REQUEST_CONTEXT).findAny().isPresent();
   }
 
   boolean deniesPlainHttp(String action, String resource) {
     Map<String, String> httpContext =
         Map.of(SECURE_TRANSPORT_KEY, "false", IS_AWS_SERVICE_KEY, "false");
-    return conditionsOfDenyingStatements(action, resource, httpContext)
+    return denialConditions(action, resource, httpContext)
         .flatMap(List::stream)
         .filter(condition -> condition.key().equals(SECURE_TRANSPORT_KEY))
         // The operator Null only tests whether a request has the key, which every request has.
@@ -130,19 +128,20 @@ final class BucketPolicy {
     Map<String, String> uploadContext =
         Map.of(
             SECURE_TRANSPORT_KEY, "true", IS_AWS_SERVICE_KEY, "false", OBJECT_CREATION_KEY, "true");
-    return conditionsOfDenyingStatements("s3:PutObject", resource, uploadContext)
+    return denialConditions("s3:PutObject", resource, uploadContext)
         .flatMap(List::stream)
         .anyMatch(condition -> condition.key().equals(IF_NONE_MATCH_KEY));
   }
 
-  private Stream<List<Condition>> conditionsOfDenyingStatements(
+  private Stream<List<Condition>> denialConditions(
       String action, String resource, Map<String, String> requestContext) {
     return denials.stream()
         .filter(statement ->
             texts(statement, "Action")
-                .anyMatch(pattern -> matches(lowerCase(pattern), lowerCase(action))))
+                .anyMatch(pattern -> matchesGlob(lowerCase(pattern), lowerCase(action))))
         .filter(statement ->
-            texts(statement, "Resource").anyMatch(pattern -> matches(pattern, "arn:*:" + resource)))
+            texts(statement, "Resource")
+                .anyMatch(pattern -> matchesGlob(pattern, "arn:*:" + resource)))
         .map(BucketPolicy::conditions)
         .filter(conditions ->
             conditions.stream()
@@ -176,9 +175,9 @@ final class BucketPolicy {
    * Returns whether an exempt principal is narrower than all of an account's roles or users. It may
    * contain wildcards, as the stack parameter AdministratorArns may.
    */
-  private static boolean isSpecificPrincipal(String pattern) {
+  private static boolean isNarrowExemption(String pattern) {
     return !pattern.matches("arn:.*:(role/|user/)?\\*+")
-        && UNRELATED_PRINCIPALS.stream().noneMatch(principal -> matches(pattern, principal));
+        && SAMPLE_STRANGERS.stream().noneMatch(principal -> matchesGlob(pattern, principal));
   }
 
   /** A field in an IAM policy can hold either a list or a single value. */
@@ -198,7 +197,7 @@ final class BucketPolicy {
   }
 
   /** In an IAM pattern, {@code *} matches any text, and {@code ?} one character. */
-  private static boolean matches(String pattern, String text) {
+  private static boolean matchesGlob(String pattern, String text) {
     // Ignore the pattern's partition, because the ARNs in this class have * in its place.
     String anyPartition = pattern.replaceFirst("^arn:[^:]*:", "arn:*:");
     StringBuilder regex = new StringBuilder();

@@ -2,7 +2,7 @@ package vaultsnapshot.lambda.check;
 
 import com.google.gson.annotations.SerializedName;
 import java.util.List;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
 
 /**
  * The result of {@link SetupCheck}.
@@ -41,6 +41,6 @@ public record SetupReport(String cluster, String toolVersion, List<Check> checks
   }
 
   public String toJson() {
-    return RecordJson.formatResult("checked", passed(), this);
+    return JsonMapper.formatReport("checked", passed(), this);
   }
 }

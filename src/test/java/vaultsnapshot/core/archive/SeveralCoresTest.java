@@ -31,6 +31,6 @@ final class SeveralCoresTest {
 
   private static VerifiedSnapshot verify(byte[] archive) throws IOException {
     return ArchiveVerifier.verify(
-        new ByteArrayInputStream(archive), Cores.SEVERAL, new SealFingerprint.Collector());
+        new ByteArrayInputStream(archive), Threading.PARALLEL, new SealFingerprint.Collector());
   }
 }

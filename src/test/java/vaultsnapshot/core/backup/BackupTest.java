@@ -109,7 +109,7 @@ final class BackupTest {
                 Optional.of(vault.address().toString())));
     assertThat(receipt.toolVersion()).isEqualTo(Version.NUMBER);
     Receipt.Run run = receipt.run();
-    assertThat(run.scheduledAt()).isEqualTo(EVENT.scheduledAt());
+    assertThat(run.scheduledAt()).isEqualTo(EVENT.timestamp());
     assertThat(run.takenAt().orElseThrow()).isBetween(before, Instant.now());
     assertThat(run.attempts()).isEqualTo(1);
     assertThat(run.tokenRevoked()).contains(true);

@@ -31,7 +31,7 @@ final class RateLimitedBackupIT {
 
       JsonObject fields = Json.parseObject(receipt.toJson()).orElseThrow();
       assertThat(Json.wholeNumber(fields, "attempts")).hasValue(1L);
-      assertThat(Json.flag(fields, "tokenRevoked")).hasValue(true);
+      assertThat(Json.bool(fields, "tokenRevoked")).hasValue(true);
     }
   }
 }

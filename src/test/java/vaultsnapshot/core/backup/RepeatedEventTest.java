@@ -103,7 +103,7 @@ final class RepeatedEventTest {
         new BackupRequest(
             EVENT.action(),
             Instant.parse("2026-12-24T02:00:00Z"),
-            Optional.of(EVENT.scheduledAt()),
+            Optional.of(EVENT.timestamp()),
             Optional.empty(),
             "request-3");
     assertThat(backup.run(old).object().key()).as("after a rebuild").isEqualTo(SNAPSHOT);

@@ -10,13 +10,13 @@ final class RunTest {
 
   @Test
   void revocationTakesAtMostHalfOfTheRemainingTime() {
-    assertThat(RunContext.revocationDeadline(NOW, NOW.plusSeconds(8)))
+    assertThat(BackupContext.revocationDeadline(NOW, NOW.plusSeconds(8)))
         .isEqualTo(NOW.plusSeconds(4));
   }
 
   @Test
   void revocationTakesAtMostTenSeconds() {
-    assertThat(RunContext.revocationDeadline(NOW, NOW.plusSeconds(600)))
+    assertThat(BackupContext.revocationDeadline(NOW, NOW.plusSeconds(600)))
         .isEqualTo(NOW.plusSeconds(10));
   }
 }

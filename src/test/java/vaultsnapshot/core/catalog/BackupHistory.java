@@ -158,7 +158,7 @@ final class BackupHistory {
       for (Stored each : listed.subList(0, listed.size() - 3)) {
         bucket
             .tags(each.name().key())
-            .putIfAbsent(RetentionTier.TAG_KEY, longestTier(before, each.day()).tagValue());
+            .putIfAbsent(RetentionTier.EXPIRY_TAG, longestTier(before, each.day()).tagValue());
         before = each.day();
       }
     }
@@ -167,7 +167,7 @@ final class BackupHistory {
 
   private static RetentionTier longestTier(LocalDate before, LocalDate day) {
     return Stream.of(RetentionTier.MONTHLY, RetentionTier.WEEKLY, RetentionTier.DAILY)
-        .filter(tier -> before.isBefore(tier.firstDayOfPeriod(day)))
+        .filter(tier -> before.isBefore(tier.firstCalendarDay(day)))
         .findFirst()
         .orElse(RetentionTier.HOURLY);
   }

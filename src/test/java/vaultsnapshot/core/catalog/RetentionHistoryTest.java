@@ -77,7 +77,7 @@ final class RetentionHistoryTest {
         new RetentionDecrease(
             daily(14), daily(7), Optional.ofNullable(appliesAt).map(RetentionHistoryTest::hour));
 
-    assertThat(decrease.expiresLongTermSnapshots(store("0:14 1:14 2:14 3:14 4:14").snapshots()))
+    assertThat(decrease.willExpireLongTerm(store("0:14 1:14 2:14 3:14 4:14").snapshots()))
         .isEqualTo(alerts);
   }
 

@@ -17,7 +17,7 @@ final class RetentionPromise {
   /** A snapshot that the bucket contains or contained. */
   record Stored(SnapshotName name, Instant at, int cluster) {
     LocalDate day() {
-      return LocalDate.ofInstant(name.scheduledAt(), ZoneOffset.UTC);
+      return LocalDate.ofInstant(name.timestamp(), ZoneOffset.UTC);
     }
   }
 
@@ -43,14 +43,14 @@ final class RetentionPromise {
     for (RetentionTier tier :
         List.of(RetentionTier.DAILY, RetentionTier.WEEKLY, RetentionTier.MONTHLY)) {
       Duration duration = Duration.ofDays(tier.daysToKeep(days));
-      LocalDate start = tier.firstDayOfPeriod(snapshot.day());
+      LocalDate start = tier.firstCalendarDay(snapshot.day());
       if (older.isEmpty() || older.getFirst().day().isBefore(start)) {
         promised = later(promised, snapshot.at().plus(duration));
       }
       for (LocalDate day = snapshot.day().plusDays(1);
           day.isBefore(newer.getFirst().day());
           day = day.plusDays(1)) {
-        if (tier.firstDayOfPeriod(day).equals(day)) {
+        if (tier.firstCalendarDay(day).equals(day)) {
           promised = later(promised, day.atStartOfDay().toInstant(ZoneOffset.UTC).plus(duration));
         }
       }

@@ -380,8 +380,7 @@ final class RetentionTaggerTest {
 
   private List<String> expiring() {
     return bucket.keys().stream()
-        .filter(
-            key -> RetentionTier.isExpiryTagValue(bucket.tags(key).getOrDefault("retention", "")))
+        .filter(key -> RetentionTier.isTierTagValue(bucket.tags(key).getOrDefault("retention", "")))
         .toList();
   }
 

@@ -220,9 +220,10 @@ final class RetentionTest {
     assertThat(history.audit()).singleElement().asString().contains("expired: " + key + ".");
     SnapshotCatalog catalog = history.bucket.catalog(FakeBucket.settings("90,90,90,90"));
     assertThat(
-            Retention.periodsOf(catalog.list(), RetentionDays.parse("90,90,90,90").orElseThrow()))
+            Retention.periodsOf(
+                catalog.listNewestFirst(), RetentionDays.parse("90,90,90,90").orElseThrow()))
         .as("the tier is still that of the longest period")
-        .filteredOn(period -> period.name().key().equals("prod/20260201T003000Z.snap"))
+        .filteredOn(period -> period.snapshotName().key().equals("prod/20260201T003000Z.snap"))
         .extracting(Retention.RetentionPeriod::tier)
         .containsExactly(Optional.of(RetentionTier.HOURLY));
   }

@@ -209,7 +209,7 @@ final class SizeDropTest {
   }
 
   private Optional<Long> drop(Receipt receipt) throws InterruptedException {
-    return SizeDrop.readLargestPercent(
+    return SizeDrop.readMaxDropPercent(
         receipt,
         bucket.catalog(),
         Log.to(new PrintStream(log, true, StandardCharsets.UTF_8), InstantSource.system()));

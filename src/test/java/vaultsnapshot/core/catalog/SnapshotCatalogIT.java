@@ -90,7 +90,7 @@ final class SnapshotCatalogIT {
     assertThat(head.checksumCRC32C()).isEqualTo(stored.crc32c().orElseThrow());
     assertThat(head.metadata()).isEqualTo(METADATA);
 
-    BucketObject found = catalog.findWithChecksum(NAME).orElseThrow();
+    BucketObject found = catalog.headWithChecksum(NAME).orElseThrow();
     assertThat(found).usingRecursiveComparison().ignoringFields("storedAt").isEqualTo(stored);
     assertThat(readBack(NAME)).isEqualTo(snapshot);
     assertThat(unfinishedUploads()).isZero();
@@ -125,11 +125,11 @@ final class SnapshotCatalogIT {
   void uploadWithoutCommitLeavesNothing() throws Exception {
     try (SnapshotUpload upload = catalog.startUpload(NAME, METADATA, BUFFERS)) {
       send(upload, LARGE);
-      assertThat(catalog.find(NAME)).isEmpty();
-      assertThat(catalog.list()).isEmpty();
+      assertThat(catalog.head(NAME)).isEmpty();
+      assertThat(catalog.listNewestFirst()).isEmpty();
       assertThat(unfinishedUploads()).isEqualTo(1);
     }
-    assertThat(catalog.find(NAME)).isEmpty();
+    assertThat(catalog.head(NAME)).isEmpty();
     assertThat(unfinishedUploads()).isZero();
   }
 
@@ -141,7 +141,7 @@ final class SnapshotCatalogIT {
       assertThatThrownBy(() -> upload.commit(LARGE.length, Crc32c.base64Of(SMALL, 9), soon()))
           .is(TEMPORARY);
     }
-    assertThat(catalog.find(NAME)).isEmpty();
+    assertThat(catalog.head(NAME)).isEmpty();
     assertThat(unfinishedUploads()).isZero();
   }
 
@@ -193,7 +193,7 @@ final class SnapshotCatalogIT {
       SnapshotName name = name(first.plus(Duration.ofHours(hour)).toString());
       putEmpty(name.key());
       if (hour % 8 == 0) {
-        withReceipt.add(name.scheduledAt());
+        withReceipt.add(name.timestamp());
         putEmpty(name.receiptKey());
       }
     }
@@ -202,14 +202,14 @@ final class SnapshotCatalogIT {
 
     List<ListedSnapshot> listed;
     try (S3Client paging = clientWithPagesOf(10)) {
-      listed = new SnapshotCatalog(new Bucket(paging, settings, soon())).list();
+      listed = new SnapshotCatalog(new Bucket(paging, settings, soon())).listNewestFirst();
     }
 
     assertThat(listed)
         .hasSize(25)
-        .allMatch(one -> withReceipt.contains(one.name().scheduledAt()) == one.hasReceipt());
+        .allMatch(one -> withReceipt.contains(one.name().timestamp()) == one.hasReceipt());
     assertThat(listed)
-        .extracting(one -> one.name().scheduledAt())
+        .extracting(one -> one.name().timestamp())
         .isSortedAccordingTo(Comparator.reverseOrder());
   }
 
@@ -287,7 +287,7 @@ final class SnapshotCatalogIT {
   }
 
   private byte[] readBack(SnapshotName name) throws IOException, InterruptedException {
-    BucketObject version = catalog.find(name).orElseThrow();
+    BucketObject version = catalog.head(name).orElseThrow();
     try (ResumingObjectReader object = catalog.open(version)) {
       return object.readAllBytes();
     }

@@ -47,7 +47,7 @@ final class SnapshotCatalogTest {
   @Test
   void snapshotIsFoundWithChecksumAndMetadata() throws Exception {
     bucket.put(KEY, CONTENT, Map.of("run-id", "run-1"));
-    assertThat(catalog.findWithChecksum(NAME))
+    assertThat(catalog.headWithChecksum(NAME))
         .contains(
             new BucketObject(
                 "backups",
@@ -69,18 +69,18 @@ final class SnapshotCatalogTest {
   void unversionedObjectHasNoVersionId() throws Exception {
     bucket.put(KEY, CONTENT, Map.of());
     bucket.header(KEY, "x-amz-version-id", "null");
-    assertThat(catalog.find(NAME).orElseThrow().versionId()).isEmpty();
+    assertThat(catalog.head(NAME).orElseThrow().versionId()).isEmpty();
   }
 
   @Test
   void missingSnapshotIsEmpty() throws Exception {
-    assertThat(catalog.find(NAME)).isEmpty();
+    assertThat(catalog.head(NAME)).isEmpty();
   }
 
   @Test
   void deniedLookupNamesMissingPermissions() {
     bucket.refusing(1, HEAD, 403, "");
-    assertThatThrownBy(() -> catalog.find(NAME))
+    assertThatThrownBy(() -> catalog.head(NAME))
         .is(PERMANENT)
         .hasMessageContainingAll(
             "HeadObject failed: HTTP 403",
@@ -98,7 +98,7 @@ final class SnapshotCatalogTest {
             denied(
                 "s3:ListBucket",
                 "because no identity-based policy allows the s3:ListBucket action"));
-    assertThatThrownBy(() -> catalog.find(NAME))
+    assertThatThrownBy(() -> catalog.head(NAME))
         .is(PERMANENT)
         .hasMessageContainingAll(
             "Allow s3:ListBucket on arn:aws:s3:::backups in the IAM role's policy", "IfExists")
@@ -114,7 +114,7 @@ final class SnapshotCatalogTest {
     bucket.answering(
         HEAD,
         text(200, "").newBuilder().addHeader("ETag", "1").removeHeader("Content-Length").build());
-    assertThatThrownBy(() -> catalog.find(NAME))
+    assertThatThrownBy(() -> catalog.head(NAME))
         .is(PERMANENT)
         .hasMessageContaining("HeadObject returned no Content-Length");
   }
@@ -123,7 +123,7 @@ final class SnapshotCatalogTest {
   void deniedHeadFailsEvenIfGetSucceeds() {
     bucket.refusing(2, HEAD, 403, "").answering(GET, text(200, "x"), error(503, "SlowDown"));
     for (int i = 0; i < 2; i++) {
-      assertThatThrownBy(() -> catalog.find(NAME))
+      assertThatThrownBy(() -> catalog.head(NAME))
           .is(PERMANENT)
           .hasMessageContaining("HeadObject failed: HTTP 403");
     }
@@ -159,7 +159,7 @@ final class SnapshotCatalogTest {
         page("next-1", "20261120T020000Z.snap", "20261120T020000Z.json"),
         page("next-2", "20261121T020000Z-before.snap", "notes.txt", "20261121T020000Z.snap"),
         page("", "20261122T020000Z.snap"));
-    assertThat(catalog.list())
+    assertThat(catalog.listNewestFirst())
         .extracting(
             listed -> listed.name().formatTime() + listed.name().label().orElse(""),
             ListedSnapshot::hasReceipt)
@@ -217,7 +217,7 @@ final class SnapshotCatalogTest {
   void missingReceiptIsEmptyBehindAGatewayWithItsOwn404Page() throws Exception {
     bucket.answering(FakeBucket.GET, LoopbackServer.text(404, "404 page not found"));
 
-    assertThat(catalog.findReceipt(NAME)).isEmpty();
+    assertThat(catalog.readReceipt(NAME)).isEmpty();
   }
 
   @Test
@@ -225,7 +225,7 @@ final class SnapshotCatalogTest {
     bucket.put(RECEIPT, CONTENT, Map.of());
     bucket.answering(FakeBucket.GET, LoopbackServer.text(404, "404 page not found"));
 
-    assertThatThrownBy(() -> catalog.findReceipt(NAME)).hasMessageContaining("404");
+    assertThatThrownBy(() -> catalog.readReceipt(NAME)).hasMessageContaining("404");
   }
 
   @Test
@@ -311,8 +311,8 @@ final class SnapshotCatalogTest {
 
   @Test
   void otherProbesLookUpAndList() throws Exception {
-    catalog.find(catalog.nameForPermissionTest());
-    catalog.list();
+    catalog.head(catalog.nameForPermissionTest());
+    catalog.listNewestFirst();
     assertThat(bucket.requests(HEAD + "|" + LIST)).hasSize(2).isEqualTo(bucket.requests(".*"));
   }
 
@@ -333,7 +333,7 @@ final class SnapshotCatalogTest {
   })
   void permanentErrorSaysWhatToChange(int status, String code, String remedy) {
     bucket.refusing(9, LIST, status, code);
-    assertThatThrownBy(() -> catalog.list())
+    assertThatThrownBy(() -> catalog.listNewestFirst())
         .is(PERMANENT)
         .hasMessageStartingWith("s3://backups/prod/: ListObjectsV2 failed: " + code)
         .hasMessageContaining(remedy.replace(';', ','));
@@ -348,7 +348,7 @@ final class SnapshotCatalogTest {
   })
   void temporaryErrorIsRetryable(int status, String code) {
     bucket.refusing(9, LIST, status, code);
-    assertThatThrownBy(() -> catalog.list()).is(TEMPORARY).hasMessageContaining(code);
+    assertThatThrownBy(() -> catalog.listNewestFirst()).is(TEMPORARY).hasMessageContaining(code);
     assertThat(bucket.requests(LIST)).hasSizeGreaterThan(1);
   }
 
@@ -376,14 +376,14 @@ final class SnapshotCatalogTest {
   @Test
   void deniedKmsKeyNamesMissingPermissions() {
     bucket.answering(LIST, denied("kms:GenerateDataKey", ""));
-    assertThatThrownBy(() -> catalog.list())
+    assertThatThrownBy(() -> catalog.listNewestFirst())
         .hasMessageContaining("Allow kms:GenerateDataKey and kms:Decrypt on the bucket's key");
   }
 
   @Test
   void errorWithoutReasonNamesUsualCauses() {
     bucket.refusing(1, HEAD, 400, "");
-    assertThatThrownBy(() -> catalog.find(NAME))
+    assertThatThrownBy(() -> catalog.head(NAME))
         .is(PERMANENT)
         .hasMessageContaining("expired credentials or a bucket in another region");
   }
@@ -392,7 +392,7 @@ final class SnapshotCatalogTest {
   void bucketInAnotherRegionIsReported() {
     bucket.answering(
         HEAD, error(301, "").newBuilder().addHeader("x-amz-bucket-region", "us-west-2").build());
-    assertThatThrownBy(() -> catalog.find(NAME))
+    assertThatThrownBy(() -> catalog.head(NAME))
         .is(PERMANENT)
         .hasMessageContaining("The bucket is in the region us-west-2");
     assertThat(bucket.requests(GET)).as("would give the same answer").isEmpty();
@@ -401,14 +401,14 @@ final class SnapshotCatalogTest {
   @Test
   void requestEndsAtItsDeadline() {
     bucket.answering(LIST, noAnswer());
-    assertThatThrownBy(() -> catalog.withDeadline(Instant.now().plusSeconds(3)).list())
+    assertThatThrownBy(() -> catalog.withDeadline(Instant.now().plusSeconds(3)).listNewestFirst())
         .is(TEMPORARY)
         .hasMessageContaining("the request timed out before S3 responded");
   }
 
   @Test
   void noRequestIsSentAfterTheDeadline() {
-    assertThatThrownBy(() -> catalog.withDeadline(Instant.now().minusSeconds(1)).list())
+    assertThatThrownBy(() -> catalog.withDeadline(Instant.now().minusSeconds(1)).listNewestFirst())
         .is(TEMPORARY)
         .hasMessage(
             "s3://backups/prod/: ListObjectsV2 wasn't sent, because the run timed out. The log shows how long each stage took");
@@ -418,7 +418,7 @@ final class SnapshotCatalogTest {
   @Test
   void interruptedRequestThrowsInterruptedException() {
     Thread.currentThread().interrupt();
-    assertThatThrownBy(() -> catalog.list()).isInstanceOf(InterruptedException.class);
+    assertThatThrownBy(() -> catalog.listNewestFirst()).isInstanceOf(InterruptedException.class);
     assertThat(Thread.currentThread().isInterrupted()).isFalse();
   }
 

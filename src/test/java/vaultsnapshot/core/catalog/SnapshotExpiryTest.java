@@ -67,7 +67,7 @@ final class SnapshotExpiryTest {
     "20260701T020000Z, false, a snapshot that wasn't listed"
   })
   void lastBackupCanOnlyHaveTaggedExpiredSnapshots(String time, boolean expected, String kind) {
-    assertThat(expiry.mayBeTaggedToExpire(name(time))).as(kind).isEqualTo(expected);
+    assertThat(expiry.mayHaveBeenTagged(name(time))).as(kind).isEqualTo(expected);
   }
 
   @Test

@@ -44,10 +44,10 @@ final class SnapshotLookupTest {
   void archivedSnapshotIsListedButNotReadable() throws Exception {
     SnapshotName name = catalog.parseName("20261122T020000Z").orElseThrow();
     bucket.put(name.key(), CONTENT, Map.of());
-    assertThat(catalog.find(name).map(BucketObject::isReadable)).contains(true);
+    assertThat(catalog.head(name).map(BucketObject::isReadable)).contains(true);
     bucket.header(name.key(), "x-amz-storage-class", "GLACIER");
-    assertThat(catalog.find(name).map(BucketObject::isReadable)).contains(false);
-    assertThat(catalog.list()).hasSize(1);
+    assertThat(catalog.head(name).map(BucketObject::isReadable)).contains(false);
+    assertThat(catalog.listNewestFirst()).hasSize(1);
   }
 
   @Test

@@ -33,14 +33,14 @@ final class GatewayHeadersTest {
     for (int i = 0; i < 2_000; i++) {
       InputProblems found = new InputProblems();
       String text = Json.of(word(random), word(random)).toString();
-      GatewayHeaders headers = GatewayHeaders.read("headers", text, found);
+      GatewayHeaders headers = GatewayHeaders.parse("headers", text, found);
       if (found.messages().isEmpty()) {
         accepted++;
         headers
             .valuesByName()
             .forEach((name, value) ->
                 assertThat(name + ": " + value.value()).matches("[!-9;-~]+: [ -~\\t]*"));
-        assertThat(GatewayHeaders.read("headers", headers.toJson().value(), found))
+        assertThat(GatewayHeaders.parse("headers", headers.toJson().value(), found))
             .isEqualTo(headers);
       }
     }

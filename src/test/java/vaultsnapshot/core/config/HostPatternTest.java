@@ -43,6 +43,6 @@ final class HostPatternTest {
   }
 
   private Optional<HostPattern> read(String pattern) {
-    return HostPattern.read("allowed_hosts", pattern, problems);
+    return HostPattern.parse("allowed_hosts", pattern, problems);
   }
 }

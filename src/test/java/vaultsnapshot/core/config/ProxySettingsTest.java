@@ -47,8 +47,8 @@ final class ProxySettingsTest {
   @Test
   void lowerCaseNamesWorkToo() {
     ProxySettings settings = read(Map.of("https_proxy", "http://me:canary@proxy.example.com"));
-    assertThat(settings.proxy()).contains(URI.create("http://proxy.example.com:80"));
-    assertThat(settings.credentials()).contains(new Secret("me:canary"));
+    assertThat(settings.proxyUrl()).contains(URI.create("http://proxy.example.com:80"));
+    assertThat(settings.userInfo()).contains(new Secret("me:canary"));
     assertThat(settings.toString()).doesNotContain("canary");
   }
 

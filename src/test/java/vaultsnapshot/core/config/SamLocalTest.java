@@ -17,12 +17,12 @@ final class SamLocalTest {
   @Test
   void onlyWrongSettingsOfALocalRunGetAdvice() {
     Environment local = new Environment(Map.of("AWS_SAM_LOCAL", "true"), problems);
-    SamLocal.addEnvFileHintIfInvalid(local);
+    SamLocal.addEnvJsonHint(local);
     assertThat(problems.messages()).isEmpty();
     Settings.read(local);
-    SamLocal.addEnvFileHintIfInvalid(new Environment(Map.of(), problems));
+    SamLocal.addEnvJsonHint(new Environment(Map.of(), problems));
     assertThat(problems.messages()).noneMatch(problem -> problem.contains("--env-vars"));
-    SamLocal.addEnvFileHintIfInvalid(local);
+    SamLocal.addEnvJsonHint(local);
     assertThat(problems.messages().getLast()).contains("--env-vars", "env.example.json");
   }
 

@@ -66,9 +66,9 @@ final class EventReaderTest {
   void oldEventBacksUpUnderTheCurrentTime() {
     Instant old = Instant.parse("1970-01-01T00:00:00Z");
     BackupRequest request = read("{'source':'aws.events','time':'1970-01-01T00:00:00Z'}");
-    assertThat(request.scheduledAt()).isEqualTo("2026-11-23T02:00:41Z");
-    assertThat(request.oldEventTime()).contains(old);
-    assertThat(read("{'time':'2026-11-22 02:00:42Z'}").scheduledAt())
+    assertThat(request.timestamp()).isEqualTo("2026-11-23T02:00:41Z");
+    assertThat(request.staleEventTime()).contains(old);
+    assertThat(read("{'time':'2026-11-22 02:00:42Z'}").timestamp())
         .as("a late event keeps its time")
         .isEqualTo("2026-11-22T02:00:42Z");
   }
@@ -98,7 +98,7 @@ final class EventReaderTest {
             "resources":["arn:aws:scheduler:eu-west-1:123456789012:schedule/default/x"],"detail":"{}"}
             """);
     assertThat(problems.messages()).isEmpty();
-    assertThat(request.scheduledAt()).isEqualTo("2026-11-23T02:00:00Z");
+    assertThat(request.timestamp()).isEqualTo("2026-11-23T02:00:00Z");
     assertThat(request.label()).isEmpty();
   }
 

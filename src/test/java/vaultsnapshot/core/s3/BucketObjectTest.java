@@ -62,7 +62,7 @@ final class BucketObjectTest {
     BucketObject archived = bucket.bucket(FakeBucket.SETTINGS).head("key").orElseThrow();
 
     assertThat(BucketObject.mayBeArchived(storageClass)).isTrue();
-    assertThat(archived.whyNotReadable(FakeBucket.SETTINGS).orElseThrow())
+    assertThat(archived.archivedMessage(FakeBucket.SETTINGS).orElseThrow())
         .endsWith("--key key --restore-request " + request);
   }
 }

@@ -71,7 +71,7 @@ final class PaginationGuardTest {
     return switch (listing) {
       case OBJECTS -> bucket.list();
       case VERSIONS -> bucket.deletedVersions().list();
-      case UPLOADS -> bucket.uploads().listUnfinished();
+      case UPLOADS -> bucket.multipart().listUnfinished();
     };
   }
 

@@ -23,10 +23,10 @@ final class RequiredResultsTest {
 
   static Stream<Arguments> operations() {
     return Stream.of(
-        lacking("ETag", bucket -> bucket.uploads().complete(KEY, "id", List.of(), 0, "AAAAAA==")),
-        lacking("ETag", bucket -> bucket.put(KEY, "{}")),
+        lacking("ETag", bucket -> bucket.multipart().complete(KEY, "id", List.of(), 0, "AAAAAA==")),
+        lacking("ETag", bucket -> bucket.createJson(KEY, "{}")),
         lacking("ETag", bucket -> bucket.head(KEY)),
-        lacking("upload ID", bucket -> bucket.uploads().create(KEY, Map.of())),
+        lacking("upload ID", bucket -> bucket.multipart().create(KEY, Map.of())),
         lacking("TagSet", bucket -> bucket.readTags(KEY)),
         lacking("listing", Bucket::list),
         lacking("listing", bucket -> bucket.deletedVersions().list()));

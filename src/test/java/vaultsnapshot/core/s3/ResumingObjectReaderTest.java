@@ -163,7 +163,7 @@ final class ResumingObjectReaderTest {
   }
 
   private BucketObject version() throws IOException, InterruptedException {
-    return bucket.catalog().find(NAME).orElseThrow();
+    return bucket.catalog().head(NAME).orElseThrow();
   }
 
   private static MockResponse chunked(String body) {

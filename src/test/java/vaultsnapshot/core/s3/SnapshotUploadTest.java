@@ -91,7 +91,7 @@ final class SnapshotUploadTest {
   @Test
   void testOfTheCommitNamesAPartThatWasNotSent() throws Exception {
     try (SnapshotUpload upload = upload(LARGE)) {
-      upload.testCommit();
+      upload.probeCommit();
     }
     assertThat(bucket.received(COMPLETE_UPLOAD).getFirst().getBody().utf8())
         .containsOnlyOnce("<PartNumber>")

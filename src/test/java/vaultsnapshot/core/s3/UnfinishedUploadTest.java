@@ -18,7 +18,7 @@ final class UnfinishedUploadTest {
     try (FakeBucket bucket = new FakeBucket()) {
       bucket.answering(LIST_UPLOADS, page(true, "one"), page(true, "two"), page(false, "three"));
       Instant startedAt = Instant.parse(FakeBucket.UPLOAD_START);
-      assertThat(bucket.bucket(FakeBucket.SETTINGS).uploads().listUnfinished())
+      assertThat(bucket.bucket(FakeBucket.SETTINGS).multipart().listUnfinished())
           .extracting(MultipartUpload::key, MultipartUpload::uploadId, MultipartUpload::initiated)
           .containsExactly(
               tuple("prod/one", "upload-one", startedAt),

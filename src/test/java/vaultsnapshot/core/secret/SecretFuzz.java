@@ -41,7 +41,7 @@ public final class SecretFuzz {
     }
     InputProblems problems = new InputProblems();
     ClusterSecret secret =
-        ClusterSecret.parse(TextDecoder.repair(KnownSecret.text(input)), key -> key, problems);
+        ClusterSecret.parse(TextDecoder.fixEncoding(KnownSecret.text(input)), key -> key, problems);
     if (problems.messages().isEmpty()) {
       check(secret.login());
     }

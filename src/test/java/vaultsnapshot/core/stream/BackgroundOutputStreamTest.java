@@ -3,7 +3,7 @@ package vaultsnapshot.core.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static vaultsnapshot.core.stream.BackgroundOutputStream.BUFFER_BYTES;
-import static vaultsnapshot.core.stream.BackgroundOutputStream.MAX_PENDING_BUFFERS;
+import static vaultsnapshot.core.stream.BackgroundOutputStream.MAX_PENDING;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.tasks.IoRunnable;
 
 final class BackgroundOutputStreamTest {
-  private static final int MORE_THAN_FITS = (MAX_PENDING_BUFFERS + 3) * BUFFER_BYTES;
+  private static final int MORE_THAN_FITS = (MAX_PENDING + 3) * BUFFER_BYTES;
 
   private final CompletableFuture<Thread> writer = new CompletableFuture<>();
 

@@ -16,7 +16,7 @@ final class AmountsTest {
     "34000000000, 34.0 GB"
   })
   void sizeHasTheLargestUnitThatFits(long bytes, String text) {
-    assertThat(Amounts.size(bytes)).isEqualTo(text);
+    assertThat(Amounts.formatSize(bytes)).isEqualTo(text);
   }
 
   @ParameterizedTest
@@ -27,6 +27,6 @@ final class AmountsTest {
     "2, secret ID, 2 secret IDs"
   })
   void nounFitsItsNumber(long number, String noun, String text) {
-    assertThat(Amounts.count(number, noun)).isEqualTo(text);
+    assertThat(Amounts.pluralize(number, noun)).isEqualTo(text);
   }
 }

@@ -70,8 +70,8 @@ final class JsonTest {
     assertThat(Json.wholeNumber(object, "half")).isEmpty();
     assertThat(Json.wholeNumber(object, "huge")).isEmpty();
     assertThat(Json.wholeNumber(object, "text")).isEmpty();
-    assertThat(Json.flag(object, "yes")).contains(true);
-    assertThat(Json.flag(object, "text")).isEmpty();
+    assertThat(Json.bool(object, "yes")).contains(true);
+    assertThat(Json.bool(object, "text")).isEmpty();
     assertThat(Json.object(object, "inner")).isPresent();
     assertThat(Json.object(object, "text")).isEmpty();
   }

@@ -50,7 +50,7 @@ final class ElectionWaitTest {
   void standbyWithoutALeaderIsAskedOnceAndListedInTheError() {
     node.asStandbyOf(stopped).answer(FORWARDED, FakeVault.redirect(307, stopped + FORWARDED));
 
-    assertThatThrownBy(client(node.address())::chooseAddress)
+    assertThatThrownBy(client(node.address())::chooseDataAddress)
         .hasMessageContaining(node.address() + " is unsealed, but reaches no leader");
 
     assertThat(node.requests(FORWARDED)).hasSize(1);
@@ -98,8 +98,7 @@ final class ElectionWaitTest {
               node.asLeader();
               return FakeVault.error(403, "permission denied");
             });
-    assertThat(client(node.address()).findActiveNodeOrDiagnose().address())
-        .isEqualTo(node.address());
+    assertThat(client(node.address()).requireActiveNode().address()).isEqualTo(node.address());
   }
 
   @Test
@@ -119,7 +118,7 @@ final class ElectionWaitTest {
   }
 
   private URI choose(URI... addresses) throws Exception {
-    return wait.searchForCommand(client(addresses)::chooseAddress, () -> notes++).address();
+    return wait.searchFromCli(client(addresses)::chooseDataAddress, () -> notes++).address();
   }
 
   private VaultClient client(URI... addresses) {

@@ -66,11 +66,11 @@ final class SnapshotDownloadTest {
   void allRequestsOfOneRunShareConnection() throws IOException, InterruptedException {
     node.answer(SNAPSHOT, archive());
     ActiveNode found = client.findActiveNode();
-    client.client().requireStillActive(found);
+    client.client().recheckActiveNode(found);
     try (SnapshotDownload download = client.download(found, TOKEN)) {
       assertThat(download.readAllBytes()).isNotEmpty();
     }
-    client.client().requireStillActive(found);
+    client.client().recheckActiveNode(found);
     assertThat(node.requests()).hasSize(6);
     assertThat(node.requests().stream().map(RecordedRequest::getConnectionIndex).distinct())
         .hasSize(1);

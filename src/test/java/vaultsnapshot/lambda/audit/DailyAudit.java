@@ -27,19 +27,20 @@ public final class DailyAudit {
       throws IOException, InterruptedException {
     Log log = Log.to(new PrintStream(OutputStream.nullOutputStream()), () -> now);
     ProblemList problems = new ProblemList(log);
-    previous.ifPresent(problems::markAsKnown);
+    previous.ifPresent(problems::loadKnown);
     SnapshotListing listing = catalog.readListing();
     RetentionDays days = catalog.bucket().settings().retentionDays().orElseThrow();
-    AuditRecords.EarlierAudits history = new AuditRecords.EarlierAudits(previous, false, true);
+    AuditRecordStore.EarlierAudits history =
+        new AuditRecordStore.EarlierAudits(previous, false, true);
     List<AuditRecord.Loss> losses =
         new LossCheck(catalog, listing, days, history, now, problems).run();
     RetentionCheck check = new RetentionCheck(catalog, listing, days, problems);
-    check.checkNewest();
-    check.checkDecrease();
-    List<AuditRecord.AuditedSnapshot> snapshots =
+    check.checkNewestTags();
+    check.checkLowered();
+    List<AuditRecord.AuditEntry> snapshots =
         new TagCheck(catalog, listing, now, problems, log)
             .run(Audit.pairWithRecord(listing.snapshots(), previous)).stream()
-                .map(ReadBackCheck.TrackedSnapshot::audited)
+                .map(ReadBackCheck.TrackedSnapshot::entry)
                 .toList();
     previous =
         Optional.of(

@@ -19,7 +19,7 @@ import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotListing;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.telemetry.Log;
-import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
+import vaultsnapshot.lambda.audit.AuditRecord.AuditEntry;
 import vaultsnapshot.lambda.audit.ReadBackCheck.TrackedSnapshot;
 import vaultsnapshot.support.backup.BackupFixture;
 import vaultsnapshot.support.fakes.FakeBucket;
@@ -54,7 +54,7 @@ final class TagCheckTest {
       List<TrackedSnapshot> snapshots = new ArrayList<>();
       for (ListedSnapshot listed : listing.snapshots()) {
         Optional<Instant> readAt = Optional.ofNullable(readTimes.get(listed.name().key()));
-        AuditedSnapshot entry = AuditedSnapshot.of(listed, Optional.empty());
+        AuditEntry entry = AuditEntry.of(listed, Optional.empty());
         snapshots.add(new TrackedSnapshot(listed, entry.withTag(Optional.empty(), readAt)));
       }
 
@@ -62,7 +62,7 @@ final class TagCheckTest {
       TagCheck check = new TagCheck(catalog, listing, NOW, new ProblemList(log), log);
       Map<String, Instant> after = new HashMap<>();
       for (TrackedSnapshot each : check.run(snapshots)) {
-        each.audited().tagReadAt().ifPresent(time -> after.put(each.audited().key(), time));
+        each.entry().tagReadAt().ifPresent(time -> after.put(each.entry().key(), time));
       }
       return after;
     }

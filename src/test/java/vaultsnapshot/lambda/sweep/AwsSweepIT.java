@@ -52,8 +52,8 @@ import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.backup.Backup;
 import vaultsnapshot.core.backup.BackupException;
+import vaultsnapshot.core.backup.BackupServices;
 import vaultsnapshot.core.backup.ProgressListener;
-import vaultsnapshot.core.backup.RunDependencies;
 import vaultsnapshot.core.catalog.RetentionTagger;
 import vaultsnapshot.core.catalog.SpareKey;
 import vaultsnapshot.core.catalog.SpareKeyStore;
@@ -301,8 +301,8 @@ final class AwsSweepIT {
             bucket.name,
             "CLUSTER_NAME",
             "prod");
-    RunDependencies dependencies =
-        new RunDependencies(
+    BackupServices dependencies =
+        new BackupServices(
             Settings.read(new Environment(variables, new InputProblems())),
             new SecretStore(secrets, secretId),
             bucket.catalog(throughProxy),

@@ -24,8 +24,8 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import vaultsnapshot.core.backup.Backup;
 import vaultsnapshot.core.backup.BackupException;
+import vaultsnapshot.core.backup.BackupServices;
 import vaultsnapshot.core.backup.ProgressListener;
-import vaultsnapshot.core.backup.RunDependencies;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Settings;
@@ -222,16 +222,16 @@ public final class BackupFixture implements AutoCloseable {
   }
 
   /** Returns what the function needs for a backup. */
-  public RunDependencies dependencies() throws IOException {
+  public BackupServices dependencies() throws IOException {
     return dependencies(secretStore());
   }
 
-  private RunDependencies dependencies(SecretSource source) throws IOException {
+  private BackupServices dependencies(SecretSource source) throws IOException {
     InputProblems problems = new InputProblems();
     Settings read = Settings.read(new Environment(variables, problems));
     problems.throwIfAny("settings");
     InstantSource clock = InstantSource.system();
-    return new RunDependencies(
+    return new BackupServices(
         read,
         source,
         bucket.catalog(),

@@ -51,15 +51,15 @@ public final class StoredSnapshots {
     Map<String, String> metadata = new HashMap<>(moreMetadata);
     metadata.put("cluster-id", clusterId);
     bucket.put(name.key(), archive.toByteArray(), metadata);
-    BucketObject stored = bucket.catalog().find(name).orElseThrow();
+    BucketObject stored = bucket.catalog().head(name).orElseThrow();
     bucket.put(name.receiptKey(), receipt(name, stored).getBytes(UTF_8), Map.of());
   }
 
   /** Adds the tag that a later backup sets. */
   public void supersede(Instant scheduledAt, RetentionTier tier) {
     SnapshotName name = name(scheduledAt);
-    bucket.tag(name.key(), Map.of(RetentionTier.TAG_KEY, tier.tagValue()));
-    bucket.tag(name.receiptKey(), Map.of(RetentionTier.TAG_KEY, tier.tagValue()));
+    bucket.tag(name.key(), Map.of(RetentionTier.EXPIRY_TAG, tier.tagValue()));
+    bucket.tag(name.receiptKey(), Map.of(RetentionTier.EXPIRY_TAG, tier.tagValue()));
   }
 
   private static SnapshotName name(Instant scheduledAt) {
@@ -72,7 +72,7 @@ public final class StoredSnapshots {
     JsonObject receipt = JsonParser.parseString(TestReceipts.minimal().toJson()).getAsJsonObject();
     receipt.addProperty("cluster", name.cluster());
     receipt.addProperty("clusterId", clusterId);
-    receipt.addProperty("scheduledAt", name.scheduledAt().toString());
+    receipt.addProperty("scheduledAt", name.timestamp().toString());
     receipt.addProperty("bucket", stored.bucket());
     receipt.addProperty("key", stored.key());
     receipt.addProperty("versionId", stored.versionId().orElseThrow());

@@ -79,7 +79,7 @@ public final class TestVaultClient implements AutoCloseable {
 
   public static VaultSettings withAllowedHost(String pattern, VaultSettings settings) {
     List<HostPattern> allowed =
-        HostPattern.read("VAULT_ALLOWED_HOSTS", pattern, new InputProblems()).stream().toList();
+        HostPattern.parse("VAULT_ALLOWED_HOSTS", pattern, new InputProblems()).stream().toList();
     return copy(settings, Optional.empty(), allowed, Optional.empty());
   }
 
@@ -142,7 +142,7 @@ public final class TestVaultClient implements AutoCloseable {
   }
 
   public SessionEndResult revoke(ActiveNode node, VaultToken token) throws InterruptedException {
-    return session(node, token).end();
+    return session(node, token).revokeOrRenew();
   }
 
   public VaultSession session(ActiveNode node, VaultToken token) {

@@ -30,9 +30,9 @@ import vaultsnapshot.recovery.tasks.ParallelCalls;
  * @param namespace the user's {@code VAULT_NAMESPACE}, to which paths in commands are relative
  * @param addresses the address variables that the user set, {@code VAULT_ADDR} or {@code BAO_ADDR},
  *     with their values
- * @param alwaysNamesCluster whether even a command that asks before it writes names its cluster and
+ * @param alwaysSetsAddress whether even a command that asks before it writes names its cluster and
  *     namespace
- * @param sharedOptions the options, such as {@code --cluster} and {@code --profile}, that a
+ * @param bucketOptions the options, such as {@code --cluster} and {@code --profile}, that a
  *     suggested command needs to find the same S3 bucket
  * @param historyOption the running command's {@code --history} with a leading space, or empty
  * @param parallelism the running command's {@code --parallelism}, which is passed on because the
@@ -42,8 +42,8 @@ public record CommandRenderer(
     String program,
     String namespace,
     Map<String, String> addresses,
-    boolean alwaysNamesCluster,
-    String sharedOptions,
+    boolean alwaysSetsAddress,
+    String bucketOptions,
     String historyOption,
     int parallelism,
     Optional<Path> spareKeyFile) {
@@ -59,7 +59,7 @@ public record CommandRenderer(
   }
 
   /** Returns the settings that a command accepts. A test compares them with its options. */
-  public static Set<InheritedSetting> inheritedBy(String command) {
+  public static Set<InheritedSetting> settingsAcceptedBy(String command) {
     return switch (command) {
       case "recover" -> Set.of(InheritedSetting.values());
       case "undo" -> Set.of(SHARED_OPTIONS, HISTORY, PARALLELISM, NAMESPACE);
@@ -87,15 +87,15 @@ public record CommandRenderer(
         CommandContext.programName(),
         context.namespace(),
         addresses,
-        /* alwaysNamesCluster= */ false,
+        /* alwaysSetsAddress= */ false,
         context.bucketOptionsToSuggest(),
-        context.historyOption().optionToSuggest(),
+        context.historyOption().commandSuffix(),
         parallelism,
         spareKeyFile);
   }
 
   /** Returns a renderer that repeats the typed command, whose arguments include its options. */
-  static CommandRenderer withoutOptions(CommandContext context) {
+  static CommandRenderer forTypedCommand(CommandContext context) {
     return withoutOptions(context.namespace(), of(context).addresses());
   }
 
@@ -104,19 +104,19 @@ public record CommandRenderer(
         CommandContext.programName(),
         namespace,
         addresses,
-        /* alwaysNamesCluster= */ false,
-        /* sharedOptions= */ "",
+        /* alwaysSetsAddress= */ false,
+        /* bucketOptions= */ "",
         /* historyOption= */ "",
         ParallelCalls.DEFAULT_THREADS,
         /* spareKeyFile= */ Optional.empty());
   }
 
   /** Returns a renderer that carries over nothing from the running command. */
-  public static CommandRenderer withoutInheritedSettings() {
-    return withoutInheritedSettings("");
+  public static CommandRenderer standalone() {
+    return standalone("");
   }
 
-  public static CommandRenderer withoutInheritedSettings(String namespace) {
+  public static CommandRenderer standalone(String namespace) {
     return withoutOptions(namespace, /* addresses= */ Map.of());
   }
 
@@ -130,8 +130,8 @@ public record CommandRenderer(
         program,
         namespace,
         addresses,
-        /* alwaysNamesCluster= */ true,
-        sharedOptions,
+        /* alwaysSetsAddress= */ true,
+        bucketOptions,
         historyOption,
         parallelism,
         spareKeyFile);
@@ -155,20 +155,20 @@ public record CommandRenderer(
 
   /** Returns a line to paste, or nothing if a path can't be expressed as an argument. */
   public Optional<String> render(CliCommand command) {
-    return command.words(namespace).map(this::line);
+    return command.words(namespace).map(this::onNewLine);
   }
 
   /** Returns a command with these arguments, on a line of its own. */
-  public String line(String... arguments) {
-    return line(List.of(arguments));
+  public String onNewLine(String... arguments) {
+    return onNewLine(List.of(arguments));
   }
 
-  public String line(List<String> arguments) {
+  public String onNewLine(List<String> arguments) {
     return "\n  " + inline(arguments);
   }
 
-  private String line(CommandWords words) {
-    return line(words.toListIfTypeable().orElseThrow());
+  private String onNewLine(CommandWords words) {
+    return onNewLine(words.toListIfUnambiguous().orElseThrow());
   }
 
   /** Returns a command with these arguments, for the end of a sentence or a JSON field. */
@@ -177,21 +177,21 @@ public record CommandRenderer(
   }
 
   public String inline(List<String> arguments) {
-    Set<InheritedSetting> inheritedSettings = inheritedBy(arguments.getFirst());
+    Set<InheritedSetting> accepted = settingsAcceptedBy(arguments.getFirst());
     List<String> words = new ArrayList<>(arguments);
-    if (spareKeyFile.isPresent() && inheritedSettings.contains(SPARE_KEY)) {
+    if (spareKeyFile.isPresent() && accepted.contains(SPARE_KEY)) {
       words.addAll(List.of("--spare-key", spareKeyFile.get().toString()));
     }
-    if (parallelism != ParallelCalls.DEFAULT_THREADS && inheritedSettings.contains(PARALLELISM)) {
+    if (parallelism != ParallelCalls.DEFAULT_THREADS && accepted.contains(PARALLELISM)) {
       words.addAll(List.of("--parallelism", Integer.toString(parallelism)));
     }
     return "%s%s %s%s%s"
         .formatted(
             variablesFor(arguments),
             program,
-            words.stream().map(SafeText::quote).collect(Collectors.joining(" ")),
-            inheritedSettings.contains(HISTORY) ? historyOption : "",
-            inheritedSettings.contains(SHARED_OPTIONS) ? sharedOptions : "");
+            words.stream().map(ShellText::quote).collect(Collectors.joining(" ")),
+            accepted.contains(HISTORY) ? historyOption : "",
+            accepted.contains(SHARED_OPTIONS) ? bucketOptions : "");
   }
 
   /**
@@ -200,10 +200,10 @@ public record CommandRenderer(
    */
   private String variablesFor(List<String> arguments) {
     boolean namesCluster =
-        alwaysNamesCluster
+        alwaysSetsAddress
             || arguments.stream().anyMatch(word -> word.matches("(-y|--yes|--confirm)(=.*)?"));
     Map<String, String> variables = new TreeMap<>(namesCluster ? addresses : Map.of());
-    if (inheritedBy(arguments.getFirst()).contains(NAMESPACE)
+    if (settingsAcceptedBy(arguments.getFirst()).contains(NAMESPACE)
         && (namesCluster || !namespace.isEmpty())) {
       // An empty value wouldn't override BAO_NAMESPACE.
       variables.put("VAULT_NAMESPACE", namespace.isEmpty() ? "root" : namespace);
@@ -217,7 +217,7 @@ public record CommandRenderer(
 
   private static String assignments(Map<String, String> variables) {
     return variables.entrySet().stream()
-        .map(variable -> variable.getKey() + "=" + SafeText.quote(variable.getValue()) + " ")
+        .map(variable -> variable.getKey() + "=" + ShellText.quote(variable.getValue()) + " ")
         .collect(Collectors.joining());
   }
 
@@ -229,46 +229,46 @@ public record CommandRenderer(
   public String diffSinceLine(List<FullPath> paths) {
     return startCommand("diff", "--since", "7d")
         .addOptionPerPath("--path", paths)
-        .toListIfTypeable()
+        .toListIfUnambiguous()
         .filter(_ -> paths.size() <= MAX_DIFF_PATHS)
-        .map(this::line)
-        .orElseGet(() -> line(startCommand("diff", "--since", "7d")));
+        .map(this::onNewLine)
+        .orElseGet(() -> onNewLine(startCommand("diff", "--since", "7d")));
   }
 
-  /** Returns a {@code diff}. Without {@code toSnapshot}, it compares with the running cluster. */
-  public String diffLine(String fromSnapshot, Optional<String> toSnapshot, List<String> options) {
-    CommandWords words = startCommand("diff").addFile(fromSnapshot);
-    toSnapshot.ifPresent(words::addFile);
+  /** Returns a {@code diff}. Without {@code to}, it compares with the running cluster. */
+  public String diffCommandLine(String from, Optional<String> to, List<String> options) {
+    CommandWords words = startCommand("diff").addOperand(from);
+    to.ifPresent(words::addOperand);
     options.forEach(words::add);
-    return line(words);
+    return onNewLine(words);
   }
 
   public Optional<String> kvGetVersionLine(FullPath path, String version, String snapshot) {
     return startCommand("kv", "get")
         .addPath(path)
         .add("--secret-version", version, "--snapshot")
-        .addFile(snapshot)
-        .toListIfTypeable()
-        .map(this::line);
+        .addOperand(snapshot)
+        .toListIfUnambiguous()
+        .map(this::onNewLine);
   }
 
   public String showPlanLine(Path savedPlan) {
-    return line(startCommand("show").addFile(savedPlan.toString()));
+    return onNewLine(startCommand("show").addOperand(savedPlan.toString()));
   }
 
   public String applyPlanLine(String subcommand, Path savedPlan) {
-    return line(startCommand(subcommand, "--plan").addFile(savedPlan.toString()));
+    return onNewLine(startCommand(subcommand, "--plan").addOperand(savedPlan.toString()));
   }
 
   public String quotedPath(FullPath path) {
-    return SafeText.quote(path.relativeTo(namespace));
+    return ShellText.quote(path.relativeTo(namespace));
   }
 
-  public String namespacedVaultLine(String subcommand, String arguments) {
+  public String vaultLine(String subcommand, String arguments) {
     return "\n  vault %s %s%s"
         .formatted(
             subcommand,
-            namespace.isEmpty() ? "" : "-namespace=" + SafeText.quote(namespace) + " ",
+            namespace.isEmpty() ? "" : "-namespace=" + ShellText.quote(namespace) + " ",
             arguments);
   }
 
@@ -277,7 +277,7 @@ public record CommandRenderer(
    * its own. Call {@link #withAddress} first, because those programs don't accept a list of
    * addresses.
    */
-  public String vaultCliLine(String binary, List<String> arguments) {
+  public String rootVaultLine(String binary, List<String> arguments) {
     Map<String, String> variables = new TreeMap<>(addresses);
     // Vault's CLI doesn't read BAO_ADDR.
     addresses.values().forEach(address -> variables.putIfAbsent("VAULT_ADDR", address));
@@ -286,23 +286,23 @@ public record CommandRenderer(
             assignments(variables),
             namespace.isEmpty() ? "" : "VAULT_NAMESPACE= BAO_NAMESPACE= ",
             binary,
-            arguments.stream().map(SafeText::quote).collect(Collectors.joining(" ")));
+            arguments.stream().map(ShellText::quote).collect(Collectors.joining(" ")));
   }
 
   /** Returns the commands that show the aliases of an entity or group, and delete one of them. */
   public String deleteAliasLines(FullPath owner) {
-    Optional<IdentityPath> identity = IdentityPath.parseIfByName(owner.text());
+    Optional<IdentityPath> identity = IdentityPath.parseNamePath(owner.text());
     FullPath alias =
         identity
             .map(path -> new FullPath(path.mountPath() + path.kind() + "-alias/id/ALIAS_ID"))
             .orElse(owner);
-    String deleteLine = namespacedVaultLine("delete", quotedPath(alias));
-    if (identity.isEmpty() || UrlPaths.worksInCommand(owner.text())) {
-      return namespacedVaultLine("read -format=json", quotedPath(owner)) + deleteLine;
+    String deleteLine = vaultLine("delete", quotedPath(alias));
+    if (identity.isEmpty() || UrlPaths.worksInVaultCli(owner.text())) {
+      return vaultLine("read -format=json", quotedPath(owner)) + deleteLine;
     }
     // The name doesn't work in a path, so pass it as a parameter.
     FullPath lookup = new FullPath(identity.get().mountPath() + "lookup/" + identity.get().kind());
-    String name = SafeText.quote("name=" + identity.get().name().orElseThrow());
-    return namespacedVaultLine("write -format=json", quotedPath(lookup) + " " + name) + deleteLine;
+    String name = ShellText.quote("name=" + identity.get().name().orElseThrow());
+    return vaultLine("write -format=json", quotedPath(lookup) + " " + name) + deleteLine;
   }
 }

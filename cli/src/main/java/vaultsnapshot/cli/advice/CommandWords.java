@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import vaultsnapshot.cli.context.SecretPathConverter;
+import vaultsnapshot.cli.context.VaultPathConverter;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
@@ -17,12 +17,12 @@ public final class CommandWords {
    * Matches a first character that the argument parser would misread: a dash starts an option, an
    * at sign names a file of arguments, and leading whitespace is stripped.
    */
-  private static final Pattern MISREAD_START =
+  private static final Pattern SPECIAL_START =
       Pattern.compile("[@\\p{Pd}\\u2212\\p{javaWhitespace}]");
 
   private final String namespace;
   private final List<String> words = new ArrayList<>();
-  private boolean isTypeable = true;
+  private boolean isUnambiguous = true;
 
   public CommandWords(String namespace, String... firstWords) {
     this.namespace = namespace;
@@ -35,23 +35,22 @@ public final class CommandWords {
   }
 
   /** Adds a file name or another snapshot argument, with "./" if the parser would misread it. */
-  public CommandWords addFile(String name) {
-    return add(MISREAD_START.matcher(name).lookingAt() ? "./" + name : name);
+  public CommandWords addOperand(String name) {
+    return add(SPECIAL_START.matcher(name).lookingAt() ? "./" + name : name);
   }
 
   /** Adds an option, and attaches its value with "=" if the parser would misread it. */
   public CommandWords addOption(String name, String value) {
-    return MISREAD_START.matcher(value).lookingAt() ? add(name + "=" + value) : add(name, value);
+    return SPECIAL_START.matcher(value).lookingAt() ? add(name + "=" + value) : add(name, value);
   }
 
   /** Adds a path, with "/" if the parser would misread it, and checks that it parses back. */
   public CommandWords addPath(FullPath path) {
-    String relativePath = path.relativeTo(namespace);
-    String word =
-        MISREAD_START.matcher(relativePath).lookingAt() ? "/" + relativePath : relativePath;
-    isTypeable &=
-        !SecretPathConverter.normalize(word).isEmpty()
-            && FullPath.of(namespace, new SecretPathConverter().convert(word)).equals(path);
+    String relative = path.relativeTo(namespace);
+    String word = SPECIAL_START.matcher(relative).lookingAt() ? "/" + relative : relative;
+    isUnambiguous &=
+        !VaultPathConverter.trimSlashes(word).isEmpty()
+            && FullPath.of(namespace, new VaultPathConverter().convert(word)).equals(path);
     return add(word);
   }
 
@@ -61,7 +60,7 @@ public final class CommandWords {
   }
 
   /** Returns the arguments, or nothing if the CLI would parse an added path as another path. */
-  public Optional<List<String>> toListIfTypeable() {
-    return Optional.of(List.copyOf(words)).filter(_ -> isTypeable);
+  public Optional<List<String>> toListIfUnambiguous() {
+    return Optional.of(List.copyOf(words)).filter(_ -> isUnambiguous);
   }
 }

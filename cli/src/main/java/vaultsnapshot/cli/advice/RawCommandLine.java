@@ -61,24 +61,24 @@ public record RawCommandLine(CommandSpec command, List<String> words) {
 
   /** Returns the option that a word names, or whose value it is. */
   private Optional<OptionSpec> optionOwning(int index) {
-    return option(word(index).replaceFirst("(?s)=.*", ""))
-        .or(() -> option(wordBefore(index)).filter(option -> option.arity().min() > 0));
+    return findOption(word(index).replaceFirst("(?s)=.*", ""))
+        .or(() -> findOption(wordBefore(index)).filter(option -> option.arity().min() > 0));
   }
 
   /** Returns whether a word names this option, or is its value. */
-  public boolean belongsTo(int index, String option) {
+  public boolean isOptionOrValue(int index, String option) {
     return index >= 0
         && index < endOfOptions()
         && optionOwning(index).map(OptionSpec::longestName).equals(Optional.of(option));
   }
 
   /** Returns the command's option with exactly this name, including its dashes. */
-  public Optional<OptionSpec> option(String name) {
+  public Optional<OptionSpec> findOption(String name) {
     return Optional.ofNullable(command.optionsMap().get(name));
   }
 
   /** Replaces the words from {@code firstIndex} to {@code lastIndex}, including both. */
-  public RawCommandLine replace(int firstIndex, int lastIndex, String... replacement) {
+  public RawCommandLine replaceWords(int firstIndex, int lastIndex, String... replacement) {
     List<String> editedWords = new ArrayList<>(words.subList(0, firstIndex));
     editedWords.addAll(List.of(replacement));
     editedWords.addAll(words.subList(lastIndex + 1, words.size()));
@@ -86,17 +86,17 @@ public record RawCommandLine(CommandSpec command, List<String> words) {
   }
 
   public RawCommandLine insert(int index, String word) {
-    return replace(index, index, word, word(index));
+    return replaceWords(index, index, word, word(index));
   }
 
-  public RawCommandLine remove(int index) {
-    return replace(index, index);
+  public RawCommandLine withoutWord(int index) {
+    return replaceWords(index, index);
   }
 
   public RawCommandLine withoutOption(String option) {
     List<String> keptWords = new ArrayList<>();
     for (int i = 0; i < words.size(); i++) {
-      if (!belongsTo(i, option)) {
+      if (!isOptionOrValue(i, option)) {
         keptWords.add(word(i));
       }
     }
@@ -106,24 +106,24 @@ public record RawCommandLine(CommandSpec command, List<String> words) {
   public RawCommandLine asDryRun() {
     RawCommandLine line = withoutOption("--dry-run");
     int end = line.endOfOptions();
-    return line.replace(end, end - 1, "--dry-run"); // An empty range inserts, even at the end.
+    return line.replaceWords(end, end - 1, "--dry-run"); // An empty range inserts, even at the end.
   }
 
   /** Returns a word for a message, in quotes, or a placeholder if it may be a secret. */
-  public String quotedWord(int index) {
+  public String describeWord(int index) {
     String word = word(index);
     if (SecretLookalikes.mayBeSecret(word)) {
       return "An argument (hidden: looks like a secret)";
     }
-    String quoted = SafeText.quote(word);
+    String quoted = ShellText.quote(word);
     return quoted.equals(word) ? "'" + word + "'" : quoted;
   }
 
   public InvalidInputException errorWithSuggestion(String problem, CommandContext context) {
-    return new InvalidInputException(problem + probablyMeantAdvice(context));
+    return new InvalidInputException(problem + didYouMeanText(context));
   }
 
-  public String probablyMeantAdvice(CommandContext context) {
+  public String didYouMeanText(CommandContext context) {
     return suggestionText("You probably meant:", context);
   }
 
@@ -143,6 +143,6 @@ public record RawCommandLine(CommandSpec command, List<String> words) {
       boolean needsEscape = i < guess.endOfOptions() && guess.word(i).matches("(?s)@.+");
       arguments.add(needsEscape ? "@" + guess.word(i) : guess.word(i));
     }
-    return " " + introduction + CommandRenderer.withoutOptions(context).line(arguments);
+    return " " + introduction + CommandRenderer.forTypedCommand(context).onNewLine(arguments);
   }
 }

@@ -20,20 +20,20 @@ public record VaultCommands(String address) {
   }
 
   public Optional<String> destroySecretIdLine(String namespace, FullPath role, String accessor) {
-    return line("write", namespace, role.resolve("/secret-id-accessor/destroy"))
-        .map(command -> command + " secret_id_accessor=" + SafeText.quote(accessor));
+    return line("write", namespace, role.append("/secret-id-accessor/destroy"))
+        .map(command -> command + " secret_id_accessor=" + ShellText.quote(accessor));
   }
 
   /** Returns nothing if {@code vault} would take the path for another, or for an option. */
   private Optional<String> line(String command, String namespace, FullPath item) {
     return Optional.of(item.relativeTo(namespace))
-        .filter(path -> UrlPaths.worksInCommand(path) && !path.matches("(?sU)[-\\s].*|.*\\s"))
+        .filter(path -> UrlPaths.worksInVaultCli(path) && !path.matches("(?sU)[-\\s].*|.*\\s"))
         .map(path ->
             "\n  vault %s -address=%s -namespace=%s %s"
                 .formatted(
                     command,
-                    SafeText.quote(address),
-                    SafeText.quote(namespace),
-                    SafeText.quote(path)));
+                    ShellText.quote(address),
+                    ShellText.quote(namespace),
+                    ShellText.quote(path)));
   }
 }

@@ -24,15 +24,13 @@ public sealed interface Answer {
   sealed interface OtherPlan extends Answer, ReviewOutcome {}
 
   /** The user wants to search these snapshots, which a typed time, if any, has already limited. */
-  record OlderSearch(OlderSnapshots snapshots, boolean hasTime) implements OtherPlan {
+  record SearchOlder(OlderSnapshots snapshots, boolean isTimeTyped) implements OtherPlan {
 
     /** Returns the snapshot that {@code --snapshot} would select for the typed time. */
-    public Optional<SnapshotHistory.Entry> findAtTypedTime()
+    public Optional<SnapshotHistory.Entry> snapshotAtTypedTime()
         throws IOException, InterruptedException {
-      return hasTime
-          ? snapshots.newestFirst().stream()
-              .filter(entry -> !entry.isPreRestoreBackup())
-              .findFirst()
+      return isTimeTyped
+          ? snapshots.entries().stream().filter(entry -> !entry.isPreRestoreBackup()).findFirst()
           : Optional.empty();
     }
   }
@@ -45,5 +43,5 @@ public sealed interface Answer {
   }
 
   /** The user wants the version of a KV secret that this request selects. */
-  record Version(RecoveryRequest request) implements OtherPlan {}
+  record ChosenVersion(RecoveryRequest request) implements OtherPlan {}
 }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.context.Deadlines;
 import vaultsnapshot.cli.plan.PlanReport.BackupDecision;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.login.TokenStatus;
@@ -17,26 +17,27 @@ import vaultsnapshot.recovery.plan.PlannedChange;
 
 /** Decides whether a plan gets a backup. A token that can't take one may still run the plan. */
 public final class BackupDecider {
-  private final CliClusterConnection access;
+  private final CliClusterConnection connection;
   private final boolean skipsBackup;
-  private final Task<TokenStatus> tokenStatus = Task.memoize(this::lookUpToken);
-  private final Task<BackupDecision> backupIfPermitted = Task.memoize(this::decideByPermission);
+  private final IoSupplier<TokenStatus> tokenStatus = IoSupplier.memoize(this::lookUpToken);
+  private final IoSupplier<BackupDecision> permissionDecision =
+      IoSupplier.memoize(this::decideByPermission);
 
-  BackupDecider(CliClusterConnection access, boolean skipsBackup) {
-    this.access = access;
+  BackupDecider(CliClusterConnection connection, boolean skipsBackup) {
+    this.connection = connection;
     this.skipsBackup = skipsBackup;
   }
 
   /** Looks up the user's token, once for the whole command. */
   public TokenStatus readTokenStatus() throws IOException, InterruptedException {
-    return tokenStatus.run();
+    return tokenStatus.get();
   }
 
   /**
    * Returns whether the token has, or may have, a use limit. Callers then skip an optional request,
    * because this lookup has cost one use.
    */
-  public boolean tokenMayRunOutOfUses() throws IOException, InterruptedException {
+  public boolean tokenMayHaveUseLimit() throws IOException, InterruptedException {
     return readTokenStatus().hasUseLimit() || readTokenStatus().equals(TokenStatus.UNKNOWN);
   }
 
@@ -47,32 +48,32 @@ public final class BackupDecider {
     if (plan.changes().stream().anyMatch(PlannedChange::needsPause)) {
       return Optional.of(skipsBackup ? BackupDecision.ONLY_IN_PAUSE : BackupDecision.WILL_BE_TAKEN);
     }
-    return Optional.of(skipsBackup ? BackupDecision.SKIPPED_BY_USER : backupIfPermitted.run());
+    return Optional.of(skipsBackup ? BackupDecision.SKIPPED_BY_USER : permissionDecision.get());
   }
 
   private TokenStatus lookUpToken() throws IOException, InterruptedException {
     try {
-      return access.api().lookUpToken();
+      return connection.api().lookUpToken();
     } catch (VaultException lookupFailure) {
       return TokenStatus.UNKNOWN;
     }
   }
 
   private BackupDecision decideByPermission() throws IOException, InterruptedException {
-    if (tokenMayRunOutOfUses()) {
+    if (tokenMayHaveUseLimit()) {
       return readTokenStatus().hasUseLimit()
           ? BackupDecision.TOKEN_HAS_USE_LIMIT
           : BackupDecision.TOKEN_LOOKUP_FAILED;
     }
     // Snapshots are taken in the root namespace, which a token from a child namespace can't use.
     if (!readTokenStatus().namespace().isEmpty()) {
-      return BackupDecision.DENIED;
+      return BackupDecision.NO_PERMISSION;
     }
     try {
       JsonObject body = Json.of("path", PermissionCheck.SNAPSHOT_PATH);
-      JsonObject response = access.api().inNamespace("").write("sys/capabilities-self", body);
-      return Collections.disjoint(Json.texts(response, "capabilities"), List.of("root", "read"))
-          ? BackupDecision.DENIED
+      JsonObject response = connection.api().inNamespace("").write("sys/capabilities-self", body);
+      return Collections.disjoint(Json.textList(response, "capabilities"), List.of("root", "read"))
+          ? BackupDecision.NO_PERMISSION
           : decideByActiveNode();
     } catch (VaultException checkFailure) {
       return BackupDecision.TOKEN_LOOKUP_FAILED;
@@ -82,7 +83,7 @@ public final class BackupDecider {
   /** A standby forwards writes, but only the active node serves a current snapshot. */
   private BackupDecision decideByActiveNode() throws InterruptedException {
     try {
-      access.vault().withDeadline(Deadlines.forLookup()).findActiveNode();
+      connection.vault().withDeadline(Deadlines.forRequest()).findActiveNode();
       return BackupDecision.WILL_BE_TAKEN;
     } catch (VaultException unreachable) {
       return BackupDecision.NO_ACTIVE_NODE;

@@ -28,7 +28,7 @@ public record Choice(String label, String keywordPattern, Action action) {
    * Returns this option, but refusing any argument, because the user would expect an argument to
    * limit the action. Words from the label are ignored, as in {@code o your times}.
    */
-  public Choice withArgumentRefused(Runnable onRefusal) {
+  public Choice refusingArguments(Runnable onRefusal) {
     List<String> labelWords = List.of(label.replaceAll("[\\[\\]]", "").split(" ", -1));
     return new Choice(
         label,

@@ -12,24 +12,24 @@ import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.Deadlines;
 import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.plan.PlanReport;
-import vaultsnapshot.cli.selection.DamageWarning;
+import vaultsnapshot.cli.selection.DamageFilter;
 import vaultsnapshot.cli.terminal.ScriptInput;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.secret.Login;
-import vaultsnapshot.core.stream.StagedFile;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.stream.TempFile;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.discovery.SealStatus;
 import vaultsnapshot.core.vault.discovery.ServingAddress;
 import vaultsnapshot.recovery.pause.ClusterConnection;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
 import vaultsnapshot.recovery.trust.SnapshotGate;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 /** Gives a command access to the cluster that it changes, and decrypts that cluster's snapshots. */
 public record CliClusterConnection(
@@ -38,7 +38,7 @@ public record CliClusterConnection(
     VaultClient vault,
     SnapshotGate gate,
     Optional<Path> spareKeyFile,
-    Task<ServingAddress> servingAddress)
+    IoSupplier<ServingAddress> servingAddress)
     implements ClusterConnection {
 
   /** Creates a connection that chooses its address on first use, and keeps it for the run. */
@@ -54,20 +54,20 @@ public record CliClusterConnection(
         vault,
         gate,
         spareKeyFile,
-        Task.memoize(() -> ClusterLogin.awaitLeader(context, vault::chooseAddress)));
+        IoSupplier.memoize(() -> ClusterLogin.awaitLeader(context, vault::chooseDataAddress)));
   }
 
   /** Returns a client for Vault's API in the user's namespace ({@code VAULT_NAMESPACE}). */
-  public DataApi api() throws IOException, InterruptedException {
-    return DataApi.of(vault, address(), ClusterLogin.requireToken(context), context.namespace());
+  public LogicalApi api() throws IOException, InterruptedException {
+    return LogicalApi.of(vault, address(), ClusterLogin.token(context), context.namespace());
   }
 
   public URI address() throws IOException, InterruptedException {
-    return servingAddress.run().address();
+    return servingAddress.get().address();
   }
 
   PlanReport.Cluster describeCluster() throws IOException, InterruptedException {
-    SealStatus status = servingAddress.run().seal();
+    SealStatus status = servingAddress.get().sealStatus();
     return new PlanReport.Cluster(
         address().toString(),
         status.clusterId().orElse(""),
@@ -81,32 +81,32 @@ public record CliClusterConnection(
 
   @Override
   public VaultSession logIn() throws IOException, InterruptedException {
-    Optional<String> plannedId = servingAddress.run().seal().clusterId();
+    Optional<String> initialId = servingAddress.get().sealStatus().clusterId();
     VaultClient client = vault.withDeadline(Deadlines.forTransfer());
-    ActiveNode node = ClusterLogin.awaitLeader(context, client::findActiveNodeOrDiagnose);
-    if (plannedId.isPresent() && !plannedId.get().equals(node.clusterId())) {
+    ActiveNode node = ClusterLogin.awaitLeader(context, client::requireActiveNode);
+    if (initialId.isPresent() && !initialId.get().equals(node.clusterId())) {
       throw new ExplainedException(
           "This run started with the cluster at %s (ID %s), but the active node %s belongs to another cluster (ID %s). Check VAULT_ADDR"
-              .formatted(address(), plannedId.get(), node.address(), node.clusterId()));
+              .formatted(address(), initialId.get(), node.address(), node.clusterId()));
     }
-    return client.login(node, new Login.Token(ClusterLogin.requireToken(context)));
+    return client.login(node, new Login.Token(ClusterLogin.token(context)));
   }
 
   @Override
-  public UnpackedArchive takeSnapshot(VaultSession session, StagedFile file)
+  public UnpackedArchive takeSnapshot(VaultSession session, TempFile file)
       throws IOException, InterruptedException {
-    return LiveSnapshots.unpack(context, session, file);
+    return LiveSnapshots.takeAndUnpack(context, session, file);
   }
 
   @Override
-  public OpenSnapshot decrypt(SealedSnapshot.Archive freshArchive)
+  public UnsealedSnapshot decrypt(SealedSnapshot.Archive archive)
       throws IOException, InterruptedException {
-    return input.readKeysBeforeAnswers(() -> LiveSnapshots.decrypt(freshArchive, gate));
+    return input.runDeferringAnswer(() -> LiveSnapshots.decrypt(archive, gate));
   }
 
   @Override
   public void reportDamage(List<DamagedRecord> records) {
-    context.warn(DamageWarning.messageForCluster(records));
+    context.warn(DamageFilter.messageForCluster(records));
   }
 
   @Override
@@ -124,9 +124,9 @@ public record CliClusterConnection(
    * snapshot's file is already deleted on return, so its data can't be read. The caller closes the
    * result.
    */
-  public OpenSnapshot takeSnapshotForKeys() throws IOException, InterruptedException {
-    try (StagedFile file = StagedFile.createIn(context.temporaryDirectory())) {
-      return LiveSnapshots.open(context, logIn(), file, gate);
+  public UnsealedSnapshot takeSnapshotForKeys() throws IOException, InterruptedException {
+    try (TempFile file = TempFile.createIn(context.temporaryDirectory())) {
+      return LiveSnapshots.takeAndDecrypt(context, logIn(), file, gate);
     }
   }
 }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.context.CommandContext;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 
 /** Reads answers on a terminal, and runs the offered choices until the user has decided. */
 public record Menu(CommandContext context, List<Choice> choices) {
@@ -22,10 +22,10 @@ public record Menu(CommandContext context, List<Choice> choices) {
         .collect(Collectors.joining("", "Options: ", "[q]uit"));
   }
 
-  /** Asks for yes or no. Enter means no. {@code question} prompts, and returns the typed line. */
-  public Answer askYesOrNo(Task<String> question) throws IOException, InterruptedException {
+  /** Asks for yes or no. Enter means no. {@code prompt} prompts, and returns the typed line. */
+  public Answer askYesOrNo(IoSupplier<String> prompt) throws IOException, InterruptedException {
     return ask(
-        question,
+        prompt,
         List.of("y", "yes"),
         List.of("n", "no", ""),
         switch (choices.size()) {
@@ -35,34 +35,36 @@ public record Menu(CommandContext context, List<Choice> choices) {
         });
   }
 
-  Answer askForHost(Task<String> question, List<String> hostNames)
+  Answer askForHost(IoSupplier<String> prompt, List<String> hostNames)
       throws IOException, InterruptedException {
     return ask(
-        question,
+        prompt,
         hostNames,
         List.of("n", "no"),
         "That doesn't match. Type the host name shown in the prompt, or q to quit.");
   }
 
   private Answer ask(
-      Task<String> question, List<String> yesAnswers, List<String> noAnswers, String retryMessage)
+      IoSupplier<String> prompt,
+      List<String> yesAnswers,
+      List<String> noAnswers,
+      String retryMessage)
       throws IOException, InterruptedException {
     int mistakeCount = 0;
     while (true) {
-      String typedLine = question.run();
-      if (yesAnswers.stream().anyMatch(typedLine::equalsIgnoreCase)) {
+      String typed = prompt.get();
+      if (yesAnswers.stream().anyMatch(typed::equalsIgnoreCase)) {
         return Answer.Simple.YES;
       }
-      if (noAnswers.stream().anyMatch(typedLine::equalsIgnoreCase)) {
+      if (noAnswers.stream().anyMatch(typed::equalsIgnoreCase)) {
         return Answer.Simple.NO;
       }
-      if (typedLine.matches("(?i)q|quit")) {
+      if (typed.matches("(?i)q|quit")) {
         return Answer.Simple.QUIT;
       }
-      Optional<Choice> choice =
-          choices.stream().filter(each -> each.matches(typedLine)).findFirst();
+      Optional<Choice> choice = choices.stream().filter(each -> each.matches(typed)).findFirst();
       if (choice.isPresent()) {
-        String afterKeyword = typedLine.replaceFirst("\\S+", "").strip();
+        String afterKeyword = typed.replaceFirst("\\S+", "").strip();
         Optional<Answer> answer = choice.get().action().run(afterKeyword);
         if (answer.isPresent()) {
           return answer.get();

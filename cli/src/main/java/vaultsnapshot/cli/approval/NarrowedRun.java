@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
@@ -16,15 +16,15 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 /**
  * A run without the paths that the user has excluded at the prompt.
  *
- * @param leftOutPaths the paths that were dropped from the plan directly, and so aren't among the
+ * @param droppedPaths the paths that were dropped from the plan directly, and so aren't among the
  *     run's {@code --exclude} arguments
  */
-record NarrowedRun(ReviewableRun run, Set<FullPath> leftOutPaths) {
+record NarrowedRun(ReviewableRun run, Set<FullPath> droppedPaths) {
 
   /** Drops exactly these paths from the plan, without adding them to {@code --exclude}. */
-  static NarrowedRun leavingOut(ReviewableRun originalRun, Set<FullPath> paths)
+  static NarrowedRun dropping(ReviewableRun original, Set<FullPath> paths)
       throws IOException, InterruptedException {
-    return new NarrowedRun(originalRun.replanWithout(DroppedPaths.excluding(paths)), paths);
+    return new NarrowedRun(original.replanWithout(DroppedPaths.ofExcluded(paths)), paths);
   }
 
   /**
@@ -32,17 +32,17 @@ record NarrowedRun(ReviewableRun run, Set<FullPath> leftOutPaths) {
    * nothing, it warns and returns nothing.
    */
   static Optional<NarrowedRun> excluding(
-      CommandContext context, ReviewableRun originalRun, List<FullPath> typedInput)
+      CommandContext context, ReviewableRun original, List<FullPath> entered)
       throws IOException, InterruptedException {
-    Plan plan = originalRun.plan();
-    List<FullPath> paths = typedInput.stream().map(path -> withMissingSlash(path, plan)).toList();
+    Plan plan = original.plan();
+    List<FullPath> paths = entered.stream().map(path -> addSlashIfPrefix(path, plan)).toList();
 
-    ReviewableRun narrowedRun = originalRun;
+    ReviewableRun narrowed = original;
     for (FullPath path : paths) {
-      Optional<ReviewableRun> runWithoutPath = tryToExclude(narrowedRun, path);
+      Optional<ReviewableRun> runWithoutPath = tryToExclude(narrowed, path);
       if (runWithoutPath.isPresent()) {
-        narrowedRun = runWithoutPath.get();
-      } else if (plan.changedAndFailedPaths().noneMatch(path::contains)) {
+        narrowed = runWithoutPath.get();
+      } else if (plan.changeAndFailurePaths().noneMatch(path::covers)) {
         String subject = paths.size() == 1 ? "That path" : "Path " + (paths.indexOf(path) + 1);
         context.warn(noMatchMessage(subject, plan, context.namespace()));
         return Optional.empty();
@@ -51,23 +51,21 @@ record NarrowedRun(ReviewableRun run, Set<FullPath> leftOutPaths) {
 
     // --exclude can't match every path in a plan, such as the items of a mount that has moved since
     // the snapshot. So drop what remains under the typed paths directly.
-    Set<FullPath> remainingPaths =
-        narrowedRun
+    Set<FullPath> remaining =
+        narrowed
             .plan()
-            .changedAndFailedPaths()
+            .changeAndFailurePaths()
             .filter(path -> !Collections.disjoint(paths, path.selfAndParents()))
             .collect(Collectors.toSet());
     return Optional.of(
-        remainingPaths.isEmpty()
-            ? new NarrowedRun(narrowedRun, remainingPaths)
-            : leavingOut(narrowedRun, remainingPaths));
+        remaining.isEmpty() ? new NarrowedRun(narrowed, remaining) : dropping(narrowed, remaining));
   }
 
   /** Returns nothing if {@code --exclude} refuses the path. */
   private static Optional<ReviewableRun> tryToExclude(ReviewableRun run, FullPath path)
       throws IOException, InterruptedException {
     try {
-      return Optional.of(run.excluding(path));
+      return Optional.of(run.replanExcluding(path));
     } catch (ExplainedException failure) {
       if (failure.canRetry()) {
         throw failure;
@@ -77,16 +75,16 @@ record NarrowedRun(ReviewableRun run, Set<FullPath> leftOutPaths) {
   }
 
   /** Reads {@code secret/app} as {@code secret/app/} if the plan only has items below it. */
-  private static FullPath withMissingSlash(FullPath typedInput, Plan plan) {
+  private static FullPath addSlashIfPrefix(FullPath entered, Plan plan) {
     boolean meansPrefix =
-        plan.changedAndFailedPaths().noneMatch(typedInput::equals)
-            && plan.changedAndFailedPaths().anyMatch(typedInput.asPrefix()::contains);
-    return meansPrefix ? typedInput.asPrefix() : typedInput;
+        plan.changeAndFailurePaths().noneMatch(entered::equals)
+            && plan.changeAndFailurePaths().anyMatch(entered.asPrefix()::covers);
+    return meansPrefix ? entered.asPrefix() : entered;
   }
 
   private static String noMatchMessage(String subject, Plan plan, String namespace) {
     String example = plan.changes().getFirst().path().relativeTo(namespace);
     return "%s matches nothing in this plan, so nothing was excluded. Type the full path, such as %s"
-        .formatted(subject, Printable.shellWord(example));
+        .formatted(subject, TerminalText.shellQuote(example));
   }
 }

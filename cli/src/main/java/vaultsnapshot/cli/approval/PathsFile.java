@@ -14,12 +14,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.cli.context.SecretPathConverter;
+import vaultsnapshot.cli.context.VaultPathConverter;
 import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.revert.RevertSelection;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Amounts;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.core.text.TextDecoder;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.snapshot.names.IdentityPath;
@@ -35,8 +35,8 @@ public final class PathsFile {
   private static final Pattern SIGN = Pattern.compile("([-~+\\u2013\\u2014\\u2212])\\h+");
 
   /**
-   * Matches a path and the rest of its line. The path can be quoted as {@link Printable#shellWord}
-   * quotes it, in double quotes, or unquoted.
+   * Matches a path and the rest of its line. The path can be quoted as {@link
+   * TerminalText#shellQuote} quotes it, in double quotes, or unquoted.
    */
   private static final Pattern PATH =
       Pattern.compile(
@@ -45,10 +45,10 @@ public final class PathsFile {
   private static final Pattern ESCAPE = Pattern.compile("\\\\(?:x(\\p{XDigit}{2})|\\\\)");
 
   /** Two spaces or a tab start the next column. One space may be part of the path. */
-  private static final Pattern TRAILING_DETAILS = Pattern.compile("(\\h\\h|\\t).*");
+  private static final Pattern NEXT_COLUMN = Pattern.compile("(\\h\\h|\\t).*");
 
   /** Matches one space, followed by {@code # comment}, {@code [pause]} or {@code ...}. */
-  private static final Pattern TRAILING_LABEL =
+  private static final Pattern TRAILING_MARKER =
       Pattern.compile("\\h(#.*|(\\[pause]|\\.\\.\\.)(\\h.*)?)");
 
   private static final String PLUS_SIGN_ADVICE =
@@ -59,25 +59,25 @@ public final class PathsFile {
   /**
    * The paths in a file.
    *
-   * @param revertPaths the paths that an earlier {@code recover} or {@code undo} wrote into the
+   * @param earlierRunPaths the paths that an earlier {@code recover} or {@code undo} wrote into the
    *     file, so that it can be reverted. They aren't typos if they match no change
-   * @param hasOnlyRevertPaths whether the file has no other paths
+   * @param describesEarlierRun whether the file has no other paths
    * @param addedLineCount the number of lines that were skipped because they start with +
    */
   public record PathFileContent(
       List<RequestedPath> paths,
-      Set<String> revertPaths,
-      boolean hasOnlyRevertPaths,
+      Set<String> earlierRunPaths,
+      boolean describesEarlierRun,
       long addedLineCount) {
     public static final PathFileContent NONE = new PathFileContent(List.of(), Set.of(), false, 0);
 
-    public List<Hint> hints() {
+    public List<Hint> ignoredLineHints() {
       return addedLineCount == 0
           ? List.of()
           : List.of(
-              Hint.forWholePlan(
+              Hint.general(
                   "Ignored %s with + in the --paths file. %s."
-                      .formatted(Amounts.count(addedLineCount, "line"), PLUS_SIGN_ADVICE)));
+                      .formatted(Amounts.pluralize(addedLineCount, "line"), PLUS_SIGN_ADVICE)));
     }
   }
 
@@ -111,7 +111,7 @@ public final class PathsFile {
     String revertLines =
         text.lines()
             .filter(line -> line.stripLeading().startsWith("~"))
-            .filter(line -> line.contains(RevertSelection.REVERT_LINE_SUFFIX.strip()))
+            .filter(line -> line.contains(RevertSelection.REVERT_MARKER.strip()))
             .collect(Collectors.joining("\n"));
     return revertLines.isEmpty()
         ? Set.of()
@@ -122,8 +122,8 @@ public final class PathsFile {
   private static List<RequestedPath> normalize(List<RequestedPath> lines) {
     List<RequestedPath> paths = new ArrayList<>();
     for (RequestedPath line : lines) {
-      if (!SecretPathConverter.normalize(line.path()).isEmpty()) {
-        String path = new SecretPathConverter().convert(line.path());
+      if (!VaultPathConverter.trimSlashes(line.path()).isEmpty()) {
+        String path = new VaultPathConverter().convert(line.path());
         paths.add(new RequestedPath(path, /* target= */ path, line.onlyPlace()));
       }
     }
@@ -160,7 +160,7 @@ public final class PathsFile {
           hasSign
               && sign.group(1).equals("~")
               && name.endsWith("/")
-              && IdentityPath.parseIfByName(name).isEmpty();
+              && IdentityPath.parseNamePath(name).isEmpty();
       paths.add(new RequestedPath(name, /* target= */ name, /* onlyPlace= */ isMove));
     }
     if (paths.isEmpty()) {
@@ -190,15 +190,15 @@ public final class PathsFile {
    */
   private static boolean isAmbiguous(Matcher path, boolean hasSign) {
     String rest = path.group("rest");
-    if (rest == null || TRAILING_DETAILS.matcher(rest).matches()) {
+    if (rest == null || NEXT_COLUMN.matcher(rest).matches()) {
       return false;
     }
-    boolean hasClearEnd = path.group("plain") == null || TRAILING_LABEL.matcher(rest).matches();
+    boolean hasClearEnd = path.group("plain") == null || TRAILING_MARKER.matcher(rest).matches();
     return !(hasSign && hasClearEnd);
   }
 
   /** Splits an answer at the prompt into paths, which may be quoted as a plan prints them. */
-  public static List<String> splitPaths(String answer) {
+  public static List<String> splitWords(String answer) {
     List<String> words = new ArrayList<>();
     String rest = answer.strip();
     while (!rest.isEmpty()) {

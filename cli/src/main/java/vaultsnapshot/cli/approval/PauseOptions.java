@@ -43,7 +43,7 @@ public final class PauseOptions {
    * Fails if {@code --confirm} was given and doesn't match the cluster's host name. This is checked
    * before any unseal key is entered, even if the run turns out not to need the confirmation.
    */
-  void requireMatchingHost(CliClusterConnection clusterAccess)
+  void requireMatchingHost(CliClusterConnection connection)
       throws IOException, InterruptedException {
     if (confirmed.isEmpty()) {
       return;
@@ -51,13 +51,13 @@ public final class PauseOptions {
     // Compare with VAULT_ADDR first, which needs no request. A run without a pause must work even
     // if the active node can't be reached directly. A loopback address may be a tunnel to anywhere.
     boolean matchesAddress =
-        clusterAccess.vault().addresses().stream()
+        connection.vault().addresses().stream()
             .filter(address -> !VaultAddressParser.isLoopback(address))
             .map(VaultAddressParser::host)
             .anyMatch(confirmed.get()::equalsIgnoreCase);
     if (!matchesAddress) {
       HostConfirmation.requireOneOf(
-          TargetCluster.readHostNames(clusterAccess.logIn()), confirmed.get());
+          TargetCluster.readHostNames(connection.logIn()), confirmed.get());
     }
   }
 }

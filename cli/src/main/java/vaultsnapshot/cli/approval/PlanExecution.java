@@ -6,10 +6,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.cli.approval.Interaction.Question;
+import vaultsnapshot.cli.approval.PromptPolicy.Question;
 import vaultsnapshot.cli.cluster.RestoreStageTexts;
 import vaultsnapshot.cli.context.CommandContext;
-import vaultsnapshot.cli.pause.PauseReport;
+import vaultsnapshot.cli.pause.PauseReporter;
 import vaultsnapshot.cli.pause.RunRecorder;
 import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.plan.PlanReport;
@@ -22,7 +22,7 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.cluster.ClientPause;
-import vaultsnapshot.recovery.cluster.PollingClock;
+import vaultsnapshot.recovery.cluster.Poller;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.pause.PauseRunner;
 import vaultsnapshot.recovery.pause.PauseWriter;
@@ -33,8 +33,8 @@ import vaultsnapshot.recovery.restore.send.RestoreEffect;
 import vaultsnapshot.recovery.saved.ApprovedPlan;
 import vaultsnapshot.recovery.saved.RunLimitedToSavedPlan;
 import vaultsnapshot.recovery.saved.SavedPlanCheck;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.vault.VaultVariables;
 
@@ -49,52 +49,51 @@ import vaultsnapshot.vault.VaultVariables;
  *   <li>{@link #run}, which does all of the above.
  *   <li>{@link #promptFor} and {@link #reviewAndApply}, to add choices to the prompt in between.
  *   <li>{@link #showOnly}, for a plan that it is about to refuse.
- *   <li>{@link #withBackupAndHints}, its own question, and then {@link #applyWithoutSnapshot} or
+ *   <li>{@link #addBackupAndHints}, its own question, and then {@link #applyWithoutSource} or
  *       {@link #finish}, for a plan that has no {@link ReviewableRun}.
  * </ul>
  *
  * @param hints remarks about the command's arguments, which are printed with each plan and result
  */
 public record PlanExecution(
-    CliClusterConnection clusterAccess,
+    CliClusterConnection connection,
     PlanOptions options,
     PauseOptions pauseOptions,
-    Interaction interaction,
+    PromptPolicy promptPolicy,
     Optional<SavedPlan> savedPlan,
-    RunRecorder runRecord,
+    RunRecorder runRecorder,
     List<Hint> hints,
     BackupDecider backupDecider) {
 
   public PlanExecution(
-      CliClusterConnection clusterAccess,
+      CliClusterConnection connection,
       PlanOptions options,
       PauseOptions pauseOptions,
-      Interaction interaction,
+      PromptPolicy promptPolicy,
       Optional<SavedPlan> savedPlan,
-      RunRecorder runRecord,
+      RunRecorder runRecorder,
       List<Hint> hints) {
     this(
-        clusterAccess,
+        connection,
         options,
         pauseOptions,
-        interaction,
+        promptPolicy,
         savedPlan,
-        runRecord,
+        runRecorder,
         hints,
-        new BackupDecider(clusterAccess, options.skipsBackup()));
+        new BackupDecider(connection, options.skipsBackup()));
   }
 
   public CommandContext context() {
-    return clusterAccess.context();
+    return connection.context();
   }
 
-  public boolean allows(Question question) {
-    return interaction.allows(question);
+  public boolean mayAsk(Question question) {
+    return promptPolicy.mayAsk(question);
   }
 
-  public ApprovalPrompt promptFor(ReviewableRun reviewableRun)
-      throws IOException, InterruptedException {
-    return new ApprovalPrompt(this, reviewableRun, /* excludedPaths= */ List.of());
+  public ApprovalPrompt promptFor(ReviewableRun run) throws IOException, InterruptedException {
+    return new ApprovalPrompt(this, run, /* excludedPaths= */ List.of());
   }
 
   /**
@@ -106,7 +105,7 @@ public record PlanExecution(
    */
   public PlanReport.Cluster checkCluster(boolean revertsRun)
       throws IOException, InterruptedException {
-    PlanReport.Cluster cluster = clusterAccess.describeCluster();
+    PlanReport.Cluster cluster = connection.describeCluster();
     // Up to version 0.11, revert.txt set only VAULT_NAMESPACE, which can conflict with the shell's
     // BAO_NAMESPACE. Those commands must keep working.
     if (!revertsRun) {
@@ -116,15 +115,15 @@ public record PlanExecution(
       savedPlan.get().requireCluster(cluster);
     }
     if (shouldCheckForPause()) {
-      ClientPause.requireNotPaused(clusterAccess.api().inNamespace(""));
+      ClientPause.requireNotPaused(connection.api().inNamespace(""));
     }
-    pauseOptions.requireMatchingHost(clusterAccess);
+    pauseOptions.requireMatchingHost(connection);
     return cluster;
   }
 
   private void requireOneNamespace() throws IOException, InterruptedException {
     if (VaultVariables.hasNamespaceConflict(context().environment())
-        && clusterAccess.api().isOpenBao()) {
+        && connection.api().isOpenBao()) {
       throw new InvalidInputException(
           "VAULT_NAMESPACE and BAO_NAMESPACE are different, so this command would write to another namespace than bao shows. Unset the wrong variable. Nothing was changed.");
     }
@@ -135,8 +134,8 @@ public record PlanExecution(
    * its next request anyway, only with a less clear error.
    */
   private boolean shouldCheckForPause() throws IOException, InterruptedException {
-    return runRecord.operation() == PlanReport.Operation.UNDO
-        || !backupDecider.tokenMayRunOutOfUses();
+    return runRecorder.operation() == PlanReport.Operation.UNDO
+        || !backupDecider.tokenMayHaveUseLimit();
   }
 
   /**
@@ -144,45 +143,44 @@ public record PlanExecution(
    * saved plan lists are applied. For a dry run, the result says whether the real run would be
    * complete.
    */
-  public RunResult run(ReviewableRun reviewableRun) throws IOException, InterruptedException {
+  public RunResult run(ReviewableRun run) throws IOException, InterruptedException {
     if (savedPlan.isPresent()) {
-      return runSavedPlan(savedPlan.get(), reviewableRun);
+      return runSavedPlan(savedPlan.get(), run);
     }
-    return resultOf(reviewAndApply(promptFor(reviewableRun)));
+    return resultOf(reviewAndApply(promptFor(run)));
   }
 
-  private RunResult runSavedPlan(SavedPlan savedPlan, ReviewableRun reviewableRun)
+  private RunResult runSavedPlan(SavedPlan savedPlan, ReviewableRun run)
       throws IOException, InterruptedException {
-    PlanReport freshReport = reviewableRun.report(/* downtime= */ Optional.empty());
+    PlanReport freshReport = run.report(/* downtime= */ Optional.empty());
     savedPlan.requireSnapshots(freshReport.snapshots());
     ApprovedPlan approved = savedPlan.approvedPlan();
     boolean isUndo = freshReport.operation() == PlanReport.Operation.UNDO;
-    SavedPlanCheck check = new SavedPlanCheck(approved, reviewableRun.macs(freshReport), isUndo);
-    RunLimitedToSavedPlan<ReviewableRun> limitedRun =
-        RunLimitedToSavedPlan.of(reviewableRun, check);
+    SavedPlanCheck check = new SavedPlanCheck(approved, run.macs(freshReport), isUndo);
+    RunLimitedToSavedPlan<ReviewableRun> limited = RunLimitedToSavedPlan.of(run, check);
 
-    if (!limitedRun.outdatedReasons().isEmpty()) {
-      PlanReport report = limitedRun.run().report(/* downtime= */ Optional.empty());
-      runRecord.recordPlan(report);
+    if (!limited.outdatedReasons().isEmpty()) {
+      PlanReport report = limited.limitedRun().report(/* downtime= */ Optional.empty());
+      runRecorder.recordPlan(report);
       return finish(
           report,
-          new RunResult(Status.OUT_OF_DATE, List.of(), limitedRun.outdatedReasons(), List.of()));
+          new RunResult(Status.OUT_OF_DATE, List.of(), limited.outdatedReasons(), List.of()));
     }
-    if (!limitedRun.unlistedPaths().isEmpty()) {
+    if (!limited.unlistedPaths().isEmpty()) {
       context()
-          .inform(
+          .printStderr(
               "Some items differ from the snapshot but aren't in the saved plan. They won't be changed, and are listed as excluded.");
     }
-    Set<FullPath> excludedPaths = new HashSet<>(limitedRun.unlistedPaths());
+    Set<FullPath> excludedPaths = new HashSet<>(limited.unlistedPaths());
     excludedPaths.addAll(approved.excludedPaths());
-    ApprovalPrompt prompt = new ApprovalPrompt(this, limitedRun.run(), excludedPaths);
-    return resultOf(reviewAndApply(prompt, limitedRun.unresolvedFailures()));
+    ApprovalPrompt prompt = new ApprovalPrompt(this, limited.limitedRun(), excludedPaths);
+    return resultOf(reviewAndApply(prompt, limited.unresolvedFailures()));
   }
 
   /** Returns the result of a review whose prompt had no choice that asks for another plan. */
   private static RunResult resultOf(ReviewOutcome review) {
     return switch (review) {
-      case ReviewOutcome.Ended ended -> ended.result();
+      case ReviewOutcome.Finished finished -> finished.result();
       case Answer.OtherPlan _ -> throw new IllegalStateException("No other plan was offered");
     };
   }
@@ -190,42 +188,42 @@ public record PlanExecution(
   /** Shows the prompt's plan, and applies it if it is approved. Ignores any saved plan. */
   public ReviewOutcome reviewAndApply(ApprovalPrompt prompt)
       throws IOException, InterruptedException {
-    return reviewAndApply(prompt, /* unresolvedFailures= */ List.of());
+    return reviewAndApply(prompt, /* unresolved= */ List.of());
   }
 
   /**
    * Also adds {@code unresolvedFailures} to the result: the saved plan's failures that could be
    * repaired now, but aren't, because the saved plan doesn't approve that change.
    */
-  private ReviewOutcome reviewAndApply(ApprovalPrompt prompt, List<Skip> unresolvedFailures)
+  private ReviewOutcome reviewAndApply(ApprovalPrompt prompt, List<Skip> unresolved)
       throws IOException, InterruptedException {
     prompt.show();
-    if (interaction.isDryRun()) {
-      return new ReviewOutcome.Ended(endDryRun(prompt, unresolvedFailures));
+    if (promptPolicy.isDryRun()) {
+      return new ReviewOutcome.Finished(endDryRun(prompt, unresolved));
     }
     // Read this before the prompt, where excluding paths can leave a plan that asks nothing.
     boolean isOnTerminal = prompt.asksOnTerminal();
     return switch (prompt.askForApproval()) {
       case Answer.OtherPlan otherPlan -> otherPlan;
       case Answer.Simple.YES ->
-          new ReviewOutcome.Ended(applyApproved(prompt, unresolvedFailures, isOnTerminal));
+          new ReviewOutcome.Finished(applyApproved(prompt, unresolved, isOnTerminal));
       case Answer.Simple _ ->
-          new ReviewOutcome.Ended(finish(prompt.report(), RunResult.of(Status.CANCELLED)));
+          new ReviewOutcome.Finished(finish(prompt.report(), RunResult.of(Status.CANCELLED)));
     };
   }
 
   /** Shows a plan without asking or applying it. Its status in the JSON remains "not started". */
-  public void showOnly(ReviewableRun reviewableRun) throws IOException, InterruptedException {
-    promptFor(reviewableRun).show();
+  public void showOnly(ReviewableRun run) throws IOException, InterruptedException {
+    promptFor(run).show();
   }
 
   private RunResult applyApproved(
-      ApprovalPrompt prompt, List<Skip> unresolvedFailures, boolean isOnTerminal)
+      ApprovalPrompt prompt, List<Skip> unresolved, boolean isOnTerminal)
       throws IOException, InterruptedException {
     ReviewableRun run = prompt.reviewableRun();
     PlanReport report = prompt.report();
     if (!run.plan().canApply()) {
-      return finish(report, resultWithoutWrites(run, unresolvedFailures));
+      return finish(report, resultWithoutWrites(run, unresolved));
     }
 
     RevertRecorder recorder = recorderFor(report, mountsOfSource(run));
@@ -235,22 +233,23 @@ public record PlanExecution(
       return finish(report, RunResult.of(Status.CANCELLED));
     }
 
-    runRecord.recordStart(backupDecider.readTokenStatus());
-    RunResult result = write(run, report, recorder).withRemaining(unresolvedFailures);
+    runRecorder.recordStart(backupDecider.readTokenStatus());
+    RunResult result = write(run, report, recorder).plusSkips(unresolved);
 
     // Rebuild the report after the writes, because the commands that the result suggests depend on
     // which paths still differ.
-    PlanReport reportAfterWrites = run.report(report.downtime()).excluding(report.excludedPaths());
-    runRecord.recordPlan(reportAfterWrites);
-    return finish(reportAfterWrites, result);
+    PlanReport finalReport =
+        run.report(report.downtime()).withAddedExclusions(report.excludedPaths());
+    runRecorder.recordPlan(finalReport);
+    return finish(finalReport, result);
   }
 
   private static Optional<SnapshotMounts> mountsOfSource(ReviewableRun run) throws IOException {
-    Optional<OpenSnapshot> source = run.plannedRun().findSourceSnapshot();
+    Optional<UnsealedSnapshot> source = run.plannedRun().findSourceSnapshot();
     return source.isPresent() ? Optional.of(new SnapshotMounts(source.get())) : Optional.empty();
   }
 
-  public PlanReport withBackupAndHints(PlanReport report) throws IOException, InterruptedException {
+  public PlanReport addBackupAndHints(PlanReport report) throws IOException, InterruptedException {
     return report.withBackupDecision(backupDecider.decideFor(report.plan())).withAddedHints(hints);
   }
 
@@ -259,10 +258,10 @@ public record PlanExecution(
    * Such a plan has no pause and no {@code --json}, so its JSON record is neither saved nor
    * printed, and isn't started here.
    */
-  public RunResult applyWithoutSnapshot(WritePlan writes, PlanReport report)
+  public RunResult applyWithoutSource(WritePlan writes, PlanReport report)
       throws IOException, InterruptedException {
     RevertRecorder recorder = recorderFor(report, /* source= */ Optional.empty());
-    PlanRunner runner = new PlanRunner(writes, PollingClock.REAL_TIME, _ -> {});
+    PlanRunner runner = new PlanRunner(writes, Poller.REAL_TIME, _ -> {});
     boolean shouldProceed = recorder.begin(/* mayAsk= */ true);
     if (!shouldProceed) {
       return finish(report, RunResult.of(Status.CANCELLED));
@@ -273,40 +272,40 @@ public record PlanExecution(
   private RevertRecorder recorderFor(PlanReport report, Optional<SnapshotMounts> source) {
     return new RevertRecorder(
         context(),
-        clusterAccess,
+        connection,
         report,
         source,
-        runRecord,
+        runRecorder,
         /* mayWriteFiles= */ !options.skipsBackup());
   }
 
   /** If an error or Ctrl-C stops the writes, this prints what was written so far, and throws. */
   private RunResult write(ReviewableRun run, PlanReport report, RevertRecorder recorder)
       throws IOException, InterruptedException {
-    Optional<PausePlan> pausePlan = run.plannedRun().planPauseOnce();
-    Optional<PauseReport> pauseReport =
-        pausePlan.map(plan -> new PauseReport(context(), plan, runRecord));
+    Optional<PausePlan> pausePlan = run.plannedRun().preparePause();
+    Optional<PauseReporter> pauseReporter =
+        pausePlan.map(plan -> new PauseReporter(context(), plan, runRecorder));
     PauseWriter pause =
         pausePlan.isPresent()
-            ? pauseRunner(pausePlan.get(), pauseReport.orElseThrow(), recorder)
+            ? pauseRunner(pausePlan.get(), pauseReporter.orElseThrow(), recorder)
             : PauseWriter.NONE;
     // Planning needs this snapshot, so its disk space can't be freed any earlier.
     run.plannedRun().deleteTemporarySnapshot();
     PlanRunner runner = runnerWithProgress(run);
-    runRecord.trackWritesOf(runner);
+    runRecorder.trackWritesOf(runner);
 
     try {
       RunResult writeResult = recorder.apply(runner, () -> runAndEndProgress(runner, pause, run));
       RunResult result = run.finalResult(writeResult);
       if (runner.result().status() != Status.COMPLETE) {
-        pauseReport.ifPresent(PauseReport::printPendingRestoreAdvice);
+        pauseReporter.ifPresent(PauseReporter::printPendingRestoreAdvice);
       }
       return result;
     } catch (IOException | InterruptedException | RuntimeException failure) {
-      pauseReport.ifPresent(PauseReport::printPendingRestoreAdvice);
+      pauseReporter.ifPresent(PauseReporter::printPendingRestoreAdvice);
       finish(report, runner.result().asUnfinished());
-      if (!runRecord.hasSentWrites()) {
-        context().inform(RestoreStageTexts.describeEffect(RestoreEffect.UNCHANGED));
+      if (!runRecorder.hasSentWrites()) {
+        context().printStderr(RestoreStageTexts.describeEffect(RestoreEffect.UNCHANGED));
       }
       throw failure;
     }
@@ -316,7 +315,7 @@ public record PlanExecution(
       throws IOException, InterruptedException {
     return new PlanRunner(
         run.plannedRun().writePlan(),
-        PollingClock.REAL_TIME,
+        Poller.REAL_TIME,
         run.sourceSnapshotFile()
             .map(file ->
                 file.progress().countEntries("Writing", Optional.of(run.plan().changes().size())))
@@ -334,32 +333,31 @@ public record PlanExecution(
     }
   }
 
-  private PauseWriter pauseRunner(PausePlan plan, PauseReport report, RevertRecorder recorder) {
+  private PauseWriter pauseRunner(PausePlan plan, PauseReporter report, RevertRecorder recorder) {
     return new PauseRunner(
-        clusterAccess,
+        connection,
         pauseOptions.applyTo(plan),
         () -> report.createBackupFile(recorder::beginWithPauseBackup),
         report);
   }
 
-  private static RunResult resultWithoutWrites(ReviewableRun run, List<Skip> unresolvedFailures) {
-    return RunResult.of(List.of(), run.plan().skipped(), List.of())
-        .withRemaining(unresolvedFailures);
+  private static RunResult resultWithoutWrites(ReviewableRun run, List<Skip> unresolved) {
+    return RunResult.of(List.of(), run.plan().skipped(), List.of()).plusSkips(unresolved);
   }
 
-  private RunResult endDryRun(ApprovalPrompt prompt, List<Skip> unresolvedFailures)
+  private RunResult endDryRun(ApprovalPrompt prompt, List<Skip> unresolved)
       throws IOException, InterruptedException {
     prompt.requireFeasiblePause();
     Optional<Path> outFile = options.outFile();
     if (outFile.isPresent()) {
       prompt.save(outFile.get());
     }
-    runRecord.endDryRun();
+    runRecorder.endDryRun();
     context().print(outFile.isPresent() ? "Nothing was changed." : CommandContext.DRY_RUN_MESSAGE);
 
-    RunResult result = resultWithoutWrites(prompt.reviewableRun(), unresolvedFailures);
+    RunResult result = resultWithoutWrites(prompt.reviewableRun(), unresolved);
     if (result.status() != Status.COMPLETE) {
-      List<Skip> failures = result.remaining().stream().filter(Skip::isFailure).toList();
+      List<Skip> failures = result.unresolved().stream().filter(Skip::isFailure).toList();
       String counts = String.join(", ", ResultRenderer.describeFailureCounts(failures));
       context()
           .printError("Applying this plan would leave problems unresolved: %s.".formatted(counts));
@@ -372,25 +370,25 @@ public record PlanExecution(
    * only one of the two streams, and {@code --json} prints no text plan.
    */
   private boolean shouldRepeatFailures() {
-    return options.listsAll(context())
-        && (options.hasJsonOption() || !context().layouts().shareDestination());
+    return options.showsFullLists(context())
+        && (options.hasJsonOption() || !context().layouts().areMerged());
   }
 
   /** Records and prints how a plan ended, and returns that result. */
   public RunResult finish(PlanReport report, RunResult result) {
-    runRecord.finish(result);
-    Layout.Streams layouts = context().layouts();
+    runRecorder.finish(result);
+    Layout.StreamLayouts layouts = context().layouts();
     ResultRenderer renderer =
         new ResultRenderer(
             report,
             result,
             layouts.out(),
-            options.listsAll(context()),
-            runRecord.hasSentWrites(),
+            options.showsFullLists(context()),
+            runRecorder.hasSentWrites(),
             shouldRepeatFailures(),
             context().outputMode());
     // The text plan has the hints too. Repeat them after writes, or if JSON has replaced that plan.
-    if (runRecord.hasSentWrites() || options.hasJsonOption()) {
+    if (runRecorder.hasSentWrites() || options.hasJsonOption()) {
       hints.forEach(hint -> context().print(hint.text()));
     }
     context().printLines(renderer.summaryLines());

@@ -80,7 +80,7 @@ public final class PlanOptions {
       throw new InvalidInputException(
           "--parallelism must be from 1 to %d".formatted(HttpTransport.MAX_PARALLELISM));
     }
-    return ClusterLogin.connectWithRetries(context, parallelism);
+    return ClusterLogin.newRetryingClient(context, parallelism);
   }
 
   boolean skipsBackup() {
@@ -100,16 +100,16 @@ public final class PlanOptions {
   }
 
   /** Prints less, if a person reads the output on a terminal and will be asked every question. */
-  public void preferCompactIfInteractive(CommandContext context, ParseResult arguments) {
+  public void shortenOutputIfAttended(CommandContext context, ParseResult arguments) {
     if (Stream.of("--all", "--yes", "--confirm", "--json", "--dry-run", "--out")
         .noneMatch(arguments::hasMatchedOption)) {
-      context.compactIfOnTerminal(arguments.originalArgs());
+      context.shortenOnTerminal(arguments.originalArgs());
     }
   }
 
-  public Interaction interaction(
+  public PromptPolicy promptPolicy(
       CommandContext context, boolean hasYesOption, PauseOptions pauseOptions) {
-    return new Interaction(
+    return new PromptPolicy(
         context.isInteractive(),
         /* isDryRun= */ dryRun || out.isPresent(),
         hasYesOption,
@@ -120,7 +120,7 @@ public final class PlanOptions {
   }
 
   /** Returns whether to print lists in full: with {@code --all}, or for a script. */
-  public boolean listsAll(CommandContext context) {
+  public boolean showsFullLists(CommandContext context) {
     return all || context.layouts().out().isPlain();
   }
 
@@ -136,16 +136,16 @@ public final class PlanOptions {
     if (plan.isEmpty()) {
       return Optional.empty();
     }
-    Optional<String> conflictingArgument =
+    Optional<String> conflict =
         arguments.matchedOptions().stream()
             .map(OptionSpec::longestName)
             .filter(name -> !OPTIONS_ALLOWED_WITH_PLAN.contains(name))
             .findFirst()
             .or(() -> arguments.matchedPositionals().stream().map(ArgSpec::paramLabel).findFirst());
-    if (conflictingArgument.isPresent()) {
+    if (conflict.isPresent()) {
       throw new InvalidInputException(
           "--plan can't be combined with %s, because the saved plan already defines what to write"
-              .formatted(conflictingArgument.get()));
+              .formatted(conflict.get()));
     }
     return Optional.of(SavedPlan.read(plan.get(), operation));
   }

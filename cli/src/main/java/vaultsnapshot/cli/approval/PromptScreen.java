@@ -14,14 +14,14 @@ import vaultsnapshot.cli.terminal.Line;
  */
 final class PromptScreen {
   /** The rows to allow for what a menu choice prints, such as a warning or suggested commands. */
-  private static final int ROWS_OF_REPLY = 10;
+  private static final int ROWS_PER_CHOICE = 10;
 
   private static final String PAGER_CHOICES = "q for the menu (where 'd PATH' shows one path)";
 
   private final CommandContext context;
 
   /** The rows that were printed from the plan's header on, or from its last recap on. */
-  private int rowsShown;
+  private int rowsSinceHeader;
 
   PromptScreen(CommandContext context) {
     this.context = context;
@@ -29,7 +29,7 @@ final class PromptScreen {
 
   void printPlan(List<Line> plan) {
     context.printPlan(plan);
-    rowsShown = heightOf(plan);
+    rowsSinceHeader = heightOf(plan);
   }
 
   /** Shows the menu and the question, after a recap if the plan's header is out of sight. */
@@ -37,11 +37,11 @@ final class PromptScreen {
       throws IOException, InterruptedException {
     String prompt = choicesLine + "\n" + question;
     PlanRecap recap = recapOf(report);
-    if (recap.isNeededAfter(rowsShown, prompt)) {
+    if (recap.isNeededAfter(rowsSinceHeader, prompt)) {
       context.printLines(recap.lines());
-      rowsShown = heightOf(recap.lines());
+      rowsSinceHeader = heightOf(recap.lines());
     }
-    rowsShown += recap.heightOf(prompt) + ROWS_OF_REPLY;
+    rowsSinceHeader += recap.heightOf(prompt) + ROWS_PER_CHOICE;
     context.print(choicesLine);
     return context.askForLine(question, /* expectedAnswer= */ "an answer");
   }
@@ -49,25 +49,25 @@ final class PromptScreen {
   /** Pages through details that begin with the plan's header. */
   void pageWholePlan(PlanReport report, List<Line> details, String choicesLine)
       throws IOException, InterruptedException {
-    rowsShown = 0;
+    rowsSinceHeader = 0;
     pageDetails(report, details, choicesLine);
   }
 
   void pageDetails(PlanReport report, List<Line> details, String choicesLine)
       throws IOException, InterruptedException {
-    rowsShown += heightOf(details);
+    rowsSinceHeader += heightOf(details);
 
     // Page the recap too. After a full last page, it would scroll unread lines off the screen.
     List<Line> lines = new ArrayList<>(details);
     PlanRecap recap = recapOf(report);
-    boolean hasRecap = recap.isNeededAfter(rowsShown, choicesLine + "\n" + PAGER_CHOICES);
+    boolean hasRecap = recap.isNeededAfter(rowsSinceHeader, choicesLine + "\n" + PAGER_CHOICES);
     if (hasRecap) {
       lines.addAll(recap.lines());
     }
 
-    boolean hasReachedEnd = Pager.showPages(context, report, lines, PAGER_CHOICES, choicesLine);
+    boolean hasReachedEnd = Pager.showUntilQuit(context, report, lines, PAGER_CHOICES, choicesLine);
     if (hasRecap && hasReachedEnd) {
-      rowsShown = heightOf(recap.lines());
+      rowsSinceHeader = heightOf(recap.lines());
     }
   }
 

@@ -4,7 +4,7 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Optional;
 import vaultsnapshot.cli.plan.PlanReport;
-import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.selection.UnpackedSnapshot;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.apply.PlannedRun;
 import vaultsnapshot.recovery.cluster.TargetCluster;
@@ -13,7 +13,7 @@ import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.saved.PlanMacs;
 import vaultsnapshot.recovery.saved.Replannable;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /** A {@link PlannedRun}, with what the CLI needs to show, narrow, save and approve its plan. */
@@ -54,16 +54,16 @@ public interface ReviewableRun extends Replannable<ReviewableRun> {
    *
    * @throws InvalidInputException if the path matches nothing
    */
-  ReviewableRun excluding(FullPath path) throws IOException, InterruptedException;
+  ReviewableRun replanExcluding(FullPath path) throws IOException, InterruptedException;
 
   /** Returns what the user must confirm. It asks nothing, but may send requests to Vault. */
-  Confirmations approval(PauseOptions options) throws IOException, InterruptedException;
+  Confirmations confirmations(PauseOptions options) throws IOException, InterruptedException;
 
   /**
    * Returns the file of the snapshot to recover from, or nothing if the data comes from the running
    * cluster. The file owns the terminal's progress line, which also counts the writes.
    */
-  Optional<TemporarySnapshot> sourceSnapshotFile();
+  Optional<UnpackedSnapshot> sourceSnapshotFile();
 
   /** Adds the skipped items to the result. For {@code undo}, verifies the writes in Vault. */
   default RunResult finalResult(RunResult writeResult) throws IOException, InterruptedException {
@@ -72,9 +72,9 @@ public interface ReviewableRun extends Replannable<ReviewableRun> {
 
   /** Returns the MACs that show whether a saved plan is out of date. */
   default PlanMacs macs(PlanReport report) {
-    Optional<OpenSnapshot> source = plannedRun().findSourceSnapshot();
+    Optional<UnsealedSnapshot> source = plannedRun().findSourceSnapshot();
     if (source.isEmpty()) {
-      return PlanMacs.withoutKeyring(argumentsJson());
+      return PlanMacs.unauthenticated(argumentsJson());
     }
     return PlanMacs.of(
         source.get().keyring(),

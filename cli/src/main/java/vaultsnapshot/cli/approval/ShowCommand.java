@@ -18,7 +18,7 @@ import vaultsnapshot.cli.terminal.InputEndedException;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.cli.terminal.ListLimit;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 
 /** Prints a saved plan, or the JSON record that a run with a pause leaves behind. */
 @Traits({Trait.LEAVES_CLUSTER_UNCHANGED, Trait.WITHOUT_AWS})
@@ -53,21 +53,21 @@ public final class ShowCommand implements Callable<Integer> {
     Layout layout = context.layouts().out();
     Instant now = context.clock().instant();
     PlanFile planFile = PlanFile.read(file, "show");
-    List<Line> details = new ArrayList<>(RequestTexts.render(planFile, ListLimit.UNLIMITED));
+    List<Line> details = new ArrayList<>(SavedCommandTexts.render(planFile, ListLimit.UNLIMITED));
     details.addAll(planFile.render(layout, now));
     String question =
         "Plan for %s. Enter for all details, q to quit: "
-            .formatted(Printable.escapeLine(planFile.report().cluster().address()));
+            .formatted(TerminalText.escapeLine(planFile.report().cluster().address()));
     boolean fitsOnScreen = Line.firstPage(details, question, layout).size() == details.size();
     if (all || fitsOnScreen || layout.isPlain()) {
       Line.print(details, context.out(), layout);
       return ExitCode.SUCCESS;
     }
-    List<Line> requestLines = RequestTexts.render(planFile, OVERVIEW_PATH_LIMIT);
+    List<Line> requestLines = SavedCommandTexts.render(planFile, OVERVIEW_PATH_LIMIT);
     Line.print(planFile.renderOverview(requestLines, layout, now), context.out(), layout);
     try {
       if (context.ask(question, /* expectedAnswer= */ "an answer").isEmpty()) {
-        Pager.showPages(context, planFile.report(), details, "q to quit", /* menuText= */ "");
+        Pager.showUntilQuit(context, planFile.report(), details, "q to quit", /* menuText= */ "");
       }
     } catch (InputEndedException inputEnded) {
       context.print("");

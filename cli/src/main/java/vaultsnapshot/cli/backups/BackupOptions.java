@@ -2,7 +2,7 @@ package vaultsnapshot.cli.backups;
 
 import picocli.CommandLine.Option;
 import vaultsnapshot.cli.context.CommandContext;
-import vaultsnapshot.cli.terminal.SecretsInArguments;
+import vaultsnapshot.cli.terminal.ArgumentRedactor;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.event.BackupRequest;
@@ -23,26 +23,25 @@ public final class BackupOptions {
       description = "Print the backup's full receipt (metadata and checksums) as JSON.")
   private boolean json;
 
-  public String label() throws InvalidInputException {
+  public String requireLabel() throws InvalidInputException {
     // Don't normalize a label that looks like a secret. That could turn a pasted unseal key into a
     // valid label, which would then appear in an S3 key.
     return Labels.normalize(label)
-        .filter(normalizedLabel ->
-            normalizedLabel.equals(label) || !SecretsInArguments.hasSecret(label))
+        .filter(normalized -> normalized.equals(label) || !ArgumentRedactor.looksSecret(label))
         .orElseThrow(() ->
             new InvalidInputException(
                 "--label", "got '%s'. %s".formatted(label, Labels.FORMAT_ADVICE)));
   }
 
   /** Prints a backup's result. The receipt's key omits {@code prefix}, the SNAPSHOT_PREFIX. */
-  public void print(CommandContext context, Receipt receipt, String prefix) {
+  public void printReceipt(CommandContext context, Receipt receipt, String prefix) {
     Receipt.StoredObject object = receipt.object();
     String url = "s3://%s/%s".formatted(object.bucket(), prefix + object.key());
-    context.printData(
+    context.printRaw(
         json
             ? receipt.toJson().strip()
             : "%s %s, %s"
-                .formatted(receipt.status().label(), url, Amounts.size(object.sizeBytes())));
+                .formatted(receipt.status().label(), url, Amounts.formatSize(object.sizeBytes())));
   }
 
   boolean hasJsonOption() {

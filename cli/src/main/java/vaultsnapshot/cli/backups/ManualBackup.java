@@ -9,10 +9,10 @@ import software.amazon.awssdk.services.s3.S3Client;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.Deadlines;
 import vaultsnapshot.cli.context.ProgressLine;
-import vaultsnapshot.cli.selection.CatalogConnection;
+import vaultsnapshot.cli.selection.BucketConnection;
 import vaultsnapshot.core.backup.Backup;
 import vaultsnapshot.core.backup.BackupException;
-import vaultsnapshot.core.backup.RunDependencies;
+import vaultsnapshot.core.backup.BackupServices;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.config.Environment;
@@ -37,7 +37,7 @@ public final class ManualBackup {
 
   private ManualBackup() {}
 
-  public static Receipt take(CommandContext context, String label, LogMode output)
+  public static Receipt take(CommandContext context, String label, LogMode logMode)
       throws InvalidInputException, BackupException, InterruptedException {
     Environment environment = context.environmentWithToken();
     Settings settings = Settings.readForCli(environment);
@@ -50,22 +50,22 @@ public final class ManualBackup {
               "which stores the snapshot in the bucket of that cluster's CloudFormation stack.");
     }
     environment.problems().throwIfAny("Configuration error");
-    boolean isQuiet = output == LogMode.NOTHING;
+    boolean isQuiet = logMode == LogMode.NOTHING;
     Instant deadline = Deadlines.forTransfer();
-    try (S3Client s3 = CatalogConnection.createS3Client(context, settings.storage());
+    try (S3Client s3 = BucketConnection.createS3Client(context, settings.storage());
         ProgressLine progress = new ProgressLine(context)) {
       if (context.isInteractive() && !isQuiet) {
-        context.inform("Taking a snapshot of " + settings.storage().cluster() + ".");
+        context.printStderr("Taking a snapshot of " + settings.storage().cluster() + ".");
       }
       PrintStream log =
           isQuiet ? new PrintStream(OutputStream.nullOutputStream()) : progress.logStream();
-      RunDependencies dependencies =
-          new RunDependencies(
+      BackupServices dependencies =
+          new BackupServices(
               settings,
               new SecretSource.FromEnvironment(secret),
               new SnapshotCatalog(new Bucket(s3, settings.storage(), deadline)),
-              PartBuffers.forHeap(),
-              output == LogMode.JSON_LOG
+              PartBuffers.sizedForHeap(),
+              logMode == LogMode.JSON_LOG
                   ? Log.to(log, context.clock())
                   : Log.toTerminal(log, context.clock()),
               progress,
@@ -76,7 +76,7 @@ public final class ManualBackup {
           new BackupRequest(
               BackupRequest.Action.BACKUP,
               context.clock().instant(),
-              /* oldEventTime= */ Optional.empty(),
+              /* staleEventTime= */ Optional.empty(),
               Optional.of(label),
               UUID.randomUUID().toString());
       return new Backup(dependencies)

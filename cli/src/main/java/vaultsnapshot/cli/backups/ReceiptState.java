@@ -18,10 +18,10 @@ enum ReceiptState {
   static ReceiptState read(SnapshotCatalog catalog, SnapshotName name)
       throws BucketException, InterruptedException {
     String tag =
-        catalog.bucket().readTags(name.receiptKey()).getOrDefault(RetentionTier.TAG_KEY, "");
-    if (RetentionTier.isExpiryTagValue(tag)) {
+        catalog.bucket().readTags(name.receiptKey()).getOrDefault(RetentionTier.EXPIRY_TAG, "");
+    if (RetentionTier.isTierTagValue(tag)) {
       return TAGGED_TO_EXPIRE;
     }
-    return catalog.isListed(name.receiptKey()) ? UNTAGGED : GONE;
+    return catalog.isStillListed(name.receiptKey()) ? UNTAGGED : GONE;
   }
 }

@@ -40,13 +40,13 @@ public final class SnapshotCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InvalidInputException, BackupException, InterruptedException {
-    formerOptions.requireNoSecretFile();
-    ManualBackup.LogMode output =
+    formerOptions.rejectSecretFile();
+    ManualBackup.LogMode logMode =
         options.hasJsonOption() && !context.isInteractive()
             ? ManualBackup.LogMode.JSON_LOG
             : ManualBackup.LogMode.WARNINGS;
-    Receipt receipt = ManualBackup.take(context, options.label(), output);
-    options.print(context, receipt, StorageSettings.read(context.environment()).fullKey(""));
+    Receipt receipt = ManualBackup.take(context, options.requireLabel(), logMode);
+    options.printReceipt(context, receipt, StorageSettings.read(context.environment()).fullKey(""));
     return ExitCode.SUCCESS;
   }
 }

@@ -8,24 +8,24 @@ import java.util.function.Predicate;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.Deadlines;
 import vaultsnapshot.cli.context.ProgressLine;
-import vaultsnapshot.cli.selection.CatalogConnection;
+import vaultsnapshot.cli.selection.BucketConnection;
 import vaultsnapshot.cli.selection.SnapshotInBucket;
 import vaultsnapshot.cli.selection.SnapshotSelector;
-import vaultsnapshot.core.archive.Cores;
+import vaultsnapshot.core.archive.Threading;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.ObjectMetadata;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotExpiry;
 import vaultsnapshot.core.catalog.SnapshotListing;
 import vaultsnapshot.core.catalog.SnapshotName;
-import vaultsnapshot.core.catalog.SnapshotResult;
 import vaultsnapshot.core.catalog.StoredSnapshotCheck;
+import vaultsnapshot.core.catalog.VerificationResult;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.listing.MetadataReader;
 
 /** Verifies the snapshots that this program stored, against their receipts and S3's checksums. */
@@ -35,60 +35,59 @@ final class StoredSnapshotVerifier {
 
   private static final String VANISHED_MESSAGE =
       "The snapshot was deleted while this command ran, although it wasn't due to expire. To undelete it, follow "
-          + SnapshotInBucket.UNDELETE_MANUAL_SECTION;
+          + SnapshotInBucket.UNDELETE_DOCS_LINK;
 
   private final CommandContext context;
-  private final CatalogConnection connection;
+  private final BucketConnection connection;
   private final VerifyOutput output;
-  private final Task<SnapshotListing> listing;
-  private final Task<Optional<RetentionDays>> retentionDays;
+  private final IoSupplier<SnapshotListing> listing;
+  private final IoSupplier<Optional<RetentionDays>> retentionDays;
 
-  StoredSnapshotVerifier(
-      CommandContext context, CatalogConnection connection, VerifyOutput output) {
+  StoredSnapshotVerifier(CommandContext context, BucketConnection connection, VerifyOutput output) {
     this.context = context;
     this.connection = connection;
     this.output = output;
-    this.listing = Task.memoize(() -> connection.catalog().readListing());
+    this.listing = IoSupplier.memoize(() -> connection.catalog().readListing());
     this.retentionDays =
-        Task.memoize(() ->
-            Task.runOrEmptyOnPermanentFailure(() ->
-                    new MetadataReader(connection.catalog()).readNewestRetentionDays(listing.run()))
+        IoSupplier.memoize(() ->
+            IoSupplier.emptyOnPermanentFailure(() ->
+                    new MetadataReader(connection.catalog()).readNewestRetentionDays(listing.get()))
                 .flatMap(found -> found));
   }
 
   /** Verifies the snapshot that an argument selects. Fails if it can't be read. */
   void verifyOne(String argument) throws IOException, InterruptedException {
     SnapshotName name = SnapshotSelector.resolveName(context, connection, argument);
-    Optional<Instant> cutoff = SnapshotSelector.parseCutoff(argument);
+    Optional<Instant> cutoff = SnapshotSelector.parseAsOfTime(argument);
     if (cutoff.isPresent()) {
       // A deleted snapshot between this one and the typed time would have been selected instead.
       reportDeleted(other ->
-          !other.scheduledAt().isBefore(name.scheduledAt())
-              && !other.scheduledAt().isAfter(cutoff.get())
+          !other.timestamp().isBefore(name.timestamp())
+              && !other.timestamp().isAfter(cutoff.get())
               && !other.isPreRestoreBackup());
     }
-    Optional<BucketObject> objectVersion = connection.catalog().findWithChecksum(name);
-    if (objectVersion.isEmpty()) {
+    Optional<BucketObject> object = connection.catalog().headWithChecksum(name);
+    if (object.isEmpty()) {
       throw SnapshotInBucket.missingError(connection, name.key());
     }
-    verify(name, objectVersion.get());
+    verify(name, object.get());
   }
 
   /** Verifies all snapshots since a time. A problem with one doesn't stop the others. */
   void verifySince(Instant time) throws IOException, InterruptedException {
     List<ListedSnapshot> selected =
-        new MetadataReader(connection.catalog()).selectTakenSince(time, listing.run().snapshots());
+        new MetadataReader(connection.catalog()).selectTakenSince(time, listing.get().snapshots());
     if (selected.isEmpty()) {
       throw new ExplainedException(connection.noSnapshotMessage(context));
     }
-    reportDeleted(name -> !name.scheduledAt().isBefore(time));
-    for (ListedSnapshot listedSnapshot : selected) {
+    reportDeleted(name -> !name.timestamp().isBefore(time));
+    for (ListedSnapshot listed : selected) {
       try {
-        if (!verifyIfFound(listedSnapshot.name())) {
-          reportMissing(listedSnapshot);
+        if (!verifyIfFound(listed.name())) {
+          reportMissing(listed);
         }
       } catch (BucketException failure) {
-        reportDenialOrRethrow(listedSnapshot.name(), listedSnapshot.sizeBytes(), failure);
+        reportDenialOrRethrow(listed.name(), listed.sizeBytes(), failure);
       }
     }
   }
@@ -96,7 +95,7 @@ final class StoredSnapshotVerifier {
   /** Reports the deleted snapshots that the arguments would have selected if they still existed. */
   private void reportDeleted(Predicate<SnapshotName> selected)
       throws IOException, InterruptedException {
-    for (SnapshotName name : listing.run().orphanedReceipts()) {
+    for (SnapshotName name : listing.get().orphanedReceipts()) {
       try {
         if (selected.test(name)
             && ReceiptState.read(connection.catalog(), name) == ReceiptState.UNTAGGED) {
@@ -119,11 +118,11 @@ final class StoredSnapshotVerifier {
   /** Returns false after a 404, which can also come in the middle of a download that resumes. */
   private boolean verifyIfFound(SnapshotName name) throws IOException, InterruptedException {
     try {
-      Optional<BucketObject> objectVersion = connection.catalog().findWithChecksum(name);
-      if (objectVersion.isPresent()) {
-        verify(name, objectVersion.get());
+      Optional<BucketObject> object = connection.catalog().headWithChecksum(name);
+      if (object.isPresent()) {
+        verify(name, object.get());
       }
-      return objectVersion.isPresent();
+      return object.isPresent();
     } catch (BucketException failure) {
       if (failure.status() != 404) {
         throw failure;
@@ -132,59 +131,60 @@ final class StoredSnapshotVerifier {
     }
   }
 
-  private void reportMissing(ListedSnapshot listedSnapshot)
-      throws IOException, InterruptedException {
-    SnapshotName name = listedSnapshot.name();
-    if (connection.catalog().isListed(name)) {
+  private void reportMissing(ListedSnapshot listed) throws IOException, InterruptedException {
+    SnapshotName name = listed.name();
+    if (connection.catalog().isStillListed(name)) {
       output.addUnreadable(
-          failedResult(name, listedSnapshot.sizeBytes(), SnapshotCatalog.LISTED_BUT_404_MESSAGE));
-    } else if (hasExpired(name)) {
-      context.inform("Skipped %s, which was due to expire, and is now gone.".formatted(name.key()));
+          failedResult(name, listed.sizeBytes(), SnapshotCatalog.LISTED_BUT_404_MESSAGE));
+    } else if (wasDueToExpire(name)) {
+      context.printStderr(
+          "Skipped %s, which was due to expire, and is now gone.".formatted(name.key()));
     } else {
-      output.addUnreadable(failedResult(name, listedSnapshot.sizeBytes(), VANISHED_MESSAGE));
+      output.addUnreadable(failedResult(name, listed.sizeBytes(), VANISHED_MESSAGE));
     }
   }
 
-  private boolean hasExpired(SnapshotName name) throws IOException, InterruptedException {
+  private boolean wasDueToExpire(SnapshotName name) throws IOException, InterruptedException {
     return switch (ReceiptState.read(connection.catalog(), name)) {
       case TAGGED_TO_EXPIRE -> true;
       case UNTAGGED -> false;
-      case GONE -> readSnapshotExpiry().mayBeTaggedToExpire(name);
+      case GONE -> readSnapshotExpiry().mayHaveBeenTagged(name);
     };
   }
 
-  private void verify(SnapshotName name, BucketObject objectVersion)
+  private void verify(SnapshotName name, BucketObject object)
       throws IOException, InterruptedException {
-    SnapshotResult result;
+    VerificationResult result;
     try (ProgressLine progress = new ProgressLine(context)) {
       result =
           new StoredSnapshotCheck(
                   connection.catalog().withDeadline(Deadlines.forTransfer()),
-                  Cores.SEVERAL,
-                  progress.forStage(name.formatTime(), objectVersion.sizeBytes()))
-              .check(name, objectVersion, () -> isExpiring(name));
+                  Threading.PARALLEL,
+                  progress.forStage(name.formatTime(), object.sizeBytes()))
+              .check(name, object, () -> isTaggedToExpire(name));
     }
-    output.addChecked(result, Optional.of(ObjectMetadata.takenAt(name, objectVersion)));
+    output.addResult(result, Optional.of(ObjectMetadata.takenAt(name, object)));
   }
 
   /**
    * Returns whether a snapshot has expired and is tagged for deletion. It is false if the AWS
    * credentials may only read one object.
    */
-  private boolean isExpiring(SnapshotName name) throws IOException, InterruptedException {
-    Optional<SnapshotExpiry> expiry = Task.runOrEmptyOnPermanentFailure(this::readSnapshotExpiry);
+  private boolean isTaggedToExpire(SnapshotName name) throws IOException, InterruptedException {
+    Optional<SnapshotExpiry> expiry = IoSupplier.emptyOnPermanentFailure(this::readSnapshotExpiry);
     return expiry.isPresent()
-        && expiry.get().mayBeTaggedToExpire(name)
+        && expiry.get().mayHaveBeenTagged(name)
         && expiry.get().isTaggedToExpire(name);
   }
 
   /** Each use needs a catalog with a fresh deadline, because the downloads can take hours. */
   private SnapshotExpiry readSnapshotExpiry() throws IOException, InterruptedException {
     return new SnapshotExpiry(
-        connection.catalog(), listing.run(), retentionDays.run().orElse(RetentionDays.FOREVER));
+        connection.catalog(), listing.get(), retentionDays.get().orElse(RetentionDays.FOREVER));
   }
 
-  private static SnapshotResult failedResult(SnapshotName name, long sizeBytes, String problem) {
-    return new SnapshotResult(name.key(), sizeBytes, Optional.empty(), List.of(problem));
+  private static VerificationResult failedResult(
+      SnapshotName name, long sizeBytes, String problem) {
+    return new VerificationResult(name.key(), sizeBytes, Optional.empty(), List.of(problem));
   }
 }

@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
-import vaultsnapshot.core.catalog.SnapshotResult;
+import vaultsnapshot.core.catalog.VerificationResult;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
 
 /** The result of {@code vault-snapshot verify}. */
-record VerificationReport(List<ResultWithTime> results) {
+record VerificationReport(List<ResultRow> results) {
 
   /**
    * A snapshot's result, with that of {@code --max-age}.
@@ -20,8 +20,8 @@ record VerificationReport(List<ResultWithTime> results) {
    * @param time when the snapshot was taken; absent if that is unknown
    * @param ageProblem why the snapshot fails {@code --max-age}. It can still be restored
    */
-  public record ResultWithTime(
-      SnapshotResult result, Optional<Instant> time, Optional<String> ageProblem) {
+  public record ResultRow(
+      VerificationResult result, Optional<Instant> time, Optional<String> ageProblem) {
     public List<String> problems() {
       return Stream.concat(result.problems().stream(), ageProblem.stream()).toList();
     }
@@ -33,19 +33,19 @@ record VerificationReport(List<ResultWithTime> results) {
 
   public String toJson() {
     List<JsonObject> jsonResults = results.stream().map(VerificationReport::resultToJson).toList();
-    return RecordJson.formatResult("verified", passed(), Map.of("snapshots", jsonResults));
+    return JsonMapper.formatReport("verified", passed(), Map.of("snapshots", jsonResults));
   }
 
-  private static JsonObject resultToJson(ResultWithTime resultWithTime) {
-    SnapshotResult result = resultWithTime.result();
+  private static JsonObject resultToJson(ResultRow row) {
+    VerificationResult result = row.result();
     return Json.of(
         "key", result.key(),
-        "time", resultWithTime.time().map(Instant::toString),
+        "time", row.time().map(Instant::toString),
         "sizeBytes", result.sizeBytes(),
-        "raftIndex", result.content().map(content -> content.meta().index()),
-        "raftTerm", result.content().map(content -> content.meta().term()),
-        "entries", result.content().map(VerifiedSnapshot::entryCount),
-        "sha256", result.content().map(VerifiedSnapshot::sha256),
-        "problems", resultWithTime.problems());
+        "raftIndex", result.verified().map(content -> content.meta().index()),
+        "raftTerm", result.verified().map(content -> content.meta().term()),
+        "entries", result.verified().map(VerifiedSnapshot::entryCount),
+        "sha256", result.verified().map(VerifiedSnapshot::sha256),
+        "problems", row.problems());
   }
 }

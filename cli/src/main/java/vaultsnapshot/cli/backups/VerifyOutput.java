@@ -4,23 +4,23 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.cli.backups.VerificationReport.ResultWithTime;
+import vaultsnapshot.cli.backups.VerificationReport.ResultRow;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.cli.options.MaxAgeOption;
-import vaultsnapshot.core.catalog.SnapshotResult;
 import vaultsnapshot.core.catalog.StoredSnapshotCheck;
+import vaultsnapshot.core.catalog.VerificationResult;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Amounts;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 
 /** Prints the result of each snapshot that {@code verify} checks, newest first, and the verdict. */
 final class VerifyOutput {
   private final CommandContext context;
   private final MaxAgeOption maxAge;
   private final boolean printsJson;
-  private final List<ResultWithTime> results = new ArrayList<>();
-  private final List<SnapshotResult> badResults = new ArrayList<>();
+  private final List<ResultRow> results = new ArrayList<>();
+  private final List<VerificationResult> badResults = new ArrayList<>();
   private int unreadableCount;
   private boolean hasCheckedAge;
 
@@ -31,37 +31,37 @@ final class VerifyOutput {
   }
 
   /** Adds a snapshot's result. Add the newest first, because --max-age applies only to that. */
-  void addChecked(SnapshotResult result, Optional<Instant> time) {
+  void addResult(VerificationResult result, Optional<Instant> time) {
     Optional<String> ageProblem =
         hasCheckedAge ? Optional.empty() : maxAge.findProblem(context, time);
     hasCheckedAge = true;
     if (result.problems().isEmpty()) {
-      add(ageProblem.isPresent() ? "OLD" : "good", new ResultWithTime(result, time, ageProblem));
+      add(ageProblem.isPresent() ? "OLD" : "good", new ResultRow(result, time, ageProblem));
     } else {
       badResults.add(result);
-      add("BAD", new ResultWithTime(result, time, ageProblem));
+      add("BAD", new ResultRow(result, time, ageProblem));
     }
   }
 
   /** Adds a snapshot of which only the receipt is left. --max-age skips it. */
-  void addDeleted(SnapshotResult result) {
+  void addDeleted(VerificationResult result) {
     badResults.add(result);
-    add("BAD", new ResultWithTime(result, Optional.empty(), Optional.empty()));
+    add("BAD", new ResultRow(result, Optional.empty(), Optional.empty()));
   }
 
   /** Adds a snapshot that S3 didn't deliver, so that nothing is known about its content. */
-  void addUnreadable(SnapshotResult result) {
+  void addUnreadable(VerificationResult result) {
     unreadableCount++;
     // If this is the newest, an older one's age would suggest that backups have stopped.
     hasCheckedAge = true;
-    add("ERROR", new ResultWithTime(result, Optional.empty(), Optional.empty()));
+    add("ERROR", new ResultRow(result, Optional.empty(), Optional.empty()));
   }
 
-  private void add(String mark, ResultWithTime resultWithTime) {
-    results.add(resultWithTime);
+  private void add(String mark, ResultRow row) {
+    results.add(row);
     if (!printsJson) {
-      context.print("%-6s%s".formatted(mark, Printable.escapeLine(resultWithTime.result().key())));
-      resultWithTime.problems().forEach(problem -> context.print("      " + problem));
+      context.print("%-6s%s".formatted(mark, TerminalText.escapeLine(row.result().key())));
+      row.problems().forEach(problem -> context.print("      " + problem));
     }
   }
 
@@ -73,7 +73,7 @@ final class VerifyOutput {
     }
     VerificationReport report = new VerificationReport(results);
     if (printsJson) {
-      context.printData(report.toJson().strip());
+      context.printRaw(report.toJson().strip());
     } else {
       printVerdict(report);
     }
@@ -85,30 +85,29 @@ final class VerifyOutput {
 
   /** Prints to standard error: scripts expect only the snapshots' results on standard output. */
   private void printVerdict(VerificationReport report) {
-    String snapshotCountText = Amounts.count(results.size(), "snapshot");
+    String total = Amounts.pluralize(results.size(), "snapshot");
     if (unreadableCount > 0) {
       context.printError(
           "Incomplete: %d of %s couldn't be checked. Fix the cause under each ERROR, and verify again."
-              .formatted(unreadableCount, snapshotCountText));
+              .formatted(unreadableCount, total));
     }
     if (!badResults.isEmpty()) {
       context.printError(
-          "Failed: %d of %s. %s"
-              .formatted(badResults.size(), snapshotCountText, badSnapshotAdvice()));
+          "Failed: %d of %s. %s".formatted(badResults.size(), total, badSnapshotAdvice()));
     } else if (report.passed()) {
-      context.inform("Passed: %s, complete and undamaged.".formatted(snapshotCountText));
+      context.printStderr("Passed: %s, complete and undamaged.".formatted(total));
     } else if (unreadableCount == 0) {
       context.printError(
           "Failed: %s complete and undamaged, but not recent enough for --max-age."
-              .formatted(snapshotCountText));
+              .formatted(total));
     }
   }
 
   private String badSnapshotAdvice() {
-    if (context.historyOption().address().isPresent()) {
+    if (context.historyOption().location().isPresent()) {
       return "Don't restore a snapshot that is marked BAD.";
     }
-    return badResults.stream().allMatch(StoredSnapshotCheck::isOnlyUnderOtherKey)
+    return badResults.stream().allMatch(StoredSnapshotCheck::isIntactButMoved)
         ? "Before you restore a snapshot that was moved, check that its old prefix belongs to the right cluster."
         : "Don't restore a snapshot that is marked BAD, unless it is only archived, or only its receipt (.json metadata file) is missing or unreadable.";
   }

@@ -3,7 +3,7 @@ package vaultsnapshot.cli.cluster;
 import java.util.List;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.advice.CommandRenderer;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.cluster.NamespaceWithSeal;
 import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.RateLimits;
@@ -18,8 +18,7 @@ public final class RestoreStageTexts {
   public static final String NO_DEADLOCK_GUARD_WARNING =
       "Warning: The CLI couldn't observe autopilot, so it can't time the restore to avoid a rare deadlock in Vault. The restore continues, so don't interrupt it. For the causes, and if Vault hangs, see docs/outage/restore-hangs.md";
 
-  private static final String END_PAUSE_COMMAND =
-      CommandRenderer.withoutInheritedSettings().inline("end-pause");
+  private static final String END_PAUSE_COMMAND = CommandRenderer.standalone().inline("end-pause");
 
   public static final String END_PAUSE_DENIED_WARNING =
       "Your token isn't allowed to end the pause, so clients may still get HTTP 429. Leave this command running, because it retries for up to 5 minutes. Now ask an administrator to run: "
@@ -63,17 +62,17 @@ public final class RestoreStageTexts {
   }
 
   /** Says whether a pause is still blocking clients, and if so, how to unblock them. */
-  public static String describePauseState(PauseState state, String vaultCliName) {
+  public static String describePauseState(PauseState state, String binary) {
     if (!state.quotasNotReverted().isEmpty()) {
-      return stuckPauseAdvice(state.quotasNotReverted(), vaultCliName);
+      return stuckPauseAdvice(state.quotasNotReverted(), binary);
     }
     if (!state.quotasLeftUnlimited().isEmpty()) {
       return "The pause of client requests has ended. However, the CLI couldn't find the original rates of the quotas that it had lowered to block clients. These quotas are now unlimited, so set their rates again:"
           + state.quotasLeftUnlimited().stream()
-              .map(path -> "\n  " + Printable.shellWord(path))
+              .map(path -> "\n  " + TerminalText.shellQuote(path))
               .collect(Collectors.joining());
     }
-    return switch (state.clients()) {
+    return switch (state.status()) {
       case NOT_PAUSED -> "Client requests were not paused.";
       case PAUSE_ENDED -> "The pause of client requests has ended.";
       case MAY_BE_PAUSED ->
@@ -83,19 +82,18 @@ public final class RestoreStageTexts {
   }
 
   /** Suggests no change to the quota configuration, because {@code end-pause} still needs it. */
-  private static String stuckPauseAdvice(List<String> paths, String vaultCliName) {
+  private static String stuckPauseAdvice(List<String> paths, String binary) {
     String advice =
         "The pause hasn't fully ended, so clients may still get HTTP 429. The CLI couldn't reset %s. Don't edit %s, which may still hold your original settings. With an administrator's token, run: %s"
             .formatted(
-                Printable.escapeLine(String.join(", ", paths)),
+                TerminalText.escapeLine(String.join(", ", paths)),
                 RateLimits.CONFIG_PATH,
                 END_PAUSE_COMMAND);
     String deleteCommands =
         paths.stream()
             .filter(path -> !path.equals(RateLimits.CONFIG_PATH))
-            .map(Printable::shellWord)
-            .map(path ->
-                "\n  %s read %s\n  %s delete %s".formatted(vaultCliName, path, vaultCliName, path))
+            .map(TerminalText::shellQuote)
+            .map(path -> "\n  %s read %s\n  %s delete %s".formatted(binary, path, binary, path))
             .collect(Collectors.joining());
     return deleteCommands.isEmpty()
         ? advice
@@ -104,18 +102,18 @@ public final class RestoreStageTexts {
             + deleteCommands;
   }
 
-  public static String selfSealedNamespacesWarning(NamespaceWithSeal namespace) {
+  public static String namespaceSealWarning(NamespaceWithSeal namespace) {
     String parent = namespace.parentPath();
-    String option = parent.isEmpty() ? "" : "-namespace=" + Printable.shellWord(parent) + " ";
-    String arguments = option + Printable.shellWord(namespace.name());
+    String option = parent.isEmpty() ? "" : "-namespace=" + TerminalText.shellQuote(parent) + " ";
+    String arguments = option + TerminalText.shellQuote(namespace.name());
     return """
     After the data is written, %s will be unavailable until you seal the parent namespace %s and unseal it with its own keys:
       bao namespace seal %s
       bao namespace unseal %s\
     """
         .formatted(
-            Printable.escapeLine(String.join(", ", namespace.descendantPaths())),
-            Printable.escapeLine(namespace.path()),
+            TerminalText.escapeLine(String.join(", ", namespace.descendantPaths())),
+            TerminalText.escapeLine(namespace.path()),
             arguments,
             arguments);
   }

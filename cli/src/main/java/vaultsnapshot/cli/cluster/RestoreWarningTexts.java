@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.terminal.ListLimit;
 import vaultsnapshot.core.text.Amounts;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.restore.check.TargetWarning;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
@@ -25,12 +25,12 @@ public final class RestoreWarningTexts {
   /** Describes the risk in one line, without advice, for the plan and the result. */
   public static String describeRisk(TargetWarning warning) {
     return switch (warning) {
-      case TargetWarning.NewerSnapshot(ServerVersion snapshot, ServerVersion server) ->
-          Printable.escapeLine(
+      case TargetWarning.Downgrade(ServerVersion snapshot, ServerVersion server) ->
+          TerminalText.escapeLine(
               "The snapshot contains data written by %s, but this cluster runs the older %s. An older version can misread or corrupt newer data."
                   .formatted(snapshot, server));
       case TargetWarning.MixedVersions(List<ServerVersion> versions) ->
-          Printable.escapeLine(
+          TerminalText.escapeLine(
               "The nodes run different versions %s, so a restart can make an upgraded node active. After it has migrated the data, a rollback needs a snapshot."
                   .formatted(
                       versions.stream()
@@ -44,53 +44,53 @@ public final class RestoreWarningTexts {
       case TargetWarning.LargeMountTable(int bytes, Optional<Long> limit) ->
           "The snapshot's mount table (%,d bytes) may be too large for this cluster, because Vault limits a storage entry to %s. After the restore, the cluster could fail to start, or refuse new mounts."
               .formatted(bytes, limit.map("%,d bytes"::formatted).orElse("1 MiB by default"));
-      case TargetWarning.OldKeyVersion(String keyId, String _) ->
+      case TargetWarning.OldSealKey(String keyId, String _) ->
           "This snapshot needs an old version of the seal's key (%s). If that version is disabled, the cluster will stay sealed after its next restart."
-              .formatted(Printable.escapeLine(keyId));
+              .formatted(TerminalText.escapeLine(keyId));
       case TargetWarning.SlowUpload(long bytes, Duration time, Optional<Duration> timeout) ->
           "The upload may time out: sending the snapshot (%s) from this machine takes about %d s, and the listener's http_read_timeout is %s. After a timeout, the cluster keeps its current data."
               .formatted(
-                  Amounts.size(bytes),
+                  Amounts.formatSize(bytes),
                   time.plusMillis(500).toSeconds(),
                   timeout.map(limit -> limit.toSeconds() + " s").orElse("30 s by default"));
       case TargetWarning.UnmeasuredUpload(long bytes) ->
           "The upload speed to the cluster couldn't be measured. Sending the snapshot (%s) fails if it takes longer than the listener's http_read_timeout, which is 30 s by default."
-              .formatted(Amounts.size(bytes));
+              .formatted(Amounts.formatSize(bytes));
       case TargetWarning.RecoveryKeysDiffer _ ->
           "If the recovery keys were replaced after this snapshot, the restore makes the retired ones valid again, and the current ones stop working.";
       case TargetWarning.LostAuditDevices(List<String> devices) ->
           "These audit devices aren't in the snapshot, so they stop logging until you enable them again: "
               + String.join(", ", devices);
-      case TargetWarning.TargetHadSourceKeyring _ ->
+      case TargetWarning.SharedKeyring _ ->
           "Until this restore, this cluster had the source's encryption keys. Its disks and its earlier snapshots can still reveal them.";
       case TargetWarning.SharedSealKey _ ->
           "This cluster and the source have the same seal key, so whoever controls the copy can decrypt and forge the source's snapshots.";
-      case TargetWarning.SharedToken _ ->
+      case TargetWarning.SharedRootToken _ ->
           "Your token is also a root token of the source cluster, and whoever controls the copy can read it. Revoke it in both clusters.";
       case TargetWarning.NoRootToken _ ->
           "The copy has no root token, because this cluster has none of its own.";
       case TargetWarning.NonVotersDiffer(List<String> nodeIds) ->
           "The snapshot and this cluster have different non-voters, so these nodes may gain or lose voter status: %s. After the restore, check 'bao operator raft list-peers', and fix their status with 'demote' or 'promote'."
-              .formatted(Printable.escapeLine(String.join(", ", nodeIds)));
+              .formatted(TerminalText.escapeLine(String.join(", ", nodeIds)));
     };
   }
 
   /** Returns the rows that list what won't work as it did in the source cluster. */
   public static String formatRewriteReport(RewriteReport report, ListLimit listLimit) {
     return row("Security", report.widenedAccess(), listLimit)
-        + row("Skipped", report.leftOut(), listLimit)
+        + row("Skipped", report.skipped(), listLimit)
         + row("To do", report.manualSteps(), listLimit);
   }
 
   private static String untestedVersionWarning(String subject, ServerVersion version) {
-    return Printable.escapeLine(
+    return TerminalText.escapeLine(
         "%s %s, but this release of the CLI was tested only up to %s. Newer servers may use a different storage format."
             .formatted(subject, version, TestedVersions.newestFor(version)));
   }
 
   private static String advice(TargetWarning warning) {
     return switch (warning) {
-      case TargetWarning.NewerSnapshot _ ->
+      case TargetWarning.Downgrade _ ->
           "Upgrade the cluster first. To roll back an upgrade, use a snapshot taken before that upgrade.";
       case TargetWarning.MixedVersions _ ->
           "First put all nodes on the version that you want to keep. To roll back, see docs/outage/upgrade-failed.md";
@@ -99,9 +99,9 @@ public final class RestoreWarningTexts {
       case TargetWarning.LargeMountTable table ->
           "Before you confirm, set max_entry_size = %d in the storage block of each node, and restart the nodes."
               .formatted(2L * table.bytes());
-      case TargetWarning.OldKeyVersion oldKeyVersion ->
+      case TargetWarning.OldSealKey oldSealKey ->
           "Make sure that this key version is enabled before you confirm. The CLI's attempt to decrypt with it failed: "
-              + Printable.escapeLine(oldKeyVersion.reason());
+              + TerminalText.escapeLine(oldSealKey.reason());
       case TargetWarning.SlowUpload _ ->
           "Run this command on a host near the cluster, or increase http_read_timeout and restart the nodes. The timeout doesn't apply if your proxy buffers uploads.";
       case TargetWarning.UnmeasuredUpload _ ->
@@ -110,11 +110,11 @@ public final class RestoreWarningTexts {
           "To keep the current ones, let the CLI use the seal's key: see docs/recover/keys.md#recovery-keys-after-a-restore";
       case TargetWarning.LostAuditDevices _ ->
           "Before you confirm, note their options, which 'audit list -detailed' shows.";
-      case TargetWarning.TargetHadSourceKeyring _ ->
+      case TargetWarning.SharedKeyring _ ->
           "If it is a copy from a release before 0.10, follow the first steps in docs/operate/upgrade-steps.md#upgrading-to-010";
       case TargetWarning.SharedSealKey _ ->
           "To prevent this, initialize the copy with a seal key of its own.";
-      case TargetWarning.SharedToken _ ->
+      case TargetWarning.SharedRootToken _ ->
           "To leave it out of the copy, run this command with a new token from 'token create -orphan'.";
       case TargetWarning.NoRootToken _ ->
           "Make sure that you can use one of the snapshot's auth methods, or generate a root token (docs/outage/root-token-lost.md).";

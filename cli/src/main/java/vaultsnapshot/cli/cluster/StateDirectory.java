@@ -12,7 +12,7 @@ import vaultsnapshot.account.HomeDirectory;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.restore.DiskSync;
 
 /** Chooses and creates the directory for the files that the CLI keeps between runs. */
@@ -24,7 +24,7 @@ public final class StateDirectory {
 
   /** Stores a backup in a state directory, which may not exist yet, and returns the file. */
   @FunctionalInterface
-  public interface Backup {
+  public interface BackupWriter {
     Path storeIn(Path directory) throws IOException, InterruptedException;
   }
 
@@ -58,7 +58,7 @@ public final class StateDirectory {
   }
 
   /** Stores a backup in the first candidate that can take it. Root's own home can be full. */
-  public static Path store(CommandContext context, Backup backup)
+  public static Path storeInFirstUsable(CommandContext context, BackupWriter backup)
       throws IOException, InterruptedException {
     List<Path> directories = candidates(context);
     for (int index = 0; true; index++) {
@@ -66,7 +66,7 @@ public final class StateDirectory {
       try {
         return backup.storeIn(directory);
       } catch (IOException failure) {
-        if (!isWriteFailure(failure) || Thread.currentThread().isInterrupted()) {
+        if (!isDiskFailure(failure) || Thread.currentThread().isInterrupted()) {
           throw failure;
         }
         if (index == directories.size() - 1) {
@@ -77,17 +77,17 @@ public final class StateDirectory {
   }
 
   public static String describeFailure(IOException failure, Path directory) {
-    if (!isWriteFailure(failure)) {
+    if (!isDiskFailure(failure)) {
       return Failures.messageAsSentence(failure);
     }
     String detail =
         failure instanceof FileSystemException ? "" : Failures.messageAsSentence(failure) + " ";
     return "Couldn't write to %s. %sTo use another directory, set XDG_STATE_HOME."
-        .formatted(Printable.shellWord(directory.toString()), detail);
+        .formatted(TerminalText.shellQuote(directory.toString()), detail);
   }
 
   /** Server and network errors are ExplainedExceptions, so any other comes from the disk. */
-  private static boolean isWriteFailure(IOException failure) {
+  private static boolean isDiskFailure(IOException failure) {
     return !(failure instanceof ExplainedException);
   }
 

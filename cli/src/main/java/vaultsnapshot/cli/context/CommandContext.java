@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import vaultsnapshot.account.AwsProfileChoice;
+import vaultsnapshot.account.AwsSessions;
+import vaultsnapshot.cli.terminal.ArgumentRedactor;
 import vaultsnapshot.cli.terminal.HiddenInput;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Line;
@@ -23,20 +24,20 @@ import vaultsnapshot.cli.terminal.OutputMode;
 import vaultsnapshot.cli.terminal.OutputState;
 import vaultsnapshot.cli.terminal.RedirectedOutput;
 import vaultsnapshot.cli.terminal.SafeOutput;
-import vaultsnapshot.cli.terminal.SecretsInArguments;
 import vaultsnapshot.cli.terminal.StandardInput;
 import vaultsnapshot.cli.terminal.StatusLine;
 import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.snapshot.seal.KeyLine;
-import vaultsnapshot.recovery.snapshot.seal.SealAccess;
+import vaultsnapshot.recovery.snapshot.seal.SealCredentials;
 import vaultsnapshot.vault.VaultVariables;
 
 /**
  * What a command gets from its process: environment variables, streams, clock and shared options.
- * It also prints and prompts. The {@code with} methods return copies that share the mutable parts.
+ * It also prints and prompts. The {@code withLayouts} methods return copies that share the mutable
+ * parts.
  *
  * @param isInteractive whether a user can answer questions and watch the progress
  * @param workingDirectory the absolute path in which a restore or a pause saves its backup
@@ -48,12 +49,12 @@ public record CommandContext(
     PrintStream err,
     boolean isInteractive,
     InstantSource clock,
-    ClusterChoice clusterChoice,
+    StackSelection stackSelection,
     HistoryOption historyOption,
     HistoryCache historyCache,
-    Layout.Streams layouts,
-    LoginToken loginToken,
-    AwsProfileChoice aws,
+    Layout.StreamLayouts layouts,
+    TokenFinder tokenFinder,
+    AwsSessions aws,
     StatusLine statusLine,
     OutputState outputState,
     Path workingDirectory) {
@@ -70,7 +71,7 @@ public record CommandContext(
       PrintStream err,
       boolean isInteractive,
       InstantSource clock) {
-    this(variables, in, out, err, isInteractive, clock, new ClusterChoice(Optional.empty()));
+    this(variables, in, out, err, isInteractive, clock, new StackSelection(Optional.empty()));
   }
 
   /** Creates a context that prints plain text, without colours or line wrapping. */
@@ -81,7 +82,7 @@ public record CommandContext(
       PrintStream err,
       boolean isInteractive,
       InstantSource clock,
-      ClusterChoice clusterChoice) {
+      StackSelection stackSelection) {
     this(
         variables,
         in,
@@ -89,12 +90,12 @@ public record CommandContext(
         err,
         isInteractive,
         clock,
-        clusterChoice,
+        stackSelection,
         new HistoryOption(),
         new HistoryCache(),
-        Layout.Streams.PLAIN,
-        new LoginToken(variables),
-        new AwsProfileChoice(variables),
+        Layout.StreamLayouts.PLAIN,
+        new TokenFinder(variables),
+        new AwsSessions(variables),
         new StatusLine(err),
         new OutputState(),
         Path.of("").toAbsolutePath());
@@ -118,7 +119,7 @@ public record CommandContext(
 
   /** Prints a plan, and discards the pending lines about snapshots, which its header repeats. */
   public void printPlan(List<Line> lines) {
-    outputState.drainSnapshotLines();
+    outputState.drainHeaderLines();
     printLines(lines);
   }
 
@@ -129,20 +130,20 @@ public record CommandContext(
   }
 
   /** Prints to standard output without wrapping or colours: JSON, secrets, tables, saved lines. */
-  public void printData(String text) {
+  public void printRaw(String text) {
     flushPendingLines();
     out.println(text);
   }
 
   /** Prints a line about progress or a problem, to standard error. */
-  public void inform(String line) {
+  public void printStderr(String line) {
     flushPendingLines();
     layouts.err().println(err, line, Layout.Colour.NONE);
   }
 
   /** Prints a line to standard error, unless the output mode puts this kind of text elsewhere. */
-  public void inform(TextKind kind, String line) {
-    printByKind(kind, line, this::inform);
+  public void printStderr(TextKind kind, String line) {
+    printByKind(kind, line, this::printStderr);
   }
 
   /**
@@ -150,8 +151,8 @@ public record CommandContext(
    *
    * @param typedArguments the command-line arguments, which a header doesn't repeat
    */
-  public void compactIfOnTerminal(List<String> typedArguments) {
-    if (isInteractive && layouts.shareDestination() && !layouts.out().isPlain()) {
+  public void shortenOnTerminal(List<String> typedArguments) {
+    if (isInteractive && layouts.areMerged() && !layouts.out().isPlain()) {
       outputState.makeCompact(typedArguments);
     }
   }
@@ -162,22 +163,22 @@ public record CommandContext(
 
   private void printByKind(TextKind kind, String line, Consumer<String> printToScreen) {
     switch (outputMode().placeOf(kind)) {
-      case SCREEN -> printToScreen.accept(line);
+      case INLINE -> printToScreen.accept(line);
       case STATUS_LINE -> showStatus(line);
       case HEADER -> {
-        outputState.addSnapshotLine(line);
+        outputState.addHeaderLine(line);
         showStatus(line);
       }
       case DETAILS -> {
         outputState.addDetail(line);
         showStatus(line);
       }
-      case REVERT_FILE -> {}
+      case OMITTED -> {}
     }
   }
 
   private void showStatus(String line) {
-    statusLine.show(layouts.err().window().cutToRow(Printable.escapeLine(line)));
+    statusLine.show(layouts.err().terminal().truncate(TerminalText.escapeLine(line)));
   }
 
   /**
@@ -187,16 +188,16 @@ public record CommandContext(
   private void flushPendingLines() {
     statusLine.erase();
     outputState
-        .drainSnapshotLines()
+        .drainHeaderLines()
         .forEach(line -> layouts.err().println(err, line, Layout.Colour.NONE));
   }
 
   /** Reports which of many steps is running. On a terminal, each line replaces the previous one. */
-  public void showStep(String line) {
+  public void showProgress(String line) {
     if (isInteractive) {
       showStatus(line);
     } else {
-      inform(line);
+      printStderr(line);
     }
   }
 
@@ -207,14 +208,14 @@ public record CommandContext(
   }
 
   /** Prints a note unless the command already has, as when it selects two snapshots. */
-  public void informOnce(String line) {
-    if (outputState.recordWarningIfNew(line)) {
-      inform(line);
+  public void printStderrOnce(String line) {
+    if (outputState.markPrintedIfNew(line)) {
+      printStderr(line);
     }
   }
 
   public void warnOnce(String line) {
-    if (outputState.recordWarningIfNew(line)) {
+    if (outputState.markPrintedIfNew(line)) {
       warn(line);
     }
   }
@@ -238,10 +239,10 @@ public record CommandContext(
   public String askForLine(String question, String expectedAnswer)
       throws IOException, InterruptedException {
     flushPendingLines();
-    HiddenInput.discardUnread();
+    HiddenInput.discardTypeAhead();
     out.print(layouts.out().wrap(question));
     out.flush();
-    RedirectedOutput.repeatQuestionIfRedirected(out);
+    RedirectedOutput.repeatPromptIfRedirected(out);
     byte[] answer = StandardInput.readLine(in, expectedAnswer);
     // Skip lines that contain keys, because a script may have piped more unseal keys than the last
     // key prompt needed.
@@ -263,7 +264,7 @@ public record CommandContext(
   }
 
   /** If standard input has ended, the error suggests {@code --yes}. */
-  public boolean askYesOrNoWithYesHint(String question) throws IOException, InterruptedException {
+  public boolean askOrSuggestYesOption(String question) throws IOException, InterruptedException {
     return askYesOrNo(question, "yes or no. To confirm without a prompt, add --yes");
   }
 
@@ -275,7 +276,7 @@ public record CommandContext(
       InputStream in,
       PrintStream out,
       PrintStream err,
-      Layout.Streams layouts,
+      Layout.StreamLayouts layouts,
       Path workingDirectory) {
     return new CommandContext(
         variables,
@@ -284,11 +285,11 @@ public record CommandContext(
         err,
         isInteractive,
         clock,
-        clusterChoice,
+        stackSelection,
         historyOption,
         historyCache,
         layouts,
-        loginToken,
+        tokenFinder,
         aws,
         statusLine,
         outputState,
@@ -301,26 +302,26 @@ public record CommandContext(
 
   /** Leaves standard output free for a JSON document. */
   public CommandContext withTextOnStandardError() {
-    Layout.Streams errLayouts =
-        new Layout.Streams(layouts.err(), layouts.err(), /* shareDestination= */ true);
+    Layout.StreamLayouts errLayouts =
+        new Layout.StreamLayouts(layouts.err(), layouts.err(), /* areMerged= */ true);
     return copy(in, err, err, errLayouts, workingDirectory);
   }
 
   /** Returns the CLI's name, or its path from the launcher script if it isn't on the PATH. */
   public static String programName() {
-    return Printable.shellWord(System.getProperty("vaultsnapshot.program", "vault-snapshot"));
+    return TerminalText.shellQuote(System.getProperty("vaultsnapshot.program", "vault-snapshot"));
   }
 
   public CommandContext withOutput(PrintStream output) {
     return copy(in, output, err, layouts, workingDirectory);
   }
 
-  public CommandContext with(Layout.Streams newLayouts) {
+  public CommandContext withLayouts(Layout.StreamLayouts newLayouts) {
     return copy(in, out, err, newLayouts, workingDirectory);
   }
 
   /** On standard error, redacts these secrets, and any in variables that become part of paths. */
-  public CommandContext withRedaction(SecretsInArguments secrets) {
+  public CommandContext withRedaction(ArgumentRedactor secrets) {
     List<String> values =
         VARIABLES_PRINTED_IN_PATHS.stream().map(name -> variables.getOrDefault(name, "")).toList();
     PrintStream redactedErr = new SafeOutput(err, secrets.withSecretsIn(values));
@@ -334,12 +335,12 @@ public record CommandContext(
 
   /** Returns the options that select the same bucket in a command, each with a leading space. */
   public String bucketOptionsToSuggest() {
-    return clusterChoice.optionToSuggest().map(" --cluster "::concat).orElse("")
+    return stackSelection.optionToSuggest().map(" --cluster "::concat).orElse("")
         + aws.optionsToSuggest();
   }
 
-  public SealAccess sealAccess() {
-    return new SealAccess(environment().variables(), aws, clusterChoice::stackProfile);
+  public SealCredentials sealCredentials() {
+    return new SealCredentials(environment().variables(), aws, stackSelection::stackProfile);
   }
 
   /** Returns the Vault namespace from the environment. It is empty for the root namespace. */
@@ -352,7 +353,7 @@ public record CommandContext(
    * selects. Each call starts with an empty list of configuration problems.
    */
   public Environment environment() {
-    return VaultVariables.withBaoVariables(clusterChoice.variablesForWriting(variables));
+    return VaultVariables.withBaoVariables(stackSelection.withClusterOption(variables));
   }
 
   /** Adds the token that {@code vault login} last stored, unless VAULT_TOKEN is set. */
@@ -361,9 +362,9 @@ public record CommandContext(
     if (environment.text("VAULT_TOKEN").isPresent()) {
       return environment;
     }
-    Map<String, String> variablesWithToken = new HashMap<>(environment.variables());
-    variablesWithToken.put("VAULT_TOKEN", loginToken.find());
-    return new Environment(variablesWithToken, environment.problems());
+    Map<String, String> merged = new HashMap<>(environment.variables());
+    merged.put("VAULT_TOKEN", tokenFinder.find());
+    return new Environment(merged, environment.problems());
   }
 
   /**
@@ -383,11 +384,10 @@ public record CommandContext(
    */
   public String shortPath(Path path) {
     Path home = resolveFile("~/");
-    boolean isSwitchedUser =
-        variables.containsKey("SUDO_USER") || variables.containsKey("DOAS_USER");
-    return !isSwitchedUser && home.getNameCount() > 0 && path.startsWith(home)
-        ? "~/" + Printable.shellWord(home.relativize(path).toString())
-        : Printable.shellWord(path.toString());
+    boolean isOtherUser = variables.containsKey("SUDO_USER") || variables.containsKey("DOAS_USER");
+    return !isOtherUser && home.getNameCount() > 0 && path.startsWith(home)
+        ? "~/" + TerminalText.shellQuote(home.relativize(path).toString())
+        : TerminalText.shellQuote(path.toString());
   }
 
   public ZoneId zone() {

@@ -5,7 +5,7 @@ import java.time.Instant;
 
 /** The timeouts that keep a command from hanging. They are longer than any command needs. */
 public final class Deadlines {
-  private static final Duration LOOKUP_TIMEOUT = Duration.ofMinutes(15);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(15);
   private static final Duration TRANSFER_TIMEOUT = Duration.ofHours(12);
 
   /** The time after a transfer's deadline for aborting the upload and revoking the Vault token. */
@@ -13,8 +13,8 @@ public final class Deadlines {
 
   private Deadlines() {}
 
-  public static Instant forLookup() {
-    return Instant.now().plus(LOOKUP_TIMEOUT);
+  public static Instant forRequest() {
+    return Instant.now().plus(REQUEST_TIMEOUT);
   }
 
   public static Instant forTransfer() {

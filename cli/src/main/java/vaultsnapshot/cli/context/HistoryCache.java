@@ -2,7 +2,7 @@ package vaultsnapshot.cli.context;
 
 import java.io.IOException;
 import java.util.Optional;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.history.StoredHistory;
 
 /** Holds the files of {@code --history} for a whole command, so that no file is probed twice. */
@@ -11,10 +11,10 @@ public final class HistoryCache implements AutoCloseable {
 
   HistoryCache() {}
 
-  public StoredHistory getOrCreate(Task<StoredHistory> factory)
+  public StoredHistory getOrCreate(IoSupplier<StoredHistory> factory)
       throws IOException, InterruptedException {
     if (history.isEmpty()) {
-      history = Optional.of(factory.run());
+      history = Optional.of(factory.get());
     }
     return history.get();
   }

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.history.HistoryAddress;
+import vaultsnapshot.core.text.TerminalText;
+import vaultsnapshot.recovery.history.HistoryLocation;
 
 /**
  * The option {@code --history}. No environment variable sets it, because a leftover export would
@@ -24,25 +24,24 @@ public final class HistoryOption {
       })
   private Optional<String> option = Optional.empty();
 
-  private Optional<HistoryAddress> address = Optional.empty();
+  private Optional<HistoryLocation> location = Optional.empty();
   private List<String> commandArguments = List.of();
 
   /** Validates the option, and stores the command line. Call this before the command runs. */
-  public void parse(CommandContext context, List<String> typedArguments)
-      throws InvalidInputException {
-    commandArguments = List.copyOf(typedArguments);
+  public void parse(CommandContext context, List<String> arguments) throws InvalidInputException {
+    commandArguments = List.copyOf(arguments);
     if (option.isEmpty()) {
       return;
     }
-    if (context.clusterChoice().clusterOption().isPresent()) {
+    if (context.stackSelection().clusterOption().isPresent()) {
       throw new InvalidInputException(
           "--history can't be combined with --cluster, because each says where the snapshots are");
     }
-    address = Optional.of(HistoryAddress.parse(option.get(), context::resolveFile));
+    location = Optional.of(HistoryLocation.parse(option.get(), context::resolveFile));
   }
 
-  public Optional<HistoryAddress> address() {
-    return address;
+  public Optional<HistoryLocation> location() {
+    return location;
   }
 
   /** Returns the running command's arguments, for a hint that repeats them with the option. */
@@ -51,10 +50,9 @@ public final class HistoryOption {
   }
 
   /** Returns the option with a leading space, or an empty string if it wasn't given. */
-  public String optionToSuggest() {
-    return address
-        .map(historyAddress ->
-            " " + OPTION + " " + Printable.shellWord(historyAddress.toOptionValue()))
+  public String commandSuffix() {
+    return location
+        .map(value -> " " + OPTION + " " + TerminalText.shellQuote(value.toHistoryOption()))
         .orElse("");
   }
 }

@@ -59,7 +59,7 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
     if (isDue(now)) {
       lastPrint = now;
       String prefix = total.isPresent() ? doneCount + " of " : "";
-      print(stage + ": " + prefix + Amounts.count(total.orElse(doneCount), "entry"));
+      print(stage + ": " + prefix + Amounts.pluralize(total.orElse(doneCount), "entry"));
     }
   }
 
@@ -124,15 +124,15 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
 
   private static String describe(long bytes, Optional<Long> sizeBytes, Duration elapsed) {
     double rate = bytes / Math.max(elapsed.toMillis() / 1000.0, 0.001);
-    String speed = Amounts.size(Math.round(rate)) + "/s";
+    String speed = Amounts.formatSize(Math.round(rate)) + "/s";
     if (sizeBytes.isEmpty()) {
-      return Amounts.size(bytes) + ", " + speed;
+      return Amounts.formatSize(bytes) + ", " + speed;
     }
     long size = sizeBytes.get();
     long percent = size == 0 ? 100 : bytes * 100 / size;
     String timeLeft = formatSeconds(Math.round(Math.max(0, size - bytes) / Math.max(rate, 1)));
     return "%s of %s (%s %%), %s, %s left"
-        .formatted(Amounts.size(bytes), Amounts.size(size), percent, speed, timeLeft);
+        .formatted(Amounts.formatSize(bytes), Amounts.formatSize(size), percent, speed, timeLeft);
   }
 
   private static String formatSeconds(long seconds) {

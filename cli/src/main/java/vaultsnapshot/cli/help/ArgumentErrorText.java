@@ -22,7 +22,7 @@ import vaultsnapshot.cli.selection.TimeConverter;
  */
 public record ArgumentErrorText(List<String> arguments, ParameterException failure) {
   private static final Pattern SHORT_WORD = Pattern.compile("[a-z]{1,12}(-[a-z]{1,12})?");
-  private static final String SECRET_ARGUMENT_WARNING =
+  private static final String SECRET_WARNING =
       "Never pass a secret as an argument: other users can see it in the process list, and your shell saves it.";
 
   /** Maps other tools' command and option names to ours, for "Did you mean" suggestions. */
@@ -66,11 +66,11 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
     if (commandNames().isEmpty()) {
       return ("%s is unexpected: too many arguments for '%s'. It isn't shown, because it may"
               + " be a secret. %s")
-          .formatted(describePosition(argument), command().name(), SECRET_ARGUMENT_WARNING);
+          .formatted(describePosition(argument), command().name(), SECRET_WARNING);
     }
     if (!SHORT_WORD.matcher(argument).matches()) {
       return "%s isn't a command. It isn't shown, because it may be a secret. %s"
-          .formatted(describePosition(argument), SECRET_ARGUMENT_WARNING);
+          .formatted(describePosition(argument), SECRET_WARNING);
     }
     return "Unknown command '%s'.%s".formatted(argument, didYouMeanHint(argument, commandNames()));
   }
@@ -79,23 +79,23 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
     String name = argument.replaceFirst("(?s)=.*", "");
     String word = name.replaceFirst("^--?", "");
     // Look for a similar option with two dashes, because users of Vault's CLI often type only one.
-    String suggestion = hintFor(word).orElseGet(() -> didYouMeanHint("--" + word, optionNames()));
+    String suggestion =
+        foreignOptionHint(word).orElseGet(() -> didYouMeanHint("--" + word, optionNames()));
     // Don't print an option with one dash unless it resembles a known option. It could be a single
     // letter followed by a value, as in -pSECRET.
     boolean mayHaveValue = !name.startsWith("--") && word.length() > 1 && suggestion.isEmpty();
     if (mayHaveValue || !SHORT_WORD.matcher(word).matches()) {
       return "%s is an unknown option. It isn't shown, because it may contain a secret. %s"
-          .formatted(describePosition(argument), SECRET_ARGUMENT_WARNING);
+          .formatted(describePosition(argument), SECRET_WARNING);
     }
     if (word.matches(".*(token|password|secret|key)") && suggestion.isEmpty()) {
-      suggestion =
-          " Tokens come from VAULT_TOKEN, and keys from standard input. " + SECRET_ARGUMENT_WARNING;
+      suggestion = " Tokens come from VAULT_TOKEN, and keys from standard input. " + SECRET_WARNING;
     }
     return "Unknown option '%s'.%s".formatted(name, suggestion);
   }
 
   /** Covers the options of Vault's CLI and Terraform that people type out of habit. */
-  private Optional<String> hintFor(String option) {
+  private Optional<String> foreignOptionHint(String option) {
     return switch (option) {
       case "mount" -> Optional.of(" Include the mount in the path, as in secret/app/db.");
       case "version" -> Optional.of(versionHint(command())).filter(hint -> !hint.isEmpty());
@@ -141,45 +141,43 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
         .toList();
   }
 
-  private static String didYouMeanHint(String typedName, List<String> names) {
-    String ourName = OUR_NAME_BY_FOREIGN_NAME.getOrDefault(typedName, "");
+  private static String didYouMeanHint(String typed, List<String> names) {
+    String ourName = OUR_NAME_BY_FOREIGN_NAME.getOrDefault(typed, "");
     Optional<String> intendedName =
-        names.contains(ourName) && !names.contains(typedName)
+        names.contains(ourName) && !names.contains(typed)
             ? Optional.of(ourName)
             : names.stream()
-                .filter(name -> isSimilar(typedName, name))
-                .min(Comparator.comparingInt(name -> editDistance(typedName, name)));
+                .filter(name -> isSimilar(typed, name))
+                .min(Comparator.comparingInt(name -> editDistance(typed, name)));
     return intendedName.map(name -> " Did you mean " + name + "?").orElse("");
   }
 
-  private static boolean isSimilar(String typedName, String name) {
-    int letterCount = typedName.replace("-", "").length();
-    return editDistance(typedName, name) <= (letterCount > 5 ? 2 : 1)
-        || (letterCount >= 3 && name.startsWith(typedName));
+  private static boolean isSimilar(String typed, String name) {
+    int letterCount = typed.replace("-", "").length();
+    return editDistance(typed, name) <= (letterCount > 5 ? 2 : 1)
+        || (letterCount >= 3 && name.startsWith(typed));
   }
 
   /** Counts the letters that are added, missing, replaced, or swapped with their neighbor. */
-  private static int editDistance(String typedName, String name) {
-    int[][] distances = new int[typedName.length() + 1][name.length() + 1];
-    for (int i = 0; i <= typedName.length(); i++) {
+  private static int editDistance(String typed, String name) {
+    int[][] table = new int[typed.length() + 1][name.length() + 1];
+    for (int i = 0; i <= typed.length(); i++) {
       for (int j = 0; j <= name.length(); j++) {
         if (i == 0 || j == 0) {
-          distances[i][j] = i + j;
+          table[i][j] = i + j;
           continue;
         }
-        int replacementCost =
-            distances[i - 1][j - 1] + (typedName.charAt(i - 1) == name.charAt(j - 1) ? 0 : 1);
-        distances[i][j] =
-            Math.min(replacementCost, Math.min(distances[i - 1][j], distances[i][j - 1]) + 1);
+        int replaced = table[i - 1][j - 1] + (typed.charAt(i - 1) == name.charAt(j - 1) ? 0 : 1);
+        table[i][j] = Math.min(replaced, Math.min(table[i - 1][j], table[i][j - 1]) + 1);
         if (i > 1
             && j > 1
-            && typedName.charAt(i - 1) == name.charAt(j - 2)
-            && typedName.charAt(i - 2) == name.charAt(j - 1)) {
-          distances[i][j] = Math.min(distances[i][j], distances[i - 2][j - 2] + 1);
+            && typed.charAt(i - 1) == name.charAt(j - 2)
+            && typed.charAt(i - 2) == name.charAt(j - 1)) {
+          table[i][j] = Math.min(table[i][j], table[i - 2][j - 2] + 1);
         }
       }
     }
-    return distances[typedName.length()][name.length()];
+    return table[typed.length()][name.length()];
   }
 
   /** Leaves out the invalid value, because it could be a secret. */
@@ -210,7 +208,7 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
         return name + " must be a URL, such as https://vault-1.example.com:8200.";
       }
     }
-    return value.isEmpty() || TimeConverter.isBareTime(value)
+    return value.isEmpty() || TimeConverter.isTimeOfDay(value)
         ? message
         : message.replaceAll("(?<!\\w)" + Pattern.quote(value) + "(?!\\w)", "...");
   }

@@ -25,7 +25,7 @@ import vaultsnapshot.cli.context.Traits;
 public final class CompletionCommand implements Callable<Integer> {
   private final CommandContext context;
 
-  @Spec private CommandSpec specification = CommandSpec.create();
+  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Parameters(paramLabel = "SHELL", arity = "0..1", description = "bash or zsh.")
   @SuppressWarnings("unused") // The same script works in both.
@@ -42,9 +42,9 @@ public final class CompletionCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    context.printData(AutoComplete.bash("vault-snapshot", specification.root().commandLine()));
+    context.printRaw(AutoComplete.bash("vault-snapshot", spec.root().commandLine()));
     // In a clone of the repository, users run the CLI as ./vault-snapshot.
-    context.printData("complete -F _complete_vault-snapshot -o default ./vault-snapshot");
+    context.printRaw("complete -F _complete_vault-snapshot -o default ./vault-snapshot");
     return ExitCode.SUCCESS;
   }
 }

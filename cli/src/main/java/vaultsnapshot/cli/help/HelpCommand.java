@@ -20,14 +20,14 @@ import vaultsnapshot.cli.context.Traits;
     header = "Show a command's options and examples.",
     footer = {"  vault-snapshot help recover", "  vault-snapshot help kv get"})
 public final class HelpCommand implements Callable<Integer> {
-  @Spec private CommandSpec specification = CommandSpec.create();
+  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Parameters(paramLabel = "COMMAND", arity = "0..*", description = "The command's name.")
   private List<String> words = List.of();
 
   @Override
   public Integer call() {
-    CommandLine command = specification.root().commandLine();
+    CommandLine command = spec.root().commandLine();
     for (String word : words) {
       CommandLine subcommand = command.getSubcommands().get(word);
       if (subcommand == null) {

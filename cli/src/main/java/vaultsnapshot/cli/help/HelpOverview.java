@@ -32,7 +32,7 @@ public final class HelpOverview {
   private HelpOverview() {}
 
   /** Sets the help's layout for all commands, and the grouped command list for the root command. */
-  public static void addTo(CommandLine root, Layout layout) {
+  public static void configure(CommandLine root, Layout layout) {
     root.setUsageHelpWidth(layout.isPlain() ? WIDTH : Math.clamp(layout.width(), MIN_WIDTH, WIDTH));
     applyHelpStyle(root);
     root.getCommandSpec().usageMessage().descriptionHeading("").commandListHeading("%n");
@@ -43,16 +43,16 @@ public final class HelpOverview {
   /** The top-level help needs only the name and header, and reflection on options is slow. */
   public static CommandSpec stubOf(Object command) {
     Command annotation = command.getClass().getAnnotation(Command.class);
-    CommandSpec header = CommandSpec.create().name(annotation.name());
-    header.usageMessage().header(annotation.header());
-    return header;
+    CommandSpec stub = CommandSpec.create().name(annotation.name());
+    stub.usageMessage().header(annotation.header());
+    return stub;
   }
 
   private static void applyHelpStyle(CommandLine command) {
-    CommandSpec specification = command.getCommandSpec();
+    CommandSpec spec = command.getCommandSpec();
     // Set the version on every subcommand, or its --version option would print nothing.
-    specification.version("vault-snapshot " + Version.NUMBER);
-    UsageMessageSpec usage = specification.usageMessage();
+    spec.version("vault-snapshot " + Version.NUMBER);
+    UsageMessageSpec usage = spec.usageMessage();
     usage.abbreviateSynopsis(true).sortOptions(false).synopsisHeading("%nUsage: ");
     usage.descriptionHeading("%n").parameterListHeading("%n").optionListHeading("%n");
     usage

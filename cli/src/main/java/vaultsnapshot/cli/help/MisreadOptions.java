@@ -26,14 +26,14 @@ public record MisreadOptions(RawCommandLine line, CommandContext context) {
   /** Picocli reads an empty value, such as that of an unset variable, as false. */
   private static final String EMPTY_DRY_RUN = "--dry-run=";
 
-  public Optional<String> findErrorMessage() {
+  public Optional<String> findOptionError() {
     for (int index : line.positionalIndexes()) {
       if (index < line.endOfOptions() && isDisguised(line.word(index))) {
         return Optional.of(describeDisguised(index));
       }
     }
     for (int index = 0; index < line.endOfOptions(); index++) {
-      if (line.word(index).equals(EMPTY_DRY_RUN) && line.belongsTo(index, "--dry-run")) {
+      if (line.word(index).equals(EMPTY_DRY_RUN) && line.isOptionOrValue(index, "--dry-run")) {
         return Optional.of(
             "'--dry-run=' has an empty value, perhaps from an unset variable. Specify true or false."
                 + line.asDryRun().suggestionText("For a dry run, run:", context));
@@ -43,19 +43,19 @@ public record MisreadOptions(RawCommandLine line, CommandContext context) {
   }
 
   private static boolean isDisguised(String word) {
-    return DISGUISED_OPTION.matcher(word).matches() && SnapshotFile.findPath(word).isEmpty();
+    return DISGUISED_OPTION.matcher(word).matches() && SnapshotFile.findFile(word).isEmpty();
   }
 
   private String describeDisguised(int index) {
-    String leadingCharacter =
+    String start =
         line.word(index).matches("(?s)[\\p{Pd}\\u2212].*") ? "a typographic dash" : "a space";
     return "%s starts with %s, so it isn't an option. Type it again with plain hyphens."
-            .formatted(line.quotedWord(index), leadingCharacter)
+            .formatted(line.describeWord(index), start)
         + suggestOption(index, DISGUISED_OPTION).orElse("");
   }
 
   /** Refuses a line that only seems to ask for help or the version, as in "verify -history". */
-  public Optional<String> findAccidentalHelpMessage() {
+  public Optional<String> findAccidentalHelpError() {
     for (int index : line.positionalIndexes()) {
       Matcher word = LETTERS_AFTER_HELP.matcher(line.word(index));
       if (index < line.endOfOptions() && word.matches()) {
@@ -83,8 +83,8 @@ public record MisreadOptions(RawCommandLine line, CommandContext context) {
         Optional.ofNullable(word.group("value")).filter(text -> text.startsWith("=")).orElse("");
     boolean hasNoTrailingText = word.group("value") == null || !value.isEmpty();
     String option = (name.length() == 1 ? "-" : "--") + name;
-    return line.option(option)
+    return line.findOption(option)
         .filter(_ -> hasNoTrailingText)
-        .map(_ -> line.replace(index, index, option + value).probablyMeantAdvice(context));
+        .map(_ -> line.replaceWords(index, index, option + value).didYouMeanText(context));
   }
 }

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.advice.CommandRenderer;
-import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.advice.ShellText;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.plan.policy.PolicyDiff;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand;
@@ -32,8 +32,8 @@ import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.Change.Kind;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
@@ -72,7 +72,7 @@ record DiffPrinter(
    * @param gap the gap between the second snapshot and the later end time that the user asked for,
    *     if any. Changes in that gap aren't shown
    */
-  record Interval(
+  record Comparison(
       String fromLocation,
       String toLocation,
       Instant fromTime,
@@ -80,34 +80,34 @@ record DiffPrinter(
       SnapshotDiff diff,
       Map<String, List<FieldDiff>> secretFields,
       Optional<SnapshotGap> gap) {
-    Interval withGap(Optional<SnapshotGap> newGap) {
-      return new Interval(fromLocation, toLocation, fromTime, toTime, diff, secretFields, newGap);
+    Comparison withGap(Optional<SnapshotGap> newGap) {
+      return new Comparison(fromLocation, toLocation, fromTime, toTime, diff, secretFields, newGap);
     }
   }
 
   static String downloadMessage(List<Entry> snapshots) {
     long bytes = snapshots.stream().mapToLong(Entry::sizeBytes).sum();
-    return "Downloading %d snapshots (%s).".formatted(snapshots.size(), Amounts.size(bytes));
+    return "Downloading %d snapshots (%s).".formatted(snapshots.size(), Amounts.formatSize(bytes));
   }
 
   /** {@code typedFrom} is the command's FROM argument, which suggested commands repeat. */
-  void printChanges(Interval interval, String typedFrom) {
-    SnapshotDiff diff = interval.diff();
+  void printChanges(Comparison comparison, String typedFrom) {
+    SnapshotDiff diff = comparison.diff();
     if (printsJson) {
-      context.printData(RecordJson.format(toJson(interval)).strip());
+      context.printRaw(JsonMapper.format(toJson(comparison)).strip());
     } else {
       int width =
           diff.changes().stream()
-              .mapToInt(change -> IntervalSummary.pathWithMarker(change).length())
+              .mapToInt(change -> IntervalSummary.pathWithSign(change).length())
               .filter(length -> length <= MAX_PATH_COLUMN_WIDTH)
               .max()
               .orElse(1);
       for (ChangedItem item : diff.items()) {
-        String path = IntervalSummary.pathWithMarker(item.change());
+        String path = IntervalSummary.pathWithSign(item.change());
         String details = formatDetails(item.change(), diff);
-        context.printData(("%-" + width + "s  %s").formatted(path, details).strip());
+        context.printRaw(("%-" + width + "s  %s").formatted(path, details).strip());
         // Details are printed as comments, so that the output can be passed to --paths.
-        fieldLines(interval, item).forEach(line -> context.printData("#   " + line));
+        fieldLines(comparison, item).forEach(line -> context.printRaw("#   " + line));
         Layout layout = context.layouts().out();
         if (showsPatch && item.policyTexts().isPresent()) {
           var policy = item.policyTexts().get();
@@ -116,10 +116,10 @@ record DiffPrinter(
         }
       }
     }
-    notes(diff).forEach(context::inform);
-    context.inform(summary(diff));
-    explainScope(List.of(interval));
-    interval.gap().ifPresent(gap -> context.warn(describeGap(gap, typedFrom)));
+    notes(diff).forEach(context::printStderr);
+    context.printStderr(summary(diff));
+    explainScope(List.of(comparison));
+    comparison.gap().ifPresent(gap -> context.warn(describeGap(gap, typedFrom)));
   }
 
   private String describeGap(SnapshotGap gap, String typedFrom) {
@@ -134,7 +134,7 @@ record DiffPrinter(
     if (showsPatch) {
       options.add("--patch");
     }
-    String command = commandRenderer().diffLine(typedFrom, to, options);
+    String command = commandRenderer().diffCommandLine(typedFrom, to, options);
     return "Changes between %s and %s aren't shown, because the diff stops at the last snapshot before your end time. %s, run:%s"
         .formatted(gap.snapshotTime(), gap.requestedTime(), advice, command);
   }
@@ -144,22 +144,22 @@ record DiffPrinter(
   }
 
   /** Scripts read this table, so it includes the intervals without changes. */
-  private String countsTable(List<Interval> intervals) {
+  private String countsTable(List<Comparison> intervals) {
     boolean showsWhatColumn = !scope.paths().isEmpty();
     TextTable table =
         new TextTable(/* rightAlignedColumns...= */ 2, 3, 4)
             .addRow("FROM", "UNTIL", "ADDED", "CHANGED", "DELETED", showsWhatColumn ? "WHAT" : "");
-    for (Interval interval : intervals) {
-      SnapshotDiff diff = interval.diff();
+    for (Comparison comparison : intervals) {
+      SnapshotDiff diff = comparison.diff();
       List<Change> changes = diff.changes();
       table.addRow(
-          interval.fromTime().toString(),
-          interval.toTime().toString(),
+          comparison.fromTime().toString(),
+          comparison.toTime().toString(),
           Long.toString(diff.count(Kind.ADDED)),
           Long.toString(diff.count(Kind.CHANGED)),
           Long.toString(diff.count(Kind.DELETED)),
           showsWhatColumn && changes.size() == 1
-              ? IntervalSummary.pathWithMarker(changes.getFirst())
+              ? IntervalSummary.pathWithSign(changes.getFirst())
                   + "  "
                   + formatDetails(changes.getFirst(), diff)
               : "");
@@ -173,100 +173,102 @@ record DiffPrinter(
         : formatDetails(diff.changes().getFirst(), diff);
   }
 
-  void printHistory(List<Interval> intervals, List<Entry> skippedSnapshots) {
+  void printHistory(List<Comparison> intervals, List<Entry> skippedSnapshots) {
     if (printsJson) {
       List<JsonObject> rows = intervals.stream().map(this::toJson).toList();
       List<String> leftOut = skippedSnapshots.stream().map(Entry::name).toList();
-      context.printData(RecordJson.format(Json.of("intervals", rows, "leftOut", leftOut)).strip());
+      context.printRaw(JsonMapper.format(Json.of("intervals", rows, "leftOut", leftOut)).strip());
     } else if (context.isInteractive()) {
       List<Instant> skipped = skippedSnapshots.stream().map(Entry::time).toList();
       Layout layout = context.layouts().out();
-      context.printData(HistoryTable.render(layout, intervals, skipped, this::detailsOfOnlyChange));
+      context.printRaw(HistoryTable.render(layout, intervals, skipped, this::detailsOfOnlyChange));
     } else {
-      context.printData(countsTable(intervals));
+      context.printRaw(countsTable(intervals));
       if (scope.paths().isEmpty()) {
-        context.inform(
+        context.printStderr(
             "This table has only counts. To see which items changed, add --path PATH or --json.");
       }
     }
     Map<String, List<String>> endsByNote = new LinkedHashMap<>();
-    for (Interval interval : intervals) {
-      for (String note : notes(interval.diff())) {
-        endsByNote.computeIfAbsent(note, _ -> new ArrayList<>()).add(interval.toTime().toString());
+    for (Comparison comparison : intervals) {
+      for (String note : notes(comparison.diff())) {
+        endsByNote
+            .computeIfAbsent(note, _ -> new ArrayList<>())
+            .add(comparison.toTime().toString());
       }
     }
     endsByNote.forEach((note, ends) -> {
       String noun = ends.size() == 1 ? "Interval" : "Intervals";
-      context.inform(
+      context.printStderr(
           "%s ending %s: %s".formatted(noun, InputProblems.joinFirstTen(ends, ", "), note));
     });
     explainScope(intervals);
     suggestNextStep(intervals);
     if (!skippedSnapshots.isEmpty()) {
-      context.inform(
+      context.printStderr(
           "Warning: Some changes may be missing, because %s couldn't be read. The lines above say why."
-              .formatted(Amounts.count(skippedSnapshots.size(), "snapshot")));
+              .formatted(Amounts.pluralize(skippedSnapshots.size(), "snapshot")));
     }
     if (!scope.paths().isEmpty()) {
       intervals.reversed().stream()
-          .flatMap(interval -> recoveryAdvice(interval).stream())
+          .flatMap(comparison -> revertPathsAdvice(comparison).stream())
           .findFirst()
-          .ifPresent(context::inform);
+          .ifPresent(context::printStderr);
     }
   }
 
   /** Never chooses among several intervals, because only the user knows which change was bad. */
-  private void suggestNextStep(List<Interval> intervals) {
-    List<Interval> revertibleIntervals =
-        intervals.stream().filter(DiffPrinter::isRevertible).toList();
-    if (revertibleIntervals.size() == 1) {
-      suggestCommands(revertibleIntervals.getFirst());
-    } else if (intervals.stream().anyMatch(interval -> !interval.diff().changes().isEmpty())) {
-      context.inform(
+  private void suggestNextStep(List<Comparison> intervals) {
+    List<Comparison> revertible = intervals.stream().filter(DiffPrinter::isRevertible).toList();
+    if (revertible.size() == 1) {
+      suggestCommands(revertible.getFirst());
+    } else if (intervals.stream().anyMatch(comparison -> !comparison.diff().changes().isEmpty())) {
+      context.printStderr(
           "'diff' and 'undo' take any row's FROM and UNTIL%s."
               .formatted(scope.paths().isEmpty() ? "" : ", with the same --path"));
     }
-    if (revertibleIntervals.size() > 1 && scope.paths().isEmpty() && context.isInteractive()) {
-      context.inform(
-          "To pick the changes to revert from a list, run:" + commandRenderer().line("undo"));
+    if (revertible.size() > 1 && scope.paths().isEmpty() && context.isInteractive()) {
+      context.printStderr(
+          "To pick the changes to revert from a list, run:" + commandRenderer().onNewLine("undo"));
     }
   }
 
-  private static boolean isRevertible(Interval interval) {
-    return interval.diff().changes().stream().anyMatch(change -> change.kind() != Kind.ADDED);
+  private static boolean isRevertible(Comparison comparison) {
+    return comparison.diff().changes().stream().anyMatch(change -> change.kind() != Kind.ADDED);
   }
 
-  private void suggestCommands(Interval interval) {
-    String from = interval.fromLocation();
-    Optional<String> to = Optional.of(interval.toLocation());
-    context.inform(
+  private void suggestCommands(Comparison comparison) {
+    String from = comparison.fromLocation();
+    Optional<String> to = Optional.of(comparison.toLocation());
+    context.printStderr(
         "To list the changes in the interval ending %s, run:%s"
-            .formatted(interval.toTime(), commandRenderer().diffLine(from, to, pathOptions())));
+            .formatted(
+                comparison.toTime(), commandRenderer().diffCommandLine(from, to, pathOptions())));
     // With --path, the user gets a command for those paths instead.
-    if (scope.paths().isEmpty() && !interval.diff().comparesDifferentClusters()) {
+    if (scope.paths().isEmpty() && !comparison.diff().comparesDifferentClusters()) {
       commandRenderer()
           .render(SuggestedUndo.of(from, to, List.of()))
-          .ifPresent(
-              undo -> context.inform("To review and apply a plan that reverts them, run:" + undo));
+          .ifPresent(undo ->
+              context.printStderr("To review and apply a plan that reverts them, run:" + undo));
     }
   }
 
   /** Says how to revert what an interval changed or deleted. Additions get no advice. */
-  private Optional<String> recoveryAdvice(Interval interval) {
-    List<ChangedItem> revertibleItems =
-        interval.diff().items().stream()
+  private Optional<String> revertPathsAdvice(Comparison comparison) {
+    List<ChangedItem> items =
+        comparison.diff().items().stream()
             .filter(item -> item.change().kind() != Kind.ADDED)
             .toList();
-    List<String> paths = revertibleItems.stream().map(item -> item.change().path()).toList();
+    List<String> paths = items.stream().map(item -> item.change().path()).toList();
     if (paths.isEmpty()) {
       return Optional.empty();
     }
-    if (revertibleItems.stream().anyMatch(item -> item.change().changesCredentials())) {
+    if (items.stream().anyMatch(item -> item.change().changesCredentials())) {
       // Don't suggest a command if passwords or keys have changed. The user must first see in a
       // plan what the old credentials would overwrite, and decide whether to revert them.
       return Optional.of(
           "The last edit changed passwords or keys, in the interval ending %s. 'recover' and 'undo' only revert those with --old-credentials. The snapshot before it is %s"
-              .formatted(interval.toTime(), SafeText.quote(interval.fromLocation())));
+              .formatted(comparison.toTime(), ShellText.quote(comparison.fromLocation())));
     }
     // Suggest 'recover --overwrite' only for a few single items, and 'undo' otherwise. For a path
     // prefix or a mount, --overwrite would also revert later work.
@@ -274,17 +276,17 @@ record DiffPrinter(
         paths.size() <= MAX_SUGGESTED_PATHS && paths.stream().noneMatch(path -> path.endsWith("/"));
     SuggestedCommand command =
         areFewItems
-            ? SuggestedRecover.of(interval.fromLocation(), toFullPaths(paths), Flag.OVERWRITE)
+            ? SuggestedRecover.of(comparison.fromLocation(), toFullPaths(paths), Flag.OVERWRITE)
             : SuggestedUndo.of(
-                interval.fromLocation(),
-                Optional.of(interval.toLocation()),
-                toFullPaths(scope.pathsMatching(revertibleItems)));
+                comparison.fromLocation(),
+                Optional.of(comparison.toLocation()),
+                toFullPaths(scope.pathsMatching(items)));
     return commandRenderer()
         .render(command)
         .map(line ->
             "To revert the last edit or deletion (in the interval ending %s)%s, run:%s"
                 .formatted(
-                    interval.toTime(),
+                    comparison.toTime(),
                     areFewItems ? ", and any later writes to the same items" : "",
                     line));
   }
@@ -297,9 +299,10 @@ record DiffPrinter(
     return scope.paths().stream().flatMap(path -> Stream.of("--path", path)).toList();
   }
 
-  private static List<String> fieldLines(Interval interval, ChangedItem item) {
+  private static List<String> fieldLines(Comparison comparison, ChangedItem item) {
     List<String> lines = new ArrayList<>();
-    for (FieldDiff field : interval.secretFields().getOrDefault(item.change().path(), List.of())) {
+    for (FieldDiff field :
+        comparison.secretFields().getOrDefault(item.change().path(), List.of())) {
       if (field instanceof FieldDiff.Sensitive secret) {
         String sign =
             switch (secret.edit()) {
@@ -307,24 +310,24 @@ record DiffPrinter(
               case CHANGE -> "~ ";
               case REMOVE -> "- ";
             };
-        lines.add(sign + SafeText.quote(secret.name()) + " (sensitive)");
+        lines.add(sign + ShellText.quote(secret.name()) + " (sensitive)");
       }
     }
     return lines;
   }
 
   /** A mistyped path or a forgotten VAULT_NAMESPACE must not be mistaken for "no changes". */
-  private void explainScope(List<Interval> intervals) {
+  private void explainScope(List<Comparison> intervals) {
     if (!scope.namespace().isEmpty()) {
-      context.inform(
+      context.printStderr(
           "Only the namespace %s is shown, because VAULT_NAMESPACE selects it."
-              .formatted(Printable.escapeLine(scope.namespace())));
+              .formatted(TerminalText.escapeLine(scope.namespace())));
     }
-    if (intervals.stream().anyMatch(interval -> !interval.diff().unreadableItems().isEmpty())) {
+    if (intervals.stream().anyMatch(comparison -> !comparison.diff().unreadableItems().isEmpty())) {
       return; // A path that seems unchanged may only be unreadable.
     }
     List<ChangedItem> changedItems =
-        intervals.stream().flatMap(interval -> interval.diff().items().stream()).toList();
+        intervals.stream().flatMap(comparison -> comparison.diff().items().stream()).toList();
     List<String> unchangedPaths = new ArrayList<>(scope.paths());
     unchangedPaths.removeAll(scope.pathsMatching(changedItems));
     for (String path : unchangedPaths) {
@@ -334,7 +337,8 @@ record DiffPrinter(
               .findFirst()
               .map(each -> each.advice(context.namespace()))
               .orElse("If you expected some, check the path.");
-      context.inform("No changes found under %s. %s".formatted(Printable.shellWord(path), advice));
+      context.printStderr(
+          "No changes found under %s. %s".formatted(TerminalText.shellQuote(path), advice));
     }
   }
 
@@ -349,17 +353,17 @@ record DiffPrinter(
       case RECORD -> details.add("record in the storage");
       case LOCKED_NAMESPACE ->
           details.add(
-              Amounts.count(entries, "record") + " in a namespace with its own unseal keys");
+              Amounts.pluralize(entries, "record") + " in a namespace with its own unseal keys");
       case ENGINE, LOGIN_METHOD, ITEM ->
           change.fields().forEach(field -> details.add(describe(field)));
     }
     if (change.kind() != Kind.CHANGED && change.entries().isPresent()) {
       String mount = change.subject() == Change.Subject.ENGINE ? "engine" : "login method";
-      details.add(mount + " with " + Amounts.count(entries, "entry"));
+      details.add(mount + " with " + Amounts.pluralize(entries, "entry"));
     }
     change
         .secretIds()
-        .map(number -> Amounts.count(number, "secret ID"))
+        .map(number -> Amounts.pluralize(number, "secret ID"))
         .map(ids -> change.kind() == Kind.CHANGED ? ids + " destroyed" : "with " + ids)
         .ifPresent(details::add);
     return details;
@@ -371,11 +375,11 @@ record DiffPrinter(
     DateTimeFormatter format =
         isSameDay ? DateTimeFormatter.ISO_LOCAL_TIME : DateTimeFormatter.ISO_INSTANT;
     change.at().ifPresent(time -> details.add("at " + format.format(time.atOffset(UTC))));
-    return Printable.escapeLine(String.join(", ", details));
+    return TerminalText.escapeLine(String.join(", ", details));
   }
 
   private static String describe(FieldChange field) {
-    String name = ApiFields.apiNameOfPlanField(field.name());
+    String name = ApiFields.apiNameOf(field.name());
     if (field.from().isPresent()) {
       return "%s %s -> %s".formatted(name, field.from().get(), field.to().orElseThrow());
     }
@@ -397,7 +401,7 @@ record DiffPrinter(
           diff.unreadableItems().stream().map(item -> item.path()).distinct().toList();
       notes.add(
           "Not compared, because of damaged records: "
-              + Printable.escapeLine(joinShortened(paths, ", ")));
+              + TerminalText.escapeLine(joinShortened(paths, ", ")));
     }
     if (diff.comparesDifferentClusters()) {
       notes.add("The snapshots come from different clusters.");
@@ -408,74 +412,72 @@ record DiffPrinter(
     if (diff.wasBarrierKeyRotated()) {
       notes.add("The cluster's encryption key was rotated.");
     }
-    if (diff.wasPaused()) {
+    if (diff.involvesPause()) {
       notes.add(
           "Rate limit quotas aren't compared. One snapshot was taken while 'recover' or 'undo' had lowered the quotas to block clients.");
     }
-    if (!diff.coreRecordNames().isEmpty()) {
+    if (!diff.changedCoreRecords().isEmpty()) {
       notes.add(
           "Also changed by Vault's own housekeeping: "
-              + Printable.escapeLine(joinShortened(diff.coreRecordNames(), ", ")));
+              + TerminalText.escapeLine(joinShortened(diff.changedCoreRecords(), ", ")));
     }
     return notes;
   }
 
   private static String summary(SnapshotDiff diff) {
-    List<String> hiddenSummaries = new ArrayList<>();
+    List<String> hidden = new ArrayList<>();
     if (diff.outOfScopeCount() > 0) {
-      hiddenSummaries.add(Amounts.count(diff.outOfScopeCount(), "change") + " at other paths");
+      hidden.add(Amounts.pluralize(diff.outOfScopeCount(), "change") + " at other paths");
     }
     if (!diff.routineChangeCounts().isEmpty()) {
       long records = diff.routineChangeCounts().values().stream().mapToLong(Long::longValue).sum();
       List<String> kinds =
           diff.routineChangeCounts().entrySet().stream()
               .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
-              .map(kind -> DisplayNames.forJsonValue(kind.getKey()))
+              .map(kind -> DisplayNames.fromJsonValue(kind.getKey()))
               .toList();
-      hiddenSummaries.add(
+      hidden.add(
           "%s in storage (%s)"
-              .formatted(Amounts.count(records, "routine change"), String.join(", ", kinds)));
+              .formatted(Amounts.pluralize(records, "routine change"), String.join(", ", kinds)));
     }
     return "%d added, %d changed, %d deleted.%s"
         .formatted(
             diff.count(Kind.ADDED),
             diff.count(Kind.CHANGED),
             diff.count(Kind.DELETED),
-            hiddenSummaries.isEmpty()
-                ? ""
-                : " Not shown: " + String.join("; ", hiddenSummaries) + ".");
+            hidden.isEmpty() ? "" : " Not shown: " + String.join("; ", hidden) + ".");
   }
 
-  private JsonObject toJson(Interval interval, ChangedItem item) {
-    JsonObject change = RecordJson.toObject(item.change());
+  private JsonObject toJson(Comparison comparison, ChangedItem item) {
+    JsonObject change = JsonMapper.toObject(item.change());
     Optional<List<String>> policyLines =
         item.policyTexts()
             .filter(_ -> showsPatch)
             .map(policy -> PolicyDiff.diffLines(policy.before(), policy.after()));
-    List<String> secretLines = fieldLines(interval, item);
+    List<String> secretLines = fieldLines(comparison, item);
     Optional<List<String>> lines = secretLines.isEmpty() ? policyLines : Optional.of(secretLines);
     change.asMap().putAll(Json.of("diff", lines).asMap());
     return change;
   }
 
-  private JsonObject toJson(Interval interval) {
-    SnapshotDiff diff = interval.diff();
+  private JsonObject toJson(Comparison comparison) {
+    SnapshotDiff diff = comparison.diff();
     List<JsonObject> unreadable =
         diff.unreadableItems().stream()
             .map(item ->
                 Json.of("path", item.path(), "in", item.isInCluster() ? "cluster" : "snapshot"))
             .toList();
     return Json.of(
-        "from", Json.of("location", interval.fromLocation(), "takenAt", diff.from().toString()),
-        "to", Json.of("location", interval.toLocation(), "takenAt", diff.to().toString()),
-        "until", interval.toTime().toString(),
+        "from", Json.of("location", comparison.fromLocation(), "takenAt", diff.from().toString()),
+        "to", Json.of("location", comparison.toLocation(), "takenAt", diff.to().toString()),
+        "until", comparison.toTime().toString(),
         "added", diff.count(Kind.ADDED),
         "changed", diff.count(Kind.CHANGED),
         "deleted", diff.count(Kind.DELETED),
-        "changes", diff.items().stream().map(item -> toJson(interval, item)).toList(),
+        "changes", diff.items().stream().map(item -> toJson(comparison, item)).toList(),
         "unreadable", unreadable,
         "changesAtOtherPaths", diff.outOfScopeCount(),
-        "noise", RecordJson.toObject(diff.routineChangeCounts()),
+        "noise", JsonMapper.toObject(diff.routineChangeCounts()),
         "notes", notes(diff));
   }
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.Function;
-import vaultsnapshot.cli.inspect.DiffPrinter.Interval;
+import vaultsnapshot.cli.inspect.DiffPrinter.Comparison;
 import vaultsnapshot.cli.plan.text.IntervalSummary;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.TextTable;
@@ -27,10 +27,10 @@ final class HistoryTable {
   /** Renders the intervals, oldest first, each with its {@code details} at the end. */
   static String render(
       Layout layout,
-      List<Interval> intervals,
+      List<Comparison> intervals,
       List<Instant> unreadableTimes,
       Function<SnapshotDiff, String> details) {
-    HistoryTable historyTable = new HistoryTable(layout);
+    HistoryTable history = new HistoryTable(layout);
     if (intervals.isEmpty()) {
       return "No two snapshots could be compared.";
     }
@@ -39,28 +39,27 @@ final class HistoryTable {
     Instant end = intervals.getLast().toTime();
     if (!skippedTimes.headSet(start).isEmpty()) {
       IntervalSummary summary = IntervalSummary.ofUnreadable(skippedTimes.headSet(start).size());
-      historyTable.addOrHideInterval(skippedTimes.first(), start, summary, /* details= */ "");
+      history.addOrHide(skippedTimes.first(), start, summary, /* details= */ "");
     }
-    for (Interval interval : intervals) {
+    for (Comparison comparison : intervals) {
       long skippedCount =
-          skippedTimes.tailSet(interval.fromTime()).stream()
-              .takeWhile(interval.toTime()::isAfter)
+          skippedTimes.tailSet(comparison.fromTime()).stream()
+              .takeWhile(comparison.toTime()::isAfter)
               .count();
-      historyTable.addOrHideInterval(
-          interval.fromTime(),
-          interval.toTime(),
-          IntervalSummary.of(interval.diff(), (int) skippedCount),
-          details.apply(interval.diff()));
+      history.addOrHide(
+          comparison.fromTime(),
+          comparison.toTime(),
+          IntervalSummary.of(comparison.diff(), (int) skippedCount),
+          details.apply(comparison.diff()));
     }
     if (!skippedTimes.tailSet(end).isEmpty()) {
       IntervalSummary summary = IntervalSummary.ofUnreadable(skippedTimes.tailSet(end).size());
-      historyTable.addOrHideInterval(end, skippedTimes.last(), summary, /* details= */ "");
+      history.addOrHide(end, skippedTimes.last(), summary, /* details= */ "");
     }
-    return historyTable.text();
+    return history.text();
   }
 
-  private void addOrHideInterval(
-      Instant from, Instant until, IntervalSummary summary, String details) {
+  private void addOrHide(Instant from, Instant until, IntervalSummary summary, String details) {
     if (summary.isCertainlyUnchanged()) {
       hiddenCount++;
     } else {

@@ -16,24 +16,24 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.ExitCode;
-import vaultsnapshot.cli.context.SecretPathConverter;
 import vaultsnapshot.cli.context.Trait;
 import vaultsnapshot.cli.context.Traits;
+import vaultsnapshot.cli.context.VaultPathConverter;
 import vaultsnapshot.cli.options.SnapshotReadOptions;
-import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.selection.UnpackedSnapshot;
 import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.snapshot.MissingFromSnapshotException;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 import vaultsnapshot.recovery.snapshot.kv.KvSecretReader;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.paths.PathCorrections;
 
 /** Prints the KV secrets of a snapshot. */
-@Traits({Trait.LEAVES_CLUSTER_UNCHANGED, Trait.MAY_GUESS_STACK})
+@Traits({Trait.LEAVES_CLUSTER_UNCHANGED, Trait.MAY_DETECT_STACK})
 @Command(
     name = "kv",
     mixinStandardHelpOptions = true,
@@ -65,36 +65,35 @@ public record KvCommand(CommandContext context) {
           String path,
       @Option(names = "--json", description = "Print JSON.") boolean json)
       throws IOException, InterruptedException {
-    snapshot.warnIfSnapshotFiles(context, List.of(path));
-    try (TemporarySnapshot file = snapshot.fetch(context);
-        OpenSnapshot openSnapshot = snapshot.open(context, file)) {
-      String strippedPath = SecretPathConverter.normalize(path);
-      String namespacePrefix =
-          openSnapshot.leadingNamespacesOf(context.namespace(), strippedPath + "/");
-      String pathInNamespace =
-          SecretPathConverter.normalize((strippedPath + "/").substring(namespacePrefix.length()));
+    snapshot.warnIfPathIsFile(context, List.of(path));
+    try (UnpackedSnapshot file = snapshot.fetch(context);
+        UnsealedSnapshot opened = snapshot.decrypt(context, file)) {
+      String strippedPath = VaultPathConverter.trimSlashes(path);
+      String namespacePrefix = opened.namespacePrefixOf(context.namespace(), strippedPath + "/");
+      String relativePath =
+          VaultPathConverter.trimSlashes((strippedPath + "/").substring(namespacePrefix.length()));
       boolean isEmpty =
           json
-              ? printJsonAndCheckEmpty(openSnapshot, namespacePrefix, pathInNamespace)
-              : printTableAndCheckEmpty(openSnapshot, namespacePrefix, pathInNamespace);
-      reportChildNamespaces(openSnapshot, namespacePrefix);
+              ? printJsonAndCheckEmpty(opened, namespacePrefix, relativePath)
+              : printTableAndCheckEmpty(opened, namespacePrefix, relativePath);
+      reportChildNamespaces(opened, namespacePrefix);
       if (isEmpty) {
         throw new ExplainedException(
             "The snapshot contains no secrets%s. To see all paths, run 'kv list' without a path, or choose another snapshot with --snapshot.%s"
                 .formatted(
                     strippedPath.isEmpty() ? "" : " at " + strippedPath,
-                    snapshot.otherToolsHint(context)));
+                    snapshot.foreignSnapshotsHint(context)));
       }
     }
     return ExitCode.SUCCESS;
   }
 
   private boolean printTableAndCheckEmpty(
-      OpenSnapshot openSnapshot, String namespacePrefix, String pathInNamespace)
+      UnsealedSnapshot opened, String namespacePrefix, String relativePath)
       throws IOException, InterruptedException {
     KvListing listing = new KvListing(context, namespacePrefix);
     try {
-      secrets(openSnapshot, namespacePrefix).list(pathInNamespace, listing::add);
+      secrets(opened, namespacePrefix).list(relativePath, listing::add);
     } finally {
       listing.finish(); // Unlike JSON, the table is still printed after a failure.
     }
@@ -102,36 +101,37 @@ public record KvCommand(CommandContext context) {
   }
 
   private boolean printJsonAndCheckEmpty(
-      OpenSnapshot openSnapshot, String namespacePrefix, String pathInNamespace)
+      UnsealedSnapshot opened, String namespacePrefix, String relativePath)
       throws IOException, InterruptedException {
     KvJsonListing listing = new KvJsonListing(context, namespacePrefix);
-    secrets(openSnapshot, namespacePrefix).list(pathInNamespace, listing::add);
+    secrets(opened, namespacePrefix).list(relativePath, listing::add);
     listing.finish();
     return listing.isEmpty();
   }
 
   /** The namespace is {@code VAULT_NAMESPACE} followed by {@code namespacePrefix}. */
-  private KvSecretReader secrets(OpenSnapshot snapshot, String namespacePrefix) throws IOException {
+  private KvSecretReader secrets(UnsealedSnapshot snapshot, String namespacePrefix)
+      throws IOException {
     return new KvSecretReader(
-        snapshot.namespace(SecretPathConverter.normalize(userNamespacePrefix() + namespacePrefix)));
+        snapshot.namespace(VaultPathConverter.trimSlashes(envNamespacePrefix() + namespacePrefix)));
   }
 
-  private String userNamespacePrefix() {
+  private String envNamespacePrefix() {
     return FullPath.namespacePrefix(context.namespace());
   }
 
-  private void reportChildNamespaces(OpenSnapshot snapshot, String namespacePrefix)
+  private void reportChildNamespaces(UnsealedSnapshot snapshot, String namespacePrefix)
       throws IOException {
-    String listedNamespace = userNamespacePrefix() + namespacePrefix;
+    String listedNamespace = envNamespacePrefix() + namespacePrefix;
     List<String> childNamespaces =
         snapshot.namespacePaths().stream()
             .filter(path -> path.startsWith(listedNamespace) && !path.equals(listedNamespace))
-            .map(path -> path.substring(userNamespacePrefix().length()))
+            .map(path -> path.substring(envNamespacePrefix().length()))
             .toList();
     if (!childNamespaces.isEmpty()) {
-      context.inform(
+      context.printStderr(
           "To list secrets in another namespace, prefix the path with one of these: "
-              + Printable.escapeLine(String.join(", ", childNamespaces)));
+              + TerminalText.escapeLine(String.join(", ", childNamespaces)));
     }
   }
 
@@ -148,7 +148,7 @@ public record KvCommand(CommandContext context) {
       @Mixin SnapshotReadOptions snapshot,
       @Parameters(
               paramLabel = "PATH",
-              converter = SecretPathConverter.class,
+              converter = VaultPathConverter.class,
               description = "The secret, such as secret/app/db.")
           String path,
       @Option(
@@ -170,28 +170,29 @@ public record KvCommand(CommandContext context) {
           Format format,
       @Option(names = "--json", description = "The same as --format json.") boolean json)
       throws IOException, InterruptedException {
-    try (TemporarySnapshot file = snapshot.fetch(context);
-        OpenSnapshot openSnapshot = snapshot.open(context, file)) {
-      String namespacePrefix = openSnapshot.leadingNamespacesOf(context.namespace(), path);
+    try (UnpackedSnapshot file = snapshot.fetch(context);
+        UnsealedSnapshot opened = snapshot.decrypt(context, file)) {
+      String namespacePrefix = opened.namespacePrefixOf(context.namespace(), path);
       if (path.equals(namespacePrefix)) {
         throw new ExplainedException(
             "%s is a namespace. To list its secrets, use 'kv list' instead of 'kv get'."
-                .formatted(Printable.escapeLine(path)));
+                .formatted(TerminalText.escapeLine(path)));
       }
       KvSecret secret;
       try {
-        String pathInNamespace = path.substring(namespacePrefix.length());
-        secret = read(secrets(openSnapshot, namespacePrefix), pathInNamespace, version);
+        String relativePath = path.substring(namespacePrefix.length());
+        secret = read(secrets(opened, namespacePrefix), relativePath, version);
       } catch (MissingFromSnapshotException missing) {
         String message =
-            PathCorrections.correctionAdvice(openSnapshot, context.namespace(), path)
+            PathCorrections.correctionAdvice(opened, context.namespace(), path)
                 .map(advice ->
-                    "%s isn't in this snapshot. %s".formatted(Printable.escapeLine(path), advice))
+                    "%s isn't in this snapshot. %s"
+                        .formatted(TerminalText.escapeLine(path), advice))
                 .orElse(missing.getMessage());
-        throw new ExplainedException(message + snapshot.otherToolsHint(context), missing);
+        throw new ExplainedException(message + snapshot.foreignSnapshotsHint(context), missing);
       }
       if (secret.isDeleted()) {
-        context.inform(
+        context.printStderr(
             "This version was deleted before the snapshot was taken. The snapshot still contains its data, because the version wasn't destroyed.");
       }
       if (field.isPresent()) {
@@ -199,7 +200,7 @@ public record KvCommand(CommandContext context) {
       } else if (json || format == Format.json) {
         printJson(secret);
       } else {
-        secret.metadata().ifPresent(metadata -> printTable("Metadata", metadata));
+        secret.versionMetadata().ifPresent(metadata -> printTable("Metadata", metadata));
         printTable("Data", secret.data());
       }
     }
@@ -215,7 +216,7 @@ public record KvCommand(CommandContext context) {
       if (path.equals(path.strip())) {
         throw missing;
       }
-      return secrets.read(SecretPathConverter.normalize(path), version);
+      return secrets.read(VaultPathConverter.trimSlashes(path), version);
     }
   }
 
@@ -226,30 +227,31 @@ public record KvCommand(CommandContext context) {
 
   private void printField(KvSecret secret, String name) throws IOException, InterruptedException {
     if (!secret.data().has(name)) {
-      String names = Printable.escapeLine(String.join(", ", secret.data().keySet()));
+      String names = TerminalText.escapeLine(String.join(", ", secret.data().keySet()));
       throw new ExplainedException(
           "%s has no field '%s'. Its fields are: %s".formatted(secret.path(), name, names));
     }
     String value = text(secret.data().get(name)) + "\n";
     // A terminal would interpret control characters, but programs need the exact value.
-    String printedValue =
-        SafeOutput.isStdoutTerminal() ? Printable.escapeKeepingLineBreaks(value) : value;
-    context.out().writeBytes(printedValue.getBytes(StandardCharsets.UTF_8));
+    String printed =
+        SafeOutput.isStdoutTerminal() ? TerminalText.escapeKeepingLineBreaks(value) : value;
+    context.out().writeBytes(printed.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Prints the same JSON as Vault's API, without the fields that describe the request. */
   private void printJson(KvSecret secret) {
     Object data =
-        secret.metadata().isPresent()
-            ? new TreeMap<>(Map.of("data", secret.data(), "metadata", secret.metadata().get()))
+        secret.versionMetadata().isPresent()
+            ? new TreeMap<>(
+                Map.of("data", secret.data(), "metadata", secret.versionMetadata().get()))
             : secret.data();
-    context.printData(GSON.toJson(Map.of("data", data)));
+    context.printRaw(GSON.toJson(Map.of("data", data)));
   }
 
   private void printTable(String title, JsonObject values) {
     TextTable table = new TextTable().addRow("Key", "Value").addRow("---", "-----");
     values.keySet().stream().sorted().forEach(key -> table.addRow(key, text(values.get(key))));
-    context.printData("====== " + title + " ======\n" + table.text() + "\n");
+    context.printRaw("====== " + title + " ======\n" + table.text() + "\n");
   }
 
   private static String text(JsonElement value) {

@@ -30,7 +30,7 @@ final class KvJsonListing {
   /** Don't call this after a failure: a program would take the partial list for complete. */
   void finish() {
     if (!isEmpty) {
-      context.printData("\n]}");
+      context.printRaw("\n]}");
     }
   }
 

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.context.CommandContext;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.snapshot.kv.ListedSecret;
 
 /** Prints the rows of {@code kv list} in batches, so that memory use stays constant. */
@@ -37,12 +37,11 @@ final class KvListing {
       context.out().print(formatRow("VERSION", "CREATED", "PATH"));
       isEmpty = false;
     }
-    String path = Printable.escapeLine(namespacePrefix + secret.path());
+    String path = TerminalText.escapeLine(namespacePrefix + secret.path());
     String text =
         secret
             .newest()
-            .map(newestVersion ->
-                formatRow(Long.toString(newestVersion.number()), newestVersion.createdTime(), path))
+            .map(newest -> formatRow(Long.toString(newest.number()), newest.createdTime(), path))
             .orElseGet(() -> formatRow("-", "-", path));
     batch.add(new Row(secret.path(), text));
     if (batch.size() == BATCH_SIZE) {
@@ -77,7 +76,7 @@ final class KvListing {
     printBatch();
     if (deletedCount > 0) {
       deletedPathsToShow.sort(null);
-      context.inform(
+      context.printStderr(
           "In this snapshot, the newest version of these secrets is deleted, destroyed or missing: "
               + String.join(", ", deletedPathsToShow)
               + (deletedCount > MAX_DELETED_PATHS_SHOWN

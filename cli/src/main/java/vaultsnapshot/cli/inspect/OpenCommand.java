@@ -24,24 +24,24 @@ import vaultsnapshot.cli.context.Traits;
 import vaultsnapshot.cli.options.MaxAgeOption;
 import vaultsnapshot.cli.options.SnapshotArgument;
 import vaultsnapshot.cli.options.SpareKeyOption;
-import vaultsnapshot.cli.selection.DamageWarning;
+import vaultsnapshot.cli.selection.DamageFilter;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotSelector;
-import vaultsnapshot.cli.selection.SnapshotSelector.OnUnreadableMatch;
-import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.selection.SnapshotSelector.OnUnreadableFile;
+import vaultsnapshot.cli.selection.UnpackedSnapshot;
 import vaultsnapshot.cli.terminal.ListLimit;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.recovery.server.InstalledServer;
-import vaultsnapshot.recovery.server.ServerVariables;
+import vaultsnapshot.recovery.server.ClientVariables;
+import vaultsnapshot.recovery.server.ServerBinary;
 import vaultsnapshot.recovery.server.TemporaryServer;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
-import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.damage.DecryptionScan;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.origin.SnapshotOrigin;
 
 /** Opens a snapshot in a temporary server. */
-@Traits({Trait.LEAVES_CLUSTER_UNCHANGED, Trait.HAS_HISTORY_OPTION, Trait.MAY_GUESS_STACK})
+@Traits({Trait.LEAVES_CLUSTER_UNCHANGED, Trait.HAS_HISTORY_OPTION, Trait.MAY_DETECT_STACK})
 @Command(
     name = "open",
     mixinStandardHelpOptions = true,
@@ -64,7 +64,7 @@ public final class OpenCommand implements Callable<Integer> {
 
   private final CommandContext context;
 
-  @Spec private CommandSpec specification = CommandSpec.create();
+  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Parameters(
       paramLabel = "SNAPSHOT -- COMMAND",
@@ -108,7 +108,7 @@ public final class OpenCommand implements Callable<Integer> {
 
   /** Prints a failure as if the command had thrown it, and returns its exit code. */
   private int reportFailure(Exception failure) {
-    CommandLine commandLine = specification.commandLine();
+    CommandLine commandLine = spec.commandLine();
     try {
       return commandLine
           .getExecutionExceptionHandler()
@@ -129,32 +129,32 @@ public final class OpenCommand implements Callable<Integer> {
 
   /** Picocli drops the {@code --} before the command, so this finds it in the typed arguments. */
   private Arguments parseArguments() throws InvalidInputException {
-    List<String> typedArguments = specification.commandLine().getParseResult().expandedArgs();
+    List<String> typedArguments = spec.commandLine().getParseResult().expandedArgs();
     int separatorIndex = typedArguments.indexOf("--");
     int countAfterSeparator = separatorIndex < 0 ? 0 : typedArguments.size() - separatorIndex - 1;
-    int snapshotWordCount = words.size() - countAfterSeparator;
+    int snapshotCount = words.size() - countAfterSeparator;
     // If -- comes first, as in "open -- FILE COMMAND", the next word is still the snapshot. This
     // allows a file name that begins with a dash.
-    if (snapshotWordCount == 0 && option.isEmpty() && !words.isEmpty()) {
-      snapshotWordCount = 1;
+    if (snapshotCount == 0 && option.isEmpty() && !words.isEmpty()) {
+      snapshotCount = 1;
     }
-    List<String> command = words.subList(snapshotWordCount, words.size());
+    List<String> command = words.subList(snapshotCount, words.size());
     boolean needsCommand = record || separatorIndex >= 0;
-    if (snapshotWordCount > 1 || (needsCommand && command.isEmpty())) {
+    if (snapshotCount > 1 || (needsCommand && command.isEmpty())) {
       throw new InvalidInputException(
           "Invalid arguments",
           (record && command.isEmpty() ? "--record needs a command to run as the test, so " : "")
               + "put the command after --, for example: open %snewest -- vault kv get a/b"
                   .formatted(record ? "--record " : ""));
     }
-    Optional<String> snapshot = words.stream().limit(snapshotWordCount).findFirst();
+    Optional<String> snapshot = words.stream().limit(snapshotCount).findFirst();
     return new Arguments(SnapshotArgument.requireValue(snapshot, option, context.clock()), command);
   }
 
   /** Reports a typo before the snapshot is downloaded. */
   private void requireOnPath(List<String> command) throws InvalidInputException {
     if (!command.isEmpty()
-        && InstalledServer.findProgram(pathVariable(), command.getFirst()).isEmpty()) {
+        && ServerBinary.findProgram(pathVariable(), command.getFirst()).isEmpty()) {
       throw new InvalidInputException(
           "The command '%s' isn't a program on your PATH".formatted(command.getFirst()));
     }
@@ -167,31 +167,31 @@ public final class OpenCommand implements Callable<Integer> {
   private TemporaryServer openSnapshot(String argument, Optional<RestoreTestRecorder> recorder)
       throws IOException, InterruptedException {
     Instant deadline = Deadlines.forTransfer();
-    OnUnreadableMatch onUnreadable = record ? OnUnreadableMatch.FAIL : OnUnreadableMatch.WARN;
+    OnUnreadableFile onUnreadable = record ? OnUnreadableFile.FAIL : OnUnreadableFile.WARN;
     try (SelectedSnapshot selected = SnapshotSelector.select(context, argument, onUnreadable)) {
-      context.inform("Snapshot: " + selected.location());
+      context.printStderr("Snapshot: " + selected.location());
       if (record && !maxAge.isGiven()) {
         warnIfOld(argument, selected);
       }
       SelectedSnapshot tracked =
-          recorder.map(each -> each.withHashRecording(selected)).orElse(selected);
+          recorder.map(each -> each.trackSnapshot(selected)).orElse(selected);
       maxAge.requireRecentEnough(context, selected::takenAt);
 
-      String reportedVersion = selected.reportedVersion().orElse("");
+      String reportedVersion = selected.serverVersion().orElse("");
       ServerVersion estimatedVersion =
-          SnapshotOrigin.readBeginning(selected.openArchive(deadline)).newestVersion();
-      InstalledServer installed = findServer(estimatedVersion.withReportedVersion(reportedVersion));
-      recorder.ifPresent(each -> each.recordServerVersion(installed));
+          SnapshotOrigin.fromArchiveStart(selected.openArchive(deadline)).highestVersionRun();
+      ServerBinary installed = findServer(estimatedVersion.withNumber(reportedVersion));
+      recorder.ifPresent(each -> each.trackServer(installed));
 
-      try (TemporarySnapshot file = TemporarySnapshot.unpack(context, tracked);
-          OpenSnapshot source = spareKey.open(context, file.postponeChecksIfFromHistory())) {
+      try (UnpackedSnapshot file = UnpackedSnapshot.unpack(context, tracked);
+          UnsealedSnapshot source = spareKey.decrypt(context, file.skipNeighborsIfExternal())) {
         checkRecords(source, file.location());
 
-        context.inform("Starting a temporary server.");
+        context.printStderr("Starting a temporary server.");
         TemporaryServer server = TemporaryServer.start(installed, context.temporaryDirectory());
         try {
-          context.inform("Waiting until the server has loaded the snapshot.");
-          ServerVersion version = ServerVersion.of(source).withReportedVersion(reportedVersion);
+          context.printStderr("Waiting until the server has loaded the snapshot.");
+          ServerVersion version = ServerVersion.lastInstalled(source).withNumber(reportedVersion);
           printOpened(selected, server.load(source, version, deadline));
           return server;
         } catch (IOException | InterruptedException | RuntimeException failure) {
@@ -202,10 +202,9 @@ public final class OpenCommand implements Callable<Integer> {
     }
   }
 
-  private InstalledServer findServer(ServerVersion version)
-      throws IOException, InterruptedException {
-    InstalledServer installed = InstalledServer.find(pathVariable(), version);
-    context.inform("Server:   %s, %s".formatted(installed.version(), installed.program()));
+  private ServerBinary findServer(ServerVersion version) throws IOException, InterruptedException {
+    ServerBinary installed = ServerBinary.find(pathVariable(), version);
+    context.printStderr("Server:   %s, %s".formatted(installed.version(), installed.program()));
     if (installed.version().isOpenBao() != version.isOpenBao()) {
       context.warn(
           "Warning: The snapshot comes from %s, but your PATH has no suitable '%s'. The CLI converts the data for %s instead, so this run doesn't test a restore into your cluster's product."
@@ -215,12 +214,12 @@ public final class OpenCommand implements Callable<Integer> {
   }
 
   /** Decrypts every record, because the server gets no leases and reads few others at startup. */
-  private void checkRecords(OpenSnapshot source, String location) throws IOException {
-    RecordCheck recordCheck = RecordCheck.of(source);
+  private void checkRecords(UnsealedSnapshot source, String location) throws IOException {
+    DecryptionScan decryptionScan = DecryptionScan.of(source);
     if (record) {
-      recordCheck.requireIntact();
-    } else if (!recordCheck.damagedRecords().isEmpty()) {
-      context.warn(DamageWarning.messageForSnapshot(location, recordCheck.damagedRecords()));
+      decryptionScan.requireIntact();
+    } else if (!decryptionScan.damagedRecords().isEmpty()) {
+      context.warn(DamageFilter.messageForSnapshot(location, decryptionScan.damagedRecords()));
     }
   }
 
@@ -228,21 +227,20 @@ public final class OpenCommand implements Callable<Integer> {
       throws InterruptedException {
     RestoreWarningTexts.formatRewriteReport(report, ListLimit.UNLIMITED)
         .lines()
-        .forEach(context::inform);
-    context.inform(
+        .forEach(context::printStderr);
+    context.printStderr(
         "Warning: Old credentials work on the temporary server. Other users of this machine can log in with any password or secret ID from the snapshot, even if you have since revoked it.");
     String time = selected.takenAt().map(at -> " (taken " + at + ")").orElse("");
-    context.inform(
-        selected.title()
+    context.printStderr(
+        selected.displayName()
             + time
             + " is open on a temporary server. Its writes and tokens don't reach your cluster. But its secrets, passwords and secret IDs are real, and so are its transit, CA and signing keys: your systems trust what it signs.");
   }
 
   /** A job that still names an abandoned bucket would otherwise pass forever without a word. */
-  private void warnIfOld(String argument, SelectedSnapshot selectedSnapshot)
-      throws InterruptedException {
+  private void warnIfOld(String argument, SelectedSnapshot selected) throws InterruptedException {
     if (List.of(SnapshotSelector.NEWEST, "latest").contains(argument)) {
-      selectedSnapshot
+      selected
           .takenAt()
           .map(time -> Duration.between(time, context.clock().instant()))
           .filter(age -> age.compareTo(MAX_AGE_OF_NEWEST) > 0)
@@ -254,8 +252,8 @@ public final class OpenCommand implements Callable<Integer> {
   }
 
   private int keepOpen(TemporaryServer server) throws IOException, InterruptedException {
-    context.printData(new ServerVariables(server).exportCommands(context.variables()));
-    if (server.hasWebUi(Deadlines.forLookup())) {
+    context.printRaw(new ClientVariables(server).exportCommands(context.variables()));
+    if (server.hasWebUi(Deadlines.forRequest())) {
       context.print("Web UI: " + server.address() + "/ui");
     }
     context.print("Press Ctrl-C to stop the server and delete its data.");
@@ -274,7 +272,7 @@ public final class OpenCommand implements Callable<Integer> {
             .inheritIO()
             .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")));
     builder.environment().clear();
-    builder.environment().putAll(new ServerVariables(server).applyTo(context.variables()));
+    builder.environment().putAll(new ClientVariables(server).applyTo(context.variables()));
     Process process = builder.start();
     try {
       return process.waitFor();

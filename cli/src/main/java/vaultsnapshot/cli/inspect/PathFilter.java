@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import vaultsnapshot.recovery.inspect.diff.DiffScope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.names.PolicyName;
 import vaultsnapshot.recovery.snapshot.paths.PathCorrection;
@@ -29,7 +29,7 @@ final class PathFilter {
   }
 
   /** Normalizes the filter's policy paths, collects {@link #corrections()}, and compares. */
-  SnapshotDiff diff(OpenSnapshot before, OpenSnapshot after) throws IOException {
+  SnapshotDiff resolveAndDiff(UnsealedSnapshot before, UnsealedSnapshot after) throws IOException {
     Set<String> namespaces = new HashSet<>(before.namespacePaths());
     namespaces.addAll(after.namespacePaths());
     paths.replaceAll(path ->
@@ -37,10 +37,10 @@ final class PathFilter {
             .map(policy -> policy.relativeTo(namespace))
             .orElse(path));
     corrections.addAll(PathCorrections.findCorrections(before, namespace, paths));
-    return SnapshotDiff.betweenIncludingExpiries(before, after, scope());
+    return SnapshotDiff.betweenWithExpiredKv(before, after, scope());
   }
 
-  void requireNamespace(OpenSnapshot before, OpenSnapshot after) throws IOException {
+  void requireNamespace(UnsealedSnapshot before, UnsealedSnapshot after) throws IOException {
     String prefix = FullPath.namespacePrefix(namespace);
     if (!prefix.isEmpty() && !before.namespacePaths().contains(prefix)) {
       after.namespace(namespace); // Throws if the later snapshot lacks the namespace too.

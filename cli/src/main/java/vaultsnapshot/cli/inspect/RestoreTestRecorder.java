@@ -9,16 +9,16 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.ExitCode;
-import vaultsnapshot.cli.selection.CatalogConnection;
+import vaultsnapshot.cli.selection.BucketConnection;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotFile;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.server.InstalledServer;
-import vaultsnapshot.stack.AwsAccount;
+import vaultsnapshot.core.tasks.IoSupplier;
+import vaultsnapshot.core.text.TerminalText;
+import vaultsnapshot.recovery.server.ServerBinary;
+import vaultsnapshot.stack.AwsClients;
 import vaultsnapshot.stack.status.ClusterMetrics;
 
 /**
@@ -45,22 +45,22 @@ final class RestoreTestRecorder {
   /** Determines the cluster now, so that even a missing snapshot is recorded as a failure. */
   static RestoreTestRecorder forSnapshot(CommandContext context, String snapshot)
       throws IOException, InterruptedException {
-    if (context.historyOption().address().isPresent()) {
+    if (context.historyOption().location().isPresent()) {
       return new RestoreTestRecorder(context, Optional.empty());
     }
-    if (SnapshotFile.findPath(snapshot).isPresent()
-        || CatalogConnection.foreignObjectKey(snapshot).isPresent()) {
+    if (SnapshotFile.findFile(snapshot).isPresent()
+        || BucketConnection.otherToolKey(snapshot).isPresent()) {
       throw new InvalidInputException(
           "--record works only with this tool's backups in S3. Choose a snapshot from 'vault-snapshot list', add --history for another tool's backups, or omit --record to run the test without saving its result");
     }
-    try (CatalogConnection connection = CatalogConnection.openFor(context, snapshot)) {
+    try (BucketConnection connection = BucketConnection.openFor(context, snapshot)) {
       requireOneCluster(context, snapshot, connection.settings().cluster());
-      Optional<AwsAccount> stackAccount =
-          context.clusterChoice().accountOf(connection.settings().bucket());
-      AwsAccount account =
+      Optional<AwsClients> stackAccount =
+          context.stackSelection().accountOf(connection.settings().bucket());
+      AwsClients account =
           stackAccount.isPresent()
               ? stackAccount.get()
-              : AwsAccount.fromOptionsOrShell(context.aws());
+              : AwsClients.withoutSamConfig(context.aws());
       return new RestoreTestRecorder(
           context, Optional.of(new ClusterMetrics(account, connection.settings().cluster())));
     }
@@ -74,7 +74,7 @@ final class RestoreTestRecorder {
             .orElse(catalogCluster);
     Optional<String> otherCluster =
         Stream.of(
-                context.clusterChoice().clusterOption(),
+                context.stackSelection().clusterOption(),
                 context.environment().text("CLUSTER_NAME"),
                 Optional.of(catalogCluster))
             .flatMap(Optional::stream)
@@ -84,18 +84,18 @@ final class RestoreTestRecorder {
       throw new InvalidInputException(
           "--record",
           "the snapshot belongs to the cluster %s, but this restore test is for %s. Nothing was recorded. Choose another snapshot, or correct --cluster or CLUSTER_NAME"
-              .formatted(snapshotCluster, Printable.escapeLine(otherCluster.get())));
+              .formatted(snapshotCluster, TerminalText.escapeLine(otherCluster.get())));
     }
   }
 
   /** Notes the snapshot's location, and returns a wrapper that notes its SHA-256 when read. */
-  SelectedSnapshot withHashRecording(SelectedSnapshot selected) {
+  SelectedSnapshot trackSnapshot(SelectedSnapshot selected) {
     location = selected.location();
-    return new HashedSnapshot(selected, hash -> sha256 = hash);
+    return new HashingSnapshot(selected, hash -> sha256 = hash);
   }
 
-  void recordServerVersion(InstalledServer installedServer) {
-    serverVersion = installedServer.version().toString();
+  void trackServer(ServerBinary server) {
+    serverVersion = server.version().toString();
   }
 
   /**
@@ -104,12 +104,12 @@ final class RestoreTestRecorder {
    * @param failureReporter a function that prints an exception from the test and returns its exit
    *     code. It is called here so that the test's summary line comes after the error
    */
-  int run(Task<Integer> test, ToIntFunction<Exception> failureReporter)
+  int run(IoSupplier<Integer> test, ToIntFunction<Exception> failureReporter)
       throws IOException, InterruptedException {
     Instant start = context.clock().instant();
     int exitCode;
     try {
-      exitCode = test.run();
+      exitCode = test.get();
     } catch (IOException | RuntimeException failure) {
       if (Thread.currentThread().isInterrupted()) {
         throw failure;
@@ -119,7 +119,7 @@ final class RestoreTestRecorder {
     Duration duration = Duration.between(start, context.clock().instant());
     boolean passed = exitCode == ExitCode.SUCCESS;
     boolean publishFailed = !publishResult(passed);
-    context.inform(Printable.escapeLine(describe(start, duration, passed)));
+    context.printStderr(TerminalText.escapeLine(describe(start, duration, passed)));
     return passed && publishFailed ? ExitCode.FAILED : exitCode;
   }
 
@@ -137,7 +137,7 @@ final class RestoreTestRecorder {
   /** Returns false only if sending failed. With {@code --history}, nothing is sent. */
   private boolean publishResult(boolean passed) {
     if (metrics.isEmpty()) {
-      context.inform(
+      context.printStderr(
           "The restore test %s. With --history, no metric is published, so 'status' and the alarms don't see this result."
               .formatted(passed ? "passed" : "failed"));
       return true;
@@ -147,10 +147,11 @@ final class RestoreTestRecorder {
             .formatted(metrics.get().cluster(), passed ? "passed" : "failed");
     try {
       metrics.get().recordRestoreTest(passed);
-      context.inform(result + ". The result was recorded in CloudWatch.");
+      context.printStderr(result + ". The result was recorded in CloudWatch.");
       return true;
     } catch (ExplainedException failure) {
-      context.inform(result + ", but the result couldn't be recorded. " + failure.getMessage());
+      context.printStderr(
+          result + ", but the result couldn't be recorded. " + failure.getMessage());
       return false;
     }
   }

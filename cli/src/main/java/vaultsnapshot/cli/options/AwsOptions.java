@@ -2,7 +2,7 @@ package vaultsnapshot.cli.options;
 
 import java.util.Optional;
 import picocli.CommandLine.Option;
-import vaultsnapshot.account.AwsProfileChoice;
+import vaultsnapshot.account.AwsSessions;
 import vaultsnapshot.core.errors.InvalidInputException;
 
 /** The options {@code --profile} and {@code --region}, as in SAM and the AWS CLI. */
@@ -21,7 +21,7 @@ public final class AwsOptions {
   }
 
   /** Makes all AWS requests use this profile and Region. */
-  public void applyTo(AwsProfileChoice aws) throws InvalidInputException {
+  public void applyTo(AwsSessions aws) throws InvalidInputException {
     if (region.isPresent() && !region.get().matches("[a-z0-9][a-z0-9-]{0,39}")) {
       throw new InvalidInputException("--region must be a Region name, such as eu-central-1");
     }

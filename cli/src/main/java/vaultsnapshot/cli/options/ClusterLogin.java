@@ -9,7 +9,7 @@ import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.secret.Login;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.vault.ElectionWait;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
@@ -17,7 +17,7 @@ import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 import vaultsnapshot.vault.VaultVariables;
 
 /** Connects to the cluster at {@code VAULT_ADDR} with the user's Vault token. */
@@ -27,31 +27,30 @@ public final class ClusterLogin {
   private ClusterLogin() {}
 
   /** Creates a client that retries what a rate limit quota rejects. The caller closes it. */
-  public static VaultClient connectWithRetries(CommandContext context)
-      throws InvalidInputException {
-    return connectWithRetries(context, ParallelCalls.DEFAULT_THREADS);
+  public static VaultClient newRetryingClient(CommandContext context) throws InvalidInputException {
+    return newRetryingClient(context, ParallelCalls.DEFAULT_THREADS);
   }
 
   /** Creates a retrying client that sends at most {@code parallelism} data requests at once. */
-  public static VaultClient connectWithRetries(CommandContext context, int parallelism)
+  public static VaultClient newRetryingClient(CommandContext context, int parallelism)
       throws InvalidInputException {
     VaultClient vault =
         new VaultClient(requireSettings(context), parallelism, Deadlines.forTransfer());
-    Secret token = requireToken(context);
+    Secret token = token(context);
     Runnable onRateLimit =
         () ->
-            context.inform(
+            context.printStderr(
                 "A Vault rate limit quota is slowing this command down. Each rejected request is retried for up to %d s."
                     .formatted(MAX_QUOTA_WAIT.toSeconds()));
     return vault.withRateLimitWait(
         new RateLimitWait(
-            MAX_QUOTA_WAIT, node -> isPaused(DataApi.of(vault, node, token, "")), onRateLimit));
+            MAX_QUOTA_WAIT, node -> isPaused(LogicalApi.of(vault, node, token, "")), onRateLimit));
   }
 
   /** A pause rejects requests like any other quota, but leaves the quota settings readable. */
-  private static boolean isPaused(DataApi api) {
+  private static boolean isPaused(LogicalApi api) {
     try {
-      return ClientPause.readActive(api).isPresent();
+      return ClientPause.readCurrent(api).isPresent();
     } catch (VaultException unreadable) {
       return false;
     } catch (InterruptedException interrupted) {
@@ -61,38 +60,37 @@ public final class ClusterLogin {
   }
 
   /** Validates the Vault environment variables and creates a client, which the caller closes. */
-  public static VaultClient connect(CommandContext context) throws InvalidInputException {
+  public static VaultClient newClient(CommandContext context) throws InvalidInputException {
     return new VaultClient(requireSettings(context), Deadlines.forTransfer());
   }
 
   private static VaultSettings requireSettings(CommandContext context)
       throws InvalidInputException {
     Environment environment = context.environmentWithToken();
-    VaultVariables.token(environment); // Adds a missing token to the problems.
-    VaultSettings settings = VaultVariables.settings(environment);
+    VaultVariables.readToken(environment); // Adds a missing token to the problems.
+    VaultSettings settings = VaultVariables.readSettings(environment);
     environment.problems().throwIfAny("Configuration error");
     return settings;
   }
 
-  public static Secret requireToken(CommandContext context) throws InvalidInputException {
-    return new Secret(VaultVariables.token(context.environmentWithToken()));
+  public static Secret token(CommandContext context) throws InvalidInputException {
+    return new Secret(VaultVariables.readToken(context.environmentWithToken()));
   }
 
-  public static VaultSession logIn(CommandContext context, VaultClient vault)
+  public static VaultSession openSession(CommandContext context, VaultClient vault)
       throws IOException, InterruptedException {
     return vault.login(
-        awaitLeader(context, vault::findActiveNodeOrDiagnose),
-        new Login.Token(requireToken(context)));
+        awaitLeader(context, vault::requireActiveNode), new Login.Token(token(context)));
   }
 
   /** Runs a search for the active node, and waits for an election if necessary. */
-  public static <T> T awaitLeader(CommandContext context, Task<T> search)
+  public static <T> T awaitLeader(CommandContext context, IoSupplier<T> search)
       throws IOException, InterruptedException {
-    return ElectionWait.REAL_TIME.searchForCommand(
+    return ElectionWait.REAL_TIME.searchFromCli(
         search,
         () ->
-            context.inform(
+            context.printStderr(
                 "The cluster seems to have no leader. Waiting up to %d s for an election."
-                    .formatted(ElectionWait.COMMAND_TIMEOUT.toSeconds())));
+                    .formatted(ElectionWait.CLI_TIMEOUT.toSeconds())));
   }
 }

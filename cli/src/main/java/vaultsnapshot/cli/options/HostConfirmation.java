@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 
 /** Asks for the host name of a cluster before a command replaces its data. */
@@ -15,7 +15,7 @@ public final class HostConfirmation {
   /**
    * Has the user confirm the cluster by its host name, and throws if the name is missing or wrong.
    *
-   * @param confirmedHost the value of {@code --confirm}. If it is empty, the user is prompted
+   * @param confirmOption the value of {@code --confirm}. If it is empty, the user is prompted
    * @param purpose the words that complete the prompt "To ..., type its host name"
    * @param alternativeName a name that is accepted in place of the host name, such as {@code
    *     CLUSTER_NAME}
@@ -23,19 +23,19 @@ public final class HostConfirmation {
   public static void requireConfirmed(
       CommandContext context,
       TargetCluster target,
-      Optional<String> confirmedHost,
+      Optional<String> confirmOption,
       String purpose,
       Optional<String> alternativeName)
       throws IOException, InterruptedException {
     String hostName = target.hostNames().getFirst();
-    if (confirmedHost.isEmpty() && !context.isInteractive()) {
+    if (confirmOption.isEmpty() && !context.isInteractive()) {
       throw refusalError(
           "--confirm is missing, and there is no terminal to prompt for confirmation. To %s, add --confirm %s"
-              .formatted(purpose, Printable.shellWord(hostName)));
+              .formatted(purpose, TerminalText.shellQuote(hostName)));
     }
     String question = "To %s, type its host name (%s): ".formatted(purpose, hostName);
     String answer =
-        confirmedHost.isPresent() ? confirmedHost.get() : context.ask(question, "the host name");
+        confirmOption.isPresent() ? confirmOption.get() : context.ask(question, "the host name");
     if (!alternativeName.equals(Optional.of(answer))) {
       requireOneOf(target.hostNames(), answer);
     }

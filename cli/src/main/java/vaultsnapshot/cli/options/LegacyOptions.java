@@ -12,7 +12,7 @@ public final class LegacyOptions {
   @Option(names = "--secret-file", hidden = true, description = "Replaced by VAULT_TOKEN.")
   private String secretFile = "";
 
-  public void requireNoSecretFile() throws InvalidInputException {
+  public void rejectSecretFile() throws InvalidInputException {
     if (!secretFile.isEmpty()) {
       throw new InvalidInputException("--secret-file no longer exists. Set VAULT_TOKEN instead");
     }

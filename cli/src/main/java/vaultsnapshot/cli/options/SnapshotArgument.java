@@ -28,7 +28,7 @@ public final class SnapshotArgument {
   /** Returns the argument that selects the snapshot, or "newest" if there is none. */
   public String value() throws InvalidInputException {
     if (resolvedValue.isEmpty()) {
-      resolvedValue = resolveArgumentOrOption(argument, option, clock);
+      resolvedValue = resolve(argument, option, clock);
     }
     return resolvedValue.orElse(SnapshotSelector.NEWEST);
   }
@@ -41,7 +41,7 @@ public final class SnapshotArgument {
   public static String requireValue(
       Optional<String> argument, Optional<String> option, InstantSource clock)
       throws InvalidInputException {
-    return resolveArgumentOrOption(argument, option, clock)
+    return resolve(argument, option, clock)
         .orElseThrow(() ->
             new InvalidInputException(
                 "Invalid arguments",
@@ -49,7 +49,7 @@ public final class SnapshotArgument {
                     + " list' shows all snapshots."));
   }
 
-  private static Optional<String> resolveArgumentOrOption(
+  private static Optional<String> resolve(
       Optional<String> argument, Optional<String> option, InstantSource clock)
       throws InvalidInputException {
     if (argument.isPresent() && option.isPresent() && !argument.equals(option)) {

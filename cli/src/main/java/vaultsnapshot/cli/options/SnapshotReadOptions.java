@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Option;
 import vaultsnapshot.cli.context.CommandContext;
-import vaultsnapshot.cli.selection.ForeignSnapshotHints;
+import vaultsnapshot.cli.selection.ExternalHistoryHints;
 import vaultsnapshot.cli.selection.RelativeTimeConverter;
 import vaultsnapshot.cli.selection.SnapshotFile;
 import vaultsnapshot.cli.selection.SnapshotSelector;
-import vaultsnapshot.cli.selection.TemporarySnapshot;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.cli.selection.UnpackedSnapshot;
+import vaultsnapshot.core.text.TerminalText;
 
 /** The options of commands that read secrets from a snapshot. */
 public final class SnapshotReadOptions extends SpareKeyOption {
@@ -26,26 +26,26 @@ public final class SnapshotReadOptions extends SpareKeyOption {
   }
 
   /** Only warns, because a secret's name may end with ".snap" too. */
-  public void warnIfSnapshotFiles(CommandContext context, List<String> vaultPaths) {
+  public void warnIfPathIsFile(CommandContext context, List<String> vaultPaths) {
     for (String path : vaultPaths) {
       if (argument.equals(SnapshotSelector.NEWEST)
           && path.endsWith(".snap")
-          && SnapshotFile.findPath(path).isPresent()) {
-        context.inform(
+          && SnapshotFile.findFile(path).isPresent()) {
+        context.printStderr(
             "Warning: %1$s is treated as a path in Vault. To read it as a snapshot file, use: --snapshot %1$s"
-                .formatted(Printable.shellWord(path)));
+                .formatted(TerminalText.shellQuote(path)));
       }
     }
   }
 
   /** Returns a line that points to other tools' snapshots, which may have what this one lacks. */
-  public String otherToolsHint(CommandContext context) throws InterruptedException {
+  public String foreignSnapshotsHint(CommandContext context) throws InterruptedException {
     return SnapshotSelector.selectsByTime(argument)
-        ? ForeignSnapshotHints.findHint(context).map("\n"::concat).orElse("")
+        ? ExternalHistoryHints.findHint(context).map("\n"::concat).orElse("")
         : "";
   }
 
-  public TemporarySnapshot fetch(CommandContext context) throws IOException, InterruptedException {
-    return TemporarySnapshot.fetch(context, argument);
+  public UnpackedSnapshot fetch(CommandContext context) throws IOException, InterruptedException {
+    return UnpackedSnapshot.fetch(context, argument);
   }
 }

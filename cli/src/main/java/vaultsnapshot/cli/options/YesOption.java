@@ -13,7 +13,7 @@ public final class YesOption {
   private boolean yes;
 
   /** An ignored {@code --yes}, for commands that only {@code --confirm HOST} can confirm. */
-  public static final class WithoutEffect {
+  public static final class Ignored {
     @Option(
         names = {"-y", "--yes"},
         hidden = true)
@@ -26,7 +26,7 @@ public final class YesOption {
   }
 
   /** Asks even with {@code --yes}, but the end of standard input then counts as no. */
-  public boolean askOptionalQuestion(CommandContext context, String question)
+  public boolean askEvenIfGiven(CommandContext context, String question)
       throws IOException, InterruptedException {
     try {
       return context.askYesOrNo(question);
@@ -46,6 +46,6 @@ public final class YesOption {
       context.print(question + " Confirmed by --yes.");
       return true;
     }
-    return context.askYesOrNoWithYesHint(question);
+    return context.askOrSuggestYesOption(question);
   }
 }

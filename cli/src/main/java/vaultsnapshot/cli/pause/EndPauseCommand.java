@@ -16,13 +16,13 @@ import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.options.YesOption;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.ClientPause;
-import vaultsnapshot.recovery.cluster.PauseEnd;
 import vaultsnapshot.recovery.cluster.PauseState;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.recovery.cluster.UnpausePlan;
+import vaultsnapshot.vault.LogicalApi;
 import vaultsnapshot.vault.VaultVariables;
 
 /** Ends a pause that a killed {@code recover} or {@code undo} left behind. */
@@ -44,7 +44,7 @@ public final class EndPauseCommand implements Callable<Integer> {
       3. Run 'vault-snapshot end-pause' again.
       If you already had a global rate limit quota, the CLI lowered it instead of adding one. In that case, delete your quota in step 2, and recreate it afterwards.\
       """
-          .formatted(ClientPause.ADDED_QUOTA_PATH);
+          .formatted(ClientPause.GLOBAL_QUOTA_PATH);
 
   private static final String LOGIN_ADVICE =
       "A pause rejects logins too (HTTP 429), except for the first request from each IP address. If you have no such token, log in with a password from a machine that hasn't contacted Vault since the downtime began, and not through a proxy or load balancer. Each machine has one attempt";
@@ -60,13 +60,13 @@ public final class EndPauseCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Environment environment = context.environmentWithToken();
-    environment.textOrReportMissing(
+    environment.textOrAddProblem(
         "VAULT_TOKEN", "an administrator's existing token. " + LOGIN_ADVICE);
-    VaultVariables.settings(environment); // Adds invalid settings to the problems.
+    VaultVariables.readSettings(environment); // Adds invalid settings to the problems.
     environment.problems().throwIfAny("Configuration error");
-    try (VaultClient vault = ClusterLogin.connect(context)) {
+    try (VaultClient vault = ClusterLogin.newClient(context)) {
       try {
-        return confirmAndEndPause(DataApi.of(ClusterLogin.logIn(context, vault), ""));
+        return confirmAndEndPause(LogicalApi.of(ClusterLogin.openSession(context, vault), ""));
       } catch (VaultException.PermissionDenied denied) {
         throw new ExplainedException(
             "Vault denied the request (HTTP 403), because your token has expired or can't manage sys/quotas/. Set VAULT_TOKEN to an administrator's existing token. "
@@ -83,8 +83,8 @@ public final class EndPauseCommand implements Callable<Integer> {
     }
   }
 
-  private int confirmAndEndPause(DataApi api) throws IOException, InterruptedException {
-    Optional<ClientPause> active = ClientPause.readActive(api);
+  private int confirmAndEndPause(LogicalApi api) throws IOException, InterruptedException {
+    Optional<ClientPause> active = ClientPause.readCurrent(api);
     if (active.isEmpty()) {
       context.print(
           "The cluster at %s is not paused: no 'recover' or 'undo' is blocking client requests. If one node still returns HTTP 429 and the others don't, restart that node."
@@ -96,7 +96,7 @@ public final class EndPauseCommand implements Callable<Integer> {
         "Clients of %s are blocked by temporary rate limit quotas from 'recover' or 'undo' (started by %s at %s). If that command is still running, let it finish. Otherwise, these changes will unblock the clients:"
             .formatted(api.node(), pause.startedBy(), pause.startedAt()));
     pause.planEnd(api).steps().stream()
-        .filter(PauseEnd.Step::changesActiveNode)
+        .filter(UnpausePlan.Step::changesActiveNode)
         .map(EndPauseCommand::describe)
         .forEach(context::print);
     if (!yes.askFinalConfirmation(context, "End the pause?")) {
@@ -128,30 +128,31 @@ public final class EndPauseCommand implements Callable<Integer> {
         .formatted(
             CommandRenderer.of(context)
                 .inRootNamespace()
-                .line("recover", "sys/quotas/", "--overwrite", "--snapshot", "SNAPSHOT"));
+                .onNewLine("recover", "sys/quotas/", "--overwrite", "--snapshot", "SNAPSHOT"));
   }
 
-  private static String describe(PauseEnd.Step step) {
+  private static String describe(UnpausePlan.Step step) {
     String change =
         switch (step.action()) {
           case DELETE -> "delete it, because it was only added to block client requests";
-          case UNBLOCK ->
+          case LIFT_LIMIT ->
               "make it unlimited, because its original rate is unknown (set your own rate again afterwards)";
-          case RESET ->
+          case REVERT ->
               step.body().has("rate")
                   ? "reset it to %s requests per %s s"
                       .formatted(step.body().get("rate"), step.body().get("interval"))
                   : "reset the exempt paths";
         };
-    return "  %s: %s".formatted(Printable.shellWord(step.path()), Printable.escapeLine(change));
+    return "  %s: %s"
+        .formatted(TerminalText.shellQuote(step.path()), TerminalText.escapeLine(change));
   }
 
   /** Asks each configured address, because the quota may reject the search for a node too. */
   private boolean probeForRateLimit(VaultClient vault) throws IOException, InterruptedException {
     for (URI address : vault.addresses()) {
       try {
-        DataApi api = DataApi.of(vault, address, ClusterLogin.requireToken(context), "");
-        if (api.readRaw(ClientPause.ADDED_QUOTA_PATH).status() == 429) {
+        LogicalApi api = LogicalApi.of(vault, address, ClusterLogin.token(context), "");
+        if (api.readResponse(ClientPause.GLOBAL_QUOTA_PATH).status() == 429) {
           return true;
         }
       } catch (VaultException unreachable) {

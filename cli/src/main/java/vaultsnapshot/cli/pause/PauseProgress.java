@@ -11,7 +11,7 @@ import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.InFlightRequests;
-import vaultsnapshot.recovery.pause.PauseActivity;
+import vaultsnapshot.recovery.pause.ClusterActivity;
 import vaultsnapshot.recovery.pause.PauseListener;
 import vaultsnapshot.recovery.restore.send.RestoreStage;
 
@@ -67,12 +67,12 @@ public final class PauseProgress implements PauseListener {
   }
 
   @Override
-  public void onAttemptAborted(PauseActivity activity) {
+  public void onAttemptAborted(ClusterActivity activity) {
     context.print(PauseActivityTexts.abortedAttemptMessage(activity));
   }
 
   @Override
-  public synchronized void onPausedFor(Duration time) {
+  public synchronized void onStillPaused(Duration time) {
     if (time.minus(lastShownDuration).compareTo(PRINT_INTERVAL) >= 0) {
       lastShownDuration = time;
       context.print(
@@ -84,8 +84,8 @@ public final class PauseProgress implements PauseListener {
   public void onCannotEndPauseYet(Optional<Exception> restoreFailure, IOException reason) {
     restoreFailure
         .filter(IOException.class::isInstance)
-        .ifPresent(failure -> context.inform(Failures.message(failure)));
-    context.inform(Failures.message(reason));
+        .ifPresent(failure -> context.printStderr(Failures.message(failure)));
+    context.printStderr(Failures.message(reason));
     if (reason instanceof VaultException.PermissionDenied) {
       context.warn(RestoreStageTexts.END_PAUSE_DENIED_WARNING);
     } else {

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.plan.text.PlanRenderer;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.pause.PauseSchedule;
 
 /** The warnings about the timing of a pause. */
@@ -29,14 +29,14 @@ public final class PauseScheduleTexts {
                       schedule.maxAttempts(),
                       PlanRenderer.formatDuration(schedule.longestDowntime())));
     }
-    Map<String, Long> expiringByRole =
+    Map<String, Long> expiring =
         schedule.expiries().countRenewableWithin(schedule.expectedDowntime());
     // Always warn about renewals: Vault Agent can discard a token after a rejected renewal, even if
     // the token would outlast the pause.
     lines.add(
         "Renewals are refused too, so clients such as Vault Agent can lose short-lived tokens.");
-    if (!expiringByRole.isEmpty()) {
-      lines.add(renewalWarning(expiringByRole));
+    if (!expiring.isEmpty()) {
+      lines.add(renewalWarning(expiring));
     }
     if (!schedule.expiries().isComplete()) {
       lines.add(
@@ -89,7 +89,7 @@ public final class PauseScheduleTexts {
             .limit(MAX_LISTED_ROLES)
             .map(role ->
                 "\n  %d issued by %s"
-                    .formatted(role.getValue(), Printable.escapeLine(role.getKey())))
+                    .formatted(role.getValue(), TerminalText.escapeLine(role.getKey())))
             .collect(Collectors.joining())
         + (countByRole.size() > MAX_LISTED_ROLES ? "\n  and more, issued by other roles" : "");
   }
@@ -108,6 +108,7 @@ public final class PauseScheduleTexts {
             })
         .orElseGet(() ->
             "upgrade Vault and let the static role %s rotate once, so that the CLI can read its next rotation time."
-                .formatted(Printable.escapeLine(schedule.pathsWithUnknownRotation().getFirst())));
+                .formatted(
+                    TerminalText.escapeLine(schedule.pathsWithUnknownRotation().getFirst())));
   }
 }

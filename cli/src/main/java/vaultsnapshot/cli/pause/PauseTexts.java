@@ -9,7 +9,7 @@ import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.text.PlanRenderer;
 import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.text.Amounts;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.StandbyCheck;
 import vaultsnapshot.recovery.cluster.TargetCluster;
@@ -26,7 +26,7 @@ public final class PauseTexts {
     List<String> lines = new ArrayList<>(PauseScheduleTexts.planWarnings(plan.schedule()));
     if (!plan.auditDevices().isEmpty()) {
       lines.add(
-          Printable.escapeLine(
+          TerminalText.escapeLine(
               "The active node will reopen its audit devices during the downtime, and seals itself if that fails. Before you continue, check that these devices work: "
                   + String.join(", ", plan.auditDevices())));
     }
@@ -34,35 +34,33 @@ public final class PauseTexts {
       lines.add(
           "Warning: The recovery could overwrite a client write that is still in progress when the downtime starts. The CLI normally waits for such writes, but can't list them. To fix this, give your token the 'read' capability on sys/in-flight-req (Vault 1.10 or later).");
     }
-    if (!plan.merge().provenance().isAuthentic()) {
+    if (!plan.snapshotMerge().provenance().isAuthentic()) {
       lines.add(
           "Warning: The snapshot's seal key is no longer available, so the file couldn't be checked for tampering. Continue only if you trust where the file came from.");
     }
     plan.warnings().forEach(warning -> lines.add(RestoreWarningTexts.riskAndAdvice(warning)));
-    plan.unavailableStandbys()
-        .forEach(standbyProblem -> lines.add(standbyAdvice(plan.target(), standbyProblem)));
+    plan.unavailableStandbys().forEach(problem -> lines.add(standbyAdvice(plan.target(), problem)));
     standbyRestartNotice(plan).ifPresent(lines::add);
-    plan.selfSealedNamespaces()
-        .forEach(namespace -> lines.add(RestoreStageTexts.selfSealedNamespacesWarning(namespace)));
+    plan.namespacesWithSeal()
+        .forEach(namespace -> lines.add(RestoreStageTexts.namespaceSealWarning(namespace)));
     long roundedSeconds = plan.schedule().expectedDowntime().plusMillis(500).toSeconds();
     return new PlanReport.Downtime(roundedSeconds, lines);
   }
 
   static String describeEnd(PauseResult result, String program) {
-    String stateMessage = RestoreStageTexts.describePauseState(result.pauseState(), program);
-    if (result.pauseState().clients() != PauseState.Clients.PAUSE_ENDED
+    String message = RestoreStageTexts.describePauseState(result.pauseState(), program);
+    if (result.pauseState().status() != PauseState.ClientStatus.PAUSE_ENDED
         || result.pauseState().mayBePaused()) {
-      return stateMessage;
+      return message;
     }
-    return "%s It lasted %s."
-        .formatted(stateMessage, PlanRenderer.formatDuration(result.duration()));
+    return "%s It lasted %s.".formatted(message, PlanRenderer.formatDuration(result.duration()));
   }
 
   static Optional<String> standbyRestartNotice(PausePlan plan) {
     return Optional.of(plan.pathsCachedByStandbys())
         .filter(items -> !items.isEmpty())
         .map(items ->
-            Printable.escapeLine(
+            TerminalText.escapeLine(
                 "Until they restart, the standbys keep an outdated copy of %s. When the recovery has finished, restart and unseal these nodes, one at a time: %s"
                     .formatted(
                         InputProblems.joinFirstTen(items, ", "),
@@ -79,10 +77,11 @@ public final class PauseTexts {
     if (plan.standbysServeReads()) {
       lines.add(
           "Once the cluster responds, restart and unseal these standbys, one at a time, so that they don't serve outdated data: "
-              + Printable.escapeLine(String.join(", ", plan.target().standbyAddresses().keySet())));
+              + TerminalText.escapeLine(
+                  String.join(", ", plan.target().standbyAddresses().keySet())));
     }
-    plan.selfSealedNamespaces()
-        .forEach(namespace -> lines.add(RestoreStageTexts.selfSealedNamespacesWarning(namespace)));
+    plan.namespacesWithSeal()
+        .forEach(namespace -> lines.add(RestoreStageTexts.namespaceSealWarning(namespace)));
     return lines;
   }
 
@@ -90,9 +89,9 @@ public final class PauseTexts {
     if (paths.isEmpty()) {
       return Optional.empty();
     }
-    String others = paths.size() == 1 ? "" : Amounts.count(paths.size(), "item") + ", such as ";
+    String others = paths.size() == 1 ? "" : Amounts.pluralize(paths.size(), "item") + ", such as ";
     return Optional.of(
-        Printable.escapeLine(
+        TerminalText.escapeLine(
             "Couldn't verify %s: your token lacks the 'read' capability, or the server didn't respond. To confirm the recovery, read %s yourself."
                 .formatted(
                     others + paths.getFirst(), paths.size() == 1 ? "the item" : "the items")));
@@ -101,11 +100,11 @@ public final class PauseTexts {
   static String standbyAdvice(TargetCluster target, StandbyCheck.StandbyProblem problem) {
     if (problem.isResponding()) {
       return "The node %s still rejects client requests or doesn't serve the recovered data. Restart and unseal it."
-          .formatted(problem.node());
+          .formatted(problem.label());
     }
     return "The node %s is down, sealed or unreachable from this machine, so it can't be checked for the recovered data. %s"
         .formatted(
-            problem.node(),
+            problem.label(),
             target.isOpenBao()
                 ? "After the recovery, make sure that it is running and has caught up with the leader. Then restart and unseal it to clear its caches, even if you have just started it. Until then, it may reject requests or serve outdated data."
                 : "It will catch up automatically once it is running and unsealed.");

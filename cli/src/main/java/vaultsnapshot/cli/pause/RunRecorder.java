@@ -15,7 +15,7 @@ import vaultsnapshot.cli.plan.saved.JsonFile;
 import vaultsnapshot.cli.plan.saved.PlanJson;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
 import vaultsnapshot.core.vault.login.TokenStatus;
 import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.plan.RunResult;
@@ -58,7 +58,7 @@ public final class RunRecorder implements AutoCloseable {
   }
 
   /** With {@code --json}, text goes to standard error, so standard output has only the JSON. */
-  public CommandContext textOutputContext() {
+  public CommandContext messageContext() {
     return printsJson ? context.withTextOnStandardError() : context;
   }
 
@@ -114,7 +114,7 @@ public final class RunRecorder implements AutoCloseable {
   }
 
   /** Corrects "nothing was changed", because the code that threw can't know of earlier plans. */
-  public ExplainedException correctUnchangedClaim(ExplainedException error) {
+  public ExplainedException correctIfWritten(ExplainedException error) {
     return hasSentWrites() ? NothingChangedClaim.correct(error) : error;
   }
 
@@ -126,15 +126,15 @@ public final class RunRecorder implements AutoCloseable {
   }
 
   /** Reverses {@link #saveNextToBackup}, after a pause that wrote nothing to the cluster. */
-  void deleteFile() throws IOException {
+  void deleteRecord() throws IOException {
     Files.deleteIfExists(savedFile.orElseThrow());
     savedFile = Optional.empty();
     runMetadata.remove("backup");
   }
 
   /** Records how the plan ended, and adds that to the saved record if there is one. */
-  public void finish(RunResult end) {
-    result = Optional.of(end);
+  public void finish(RunResult finalResult) {
+    result = Optional.of(finalResult);
     runMetadata.addProperty("finishedAt", nowAsText());
     savedFile.ifPresent(this::saveResult);
     savedFile = Optional.empty();
@@ -143,7 +143,7 @@ public final class RunRecorder implements AutoCloseable {
   private void saveResult(Path json) {
     try {
       JsonFile.write(json, document());
-      textOutputContext().print(savedFilesMessage(json));
+      messageContext().print(savedFilesMessage(json));
     } catch (ExplainedException failure) {
       context.warn(
           "Warning: Couldn't save the result to this command's local log file. The data in Vault isn't affected. "
@@ -170,7 +170,7 @@ public final class RunRecorder implements AutoCloseable {
       JsonObject fields =
           json.isPresent()
               ? json.get().resultJson(result.get())
-              : Json.of("status", RecordJson.jsonName(result.get().status()));
+              : Json.of("status", JsonMapper.kebabCase(result.get().status()));
       fields.asMap().putAll(runMetadata.asMap());
       document.add("result", fields);
     }
@@ -180,7 +180,7 @@ public final class RunRecorder implements AutoCloseable {
   @Override
   public void close() {
     if (printsJson) {
-      context.printData(PlanJson.format(document()).strip());
+      context.printRaw(PlanJson.format(document()).strip());
     }
   }
 }

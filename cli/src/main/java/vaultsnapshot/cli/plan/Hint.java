@@ -13,7 +13,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  */
 public record Hint(
     Optional<FullPath> item, String text, Optional<FieldDiff.PolicyDocument> policyDiff) {
-  public static Hint forWholePlan(String text) {
+  public static Hint general(String text) {
     return new Hint(Optional.empty(), text, Optional.empty());
   }
 

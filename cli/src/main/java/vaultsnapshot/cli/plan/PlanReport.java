@@ -6,7 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import vaultsnapshot.cli.plan.suggest.Suggestions;
+import vaultsnapshot.cli.plan.suggest.Suggester;
 import vaultsnapshot.cli.selection.SnapshotWithFile;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.SnapshotWarning;
@@ -17,53 +17,53 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * A plan with everything that its reader needs to know. The text and the JSON are both rendered
  * from it.
  *
- * @param clusterName the {@code CLUSTER_NAME} under which the cluster's backups are stored, if that
- *     is known for certain
+ * @param storedClusterName the {@code CLUSTER_NAME} under which the cluster's backups are stored,
+ *     if that is known for certain
  * @param snapshots the snapshot to recover from, and for {@code undo} also the snapshot after the
  *     incident, unless that is the running cluster
- * @param window the times of the incident, as the user gave them to {@code undo}
+ * @param incident the times of the incident, as the user gave them to {@code undo}
  * @param backupDecision whether the run backs up the cluster first; empty if it needs no backup, or
  *     for a saved plan
  */
 public record PlanReport(
     Operation operation,
     Cluster cluster,
-    Optional<String> clusterName,
+    Optional<String> storedClusterName,
     List<Snapshot> snapshots,
-    TimeWindow window,
+    TimeWindow incident,
     Plan plan,
     Optional<Downtime> downtime,
     List<FullPath> excludedPaths,
-    Suggestions suggestions,
+    Suggester suggester,
     Optional<BackupDecision> backupDecision,
     List<Hint> hints) {
 
   public PlanReport {
     if (plan.notices().stream().anyMatch(notice -> notice.is(SnapshotWarning.OTHER_CLUSTER))) {
-      suggestions = suggestions.inOtherCluster();
+      suggester = suggester.withOtherSourceCluster();
     }
   }
 
   public PlanReport(
       Operation operation,
       Cluster cluster,
-      Optional<String> clusterName,
+      Optional<String> storedClusterName,
       List<Snapshot> snapshots,
-      TimeWindow window,
+      TimeWindow incident,
       Plan plan,
       Optional<Downtime> downtime,
       List<FullPath> excludedPaths,
-      Suggestions suggestions) {
+      Suggester suggester) {
     this(
         operation,
         cluster,
-        clusterName,
+        storedClusterName,
         snapshots,
-        window,
+        incident,
         plan,
         downtime,
         excludedPaths,
-        suggestions,
+        suggester,
         /* backupDecision= */ Optional.empty(),
         /* hints= */ List.of());
   }
@@ -76,7 +76,7 @@ public record PlanReport(
     /** The user passed {@code --no-backup}, but the pause always takes one. */
     ONLY_IN_PAUSE,
     /** The token may not take a snapshot. */
-    DENIED,
+    NO_PERMISSION,
     TOKEN_HAS_USE_LIMIT,
     TOKEN_LOOKUP_FAILED,
     /** The active node can't be reached from this machine. */
@@ -95,10 +95,9 @@ public record PlanReport(
    */
   public record Cluster(String address, String id, String name, String namespace) {
     /** Returns the {@code CLUSTER_NAME} in the S3 key of a snapshot with this cluster's ID. */
-    public Optional<String> backupClusterNameOf(SnapshotWithFile storedSnapshot)
-        throws IOException {
-      return storedSnapshot.snapshot().clusterId().equals(Optional.of(id))
-          ? storedSnapshot.file().clusterName()
+    public Optional<String> storedNameOf(SnapshotWithFile stored) throws IOException {
+      return stored.snapshot().clusterId().equals(Optional.of(id))
+          ? stored.file().clusterName()
           : Optional.empty();
     }
   }
@@ -107,7 +106,7 @@ public record PlanReport(
 
   public record Downtime(long seconds, List<String> warnings) {}
 
-  public PlanReport excluding(Collection<FullPath> paths) {
+  public PlanReport withAddedExclusions(Collection<FullPath> paths) {
     return copy(
         Stream.concat(excludedPaths.stream(), paths.stream()).distinct().sorted().toList(),
         backupDecision,
@@ -118,9 +117,9 @@ public record PlanReport(
     return copy(excludedPaths, decision, hints);
   }
 
-  public PlanReport withAddedHints(List<Hint> addedHints) {
+  public PlanReport withAddedHints(List<Hint> added) {
     return copy(
-        excludedPaths, backupDecision, Stream.concat(hints.stream(), addedHints.stream()).toList());
+        excludedPaths, backupDecision, Stream.concat(hints.stream(), added.stream()).toList());
   }
 
   private PlanReport copy(
@@ -128,18 +127,18 @@ public record PlanReport(
     return new PlanReport(
         operation,
         cluster,
-        clusterName,
+        storedClusterName,
         snapshots,
-        window,
+        incident,
         plan,
         downtime,
         excludedPaths,
-        suggestions,
+        suggester,
         backupDecision,
         hints);
   }
 
-  public boolean takesBackup() {
+  public boolean backsUpFirst() {
     return backupDecision.equals(Optional.of(BackupDecision.WILL_BE_TAKEN));
   }
 }

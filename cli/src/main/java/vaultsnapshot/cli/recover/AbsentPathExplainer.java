@@ -27,8 +27,8 @@ final class AbsentPathExplainer {
   private final boolean mayNeedNamespaceHint;
 
   // Each reason is printed once: some may come before a search, and the rest after it.
-  private boolean hasListedPaths;
-  private boolean hasExplainedPaths;
+  private boolean hasPrintedReasons;
+  private boolean hasPrintedHints;
 
   AbsentPathExplainer(PlanExecution execution, PlanReport report, boolean hasNamespaces) {
     this.execution = execution;
@@ -48,58 +48,59 @@ final class AbsentPathExplainer {
    * now.
    */
   void reportBeforeSearch(Collection<RequestedPath> paths) {
-    if (!execution.interaction().isOnTerminal()) {
+    if (!execution.promptPolicy().isOnTerminal()) {
       explainOnce(paths);
       return;
     }
-    printReasons(note -> !note.isSpellingHint(), _ -> true);
-    hasListedPaths = true;
+    printReasons(note -> !note.isTypoHint(), _ -> true);
+    hasPrintedReasons = true;
   }
 
   /** Includes hints about possible typos, and omits anything that was already printed. */
   void explainOnce(Collection<RequestedPath> paths) {
-    if (hasExplainedPaths || paths.isEmpty()) {
+    if (hasPrintedHints || paths.isEmpty()) {
       return;
     }
     Set<String> wantedPaths = paths.stream().map(RequestedPath::path).collect(Collectors.toSet());
     printReasons(
-        note -> !hasListedPaths || note.isSpellingHint(),
+        note -> !hasPrintedReasons || note.isTypoHint(),
         skip -> wantedPaths.contains(skip.path().text()));
     if (mayNeedNamespaceHint) {
-      context.inform(
+      context.printStderr(
           "If the item is in a namespace, start the path with that namespace, or set VAULT_NAMESPACE.");
     }
-    hasExplainedPaths = true;
+    hasPrintedHints = true;
   }
 
   /** Returns whether, apart from possible typos, the only reason is "not in the snapshot". */
-  boolean hasOnlyPlainAbsences() {
+  boolean hasNothingToExplain() {
     return report.plan().skipped().stream()
         .flatMap(skip -> skip.reasons().stream())
-        .allMatch(note -> note.isSpellingHint() || note.is(ItemProblem.NOT_IN_SNAPSHOT));
+        .allMatch(note -> note.isTypoHint() || note.is(ItemProblem.NOT_IN_SNAPSHOT));
   }
 
-  private void printReasons(Predicate<Note> isShown, Predicate<Skip> isWanted) {
+  private void printReasons(Predicate<Note> noteFilter, Predicate<Skip> skipFilter) {
     List<String> texts =
         report.plan().skipped().stream()
             .filter(skip -> skip.category() == Skip.Category.ABSENT)
-            .filter(isWanted)
+            .filter(skipFilter)
             .map(skip ->
                 skip.reasons().stream()
-                    .filter(isShown)
+                    .filter(noteFilter)
                     .map(note -> new NoteRenderer(report, skip.path(), note).text())
                     .collect(Collectors.joining("\n")))
             .filter(text -> !text.isEmpty())
             .toList();
-    boolean listsAll = execution.options().listsAll(context);
+    boolean listsAll = execution.options().showsFullLists(context);
     List<String> shownTexts = listsAll ? texts : new ListLimit(MAX_EXPLAINED_PATHS).shorten(texts);
-    shownTexts.forEach(context::inform);
+    shownTexts.forEach(context::printStderr);
 
     // If backups have stopped, the newest snapshot can be older than the item.
-    if (!texts.isEmpty() && !hasListedPaths && execution.interaction().isOnTerminal()) {
+    if (!texts.isEmpty() && !hasPrintedReasons && execution.promptPolicy().isOnTerminal()) {
       Instant takenAt = report.snapshots().getFirst().takenAt();
       Instant now = context.clock().instant();
-      context.inform("This snapshot is from %s.".formatted(PlanTimes.formatWithAge(takenAt, now)));
+      context.printStderr(
+          "This snapshot is from %s.".formatted(PlanTimes.formatWithAge(takenAt, now)));
     }
   }
 }

@@ -5,11 +5,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.advice.ShellText;
 import vaultsnapshot.cli.approval.PathsFile;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.terminal.TextTable;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.recover.NearestNames;
 
@@ -20,91 +20,90 @@ import vaultsnapshot.recovery.recover.NearestNames;
  * @param allNamesReader reads the names in the recovered value, including those that don't differ
  */
 record FieldPicker(
-    CommandContext context, List<FieldDiff> edits, Task<Set<String>> allNamesReader) {
+    CommandContext context, List<FieldDiff> diffs, IoSupplier<Set<String>> allNamesReader) {
 
   /** Warns if none is missing, because someone has added them since the plan was made. */
   List<String> missingFieldsOrWarn() {
-    List<String> missingFields = FieldDiff.Edit.ADD.namesIn(edits);
-    if (missingFields.isEmpty()) {
+    List<String> missing = FieldDiff.Edit.ADD.sensitiveNamesIn(diffs);
+    if (missing.isEmpty()) {
       context.warn("No field is missing anymore. The secret has changed since the plan was made.");
     }
-    return missingFields;
+    return missing;
   }
 
   /** Returns the chosen names, or an empty list if the user goes back to the plan. */
   List<String> askForFields(String typedNames) throws IOException, InterruptedException {
-    List<String> missingFields = FieldDiff.Edit.ADD.namesIn(edits);
-    List<String> offeredFields =
-        Stream.concat(missingFields.stream(), FieldDiff.Edit.CHANGE.namesIn(edits).stream())
+    List<String> missing = FieldDiff.Edit.ADD.sensitiveNamesIn(diffs);
+    List<String> offered =
+        Stream.concat(missing.stream(), FieldDiff.Edit.CHANGE.sensitiveNamesIn(diffs).stream())
             .toList();
-    if (offeredFields.isEmpty()) {
+    if (offered.isEmpty()) {
       context.warn(
           "No field of the recovered value is missing or different, so there is none to choose.");
       return List.of();
     }
-    List<String> names = parseFieldNames(typedNames, offeredFields);
-    if (!names.isEmpty() && offeredFields.containsAll(names)) {
+    List<String> names = parseFieldNames(typedNames, offered);
+    if (!names.isEmpty() && offered.containsAll(names)) {
       return names;
     }
-    printFieldTable(offeredFields, missingFields);
+    printFieldTable(offered, missing);
     if (!names.isEmpty()) {
-      warnOfUnknownField(names, offeredFields);
+      warnOfUnknownField(names, offered);
     }
     while (true) {
       String answer =
           context.askForLine(
               "Recover which fields? Type their names, or Enter to go back: ", "an answer");
-      names = parseFieldNames(answer, offeredFields);
-      if (names.isEmpty() || offeredFields.containsAll(names)) {
+      names = parseFieldNames(answer, offered);
+      if (names.isEmpty() || offered.containsAll(names)) {
         return names;
       }
       if (answer.matches("(?i)q|quit")) {
         return List.of();
       }
-      warnOfUnknownField(names, offeredFields);
+      warnOfUnknownField(names, offered);
     }
   }
 
-  private void printFieldTable(List<String> offeredFields, List<String> missingFields) {
+  private void printFieldTable(List<String> offered, List<String> missing) {
     TextTable table = new TextTable().addRow("FIELD", "NOW");
-    offeredFields.forEach(name ->
+    offered.forEach(name ->
         table.addRow(
-            SafeText.quote(name), missingFields.contains(name) ? "missing" : "has another value"));
-    context.printData(table.text());
-    List<String> newerFields = FieldDiff.Edit.REMOVE.namesIn(edits);
+            ShellText.quote(name), missing.contains(name) ? "missing" : "has another value"));
+    context.printRaw(table.text());
+    List<String> newer = FieldDiff.Edit.REMOVE.sensitiveNamesIn(diffs);
     context.print(
         "The fields that you don't choose stay as they are now%s."
-            .formatted(
-                newerFields.isEmpty() ? "" : ", including " + SafeText.quoteAndJoin(newerFields)));
+            .formatted(newer.isEmpty() ? "" : ", including " + ShellText.quoteAndJoin(newer)));
   }
 
   /** The warning omits the typed text, because the user may have pasted a secret. */
-  private void warnOfUnknownField(List<String> names, List<String> offeredFields)
+  private void warnOfUnknownField(List<String> names, List<String> offered)
       throws IOException, InterruptedException {
-    String unknownName =
-        names.stream().filter(name -> !offeredFields.contains(name)).findFirst().orElseThrow();
+    String unknown =
+        names.stream().filter(name -> !offered.contains(name)).findFirst().orElseThrow();
     // Include the fields that don't differ, or a typed "port" could be corrected to "password".
-    Set<String> knownNames = new HashSet<>(allNamesReader.run());
-    edits.forEach(field -> knownNames.add(field.name()));
+    Set<String> knownNames = new HashSet<>(allNamesReader.get());
+    diffs.forEach(field -> knownNames.add(field.name()));
     String advice =
-        knownNames.contains(unknownName)
+        knownNames.contains(unknown)
             ? "That field has nothing to recover."
             : "The nearest field is %s."
-                .formatted(SafeText.quote(NearestNames.nearest(unknownName, knownNames)));
-    int position = names.indexOf(unknownName) + 1;
+                .formatted(ShellText.quote(NearestNames.nearest(unknown, knownNames)));
+    int position = names.indexOf(unknown) + 1;
     context.warn("Name %d of your answer isn't in the list. %s".formatted(position, advice));
   }
 
   /** Splits an answer at spaces, and at the commas that aren't part of a name. */
-  static List<String> parseFieldNames(String answer, List<String> offeredFields) {
-    List<String> words = PathsFile.splitPaths(answer);
-    if (offeredFields.containsAll(words)) {
+  static List<String> parseFieldNames(String answer, List<String> offered) {
+    List<String> words = PathsFile.splitWords(answer);
+    if (offered.containsAll(words)) {
       return words;
     }
     // The user may have pasted a list from the plan, such as 'a b', 'c d'.
-    return PathsFile.splitPaths(answer.replaceAll("(['\"]),(\\s|$)", "$1 ")).stream()
+    return PathsFile.splitWords(answer.replaceAll("(['\"]),(\\s|$)", "$1 ")).stream()
         .flatMap(word ->
-            offeredFields.contains(word)
+            offered.contains(word)
                 ? Stream.of(word)
                 : Stream.of(word.split(",", -1)).filter(name -> !name.isEmpty()))
         .toList();

@@ -6,17 +6,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.advice.ShellText;
 import vaultsnapshot.cli.plan.suggest.RecoverArguments;
 import vaultsnapshot.cli.plan.suggest.SuggestedRecover;
 import vaultsnapshot.cli.plan.text.PlanTimes;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.RunResult;
-import vaultsnapshot.recovery.recover.SingleSecret;
+import vaultsnapshot.recovery.recover.RequestedSecret;
+import vaultsnapshot.recovery.recover.model.KvChoice;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
-import vaultsnapshot.recovery.recover.model.SecretChoice;
 import vaultsnapshot.recovery.snapshot.kv.KvVersion;
 import vaultsnapshot.recovery.write.api.LiveSecretReader;
 
@@ -30,51 +30,51 @@ final class NothingToRecoverAdvice {
    * values are only read if the user has chosen fields, to check that the version has them.
    */
   static void suggestPreviousVersion(
-      SnapshotRecovery recovery, SingleSecret secret, RecoveryRequest request)
+      RecoverSession recovery, RequestedSecret secret, RecoveryRequest request)
       throws IOException, InterruptedException {
     try {
       if (recovery.execution().savedPlan().isPresent()
-          || recovery.execution().backupDecider().tokenMayRunOutOfUses()
+          || recovery.execution().backupDecider().tokenMayHaveUseLimit()
           || secret.findInCluster().isEmpty()) {
         return;
       }
-      LiveSecretReader liveReader = secret.findInCluster().orElseThrow();
-      List<KvVersion> versions = liveReader.listVersions();
+      LiveSecretReader reader = secret.findInCluster().orElseThrow();
+      List<KvVersion> versions = reader.listVersions();
       // If the current version is deleted, the user wants that one, and not an outdated value.
       if (versions.stream().noneMatch(version -> version.isCurrent() && version.isReadable())) {
         return;
       }
-      Optional<KvVersion> previousVersion = findPreviousVersion(versions, secret, request);
-      if (previousVersion.isEmpty()) {
+      Optional<KvVersion> previous = findPreviousVersion(versions, secret, request);
+      if (previous.isEmpty()) {
         return;
       }
-      KvVersion version = previousVersion.get();
+      KvVersion version = previous.get();
       String advice =
           "If the current value is wrong, Vault still has version %d (written %s UTC). To see its plan, run:"
               .formatted(version.number(), PlanTimes.formatWithoutZone(version.writtenAt()));
       SuggestedRecover command =
           SuggestedRecover.ofLiveVersion(
-              request.forItemAt(liveReader.path()).withLiveVersion(version));
+              request.narrowedTo(reader.path()).withLiveVersion(version));
       recovery
           .commandRenderer()
           .render(command)
           .map(advice::concat)
-          .ifPresent(recovery.context()::inform);
+          .ifPresent(recovery.context()::printStderr);
     } catch (ExplainedException unreadable) {
       // The result is still right without this advice.
     }
   }
 
   private static Optional<KvVersion> findPreviousVersion(
-      List<KvVersion> versions, SingleSecret secret, RecoveryRequest request)
+      List<KvVersion> versions, RequestedSecret secret, RecoveryRequest request)
       throws IOException, InterruptedException {
-    SecretChoice choice = request.secretChoice();
+    KvChoice choice = request.kvChoice();
     for (KvVersion version : versions) {
       if (version.isReadable()
           && !version.isCurrent()
           && (!choice.isLimitedToFields()
               || choice
-                  .fieldsMissingFrom(secret.readWholeValue(request.withLiveVersion(version)))
+                  .fieldsMissingFrom(secret.readSourceValue(request.withLiveVersion(version)))
                   .isEmpty())) {
         return Optional.of(version);
       }
@@ -83,11 +83,11 @@ final class NothingToRecoverAdvice {
   }
 
   /** {@code --field host,user} isn't split, because a field's name can contain a comma. */
-  static void suggestSeparateFields(
-      SnapshotRecovery recovery, SingleSecret secret, RecoveryRequest request, RunResult result)
+  static void warnOfCommaInField(
+      RecoverSession recovery, RequestedSecret secret, RecoveryRequest request, RunResult result)
       throws IOException, InterruptedException {
-    List<String> namesWithCommas =
-        result.remaining().stream()
+    List<String> joinedNames =
+        result.unresolved().stream()
             .flatMap(skip -> skip.reasons().stream())
             .filter(note ->
                 note.is(ItemProblem.FIELDS_NOT_IN_SNAPSHOT)
@@ -95,13 +95,13 @@ final class NothingToRecoverAdvice {
             .flatMap(note -> note.values().stream())
             .filter(name -> name.contains(","))
             .toList();
-    if (namesWithCommas.isEmpty()) {
+    if (joinedNames.isEmpty()) {
       return;
     }
     List<String> names =
-        request.secretChoice().fields().stream()
+        request.kvChoice().fields().stream()
             .flatMap(name ->
-                namesWithCommas.contains(name)
+                joinedNames.contains(name)
                     ? Stream.of(name.split("\\s*,\\s*", -1))
                     : Stream.of(name))
             .filter(name -> !name.isEmpty())
@@ -109,34 +109,35 @@ final class NothingToRecoverAdvice {
             .toList();
     boolean allFieldsExist =
         !names.isEmpty()
-            && Task.runOrEmptyOnPermanentFailure(
-                    () -> secret.readWholeValue(request).keySet().containsAll(names))
+            && IoSupplier.emptyOnPermanentFailure(
+                    () -> secret.readSourceValue(request).keySet().containsAll(names))
                 .orElse(false);
     String options =
         names.stream()
-            .map(name -> " --field " + SafeText.quote(name))
+            .map(name -> " --field " + ShellText.quote(name))
             .collect(Collectors.joining());
     String advice = "--field takes one name, so repeat it for each field";
     recovery.context().warnOnce(advice + (allFieldsExist ? ":" + options : "."));
   }
 
-  static void reportAllSnapshotsSkipped(SnapshotRecovery recovery) {
-    String subject = recovery.execution().runRecord().hasSentWrites() ? "Nothing else" : "Nothing";
+  static void reportAllSnapshotsSkipped(RecoverSession recovery) {
+    String subject =
+        recovery.execution().runRecorder().hasSentWrites() ? "Nothing else" : "Nothing";
     String failure = "The search failed, because it skipped all older snapshots. ";
     recovery.context().printError(failure + subject + " was changed.");
   }
 
   /** Suggests a snapshot that a search skipped for its keys or cluster ID. */
   static void suggestSkippedSnapshot(
-      SnapshotRecovery recovery, RecoveryRequest request, String location) {
+      RecoverSession recovery, RecoveryRequest request, String location) {
     String remedy =
         SuggestedRecover.of(RecoverArguments.of(request), location, Set.of())
-            .withAddedFlags()
+            .repeatedWith()
             .flatMap(recovery.commandRenderer()::render)
             .map("run:"::concat)
-            .orElse("add --snapshot " + SafeText.quote(location));
+            .orElse("add --snapshot " + ShellText.quote(location));
     String advice =
         "If this cluster was initialized again or got new keys, a skipped snapshot may have your data. To use the newest, which needs its own keys, ";
-    recovery.context().inform(advice + remedy);
+    recovery.context().printStderr(advice + remedy);
   }
 }

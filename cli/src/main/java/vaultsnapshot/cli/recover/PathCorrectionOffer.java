@@ -8,56 +8,57 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.cli.approval.CliClusterConnection;
-import vaultsnapshot.cli.approval.Interaction;
+import vaultsnapshot.cli.approval.PromptPolicy;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.core.errors.InputProblems;
-import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.tasks.IoSupplier;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.recover.model.Selection;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.paths.PathCorrection;
 import vaultsnapshot.recovery.snapshot.paths.PathCorrections;
 import vaultsnapshot.recovery.snapshot.paths.VaultUrl;
-import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.LiveMounts;
 import vaultsnapshot.recovery.write.api.LiveSecretReader;
+import vaultsnapshot.recovery.write.api.MountClient;
 
 /** Offers to replace a URL, API path or policy glob, such as secret/data/db, by the item's path. */
 record PathCorrectionOffer(
-    CliClusterConnection access, Interaction interaction, RecoveryRequest request) {
+    CliClusterConnection connection, PromptPolicy promptPolicy, RecoveryRequest request) {
   /** Returns the request with the accepted corrections. Those that can't be offered are printed. */
-  RecoveryRequest ask(OpenSnapshot snapshot) throws IOException, InterruptedException {
-    return interaction.appliesSavedPlan()
+  RecoveryRequest correctPaths(UnsealedSnapshot snapshot) throws IOException, InterruptedException {
+    return promptPolicy.appliesSavedPlan()
         ? request
         : offer(
-            PathCorrections.findCorrections(snapshot, access.context().namespace(), typedPaths()));
+            PathCorrections.findCorrections(
+                snapshot, connection.context().namespace(), typedPaths()));
   }
 
   /**
-   * Like {@link #ask}, for one KV v2 secret and the running cluster's mounts.
+   * Like {@link #correctPaths}, for one KV v2 secret and the running cluster's mounts.
    *
    * @param secretAtTypedPath a reader for the typed path if it is in a KV v2 engine, even if no
    *     secret exists there
    */
-  RecoveryRequest askWithoutSnapshot(Optional<LiveSecretReader> secretAtTypedPath)
+  RecoveryRequest correctWithoutSnapshot(Optional<LiveSecretReader> secretAtTypedPath)
       throws IOException, InterruptedException {
-    if (interaction.appliesSavedPlan()) {
+    if (promptPolicy.appliesSavedPlan()) {
       return request;
     }
-    String namespace = access.context().namespace();
-    List<LiveMount> mounts =
+    String namespace = connection.context().namespace();
+    List<MountClient> mounts =
         secretAtTypedPath.isPresent()
             ? List.of(secretAtTypedPath.get().engine())
             : new LiveMounts(request.api()).list(namespace);
     Map<String, String> typesByMount = new HashMap<>();
     mounts.stream()
-        .filter(LiveMount::isVersioned)
+        .filter(MountClient::isKvV2)
         .forEach(engine -> typesByMount.put(engine.fullPath(), engine.typeAndVersion()));
     List<PathCorrection> corrections =
         PathCorrections.correctKvPath(typesByMount, namespace, typedPaths().getFirst())
-            .filter(correction -> !correction.correctedPath().isPrefix())
+            .filter(correction -> !correction.correctedPath().endsWithSlash())
             .stream()
             .toList();
     // A secret with exactly the typed name wins.
@@ -69,37 +70,37 @@ record PathCorrectionOffer(
   }
 
   private static boolean exists(LiveSecretReader secret) throws IOException, InterruptedException {
-    return !Task.runOrEmptyOnPermanentFailure(secret::listVersions).orElse(List.of()).isEmpty();
+    return !IoSupplier.emptyOnPermanentFailure(secret::listVersions).orElse(List.of()).isEmpty();
   }
 
   private List<String> typedPaths() {
-    return request.commandLineSelection().paths().stream()
+    return request.argumentSelection().paths().stream()
         .map(path -> request.displayPath(path.path()))
         .toList();
   }
 
   private RecoveryRequest offer(List<PathCorrection> corrections)
       throws IOException, InterruptedException {
-    CommandContext context = access.context();
+    CommandContext context = connection.context();
     warnAboutOtherHosts(typedPaths());
-    Map<String, String> correctedPaths = new LinkedHashMap<>();
+    Map<String, String> newPaths = new LinkedHashMap<>();
     for (PathCorrection correction : corrections) {
       if (correction.kind() == PathCorrection.Kind.SSH_CA) {
         continue; // The plan refuses this path, and suggests an undo.
       }
       if (canOffer(correction)) {
-        correctedPaths.put(correction.typedPath(), correction.correctedPath().text());
+        newPaths.put(correction.typedPath(), correction.correctedPath().text());
       } else {
-        context.inform(correction.advice(context.namespace()));
+        context.printStderr(correction.advice(context.namespace()));
       }
     }
     List<String> displayPaths =
-        correctedPaths.values().stream()
+        newPaths.values().stream()
             .distinct()
             .map(request::displayPath)
-            .map(Printable::shellWord)
+            .map(TerminalText::shellQuote)
             .toList();
-    if (correctedPaths.isEmpty()
+    if (newPaths.isEmpty()
         || !context.askYesOrNo(
             "This command takes an item's own path, not its form in a URL, policy or API request.\nContinue with %s?"
                 .formatted(InputProblems.joinFirstTen(displayPaths, ", ")))) {
@@ -107,30 +108,30 @@ record PathCorrectionOffer(
     }
     return new RecoveryRequest(
         request.api(),
-        applyCorrections(request.selection(), correctedPaths),
-        applyCorrections(request.commandLineSelection(), correctedPaths),
-        applyCorrections(request.oldCredentialsSelection(), correctedPaths),
-        request.version(),
+        corrected(request.selection(), newPaths),
+        corrected(request.argumentSelection(), newPaths),
+        corrected(request.oldCredentialsSelection(), newPaths),
+        request.kvVersion(),
         request.options(),
-        request.secretChoice());
+        request.kvChoice());
   }
 
   private void warnAboutOtherHosts(List<String> paths) {
-    List<URI> vaultAddresses = access.vault().addresses();
+    List<URI> addresses = connection.vault().addresses();
     paths.stream()
         .flatMap(path -> VaultUrl.parse(path).stream())
         .map(VaultUrl::host)
         .distinct()
-        .filter(host -> vaultAddresses.stream().map(URI::getHost).noneMatch(host::equalsIgnoreCase))
+        .filter(host -> addresses.stream().map(URI::getHost).noneMatch(host::equalsIgnoreCase))
         .map(host ->
             "Warning: The URL's host is %s, but this command writes to %s. If those are different clusters, change VAULT_ADDR."
-                .formatted(Printable.escapeLine(host), request.api().node()))
-        .forEach(access.context()::warn);
+                .formatted(TerminalText.escapeLine(host), request.api().node()))
+        .forEach(connection.context()::warn);
   }
 
   private boolean canOffer(PathCorrection correction) {
     // Exclusions aren't corrected, so one that is also a URL or API path would match nothing.
-    if (!interaction.allows(Interaction.Question.CORRECT_PATH)
+    if (!promptPolicy.mayAsk(PromptPolicy.Question.CORRECT_PATH)
         || !request.selection().exclusions().isEmpty()) {
       return false;
     }
@@ -139,23 +140,25 @@ record PathCorrectionOffer(
     }
     // The other corrections can change the last segment, from which --to may have derived its
     // target, or select a whole prefix, which nobody would review with --yes or --confirm.
-    boolean isUnreviewed = interaction.hasYesOption() || interaction.hasConfirmOption();
+    boolean isUnreviewed = promptPolicy.hasYesOption() || promptPolicy.hasConfirmOption();
     boolean hasTarget =
-        request.commandLineSelection().paths().stream().anyMatch(RequestedPath::hasOtherTargetPath);
+        request.argumentSelection().paths().stream().anyMatch(RequestedPath::isRedirected);
     boolean needsOneSecret =
-        request.version().isPresent() || request.secretChoice().isLimitedToFields();
-    if (isUnreviewed || hasTarget || (needsOneSecret && correction.correctedPath().isPrefix())) {
+        request.kvVersion().isPresent() || request.kvChoice().isLimitedToFields();
+    if (isUnreviewed
+        || hasTarget
+        || (needsOneSecret && correction.correctedPath().endsWithSlash())) {
       return false;
     }
-    return correction.isReachableFrom(request.api().namespace());
+    return correction.isInNamespace(request.api().namespace());
   }
 
-  private Selection applyCorrections(Selection selection, Map<String, String> correctedPaths) {
+  private Selection corrected(Selection selection, Map<String, String> newPaths) {
     return selection.withPaths(
         selection.paths().stream()
             .map(path ->
                 path.withSourcePath(
-                    correctedPaths.getOrDefault(request.displayPath(path.path()), path.path())))
+                    newPaths.getOrDefault(request.displayPath(path.path()), path.path())))
             .toList());
   }
 }

@@ -3,12 +3,12 @@ package vaultsnapshot.cli.recover;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.cli.approval.Interaction;
+import vaultsnapshot.cli.approval.PromptPolicy;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.SnapshotWithFile;
-import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.selection.UnpackedSnapshot;
 import vaultsnapshot.cli.terminal.InputEndedException;
 import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.recovery.plan.DroppedPaths;
@@ -25,17 +25,16 @@ import vaultsnapshot.recovery.trust.SameClusterGuard;
  * them.
  */
 record RecoverFlow(
-    SnapshotRecovery recovery,
+    RecoverSession recovery,
     SnapshotOpener opener,
     SearchableHistory history,
-    StrayArguments leftoverWords) {
+    StrayArguments strayArguments) {
 
   /** Returns whether everything was recovered. */
   boolean recover(RecoveryRequest typedRequest) throws IOException, InterruptedException {
-    UnrelatedExclusions exclusions =
-        UnrelatedExclusions.checkAgainstCluster(typedRequest, interaction());
+    ExclusionCheck exclusions = ExclusionCheck.startWithCluster(typedRequest, promptPolicy());
 
-    try (TemporarySnapshot file = download()) {
+    try (UnpackedSnapshot file = download()) {
       recovery.gate().checkRaftIndexAndNodes(file.checkResults());
       RetainedVersionOffer offer =
           new RetainedVersionOffer(recovery, typedRequest, file, file.readSealed().takenAt());
@@ -43,27 +42,26 @@ record RecoverFlow(
         case RetainedVersionOffer.Ended ended ->
             ended.result().status() == RunResult.Status.COMPLETE;
         case RetainedVersionOffer.NeedsKeys needsKeys -> {
-          try (CheckedSnapshot checkedSnapshot =
+          try (CheckedSnapshot checked =
               decryptOrAdvise(file, offer.withRequest(needsKeys.request()))) {
             yield planAndWalk(
-                typedRequest, needsKeys, new SnapshotWithFile(file, checkedSnapshot), exclusions);
+                typedRequest, needsKeys, new SnapshotWithFile(file, checked), exclusions);
           }
         }
       };
     }
   }
 
-  private TemporarySnapshot download() throws IOException, InterruptedException {
+  private UnpackedSnapshot download() throws IOException, InterruptedException {
     CommandContext context = recovery.context();
-    SelectedSnapshot selectedSnapshot =
-        SnapshotSelector.select(context, history.snapshotArgument());
-    context.inform(TextKind.SNAPSHOT_IN_USE, "Reading " + selectedSnapshot.location());
-    return TemporarySnapshot.unpackOwningOriginal(
-        selectedSnapshot, () -> TemporarySnapshot.unpackAndHash(context, selectedSnapshot));
+    SelectedSnapshot selected = SnapshotSelector.select(context, history.snapshotArgument());
+    context.printStderr(TextKind.CHOSEN_SNAPSHOT, "Reading " + selected.location());
+    return UnpackedSnapshot.unpackAndOwn(
+        selected, () -> UnpackedSnapshot.unpackAndHash(context, selected));
   }
 
   /** Decrypts the snapshot. Without keys, it points to a version that the cluster still has. */
-  private CheckedSnapshot decryptOrAdvise(TemporarySnapshot file, RetainedVersionOffer offer)
+  private CheckedSnapshot decryptOrAdvise(UnpackedSnapshot file, RetainedVersionOffer offer)
       throws IOException, InterruptedException {
     try {
       return opener.decrypt(file);
@@ -76,62 +74,60 @@ record RecoverFlow(
   private boolean planAndWalk(
       RecoveryRequest typedRequest,
       RetainedVersionOffer.NeedsKeys needsKeys,
-      SnapshotWithFile openSnapshot,
-      UnrelatedExclusions exclusions)
+      SnapshotWithFile snapshot,
+      ExclusionCheck exclusions)
       throws IOException, InterruptedException {
     WalkMessages messages =
-        new WalkMessages(recovery, history, typedRequest, openSnapshot.snapshot().namespacePaths());
-    Optional<SameClusterGuard> guard = startGuardIfNeeded(openSnapshot);
+        new WalkMessages(recovery, history, typedRequest, snapshot.snapshot().namespacePaths());
+    Optional<SameClusterGuard> guard = startGuardIfNeeded(snapshot);
     try {
       // Unlike the typed request, this one has the fields and corrections that the user has chosen.
       RecoveryRequest request =
-          new PathCorrectionOffer(recovery.access(), interaction(), needsKeys.request())
-              .ask(openSnapshot.snapshot());
-      new StrayArgumentCheck(leftoverWords, request, recovery)
-          .requireDoubtfulPathsExist(
-              openSnapshot, () -> history.listBefore(openSnapshot.file().location()));
-      SnapshotWithFile.Unsealer unsealer = olderSnapshotUnsealer(guard);
-      SnapshotPlan firstPlan = plan(request, openSnapshot);
+          new PathCorrectionOffer(recovery.connection(), promptPolicy(), needsKeys.request())
+              .correctPaths(snapshot.snapshot());
+      new StrayArgumentCheck(strayArguments, request, recovery)
+          .requireSuspectsExist(snapshot, () -> history.findOlder(snapshot.file().location()));
+      SnapshotWithFile.Decryptor decryptor = unsealerFor(guard);
+      PlanFromSnapshot firstPlan = plan(request, snapshot);
       try (SnapshotWalk walk =
-          new SnapshotWalk(recovery, history, unsealer, messages, exclusions, request, firstPlan)) {
-        return walk.run(needsKeys.olderAnswer());
+          new SnapshotWalk(
+              recovery, history, decryptor, messages, exclusions, request, firstPlan)) {
+        return walk.run(needsKeys.olderSearch());
       }
     } finally {
       guard.ifPresent(SameClusterGuard::close);
     }
   }
 
-  private SnapshotPlan plan(RecoveryRequest request, SnapshotWithFile openSnapshot)
+  private PlanFromSnapshot plan(RecoveryRequest request, SnapshotWithFile snapshot)
       throws IOException, InterruptedException {
     // Accept a saved plan's exclusions even if they match nothing in this snapshot. If the plan
     // was saved during a search of older snapshots, they may match only in a newer one.
     Set<String> knownExclusions =
-        interaction().appliesSavedPlan() ? request.selection().exclusions() : Set.of();
-    SearchContext choice = new SearchContext(/* isChosenByUser= */ true, knownExclusions);
-    return recovery.plan(request, DroppedPaths.NOTHING, openSnapshot, choice);
+        promptPolicy().appliesSavedPlan() ? request.selection().exclusions() : Set.of();
+    SearchContext search = new SearchContext(/* isChosenByUser= */ true, knownExclusions);
+    return recovery.plan(request, DroppedPaths.NOTHING, snapshot, search);
   }
 
   /** Another tool's history can mix clusters, so a search must stay with the first snapshot's. */
-  private Optional<SameClusterGuard> startGuardIfNeeded(SnapshotWithFile firstSnapshot)
+  private Optional<SameClusterGuard> startGuardIfNeeded(SnapshotWithFile first)
       throws IOException, InterruptedException {
-    boolean hasExternalHistory = recovery.context().historyOption().address().isPresent();
+    boolean hasExternalHistory = recovery.context().historyOption().location().isPresent();
     if (!hasExternalHistory || !history.maySearch()) {
       return Optional.empty();
     }
     return Optional.of(
-        recovery
-            .gate()
-            .startSameClusterSearch(firstSnapshot.file().readSealed(), firstSnapshot.snapshot()));
+        recovery.gate().newSameClusterGuard(first.file().readSealed(), first.snapshot()));
   }
 
-  private SnapshotWithFile.Unsealer olderSnapshotUnsealer(Optional<SameClusterGuard> guard) {
+  private SnapshotWithFile.Decryptor unsealerFor(Optional<SameClusterGuard> guard) {
     if (guard.isEmpty()) {
       return opener::decrypt;
     }
-    return file -> guard.get().open(file, opener.hasUsedCurrentKeys(), () -> opener.decrypt(file));
+    return file -> guard.get().open(file, opener.hasUsedClusterKeys(), () -> opener.decrypt(file));
   }
 
-  private Interaction interaction() {
-    return recovery.execution().interaction();
+  private PromptPolicy promptPolicy() {
+    return recovery.execution().promptPolicy();
   }
 }

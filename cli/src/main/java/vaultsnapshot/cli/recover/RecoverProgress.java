@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;
 import vaultsnapshot.cli.context.CommandContext;
-import vaultsnapshot.cli.selection.DamageWarning;
-import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.selection.DamageFilter;
+import vaultsnapshot.cli.selection.UnpackedSnapshot;
 import vaultsnapshot.recovery.recover.PlannedRecover;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 
@@ -13,7 +13,7 @@ import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
  * Shows progress and warnings while {@code recover} compares a snapshot with the running cluster. A
  * search of older snapshots has its own progress line, so it shows no count.
  */
-record RecoverProgress(CommandContext context, TemporarySnapshot file, boolean showsCount)
+record RecoverProgress(CommandContext context, UnpackedSnapshot file, boolean showsCount)
     implements PlannedRecover.Listener {
   @Override
   public IntConsumer onComparing() {
@@ -27,6 +27,6 @@ record RecoverProgress(CommandContext context, TemporarySnapshot file, boolean s
 
   @Override
   public void onDamageFound(List<DamagedRecord> records) {
-    context.warn(DamageWarning.messageForSnapshot(file.location(), records));
+    context.warn(DamageFilter.messageForSnapshot(file.location(), records));
   }
 }

@@ -8,27 +8,27 @@ import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.cli.approval.Answer;
 import vaultsnapshot.cli.approval.Choice;
-import vaultsnapshot.cli.approval.Interaction.Question;
 import vaultsnapshot.cli.approval.Menu;
 import vaultsnapshot.cli.approval.PlanExecution;
+import vaultsnapshot.cli.approval.PromptPolicy.Question;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.notes.NoteRenderer;
 import vaultsnapshot.cli.plan.suggest.RecoverArguments;
 import vaultsnapshot.cli.plan.suggest.SuggestedRecover;
-import vaultsnapshot.cli.plan.suggest.Suggestions;
+import vaultsnapshot.cli.plan.suggest.Suggester;
 import vaultsnapshot.cli.plan.text.PlanRecap;
 import vaultsnapshot.cli.plan.text.PlanRenderer;
-import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.selection.UnpackedSnapshot;
 import vaultsnapshot.cli.terminal.Line;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.TimeWindow;
-import vaultsnapshot.recovery.recover.SingleSecret;
+import vaultsnapshot.recovery.recover.RequestedSecret;
 import vaultsnapshot.recovery.recover.api.PlannedLiveVersion;
 import vaultsnapshot.recovery.recover.api.RetainedVersionFinder;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
@@ -40,7 +40,7 @@ import vaultsnapshot.recovery.write.api.RetainedVersion;
  * no unseal keys, because the snapshot isn't decrypted.
  */
 record RetainedVersionOffer(
-    SnapshotRecovery recovery, RecoveryRequest request, TemporarySnapshot file, Instant takenAt) {
+    RecoverSession recovery, RecoveryRequest request, UnpackedSnapshot file, Instant takenAt) {
   private static final String QUESTION = "Apply? [y/N] ";
 
   sealed interface Outcome {}
@@ -48,7 +48,7 @@ record RetainedVersionOffer(
   record Ended(RunResult result) implements Outcome {}
 
   /** No version was offered or accepted. The request has any fields that the user has chosen. */
-  record NeedsKeys(RecoveryRequest request, Optional<Answer.OlderSearch> olderAnswer)
+  record NeedsKeys(RecoveryRequest request, Optional<Answer.SearchOlder> olderSearch)
       implements Outcome {}
 
   RetainedVersionOffer withRequest(RecoveryRequest newRequest) {
@@ -57,8 +57,8 @@ record RetainedVersionOffer(
 
   Outcome offer(Optional<Choice> olderChoice) throws IOException, InterruptedException {
     NeedsKeys needsKeys = new NeedsKeys(request, Optional.empty());
-    if (!recovery.execution().allows(Question.RETAINED_VERSION)
-        || request.commandLineSelection().paths().isEmpty()) {
+    if (!recovery.execution().mayAsk(Question.RETAINED_VERSION)
+        || request.argumentSelection().paths().isEmpty()) {
       return needsKeys;
     }
     Optional<RetainedVersion> retained = findRetainedVersion();
@@ -66,7 +66,7 @@ record RetainedVersionOffer(
       return needsKeys;
     }
     Optional<WritePlan> writePlan =
-        Task.runOrEmptyOnPermanentFailure(() -> planIfExact(retained.get()))
+        IoSupplier.emptyOnPermanentFailure(() -> planIfExact(retained.get()))
             .orElse(Optional.empty());
     return writePlan.isEmpty() ? needsKeys : review(retained.get(), writePlan.get(), olderChoice);
   }
@@ -75,26 +75,26 @@ record RetainedVersionOffer(
       RetainedVersion retained, WritePlan writePlan, Optional<Choice> olderChoice)
       throws IOException, InterruptedException {
     PlanExecution execution = recovery.execution();
-    SingleSecret secret = SingleSecret.of(retained.secretReader());
-    boolean hasFields = request.secretChoice().isLimitedToFields();
+    RequestedSecret secret = RequestedSecret.of(retained.secretReader());
+    boolean hasFields = request.kvChoice().isLimitedToFields();
     Plan plan =
         writePlan
-            .plan()
-            .withNotices(hasFields ? List.of(retained.chosenByDateNotice()) : List.of());
-    Optional<SingleSecret> menuSecret = Optional.of(secret).filter(_ -> request.isForOneItem());
-    SecretMenu.Offer offer =
-        new SecretMenu(execution, menuSecret, request.withLiveVersion(retained.version()))
+            .reviewPlan()
+            .plusNotices(hasFields ? List.of(retained.chosenByDateNotice()) : List.of());
+    Optional<RequestedSecret> menuSecret = Optional.of(secret).filter(_ -> request.isForOneItem());
+    KvSecretMenu.Entries entries =
+        new KvSecretMenu(execution, menuSecret, request.withLiveVersion(retained.version()))
             .offerFor(plan)
             .withChoice(olderChoice);
-    PlanReport report = execution.withBackupAndHints(report(plan)).withAddedHints(offer.hints());
+    PlanReport report = execution.addBackupAndHints(report(plan)).withAddedHints(entries.hints());
 
-    return switch (ask(report, new Menu(recovery.context(), offer.choices()))) {
+    return switch (ask(report, new Menu(recovery.context(), entries.choices()))) {
       case Answer.ChosenFields fields -> withRequest(fields.applyTo(request)).offer(olderChoice);
-      case Answer.Version version ->
+      case Answer.ChosenVersion version ->
           new Ended(
               new VersionRecovery(recovery, secret, Optional.empty()).recover(version.request()));
-      case Answer.OlderSearch olderAnswer -> new NeedsKeys(request, Optional.of(olderAnswer));
-      case Answer.Simple.YES -> new Ended(execution.applyWithoutSnapshot(writePlan, report));
+      case Answer.SearchOlder olderAnswer -> new NeedsKeys(request, Optional.of(olderAnswer));
+      case Answer.Simple.YES -> new Ended(execution.applyWithoutSource(writePlan, report));
       // "No" only declines this version, and goes on to the snapshot. Quitting ends the run.
       case Answer.Simple.NO -> new NeedsKeys(request, Optional.empty());
       case Answer.Simple _ ->
@@ -103,26 +103,26 @@ record RetainedVersionOffer(
   }
 
   /** Returns nothing if only the snapshot can provide the exact value. */
-  private Optional<WritePlan> planIfExact(RetainedVersion retainedVersion)
+  private Optional<WritePlan> planIfExact(RetainedVersion retained)
       throws IOException, InterruptedException {
-    if (!request.secretChoice().isLimitedToFields()) {
-      return retainedVersion.plan();
+    if (!request.kvChoice().isLimitedToFields()) {
+      return retained.plan();
     }
     PlannedLiveVersion run =
         PlannedLiveVersion.planFor(
-            request.withLiveVersion(retainedVersion.version()), retainedVersion.secretReader());
+            request.withLiveVersion(retained.version()), retained.secretReader());
     boolean isExact =
         run.plan().changes().stream()
             .flatMap(change -> change.notes().stream())
             .filter(note -> note.is(SideEffect.MAY_ROUND_NUMBERS))
-            .allMatch(note -> Collections.disjoint(note.values(), request.secretChoice().fields()));
+            .allMatch(note -> Collections.disjoint(note.values(), request.kvChoice().fields()));
     return Optional.of(run.writePlan()).filter(_ -> isExact && run.plan().canApply());
   }
 
   private Answer ask(PlanReport report, Menu menu) throws IOException, InterruptedException {
     CommandContext context = recovery.context();
     List<Line> plan =
-        PlanRenderer.of(report, context, context.outputMode().withoutDetails()).renderUnshortened();
+        PlanRenderer.of(report, context, context.outputMode().withoutDetails()).renderAllItems();
     context.printPlan(plan);
     PlanRecap recap = new PlanRecap(report, context.layouts().out(), context.clock().instant());
     if (recap.isNeededAfter(
@@ -138,22 +138,22 @@ record RetainedVersionOffer(
   /** Prints the commands that roll the secret back, for a user who has no keys. */
   void printRollbackAdvice() throws IOException, InterruptedException {
     Optional<RetainedVersion> retained = findRetainedVersion();
-    if (retained.isPresent() && request.secretChoice().isLimitedToFields()) {
+    if (retained.isPresent() && request.kvChoice().isLimitedToFields()) {
       printFieldsAdvice(retained.get());
     } else if (retained.isPresent()) {
       CommandContext context = recovery.context();
       String name = request.displayPath(path().text());
-      for (Note warning : retained.get().laterWritesWarning()) {
+      for (Note warning : retained.get().laterWriteNotes()) {
         context.warn("Warning: %s %s if you roll it back.".formatted(name, textOf(warning)));
       }
-      context.print(name + ": Nothing was changed. " + textOf(retained.get().adviceNote()));
+      context.print(name + ": Nothing was changed. " + textOf(retained.get().commandsNote()));
     }
   }
 
   /** Suggests {@code recover}, because {@code vault kv rollback} would replace other fields too. */
   private void printFieldsAdvice(RetainedVersion retained)
       throws IOException, InterruptedException {
-    if (Task.runOrEmptyOnPermanentFailure(() -> planIfExact(retained).isPresent()).orElse(false)) {
+    if (IoSupplier.emptyOnPermanentFailure(() -> planIfExact(retained).isPresent()).orElse(false)) {
       String advice =
           "Nothing was changed. Vault still has a version from before the snapshot. To take the fields from it without keys, run:";
       recovery
@@ -165,11 +165,11 @@ record RetainedVersionOffer(
   }
 
   private String textOf(Note note) {
-    return new NoteRenderer(PlanReport.Operation.RECOVER, suggestions(), path(), note).text();
+    return new NoteRenderer(PlanReport.Operation.RECOVER, suggester(), path(), note).text();
   }
 
   private Optional<RetainedVersion> findRetainedVersion() throws IOException, InterruptedException {
-    return file.hasClusterId(Optional.of(recovery.target().id()))
+    return file.hasClusterId(Optional.of(recovery.targetCluster().id()))
         ? RetainedVersionFinder.find(request, takenAt)
         : Optional.empty();
   }
@@ -178,7 +178,7 @@ record RetainedVersionOffer(
     return new FullPath(request.selection().paths().getFirst().path());
   }
 
-  private Suggestions suggestions() {
+  private Suggester suggester() {
     return recovery.suggestionsFor(
         SuggestedRecover.of(RecoverArguments.of(request), file.location(), Set.of()));
   }
@@ -186,13 +186,13 @@ record RetainedVersionOffer(
   private PlanReport report(Plan plan) {
     return new PlanReport(
         PlanReport.Operation.RECOVER,
-        recovery.target(),
+        recovery.targetCluster(),
         file.clusterName(),
         List.of(new PlanReport.Snapshot(file.location(), file.sha256(), takenAt)),
         TimeWindow.UNLIMITED,
         plan,
         /* downtime= */ Optional.empty(),
         /* excludedPaths= */ List.of(),
-        suggestions());
+        suggester());
   }
 }

@@ -8,7 +8,7 @@ import vaultsnapshot.cli.approval.ReviewOutcome;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.notes.NoteRenderer;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand;
-import vaultsnapshot.cli.plan.suggest.Suggestions;
+import vaultsnapshot.cli.plan.suggest.Suggester;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.Skip;
 
@@ -27,19 +27,21 @@ final class RetryAdvice {
     try {
       ReviewOutcome review = execution.reviewAndApply(prompt);
       needsAdvice =
-          review instanceof ReviewOutcome.Ended(RunResult result) && needsRetry(prompt, result);
+          review instanceof ReviewOutcome.Finished(RunResult result) && needsRetry(prompt, result);
       return review;
     } finally {
       if (needsAdvice) {
-        String advice = prompt.report().suggestions().retryAdvice();
-        execution.context().inform("To retry with the snapshot that the search found, " + advice);
+        String advice = prompt.report().suggester().retryAdvice();
+        execution
+            .context()
+            .printStderr("To retry with the snapshot that the search found, " + advice);
       }
     }
   }
 
   private static boolean needsRetry(ApprovalPrompt prompt, RunResult result) {
     return Stream.concat(
-            prompt.reviewableRun().plan().skipped().stream(), result.remaining().stream())
+            prompt.reviewableRun().plan().skipped().stream(), result.unresolved().stream())
         .anyMatch(skip -> mayNeedRetry(skip) && !hasSuggestedCommand(skip, prompt.report()));
   }
 
@@ -52,11 +54,11 @@ final class RetryAdvice {
 
   /** Returns whether the item's own message already has a command that names this snapshot. */
   private static boolean hasSuggestedCommand(Skip skip, PlanReport report) {
-    Suggestions suggestions = report.suggestions();
+    Suggester suggester = report.suggester();
     return (skip.mountNeedsManualStep()
-            && suggestions.renderDerivedCommand(SuggestedCommand::withAddedFlags).isPresent())
+            && suggester.renderVariant(SuggestedCommand::repeatedWith).isPresent())
         || skip.reasons().stream()
             .map(note -> new NoteRenderer(report, skip.path(), note).text())
-            .anyMatch(text -> text.contains(suggestions.snapshotOption()));
+            .anyMatch(text -> text.contains(suggester.snapshotOption()));
   }
 }

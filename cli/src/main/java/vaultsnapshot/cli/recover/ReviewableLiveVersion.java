@@ -9,23 +9,23 @@ import vaultsnapshot.cli.approval.ReviewableRun;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.suggest.RecoverArguments;
 import vaultsnapshot.cli.plan.suggest.SuggestedRecover;
-import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.selection.UnpackedSnapshot;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
 import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.recover.api.PlannedLiveVersion;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /** A plan of {@code recover --live-version} as the CLI shows and confirms it. */
-record ReviewableLiveVersion(SnapshotRecovery recovery, PlannedLiveVersion plannedRun)
+record ReviewableLiveVersion(RecoverSession recovery, PlannedLiveVersion plannedRun)
     implements ReviewableRun {
   @Override
   public PlanReport report(Optional<PlanReport.Downtime> downtime) {
     return new PlanReport(
         PlanReport.Operation.RECOVER,
-        recovery.target(),
-        /* clusterName= */ Optional.empty(),
+        recovery.targetCluster(),
+        /* storedClusterName= */ Optional.empty(),
         /* snapshots= */ List.of(),
         TimeWindow.UNLIMITED,
         plan(),
@@ -36,16 +36,16 @@ record ReviewableLiveVersion(SnapshotRecovery recovery, PlannedLiveVersion plann
 
   @Override
   public JsonObject argumentsJson() {
-    return RecordJson.toObject(RecoverArguments.of(plannedRun.request()));
+    return JsonMapper.toObject(RecoverArguments.of(plannedRun.request()));
   }
 
   @Override
-  public Confirmations approval(PauseOptions options) {
+  public Confirmations confirmations(PauseOptions options) {
     return new Confirmations(/* needsYes= */ true, /* clusterToConfirm= */ Optional.empty());
   }
 
   @Override
-  public Optional<TemporarySnapshot> sourceSnapshotFile() {
+  public Optional<UnpackedSnapshot> sourceSnapshotFile() {
     return Optional.empty();
   }
 
@@ -55,10 +55,10 @@ record ReviewableLiveVersion(SnapshotRecovery recovery, PlannedLiveVersion plann
   }
 
   @Override
-  public ReviewableRun excluding(FullPath path) throws InvalidInputException {
-    if (plan().changedAndFailedPaths().noneMatch(path::equals)) {
+  public ReviewableRun replanExcluding(FullPath path) throws InvalidInputException {
+    if (plan().changeAndFailurePaths().noneMatch(path::equals)) {
       throw RecoverArguments.exclusionOutsidePathsError();
     }
-    return replanWithout(DroppedPaths.excluding(Set.of(path)));
+    return replanWithout(DroppedPaths.ofExcluded(Set.of(path)));
   }
 }

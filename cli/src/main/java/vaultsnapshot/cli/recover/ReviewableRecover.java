@@ -14,9 +14,9 @@ import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.suggest.RecoverArguments;
 import vaultsnapshot.cli.plan.suggest.SuggestedRecover;
-import vaultsnapshot.cli.plan.suggest.Suggestions;
-import vaultsnapshot.cli.selection.TemporarySnapshot;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.cli.plan.suggest.Suggester;
+import vaultsnapshot.cli.selection.UnpackedSnapshot;
+import vaultsnapshot.core.text.JsonMapper;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.Note;
@@ -38,15 +38,15 @@ record ReviewableRecover(Inputs inputs, PlannedRecover plannedRun) implements Re
    * @param hints advice about the plan's changes, which a plan without changes omits
    */
   record Inputs(
-      CliClusterConnection access,
+      CliClusterConnection connection,
       PlanReport.Cluster target,
-      TemporarySnapshot file,
+      UnpackedSnapshot file,
       PlanWarnings warnings,
       Instant takenAt,
       Optional<String> clusterName,
       boolean hasHistory,
-      SkippedPlans skippedPlans,
-      LaterEditHints laterEdits,
+      PassedOverItems passedOver,
+      RepeatedEditHints editHints,
       List<Hint> hints) {}
 
   @Override
@@ -55,50 +55,52 @@ record ReviewableRecover(Inputs inputs, PlannedRecover plannedRun) implements Re
     PlanReport.Snapshot snapshot =
         new PlanReport.Snapshot(location, inputs.file().sha256(), inputs.takenAt());
     Plan plan = inputs.warnings().addTo(plan());
-    List<Note> notices = inputs.skippedPlans().noticesFor(plan(), location, inputs.takenAt());
+    List<Note> notices = inputs.passedOver().noticesFor(plan(), location, inputs.takenAt());
     Set<String> exclusions = plannedRun.request().selection().exclusions();
 
-    CommandRenderer commands = inputs.access().commandRenderer();
+    CommandRenderer commands = inputs.connection().commandRenderer();
     RecoverArguments arguments = RecoverArguments.of(plannedRun.recoveryPlan().request());
-    SuggestedRecover command = SuggestedRecover.of(arguments, location, plannedRun.leftOut().all());
+    SuggestedRecover command =
+        SuggestedRecover.of(arguments, location, plannedRun.droppedPaths().all());
     return new PlanReport(
             PlanReport.Operation.RECOVER,
             inputs.target(),
             inputs.clusterName(),
             List.of(snapshot),
             TimeWindow.UNLIMITED,
-            plan.withNotices(notices),
+            plan.plusNotices(notices),
             downtime,
             exclusions.stream().map(FullPath::new).sorted().toList(),
-            Suggestions.of(commands, command, /* differingPaths= */ List.of(), inputs.hasHistory()))
+            Suggester.of(commands, command, /* differingPaths= */ List.of(), inputs.hasHistory()))
         .withAddedHints(plan().canApply() ? inputs.hints() : List.of())
-        .withAddedHints(inputs.laterEdits().hintsFor(plan(), location, commands));
+        .withAddedHints(inputs.editHints().hintsFor(plan(), location, commands));
   }
 
   @Override
   public JsonObject argumentsJson() {
-    return RecordJson.toObject(RecoverArguments.of(plannedRun.request()));
+    return JsonMapper.toObject(RecoverArguments.of(plannedRun.request()));
   }
 
   @Override
-  public Confirmations approval(PauseOptions options) throws IOException, InterruptedException {
+  public Confirmations confirmations(PauseOptions options)
+      throws IOException, InterruptedException {
     // Items that Vault's API could write need a "yes", even if this plan writes them during the
     // pause. The questions then don't depend on how an item is written.
-    boolean needsYes = plannedRun.recoveryPlan().hasApiItems() || plannedRun.assumesOverwrite();
-    if (plannedRun.recoveryPlan().hasRecordItems()) {
+    boolean needsYes = plannedRun.recoveryPlan().hasApiItems() || plannedRun.impliesOverwrite();
+    if (plannedRun.recoveryPlan().hasStorageItems()) {
       return new Confirmations(needsYes, Optional.of(plannedRun.readTargetCluster()));
     }
     // A plan with only follow-up repairs, such as those left by an interrupted pause, accepts
     // --confirm in place of a "yes", because a script that repeats that run passes only --confirm.
     if (!needsYes && options.confirmedHost().isPresent()) {
-      TargetCluster cluster = TargetCluster.read(inputs.access().logIn());
+      TargetCluster cluster = TargetCluster.read(inputs.connection().logIn());
       return new Confirmations(/* needsYes= */ false, Optional.of(cluster));
     }
     return new Confirmations(/* needsYes= */ true, /* clusterToConfirm= */ Optional.empty());
   }
 
   @Override
-  public Optional<TemporarySnapshot> sourceSnapshotFile() {
+  public Optional<UnpackedSnapshot> sourceSnapshotFile() {
     return Optional.of(inputs.file());
   }
 
@@ -108,9 +110,9 @@ record ReviewableRecover(Inputs inputs, PlannedRecover plannedRun) implements Re
   }
 
   @Override
-  public ReviewableRun excluding(FullPath path) throws IOException, InterruptedException {
+  public ReviewableRun replanExcluding(FullPath path) throws IOException, InterruptedException {
     RecoverArguments.requireExclusionUnderPaths(
         plannedRun.request().selection().paths(), RequestedPath.of(path.text()));
-    return new ReviewableRecover(inputs, plannedRun.replanExcluding(path));
+    return new ReviewableRecover(inputs, plannedRun.replanWithExclusion(path));
   }
 }

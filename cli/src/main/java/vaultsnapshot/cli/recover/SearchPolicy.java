@@ -6,8 +6,8 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import vaultsnapshot.cli.approval.Interaction;
-import vaultsnapshot.cli.approval.Interaction.Question;
+import vaultsnapshot.cli.approval.PromptPolicy;
+import vaultsnapshot.cli.approval.PromptPolicy.Question;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
 
 /**
@@ -62,7 +62,7 @@ final class SearchPolicy {
   record Planned(
       boolean isEmpty,
       List<RequestedPath> paths,
-      List<RequestedPath> matchingPaths,
+      List<RequestedPath> unchangedPaths,
       int nextOlderNumber)
       implements Event {}
 
@@ -76,10 +76,10 @@ final class SearchPolicy {
    *     can be recovered without {@code --overwrite}
    * @param nextOlderNumber the number of the next older snapshot that is left to search
    */
-  record Reviewed(
+  record PlanEnded(
       Result result,
       List<RequestedPath> absentPaths,
-      List<RequestedPath> matchingPaths,
+      List<RequestedPath> unchangedPaths,
       List<RequestedPath> prefixesNeedingOverwrite,
       int nextOlderNumber)
       implements Event {}
@@ -87,13 +87,13 @@ final class SearchPolicy {
   record Answered(boolean isYes) implements Event {}
 
   /** A search found no suitable snapshot. */
-  record Exhausted() implements Event {}
+  record NoPlanFound() implements Event {}
 
   /** A search skipped all of its snapshots, or its question got no valid answer. */
   record SearchFailed() implements Event {}
 
   /** The user chose a version of the only requested secret, and that version's plan has ended. */
-  record VersionReviewed(boolean isComplete) implements Event {}
+  record KvVersionEnded(boolean isComplete) implements Event {}
 
   /** The outcome of a plan. Requested paths that the snapshot lacks don't count against it. */
   enum Result {
@@ -135,32 +135,32 @@ final class SearchPolicy {
 
   record Transition(State state, List<Remark> remarks, Step step) {}
 
-  private final Interaction interaction;
+  private final PromptPolicy promptPolicy;
   private final Deque<Search> pendingSearches;
   private final Set<RequestedPath> pathsSeenUnchanged;
   private final List<Remark> remarks = new ArrayList<>();
   private boolean hasAgreedToAbsentSearch;
   private boolean isComplete;
 
-  private SearchPolicy(State state, Interaction interaction) {
-    this.interaction = interaction;
+  private SearchPolicy(State state, PromptPolicy promptPolicy) {
+    this.promptPolicy = promptPolicy;
     this.pendingSearches = new ArrayDeque<>(state.pendingSearches());
     this.pathsSeenUnchanged = new HashSet<>(state.pathsSeenUnchanged());
     this.hasAgreedToAbsentSearch = state.hasAgreedToAbsentSearch();
     this.isComplete = state.isComplete();
   }
 
-  static Transition next(State state, Event event, Interaction interaction) {
-    SearchPolicy policy = new SearchPolicy(state, interaction);
+  static Transition next(State state, Event event, PromptPolicy promptPolicy) {
+    SearchPolicy policy = new SearchPolicy(state, promptPolicy);
     Step step =
         switch (event) {
           case Planned planned -> policy.stepAfter(planned);
           case OlderRequested olderRequest -> policy.stepAfter(olderRequest);
-          case Reviewed reviewed -> policy.stepAfter(reviewed);
+          case PlanEnded planEnded -> policy.stepAfter(planEnded);
           case Answered answered -> policy.stepAfter(answered);
-          case Exhausted _ -> policy.afterExhaustedSearch();
+          case NoPlanFound _ -> policy.afterExhaustedSearch();
           case SearchFailed _ -> policy.afterFailedSearch();
-          case VersionReviewed version -> policy.stepAfter(version);
+          case KvVersionEnded version -> policy.stepAfter(version);
         };
     return new Transition(
         new State(
@@ -174,7 +174,7 @@ final class SearchPolicy {
 
   private Step stepAfter(Planned event) {
     pendingSearches.poll(); // Remove the search that found this plan, if there was one.
-    pathsSeenUnchanged.addAll(event.isEmpty() ? event.paths() : event.matchingPaths());
+    pathsSeenUnchanged.addAll(event.isEmpty() ? event.paths() : event.unchangedPaths());
     if (event.isEmpty() && mayOfferOlderSnapshots(event.nextOlderNumber())) {
       pendingSearches.push(new Search(Reason.EMPTY_PLAN, event.paths(), event.nextOlderNumber()));
       return Step.ASK;
@@ -187,7 +187,7 @@ final class SearchPolicy {
     return Step.SEARCH;
   }
 
-  private Step stepAfter(Reviewed event) {
+  private Step stepAfter(PlanEnded event) {
     List<RequestedPath> absentPaths =
         event.absentPaths().stream().filter(path -> !pathsSeenUnchanged.contains(path)).toList();
     if (event.result() == Result.STOPPED) {
@@ -198,7 +198,7 @@ final class SearchPolicy {
     isComplete &= event.result() != Result.PARTIAL;
 
     // A path that a newer snapshot had unchanged isn't missing, even if this snapshot lacks it.
-    List<RequestedPath> matchingPaths = new ArrayList<>(event.matchingPaths());
+    List<RequestedPath> matchingPaths = new ArrayList<>(event.unchangedPaths());
     event.absentPaths().stream().filter(pathsSeenUnchanged::contains).forEach(matchingPaths::add);
     // Under a prefix whose items only differ, an older snapshot may still have missing ones.
     if (mayOfferOlderSnapshots(event.nextOlderNumber()) && event.result() != Result.PARTIAL) {
@@ -214,18 +214,18 @@ final class SearchPolicy {
     if (!absentPaths.isEmpty()) {
       pendingSearches.push(new Search(Reason.PATHS_ABSENT, absentPaths, event.nextOlderNumber()));
     }
-    hintAtOlderSnapshots(event, !matchingPaths.isEmpty() || !absentPaths.isEmpty());
+    addHints(event, !matchingPaths.isEmpty() || !absentPaths.isEmpty());
     return stepForNextSearch();
   }
 
-  private void hintAtOlderSnapshots(Reviewed event, boolean hasMoreSearches) {
-    if (event.result() == Result.NOTHING_TO_DO && !interaction.appliesSavedPlan()) {
+  private void addHints(PlanEnded event, boolean hasMoreSearches) {
+    if (event.result() == Result.NOTHING_TO_DO && !promptPolicy.appliesSavedPlan()) {
       addRemark(RemarkKind.INCIDENT_MAY_BE_OLDER, List.of());
     }
     // Point out that older snapshots may have more deleted items. The user could otherwise take
     // "Recovered" to mean that everything under the path is back.
     if (event.result() == Result.PREFIXES_REFILLED) {
-      if (!interaction.allows(Question.SEARCH_FOR_OTHER_PLAN)) {
+      if (!promptPolicy.mayAsk(Question.SEARCH_FOR_OTHER_PLAN)) {
         addRemark(RemarkKind.CHOOSE_SNAPSHOT_FOR_DELETIONS, List.of());
       } else if (event.nextOlderNumber() > 0 && !hasMoreSearches) {
         addRemark(RemarkKind.RUN_AGAIN_FOR_DELETIONS, List.of());
@@ -241,7 +241,7 @@ final class SearchPolicy {
     return Step.SEARCH;
   }
 
-  private Step stepAfter(VersionReviewed version) {
+  private Step stepAfter(KvVersionEnded version) {
     isComplete &= version.isComplete();
     return Step.FINISH;
   }
@@ -281,7 +281,7 @@ final class SearchPolicy {
     if (hasAgreedToAbsentSearch) {
       return Step.SEARCH;
     }
-    return interaction.allows(Question.SEARCH_FOR_ABSENT) ? Step.ASK : abandonSearch();
+    return promptPolicy.mayAsk(Question.SEARCH_FOR_ABSENT) ? Step.ASK : abandonSearch();
   }
 
   /** Drops the first pending search. The command then fails only if that was for absent paths. */
@@ -290,7 +290,7 @@ final class SearchPolicy {
     if (search.reason() == Reason.PATHS_ABSENT) {
       isComplete = false;
       addRemark(RemarkKind.EXPLAIN_ABSENT, search.paths());
-      if (search.startNumber() > 0 && interaction.isDryRun()) {
+      if (search.startNumber() > 0 && promptPolicy.isDryRun()) {
         addRemark(RemarkKind.NO_SEARCH_IN_DRY_RUN, List.of());
       }
     } else if (search.reason() == Reason.EMPTY_PLAN) {
@@ -300,7 +300,7 @@ final class SearchPolicy {
   }
 
   private boolean mayOfferOlderSnapshots(int startNumber) {
-    return startNumber > 0 && interaction.allows(Question.SEARCH_FOR_OTHER_PLAN);
+    return startNumber > 0 && promptPolicy.mayAsk(Question.SEARCH_FOR_OTHER_PLAN);
   }
 
   private void addRemark(RemarkKind kind, List<RequestedPath> paths) {

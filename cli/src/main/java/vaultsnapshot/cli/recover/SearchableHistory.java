@@ -3,9 +3,9 @@ package vaultsnapshot.cli.recover;
 import java.io.IOException;
 import java.util.Optional;
 import vaultsnapshot.cli.approval.Choice;
-import vaultsnapshot.cli.approval.Interaction;
-import vaultsnapshot.cli.approval.Interaction.Question;
-import vaultsnapshot.cli.approval.OlderMenuChoice;
+import vaultsnapshot.cli.approval.PromptPolicy;
+import vaultsnapshot.cli.approval.PromptPolicy.Question;
+import vaultsnapshot.cli.approval.SearchOlderChoice;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.selection.OlderSnapshots;
 import vaultsnapshot.cli.selection.SnapshotHistory;
@@ -21,14 +21,14 @@ final class SearchableHistory implements AutoCloseable {
   static final int NO_SNAPSHOT = 0;
 
   private final CommandContext context;
-  private final Interaction interaction;
+  private final PromptPolicy promptPolicy;
   private final String snapshotArgument;
   private Optional<SnapshotHistory> openedHistory = Optional.empty();
 
   /** The {@code snapshotArgument} selects the first snapshot, such as "newest" or a time. */
-  SearchableHistory(CommandContext context, Interaction interaction, String snapshotArgument) {
+  SearchableHistory(CommandContext context, PromptPolicy promptPolicy, String snapshotArgument) {
     this.context = context;
-    this.interaction = interaction;
+    this.promptPolicy = promptPolicy;
     this.snapshotArgument = snapshotArgument;
   }
 
@@ -37,15 +37,15 @@ final class SearchableHistory implements AutoCloseable {
   }
 
   /** Returns whether the first snapshot was selected by a time or as "newest", and not by name. */
-  boolean isSelectedByTime() {
+  boolean startsAtATime() {
     return SnapshotSelector.selectsByTime(snapshotArgument);
   }
 
   boolean maySearch() {
-    return !interaction.needsSinglePlan() && isSelectedByTime();
+    return !promptPolicy.needsSinglePlan() && startsAtATime();
   }
 
-  SnapshotHistory open() throws IOException, InterruptedException {
+  SnapshotHistory openOnce() throws IOException, InterruptedException {
     if (openedHistory.isEmpty()) {
       openedHistory = Optional.of(SnapshotHistory.open(context));
     }
@@ -53,48 +53,46 @@ final class SearchableHistory implements AutoCloseable {
   }
 
   /** Lists the snapshots before a location, if this run may search and there are any. */
-  Optional<OlderSnapshots> listBefore(String location) throws IOException, InterruptedException {
-    return maySearch() ? OlderSnapshots.before(context, open(), location) : Optional.empty();
+  Optional<OlderSnapshots> findOlder(String location) throws IOException, InterruptedException {
+    return maySearch() ? OlderSnapshots.before(context, openOnce(), location) : Optional.empty();
   }
 
   /** Lists the snapshots older than the plan's, unless a search has already exhausted them. */
-  Optional<OlderSnapshots> listBefore(PlanInReview planInReview)
+  Optional<OlderSnapshots> findOlder(PlanInReview current)
       throws IOException, InterruptedException {
-    return planInReview.hasNoOlderPlan()
-        ? Optional.empty()
-        : listBefore(planInReview.plan().location());
+    return current.hasNoOlderPlan() ? Optional.empty() : findOlder(current.plan().location());
   }
 
   /** Returns the number of the next snapshot that is left to search, or {@link #NO_SNAPSHOT}. */
-  int readNumberBefore(PlanInReview planInReview) throws IOException, InterruptedException {
-    return listBefore(planInReview).map(SearchableHistory::numberOf).orElse(NO_SNAPSHOT);
+  int readNextNumber(PlanInReview current) throws IOException, InterruptedException {
+    return findOlder(current).map(SearchableHistory::firstNumberOf).orElse(NO_SNAPSHOT);
   }
 
-  static int numberOf(OlderSnapshots snapshots) {
+  static int firstNumberOf(OlderSnapshots snapshots) {
     return snapshots.startPosition() + 1;
   }
 
   /** Returns this snapshot and all older ones. Numbers start at 1, and positions at 0. */
   OlderSnapshots startingAt(int number) throws IOException, InterruptedException {
-    return new OlderSnapshots(context, open(), number - 1);
+    return new OlderSnapshots(context, openOnce(), number - 1);
   }
 
   /** Returns the menu choice {@code [o]lder} for a prompt that precedes the first plan. */
   Optional<Choice> olderChoice(String location) throws IOException, InterruptedException {
     return offersOlderChoice()
-        ? new OlderMenuChoice(context, open(), listBefore(location)).choice()
+        ? new SearchOlderChoice(context, openOnce(), findOlder(location)).choice()
         : Optional.empty();
   }
 
   /** Returns the menu choice {@code [o]lder} for a plan's prompt. */
-  Optional<Choice> olderChoice(PlanInReview planInReview) throws IOException, InterruptedException {
+  Optional<Choice> olderChoice(PlanInReview current) throws IOException, InterruptedException {
     return offersOlderChoice()
-        ? new OlderMenuChoice(context, open(), listBefore(planInReview)).choice()
+        ? new SearchOlderChoice(context, openOnce(), findOlder(current)).choice()
         : Optional.empty();
   }
 
   private boolean offersOlderChoice() {
-    return interaction.allows(Question.SEARCH_FOR_OTHER_PLAN) && maySearch();
+    return promptPolicy.mayAsk(Question.SEARCH_FOR_OTHER_PLAN) && maySearch();
   }
 
   @Override

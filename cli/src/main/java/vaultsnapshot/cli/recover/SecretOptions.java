@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import picocli.CommandLine.Option;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.recovery.recover.model.KvChoice;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
-import vaultsnapshot.recovery.recover.model.SecretChoice;
 
 /** The options of {@code recover} that choose fields or a live version of one KV secret. */
 final class SecretOptions {
@@ -29,22 +29,22 @@ final class SecretOptions {
   private Optional<Long> liveVersion = Optional.empty();
 
   /** Validates these options. {@code isGiven} tells whether another option was typed. */
-  SecretChoice read(List<RequestedPath> paths, Predicate<String> isGiven)
+  KvChoice toChoice(List<RequestedPath> paths, Predicate<String> isGiven)
       throws InvalidInputException {
-    SecretChoice choice =
-        new SecretChoice(
+    KvChoice choice =
+        new KvChoice(
             fields,
             liveVersion.map(
-                number -> new SecretChoice.LiveVersion(number, /* writtenAt= */ Optional.empty())));
+                number -> new KvChoice.LiveVersion(number, /* writtenAt= */ Optional.empty())));
     if (!choice.hasFieldsOrLiveVersion()) {
       return choice;
     }
     String option = liveVersion.isPresent() ? "--live-version" : "--field";
-    Optional<String> incompatibleOption = INCOMPATIBLE_OPTIONS.stream().filter(isGiven).findFirst();
-    if (incompatibleOption.isPresent()) {
+    Optional<String> conflict = INCOMPATIBLE_OPTIONS.stream().filter(isGiven).findFirst();
+    if (conflict.isPresent()) {
       throw new InvalidInputException(
           "%s can't be combined with %s, because it edits one KV secret in place"
-              .formatted(option, incompatibleOption.get()));
+              .formatted(option, conflict.get()));
     }
     if (paths.size() > 1
         || paths.getFirst().isPrefix()

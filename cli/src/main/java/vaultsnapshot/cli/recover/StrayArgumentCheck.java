@@ -6,23 +6,23 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import vaultsnapshot.cli.advice.RawCommandLine;
 import vaultsnapshot.cli.context.CommandContext;
-import vaultsnapshot.cli.context.SecretPathConverter;
+import vaultsnapshot.cli.context.VaultPathConverter;
 import vaultsnapshot.cli.selection.OlderSnapshots;
 import vaultsnapshot.cli.selection.SnapshotDownloads;
 import vaultsnapshot.cli.selection.SnapshotWithFile;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.tasks.IoSupplier;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.kv.KvSecretReader;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
-import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.LiveSecretReader;
+import vaultsnapshot.recovery.write.api.MountClient;
 
 /**
  * Refuses a PATH argument that was meant as something else, such as the {@code 14:00} in {@code
@@ -32,7 +32,7 @@ import vaultsnapshot.recovery.write.api.LiveSecretReader;
  * <p>Each {@code index} is that of a PATH in the typed line.
  */
 record StrayArgumentCheck(
-    StrayArguments leftoverWords, RecoveryRequest request, SnapshotRecovery recovery) {
+    StrayArguments strayArguments, RecoveryRequest request, RecoverSession recovery) {
   /** Lists the snapshots before the chosen one. That can take many requests, so it is put off. */
   @FunctionalInterface
   interface OlderSnapshotsSource {
@@ -40,46 +40,44 @@ record StrayArgumentCheck(
   }
 
   /** Refuses what can be judged without a snapshot, so that nobody enters keys for nothing. */
-  void requireNoObviousLeftovers() throws IOException, InterruptedException {
+  void refuseObviousStrays() throws IOException, InterruptedException {
     for (int index : typedLine().positionalIndexes()) {
-      if (leftoverWords.isObviouslyLeftover(index) && !probeClusterForPath(index)) {
-        throw leftoverWords.leftoverWordError(index);
+      if (strayArguments.isObviouslyStray(index) && !clusterMayHavePath(index)) {
+        throw strayArguments.strayWordError(index);
       }
     }
   }
 
   /** Refuses the first doubtful word that is in neither the cluster nor any of these snapshots. */
-  void requireDoubtfulPathsExist(
-      SnapshotWithFile chosenSnapshot, OlderSnapshotsSource olderSnapshots)
+  void requireSuspectsExist(SnapshotWithFile chosen, OlderSnapshotsSource older)
       throws IOException, InterruptedException {
     // If the only path is unknown, nothing is written, and the plan lists similar paths.
     if (request.selection().paths().size() < 2) {
       return;
     }
-    SnapshotMounts mounts = new SnapshotMounts(chosenSnapshot.snapshot());
+    SnapshotMounts mounts = new SnapshotMounts(chosen.snapshot());
     for (int index : typedLine().positionalIndexes()) {
-      Optional<String> joinedPath = findSplitPath(chosenSnapshot, mounts, index);
-      boolean isDoubtful = joinedPath.isPresent() || leftoverWords.isDoubtful(index);
-      if (!isDoubtful || !isStillRequested(index)) {
+      Optional<String> joinedPath = findJoinedPath(chosen, mounts, index);
+      boolean isSuspect = joinedPath.isPresent() || strayArguments.mayBeStray(index);
+      if (!isSuspect || !isStillRequested(index)) {
         continue;
       }
       // Look in the cheapest place first.
-      if (mayHavePath(mounts, index) || probeClusterForPath(index)) {
+      if (mayHavePath(mounts, index) || clusterMayHavePath(index)) {
         continue;
       }
-      Optional<OlderSnapshots> candidates = olderSnapshots.list();
-      if (candidates.isEmpty()
-          || !searchOlderSnapshots(candidates.get(), index, chosenSnapshot.snapshot())) {
+      Optional<OlderSnapshots> candidates = older.list();
+      if (candidates.isEmpty() || !olderMayHavePath(candidates.get(), index, chosen.snapshot())) {
         throw joinedPath.isPresent()
-            ? leftoverWords.splitPathError(index, joinedPath.get())
-            : leftoverWords.leftoverWordError(index);
+            ? strayArguments.splitPathError(index, joinedPath.get())
+            : strayArguments.strayWordError(index);
       }
     }
   }
 
   /** A path that the user has had corrected, such as a URL, is no longer in the request. */
   private boolean isStillRequested(int index) {
-    return request.commandLineSelection().paths().stream()
+    return request.argumentSelection().paths().stream()
         .anyMatch(path -> path.path().equals(fullPathAt(index)));
   }
 
@@ -87,8 +85,7 @@ record StrayArgumentCheck(
    * Returns the path that a word without a mount spells together with the PATH before it, as in
    * {@code secret/ app/db}, or {@code secret/old db} without quotes.
    */
-  private Optional<String> findSplitPath(
-      SnapshotWithFile chosenSnapshot, SnapshotMounts mounts, int index)
+  private Optional<String> findJoinedPath(SnapshotWithFile chosen, SnapshotMounts mounts, int index)
       throws IOException, InterruptedException {
     if (mounts.findMountOf(fullPathAt(index)).isPresent()
         || !typedLine().positionalIndexes().contains(index - 1)) {
@@ -97,10 +94,9 @@ record StrayArgumentCheck(
     for (String separator : List.of("", " ")) {
       String joinedPath = typedLine().wordBefore(index) + separator + typedLine().word(index);
       RequestedPath path =
-          RequestedPath.of(new SecretPathConverter().convert(joinedPath))
+          RequestedPath.of(new VaultPathConverter().convert(joinedPath))
               .withNamespacePrefix(FullPath.namespacePrefix(context().namespace()));
-      if (mounts.findMountOf(path.path()).isPresent()
-          && recovery.hasItemsAt(path, chosenSnapshot)) {
+      if (mounts.findMountOf(path.path()).isPresent() && recovery.hasItemsAt(path, chosen)) {
         return Optional.of(joinedPath);
       }
     }
@@ -119,9 +115,9 @@ record StrayArgumentCheck(
     if (mount.isEmpty()) {
       return false;
     }
-    boolean isBelowMount = path.length() > mount.get().pathText().length();
+    boolean isBelowMount = path.length() > mount.get().fullPathText().length();
     return !isBelowMount
-        || !isKv(mount.get().entry().typeAndVersion())
+        || !isKv(mount.get().tableEntry().typeLabel())
         || hasSecretAt(mounts, path);
   }
 
@@ -130,17 +126,17 @@ record StrayArgumentCheck(
     String relativePath = path.substring(FullPath.namespacePrefix(mount.namespace()).length());
     AtomicBoolean isFound = new AtomicBoolean();
     try {
-      new KvSecretReader(mounts.namespaceContaining(mount))
-          .list(SecretPathConverter.normalize(relativePath), _ -> isFound.set(true));
+      new KvSecretReader(mounts.namespaceReaderOf(mount))
+          .list(VaultPathConverter.trimSlashes(relativePath), _ -> isFound.set(true));
     } catch (ExplainedException partlyReadable) {
       // The plan reports an incomplete or damaged engine.
     }
     return isFound.get();
   }
 
-  private boolean probeClusterForPath(int index) throws IOException, InterruptedException {
-    String path = leftoverWords.pathAt(index).path();
-    Optional<LiveMount> mount = LiveMount.find(request.api(), path);
+  private boolean clusterMayHavePath(int index) throws IOException, InterruptedException {
+    String path = strayArguments.pathAt(index).path();
+    Optional<MountClient> mount = MountClient.findByPath(request.api(), path);
     if (mount.isEmpty()) {
       return false;
     }
@@ -149,34 +145,32 @@ record StrayArgumentCheck(
       return true;
     }
     String name = path.substring(mount.get().path().length());
-    LiveSecretReader secretReader = new LiveSecretReader(mount.get(), name);
-    return Task.runOrEmptyOnPermanentFailure(() -> secretReader.readCurrent().isPresent())
-        .orElse(false);
+    LiveSecretReader reader = new LiveSecretReader(mount.get(), name);
+    return IoSupplier.emptyOnPermanentFailure(() -> reader.readCurrent().isPresent()).orElse(false);
   }
 
   /**
    * Searches older snapshots without a question. The usual search asks only after the first plan is
    * applied, and an earlier question would take a script's answer to that plan.
    */
-  private boolean searchOlderSnapshots(
-      OlderSnapshots olderSnapshots, int index, OpenSnapshot chosenSnapshot)
+  private boolean olderMayHavePath(OlderSnapshots older, int index, UnsealedSnapshot chosen)
       throws IOException, InterruptedException {
     context()
-        .inform(
+        .printStderr(
             "%s isn't in this snapshot or the cluster. Before anything is written, looking for it in %s. If it is a typo, press Ctrl-C."
-                .formatted(typedLine().quotedWord(index), olderSnapshots.describeCountAndSize()));
+                .formatted(typedLine().describeWord(index), older.describeCountAndSize()));
     AtomicBoolean isFound = new AtomicBoolean();
     try (SnapshotDownloads downloads =
-        new SnapshotDownloads(context(), olderSnapshots.history(), olderSnapshots.newestFirst())) {
-      olderSnapshots.search(entry -> {
+        new SnapshotDownloads(context(), older.history(), older.entries())) {
+      older.visitUntil(entry -> {
         try (SnapshotWithFile candidate =
-            SnapshotWithFile.unseal(
+            SnapshotWithFile.decrypt(
                 downloads.fetch(entry),
-                file -> recovery.gate().openUncheckedForAdvice(file, chosenSnapshot))) {
+                file -> recovery.gate().openUncheckedForAdvice(file, chosen))) {
           isFound.set(mayHavePath(new SnapshotMounts(candidate.snapshot()), index));
         } catch (ExplainedException unreadable) {
-          String name = Printable.escapeLine(entry.name());
-          context().inform("Not searched: %s: %s".formatted(name, unreadable.getMessage()));
+          String name = TerminalText.escapeLine(entry.name());
+          context().printStderr("Not searched: %s: %s".formatted(name, unreadable.getMessage()));
         }
         return isFound.get();
       });
@@ -189,14 +183,14 @@ record StrayArgumentCheck(
   }
 
   private String fullPathAt(int index) {
-    return FullPath.namespacePrefix(context().namespace()) + leftoverWords.pathAt(index).path();
+    return FullPath.namespacePrefix(context().namespace()) + strayArguments.pathAt(index).path();
   }
 
   private RawCommandLine typedLine() {
-    return leftoverWords.line();
+    return strayArguments.line();
   }
 
   private CommandContext context() {
-    return leftoverWords.context();
+    return strayArguments.context();
   }
 }

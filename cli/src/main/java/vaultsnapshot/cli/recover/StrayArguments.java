@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Optional;
 import vaultsnapshot.cli.advice.RawCommandLine;
 import vaultsnapshot.cli.context.CommandContext;
-import vaultsnapshot.cli.context.SecretPathConverter;
+import vaultsnapshot.cli.context.VaultPathConverter;
 import vaultsnapshot.cli.selection.SnapshotFile;
 import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.cli.selection.UnquotedTimes;
@@ -33,51 +33,51 @@ record StrayArguments(RawCommandLine line, CommandContext context) {
 
   /** Returns the path that a word selects, relative to the user's namespace. */
   RequestedPath pathAt(int index) {
-    return RequestedPath.of(new SecretPathConverter().convert(line.word(index)));
+    return RequestedPath.of(new VaultPathConverter().convert(line.word(index)));
   }
 
   /**
    * Fails for {@code secret/app/ --exclude secret/app/a secret/app/b}, which would recover {@code
    * b}. As a PATH, that word adds nothing, so it was meant as another exclusion.
    */
-  void requireOnePathPerExclude(List<RequestedPath> pathsFromFile) throws InvalidInputException {
+  void requireOnePathPerExclude(List<RequestedPath> filePaths) throws InvalidInputException {
     List<Integer> pathIndexes = line.positionalIndexes();
     for (int firstIndex : pathIndexes) {
-      if (!line.belongsTo(firstIndex - 1, EXCLUDE_OPTION)) {
+      if (!line.isOptionOrValue(firstIndex - 1, EXCLUDE_OPTION)) {
         continue;
       }
       int end = firstIndex;
-      while (pathIndexes.contains(end) && isCoveredByOtherPath(end, pathsFromFile)) {
+      while (pathIndexes.contains(end) && isCoveredByOtherPath(end, filePaths)) {
         end++;
       }
       if (end > firstIndex) {
         throw lineWithExcludes(firstIndex, end)
             .errorWithSuggestion(
                 "%s would be recovered, because --exclude takes only one path. Repeat --exclude for each path."
-                    .formatted(line.quotedWord(firstIndex)),
+                    .formatted(line.describeWord(firstIndex)),
                 context);
       }
     }
   }
 
-  private boolean isCoveredByOtherPath(int index, List<RequestedPath> pathsFromFile) {
+  private boolean isCoveredByOtherPath(int index, List<RequestedPath> filePaths) {
     RequestedPath path = pathAt(index);
     // An entry of the --paths file that only moves a mount back selects none of its items.
-    return pathsFromFile.stream().anyMatch(other -> !other.onlyPlace() && other.contains(path))
+    return filePaths.stream().anyMatch(other -> !other.onlyPlace() && other.contains(path))
         || line.positionalIndexes().stream()
             .anyMatch(other -> other != index && pathAt(other).contains(path));
   }
 
   private RawCommandLine lineWithExcludes(int firstIndex, int end) {
-    RawCommandLine correctedLine = line;
+    RawCommandLine corrected = line;
     for (int index = end - 1; index >= firstIndex; index--) {
-      correctedLine = correctedLine.insert(index, EXCLUDE_OPTION);
+      corrected = corrected.insert(index, EXCLUDE_OPTION);
     }
-    return correctedLine;
+    return corrected;
   }
 
   /** Returns whether a word is so unlike a path that reading snapshots for it isn't worthwhile. */
-  boolean isObviouslyLeftover(int index) {
+  boolean isObviouslyStray(int index) {
     String word = line.word(index);
     boolean hasClockTime = word.contains(":") && (isTime(word) || UnquotedTimes.isZone(word));
     return hasClockTime
@@ -87,7 +87,8 @@ record StrayArguments(RawCommandLine line, CommandContext context) {
   }
 
   private boolean continuesSnapshotTime(int index) {
-    return line.belongsTo(index - 1, SNAPSHOT_OPTION) && UnquotedTimes.isSecondHalf(line, index);
+    return line.isOptionOrValue(index - 1, SNAPSHOT_OPTION)
+        && UnquotedTimes.continuesTime(line, index);
   }
 
   /**
@@ -100,7 +101,7 @@ record StrayArguments(RawCommandLine line, CommandContext context) {
   }
 
   /** Returns whether a word is a mistake unless a snapshot or the cluster has such a path. */
-  boolean isDoubtful(int index) {
+  boolean mayBeStray(int index) {
     String word = line.word(index);
     return !pathAt(index).path().contains("/")
         // Text from a web page has typographic dashes, and no-break spaces that don't split words.
@@ -110,14 +111,14 @@ record StrayArguments(RawCommandLine line, CommandContext context) {
   }
 
   private static boolean isTime(String word) {
-    return TimeConverter.parseUpperBound(word).isPresent()
-        || TimeConverter.isBareTime(word)
+    return TimeConverter.parseInclusiveEnd(word).isPresent()
+        || TimeConverter.isTimeOfDay(word)
         || TimeConverter.parseAge(word).isPresent();
   }
 
   private boolean isBooleanAfterFlag(int index) {
     return line.word(index).matches("(?i)true|false")
-        && line.option(line.wordBefore(index))
+        && line.findOption(line.wordBefore(index))
             .filter(option -> option.arity().max() == 0)
             .isPresent();
   }
@@ -129,7 +130,7 @@ record StrayArguments(RawCommandLine line, CommandContext context) {
   }
 
   private static boolean isGzippedFile(String word) {
-    Optional<Path> file = SnapshotFile.findPath(word);
+    Optional<Path> file = SnapshotFile.findFile(word);
     if (file.isEmpty()) {
       return false;
     }
@@ -142,21 +143,21 @@ record StrayArguments(RawCommandLine line, CommandContext context) {
 
   /** Returns the refusal of a word that continues the PATH before it, after a stray space. */
   InvalidInputException splitPathError(int index, String joinedPath) {
-    return line.replace(index - 1, index, joinedPath)
+    return line.replaceWords(index - 1, index, joinedPath)
         .errorWithSuggestion(
-            "The space before %s splits a path into two.".formatted(line.quotedWord(index)),
+            "The space before %s splits a path into two.".formatted(line.describeWord(index)),
             context);
   }
 
   /** Returns the refusal of a word that is no path, with the best guess at what it is. */
-  InvalidInputException leftoverWordError(int index) {
+  InvalidInputException strayWordError(int index) {
     String word = line.word(index);
-    String messageStart = line.quotedWord(index) + " is read as a PATH";
+    String leadIn = line.describeWord(index) + " is read as a PATH";
     if (isBooleanAfterFlag(index)) {
       String flag = line.wordBefore(index);
-      return line.replace(index - 1, index, flag + "=" + word.toLowerCase(Locale.ROOT))
+      return line.replaceWords(index - 1, index, flag + "=" + word.toLowerCase(Locale.ROOT))
           .errorWithSuggestion(
-              messageStart + ", because %s takes no separate value.".formatted(flag), context);
+              leadIn + ", because %s takes no separate value.".formatted(flag), context);
     }
     if (continuesSnapshotTime(index)) {
       return new InvalidInputException(
@@ -164,31 +165,30 @@ record StrayArguments(RawCommandLine line, CommandContext context) {
     }
     boolean lacksSnapshotOption = line.withoutOption(SNAPSHOT_OPTION).equals(line);
     if (lacksSnapshotOption && (isTime(word) || looksLikeSnapshotName(word))) {
-      int start = UnquotedTimes.isSecondHalf(line, index) ? index - 1 : index;
-      return UnquotedTimes.joinAll(line.insert(start, SNAPSHOT_OPTION))
-          .errorWithSuggestion(
-              messageStart + ". A snapshot or its time needs --snapshot.", context);
+      int start = UnquotedTimes.continuesTime(line, index) ? index - 1 : index;
+      return UnquotedTimes.joinTimes(line.insert(start, SNAPSHOT_OPTION))
+          .errorWithSuggestion(leadIn + ". A snapshot or its time needs --snapshot.", context);
     }
     String option = "--" + word.replaceFirst("^--", "");
-    if (line.option(option).isPresent()) {
+    if (line.findOption(option).isPresent()) {
       int firstIndex = line.wordBefore(index).equals("--") ? index - 1 : index;
-      return line.replace(firstIndex, index, option)
-          .errorWithSuggestion(messageStart + ", not as an option.", context);
+      return line.replaceWords(firstIndex, index, option)
+          .errorWithSuggestion(leadIn + ", not as an option.", context);
     }
-    if (line.belongsTo(index - 1, SNAPSHOT_OPTION) && mayBePartOfTime(word)) {
+    if (line.isOptionOrValue(index - 1, SNAPSHOT_OPTION) && mayBePartOfTime(word)) {
       // Without this word, the line would select another time than the user meant.
       return new InvalidInputException(
-          messageStart
+          leadIn
               + ". Type the snapshot's time as one word, with 24 hours and an offset, as in 2026-11-22T14:00+01:00.");
     }
     String labelAdvice =
         lacksSnapshotOption ? " If it is a snapshot's label, put --snapshot before it." : "";
     // The line without the word may be broader than intended, so it is only offered as a dry run.
     return new InvalidInputException(
-        messageStart
+        leadIn
             + ", but neither the snapshot nor the cluster has it. If it is a mount, end it with a slash."
             + labelAdvice
-            + line.remove(index)
+            + line.withoutWord(index)
                 .asDryRun()
                 .suggestionText("To see the plan without it, run:", context));
   }

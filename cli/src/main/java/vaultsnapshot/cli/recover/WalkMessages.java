@@ -12,12 +12,12 @@ import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.text.PlanTimes;
 import vaultsnapshot.cli.recover.SearchPolicy.Event;
-import vaultsnapshot.cli.recover.SearchPolicy.Exhausted;
+import vaultsnapshot.cli.recover.SearchPolicy.NoPlanFound;
 import vaultsnapshot.cli.recover.SearchPolicy.Reason;
 import vaultsnapshot.cli.recover.SearchPolicy.Remark;
 import vaultsnapshot.cli.recover.SearchPolicy.Search;
 import vaultsnapshot.cli.recover.SearchPolicy.SearchFailed;
-import vaultsnapshot.cli.selection.ForeignSnapshotHints;
+import vaultsnapshot.cli.selection.ExternalHistoryHints;
 import vaultsnapshot.cli.selection.OlderSnapshots;
 import vaultsnapshot.cli.selection.SnapshotHistory.Entry;
 import vaultsnapshot.cli.selection.SnapshotSelector;
@@ -28,24 +28,26 @@ import vaultsnapshot.recovery.snapshot.names.PolicyName;
 
 /** Tells the user what happens between the plans of a {@link SnapshotWalk}, without repeats. */
 final class WalkMessages {
-  private final SnapshotRecovery recovery;
+  private final RecoverSession recovery;
   private final CommandContext context;
   private final SearchableHistory history;
   private final SearchTexts texts;
   private final Set<String> namespaces;
 
-  /** Set by {@link #recordPlanEnd}, which precedes every question or remark about absent paths. */
-  private Optional<AbsentPathExplainer> absentPaths = Optional.empty();
+  /**
+   * Set by {@link #keepFirstReport}, which precedes every question or remark about absent paths.
+   */
+  private Optional<AbsentPathExplainer> absenceExplainer = Optional.empty();
 
   /** Whether a search has blamed an upgrade to KV v2, which makes other guesses misleading. */
   private boolean hasFoundKvUpgrade;
 
   /** Whether some path had nothing to recover in any snapshot that was read. */
-  private boolean hasFoundNothingAtSomePath;
+  private boolean hasFruitlessPath;
 
   /** The {@code namespaces} are the prefixes of those in the first snapshot. */
   WalkMessages(
-      SnapshotRecovery recovery,
+      RecoverSession recovery,
       SearchableHistory history,
       RecoveryRequest typedRequest,
       Set<String> namespaces) {
@@ -53,14 +55,15 @@ final class WalkMessages {
     this.context = recovery.context();
     this.history = history;
     this.texts =
-        new SearchTexts(context, typedRequest, recovery.execution().options().listsAll(context));
+        new SearchTexts(
+            context, typedRequest, recovery.execution().options().showsFullLists(context));
     this.namespaces = namespaces;
   }
 
   /** Keeps the first report, from which later messages explain why paths are absent. */
-  void recordPlanEnd(PlanReport report) {
-    if (absentPaths.isEmpty()) {
-      absentPaths =
+  void keepFirstReport(PlanReport report) {
+    if (absenceExplainer.isEmpty()) {
+      absenceExplainer =
           Optional.of(new AbsentPathExplainer(recovery.execution(), report, !namespaces.isEmpty()));
     }
   }
@@ -69,49 +72,49 @@ final class WalkMessages {
    * Returns whether the first snapshot's plan has so little to say that the search question can
    * replace it, as in "This already matches the newest snapshot. Search 40 older ones?"
    */
-  boolean fitsInQuestion(Search search, PlanInReview planInReview, RecoveryRequest request) {
-    SnapshotPlan plan = planInReview.plan();
-    if (!context.outputMode().joinsRelatedLines() || !plan.snapshotChoice().isChosenByUser()) {
+  boolean canOmitPlan(Search search, PlanInReview current, RecoveryRequest request) {
+    PlanFromSnapshot plan = current.plan();
+    if (!context.outputMode().isCompact() || !plan.snapshotChoice().isChosenByUser()) {
       return false;
     }
     return switch (search.reason()) {
       case EMPTY_PLAN ->
           plan.matchesCluster()
-              && planInReview.outcome().report().hints().isEmpty()
-              && planInReview.outcome().report().excludedPaths().isEmpty();
+              && current.outcome().report().hints().isEmpty()
+              && current.outcome().report().excludedPaths().isEmpty();
       case PATHS_ABSENT ->
           request.selection().paths().size() == 1
-              && absentPaths.orElseThrow().hasOnlyPlainAbsences();
+              && absenceExplainer.orElseThrow().hasNothingToExplain();
       case PATHS_UNCHANGED, OLDER_REQUESTED -> false;
     };
   }
 
   /** Returns the search question that replaces a plan, and drops that plan's pending header. */
-  String questionInsteadOfPlan(Search search, PlanInReview planInReview)
+  String questionInsteadOfPlan(Search search, PlanInReview current)
       throws IOException, InterruptedException {
-    context.outputState().drainSnapshotLines();
-    Instant takenAt = planInReview.outcome().report().snapshots().getFirst().takenAt();
+    context.outputState().drainHeaderLines();
+    Instant takenAt = current.outcome().report().snapshots().getFirst().takenAt();
     String time = PlanTimes.formatWithAge(takenAt, context.clock().instant());
     String snapshot =
         history.snapshotArgument().equals(SnapshotSelector.NEWEST)
             ? "the newest snapshot (" + time + ")"
             : "the snapshot of " + time;
-    return texts.findingAndQuestion(search, history.startingAt(search.startNumber()), snapshot);
+    return texts.shortQuestion(search, history.startingAt(search.startNumber()), snapshot);
   }
 
   /** Names the paths that a shown plan has lacked, and returns the search question. */
-  String questionAfterPlan(Search search, SnapshotPlan plan)
+  String questionAfterPlan(Search search, PlanFromSnapshot plan)
       throws IOException, InterruptedException {
     if (search.reason() == Reason.PATHS_ABSENT) {
-      absentPaths.orElseThrow().reportBeforeSearch(search.paths());
+      absenceExplainer.orElseThrow().reportBeforeSearch(search.paths());
     }
-    boolean keepsCredentials = !plan.plannedRun().pathsNeedingAttention().isEmpty();
+    boolean keepsCredentials = !plan.plannedRun().differingPaths().isEmpty();
     return texts.question(search, history.startingAt(search.startNumber()), keepsCredentials);
   }
 
   /** Reports a search that found no plan, and returns whether it has failed or merely ended. */
   Event reportNoPlanFound(
-      Search search, SearchResult result, RecoveryRequest searchRequest, SnapshotPlan shownPlan)
+      Search search, SearchResult result, RecoveryRequest searchRequest, PlanFromSnapshot shownPlan)
       throws IOException, InterruptedException {
     // After [o]lder, the user still has a usable plan, so skipped snapshots are no failure.
     boolean hasPlanToReturnTo = search.reason() == Reason.OLDER_REQUESTED;
@@ -131,20 +134,19 @@ final class WalkMessages {
         .firstBeyondLimit()
         .ifPresent(entry ->
             texts.warnStoppedAtLimit(candidates.history().maxSnapshotsPerSearch(), entry.time()));
-    List<String> kvUpgradeAdvice = result.unseenKvUpgradeAdvice(shownPlan);
+    List<String> kvUpgradeAdvice = result.newKvUpgradeAdvice(shownPlan);
     kvUpgradeAdvice.forEach(context::print);
     hasFoundKvUpgrade |= !kvUpgradeAdvice.isEmpty();
-    hasFoundNothingAtSomePath = true;
-    return hasFailed ? new SearchFailed() : new Exhausted();
+    hasFruitlessPath = true;
+    return hasFailed ? new SearchFailed() : new NoPlanFound();
   }
 
   /** Says so if {@code o TIME} has led to an older snapshot than the one for that time. */
-  void reportIfFurtherBack(Answer.OlderSearch answer, SnapshotPlan foundPlan)
+  void reportIfOlderThanAsked(Answer.SearchOlder answer, PlanFromSnapshot foundPlan)
       throws IOException, InterruptedException {
-    Optional<Entry> requestedSnapshot = answer.findAtTypedTime();
-    if (requestedSnapshot.isPresent()
-        && !foundPlan.location().equals(requestedSnapshot.get().location())) {
-      texts.reportWentFurtherBack(requestedSnapshot.get().time(), foundPlan.opened().takenAt());
+    Optional<Entry> requested = answer.snapshotAtTypedTime();
+    if (requested.isPresent() && !foundPlan.location().equals(requested.get().location())) {
+      texts.reportWentFurtherBack(requested.get().time(), foundPlan.opened().takenAt());
     }
   }
 
@@ -152,47 +154,47 @@ final class WalkMessages {
    * Returns a hint that says when the change was made that a found plan reverts. A search for a
    * difference stops at the latest change, which can be a good edit that followed the incident.
    */
-  List<Hint> changeTimeHints(Search search, SearchResult result, SnapshotPlan foundPlan)
+  List<Hint> changeTimeHints(Search search, SearchResult result, PlanFromSnapshot foundPlan)
       throws IOException, InterruptedException {
     if (search.reason() != Reason.EMPTY_PLAN && search.reason() != Reason.PATHS_UNCHANGED) {
       return List.of();
     }
     String period =
-        PlanTimes.describeInterval(foundPlan.opened().takenAt(), result.oldestRejectedTime());
+        PlanTimes.describeInterval(foundPlan.opened().takenAt(), result.oldestNoMatchTime());
     String advice =
-        history.listBefore(foundPlan.location()).isPresent() ? " Type o for an earlier one." : "";
-    return List.of(Hint.forWholePlan("Reverts a change made %s.%s".formatted(period, advice)));
+        history.findOlder(foundPlan.location()).isPresent() ? " Type o for an earlier one." : "";
+    return List.of(Hint.general("Reverts a change made %s.%s".formatted(period, advice)));
   }
 
   /** Prints a remark. For an empty plan, this also finishes the run with its result. */
-  void print(Remark remark, PlanInReview planInReview, RecoveryRequest request)
+  void print(Remark remark, PlanInReview current, RecoveryRequest request)
       throws IOException, InterruptedException {
     switch (remark.kind()) {
       case EXPLAIN_ABSENT -> {
         if (!remark.paths().isEmpty()) {
-          hasFoundNothingAtSomePath = true;
-          absentPaths.orElseThrow().explainOnce(remark.paths());
-          suggestPreviousVersion(planInReview, request);
+          hasFruitlessPath = true;
+          absenceExplainer.orElseThrow().explainOnce(remark.paths());
+          suggestPreviousVersion(current, request);
         }
       }
       case NO_SEARCH_IN_DRY_RUN ->
-          texts.explainNoSearchInDryRun(history.startingAt(history.readNumberBefore(planInReview)));
+          texts.explainNoSearchInDryRun(history.startingAt(history.readNextNumber(current)));
       case RESULT_OF_EMPTY_PLAN -> {
-        hasFoundNothingAtSomePath = true;
-        suggestCheckingAccess(planInReview.plan(), request);
-        suggestPreviousVersion(planInReview, request);
-        SnapshotRecovery.Outcome outcome = planInReview.outcome();
+        hasFruitlessPath = true;
+        suggestCheckingAccess(current.plan(), request);
+        suggestPreviousVersion(current, request);
+        RecoverSession.FinishedPlan outcome = current.outcome();
         recovery.execution().finish(outcome.report(), outcome.result());
       }
       case NOTHING_AT_PATHS -> {
-        hasFoundNothingAtSomePath = true;
+        hasFruitlessPath = true;
         texts.reportNothingAtPaths(remark.paths());
       }
       case INCIDENT_MAY_BE_OLDER -> {
-        hasFoundNothingAtSomePath = true;
-        texts.suggestIncidentIsOlder(diffSinceCommand(planInReview.plan()));
-        suggestCheckingAccess(planInReview.plan(), request);
-        suggestPreviousVersion(planInReview, request);
+        hasFruitlessPath = true;
+        texts.suggestIncidentIsOlder(diffSinceCommand(current.plan()));
+        suggestCheckingAccess(current.plan(), request);
+        suggestPreviousVersion(current, request);
       }
       case RUN_AGAIN_FOR_DELETIONS -> texts.suggestRerunForDeletions();
       case CHOOSE_SNAPSHOT_FOR_DELETIONS -> texts.suggestSnapshotForDeletions();
@@ -201,20 +203,19 @@ final class WalkMessages {
 
   /** Points to another tool's snapshots, if ours had nothing for some path. */
   void printClosingHint() throws IOException, InterruptedException {
-    if (hasFoundNothingAtSomePath && history.isSelectedByTime()) {
-      ForeignSnapshotHints.printHintIfAny(context);
+    if (hasFruitlessPath && history.startsAtATime()) {
+      ExternalHistoryHints.printHintIfAny(context);
     }
   }
 
-  private void suggestPreviousVersion(PlanInReview planInReview, RecoveryRequest request)
+  private void suggestPreviousVersion(PlanInReview current, RecoveryRequest request)
       throws IOException, InterruptedException {
-    if (planInReview.secret().isPresent()
-        && planInReview.plan().plannedRun().request().isForOneItem()) {
-      NothingToRecoverAdvice.suggestPreviousVersion(recovery, planInReview.secret().get(), request);
+    if (current.secret().isPresent() && current.plan().plannedRun().request().isForOneItem()) {
+      NothingToRecoverAdvice.suggestPreviousVersion(recovery, current.secret().get(), request);
     }
   }
 
-  private void suggestCheckingAccess(SnapshotPlan plan, RecoveryRequest request) {
+  private void suggestCheckingAccess(PlanFromSnapshot plan, RecoveryRequest request) {
     if (!plan.matchesCluster() || hasFoundKvUpgrade) {
       return;
     }
@@ -228,13 +229,13 @@ final class WalkMessages {
         Stream.concat(Stream.of(userPrefix), innerPrefixes)
             .distinct()
             .flatMap(prefix ->
-                Stream.of("auth/", "identity/", PolicyName.API_PREFIX).map(prefix::concat))
+                Stream.of("auth/", "identity/", PolicyName.SYS_ACL_PREFIX).map(prefix::concat))
             .map(FullPath::new)
             .toList();
     texts.suggestCheckingAccess(recovery.commandRenderer(), plan.opened().file(), accessPaths);
   }
 
-  private Optional<String> diffSinceCommand(SnapshotPlan plan) {
+  private Optional<String> diffSinceCommand(PlanFromSnapshot plan) {
     if (!plan.opened().file().isInHistory()) {
       return Optional.empty();
     }

@@ -16,7 +16,7 @@ final class ConfigConflictTexts {
 
   /** Returns an empty string if no conflict is possible. */
   static String planWarning(RestoreImpact impact) {
-    if (!impact.mayConflictWithDeclarations()) {
+    if (!impact.mayConflictWithConfigFile()) {
       return "";
     }
     return "If an audit device or plugin in the snapshot conflicts with OpenBao's"

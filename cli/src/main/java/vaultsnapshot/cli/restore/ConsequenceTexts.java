@@ -13,7 +13,7 @@ import vaultsnapshot.cli.plan.notes.AccessTexts;
 import vaultsnapshot.cli.plan.text.ShortPathList;
 import vaultsnapshot.cli.terminal.ListLimit;
 import vaultsnapshot.core.text.Amounts;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.restore.consequences.Consequences;
 import vaultsnapshot.recovery.restore.consequences.RevertedCredentials;
 import vaultsnapshot.recovery.snapshot.leases.Lease;
@@ -31,10 +31,10 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
    * Returns the plan's rows about lost keys, reverted passwords, and affected tokens and leases.
    *
    * @param hasBackup whether the cluster's current data is backed up before the restore
-   * @param backupIsNewer whether that backup records a newer version than the server runs
+   * @param backupHasNewerVersion whether that backup records a newer version than the server runs
    * @param keepsRootTokens whether the cluster's current root tokens stay valid after the restore
    */
-  String rows(boolean hasBackup, boolean backupIsNewer, boolean keepsRootTokens) {
+  String rows(boolean hasBackup, boolean backupHasNewerVersion, boolean keepsRootTokens) {
     RevertedCredentials credentials = consequences.revertedCredentials();
     return row(
             "Keys",
@@ -53,7 +53,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
                     + " passwords as soon as it can log in to the database. Their clients must"
                     + " then read the new passwords:",
                 credentials.overdueRoles()))
-        + row("Repair", repairAdvice(hasBackup, backupIsNewer))
+        + row("Repair", repairAdvice(hasBackup, backupHasNewerVersion))
         + row("Revoked", revivedTokensText())
         + row(
             "Expired",
@@ -86,14 +86,14 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
   /** Returns a line for each risk, to repeat before the prompt. An absent risk gives "". */
   List<String> recap() {
     List<String> accessPaths =
-        sortedAccessChanges().map(change -> Printable.shellWord(change.path().text())).toList();
+        sortedAccessChanges().map(change -> TerminalText.shellQuote(change.path().text())).toList();
     List<String> keys =
         consequences.revertedCredentials().lostKeys().stream()
-            .map(key -> Printable.shellWord(key.path()))
+            .map(key -> TerminalText.shellQuote(key.path()))
             .toList();
     List<String> passwords =
         consequences.revertedCredentials().revertedPasswords().stream()
-            .map(Printable::shellWord)
+            .map(TerminalText::shellQuote)
             .toList();
     return List.of(
         ShortPathList.line("Access changes", accessPaths),
@@ -103,21 +103,19 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
   }
 
   /** Sorts rare kinds of item first, so that a few groups aren't hidden among many users. */
-  private Stream<Consequences.AccessRow> sortedAccessChanges() {
-    Map<String, Long> countsByParent =
+  private Stream<Consequences.AccessEffect> sortedAccessChanges() {
+    Map<String, Long> counts =
         consequences.accessChanges().stream()
             .collect(Collectors.groupingBy(ConsequenceTexts::parentOf, Collectors.counting()));
     return consequences.accessChanges().stream()
-        .sorted(
-            Comparator.comparingLong(
-                accessRow -> countsByParent.getOrDefault(parentOf(accessRow), 0L)));
+        .sorted(Comparator.comparingLong(change -> counts.getOrDefault(parentOf(change), 0L)));
   }
 
-  private static String parentOf(Consequences.AccessRow row) {
+  private static String parentOf(Consequences.AccessEffect row) {
     return row.path().text().replaceFirst("[^/]*/?$", "");
   }
 
-  private String describe(Consequences.AccessRow row) {
+  private String describe(Consequences.AccessEffect row) {
     List<String> details = new ArrayList<>(row.descriptions());
     details.addAll(AccessTexts.describe(row.path(), row.change(), listLimit.showsAll()));
     return row.path().text() + (details.isEmpty() ? "" : ": " + String.join("; ", details));
@@ -134,11 +132,11 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
             : ": versions %d to %d".formatted(versions.getFirst(), versions.getLast()));
   }
 
-  private String repairAdvice(boolean hasBackup, boolean backupIsNewer) {
+  private String repairAdvice(boolean hasBackup, boolean backupHasNewerVersion) {
     if (!consequences.revertedCredentials().needsRepair()) {
       return "";
     }
-    if (hasBackup && backupIsNewer) {
+    if (hasBackup && backupHasNewerVersion) {
       return "The newer keys and passwords are backed up first, and after the restore the CLI prints the commands to recover them. The backup records a newer version than this server runs, so those commands may refuse anything but new transit keys and rotations of transit keys and database passwords: see docs/outage/upgrade-failed.md#if-recover-refuses-an-item";
     }
     return hasBackup
@@ -158,7 +156,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
   }
 
   private List<Lease> orphanedLeases(boolean wantsTokens) {
-    return consequences.leaseChanges().orphanedLeases().stream()
+    return consequences.leaseChanges().forgottenLeases().stream()
         .filter(lease -> lease.isToken() == wantsTokens)
         .toList();
   }
@@ -168,13 +166,13 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
   }
 
   private List<String> linesByRole(List<Lease> leases) {
-    Map<String, List<Lease>> leasesByRole =
+    Map<String, List<Lease>> byRole =
         leases.stream()
-            .collect(Collectors.groupingBy(Lease::groupLabel, TreeMap::new, Collectors.toList()));
+            .collect(Collectors.groupingBy(Lease::pathAndRole, TreeMap::new, Collectors.toList()));
     List<String> lines = new ArrayList<>();
-    leasesByRole.forEach((role, roleLeases) -> {
+    byRole.forEach((role, roleLeases) -> {
       String noun = roleLeases.getFirst().isToken() ? "token" : "lease";
-      lines.add(role + ": " + Amounts.count(roleLeases.size(), noun));
+      lines.add(role + ": " + Amounts.pluralize(roleLeases.size(), noun));
       if (listAll) {
         roleLeases.forEach(lease -> lines.add("  " + lease.id()));
       }
@@ -184,7 +182,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
 
   private String listAllHint() {
     boolean hasLeases =
-        !consequences.endedLeases().isEmpty()
+        !consequences.lostLeases().isEmpty()
             || !consequences.leaseChanges().revivedTokens().isEmpty();
     return hasLeases && !listAll && listLimit.maxEntries() > 1
         ? "To list their lease IDs for 'vault lease revoke -sync', run the command with --dry-run --list-all before you restore."
@@ -213,6 +211,6 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
   }
 
   private static String escapeKeepingIndent(String line) {
-    return (line.startsWith("  ") ? "  " : "") + Printable.escapeLine(line.strip());
+    return (line.startsWith("  ") ? "  " : "") + TerminalText.escapeLine(line.strip());
   }
 }

@@ -3,11 +3,11 @@ package vaultsnapshot.cli.restore;
 import static vaultsnapshot.cli.terminal.LabeledRows.row;
 
 import java.util.List;
-import vaultsnapshot.cli.selection.DamageWarning;
+import vaultsnapshot.cli.selection.DamageFilter;
 import vaultsnapshot.recovery.restore.DamagedRecordsInRestore;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
-import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
-import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecords;
+import vaultsnapshot.recovery.snapshot.damage.DecryptionScan;
 
 /** The messages of {@code restore} about damaged storage records that don't prevent the restore. */
 record DamagedRecordTexts(DamagedRecordsInRestore damage) {
@@ -15,11 +15,11 @@ record DamagedRecordTexts(DamagedRecordsInRestore damage) {
     if (!damage.snapshotDamage().isEmpty()) {
       return "complete, with damaged records";
     }
-    if (damage.snapshotRecordCheck().isEmpty()) {
+    if (damage.snapshotScan().isEmpty()) {
       return "complete, records not checked";
     }
-    RecordCheck recordCheck = damage.snapshotRecordCheck().get();
-    return recordCheck.otherKeyringCount() + recordCheck.uncheckedCount() == 0
+    DecryptionScan decryptionScan = damage.snapshotScan().get();
+    return decryptionScan.otherKeyringCount() + decryptionScan.uncheckedCount() == 0
         ? "complete and undamaged"
         : "complete, some records not checked";
   }
@@ -39,7 +39,7 @@ record DamagedRecordTexts(DamagedRecordsInRestore damage) {
     }
     return "These records of the snapshot can't be decrypted, so their items won't work (%s):\n%s%s"
         .formatted(
-            KnownDamage.MANUAL_PAGE,
+            DamagedRecords.DOCS_PATH,
             DamagedRecord.formatList(damage.snapshotDamage().records()),
             damage.droppedLeases().leases().isEmpty()
                 ? ""
@@ -50,9 +50,9 @@ record DamagedRecordTexts(DamagedRecordsInRestore damage) {
     if (damage.clusterDamage().isEmpty()) {
       return "";
     }
-    return DamageWarning.messageForCluster(damage.clusterDamage().records())
+    return DamageFilter.messageForCluster(damage.clusterDamage().records())
         + "\nA backup of the current data has the same damage, so "
-        + (damage.clusterDamage().recordsThatMayBlockUnseal().isEmpty()
+        + (damage.clusterDamage().unsealRisks().isEmpty()
             ? "a rollback won't bring these items back."
             : "a rollback may be refused, or leave the cluster sealed.");
   }

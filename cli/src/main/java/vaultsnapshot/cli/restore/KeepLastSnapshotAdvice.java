@@ -13,7 +13,7 @@ import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 
 /**
  * The next step that keeps a cluster's last snapshot from before a restore. The function can't tell
@@ -26,23 +26,20 @@ final class KeepLastSnapshotAdvice {
    * Returns the step, or nothing if the restored snapshot isn't one of the function's. Call this
    * before the restore, because later backups have the same cluster ID.
    */
-  static Optional<String> findStep(CommandContext context, SelectedSnapshot restoredSnapshot)
+  static Optional<String> findAdvice(CommandContext context, SelectedSnapshot restored)
       throws InterruptedException {
-    if (!(restoredSnapshot instanceof SnapshotInBucket bucketSnapshot)
-        || bucketSnapshot.clusterId().isEmpty()) {
+    if (!(restored instanceof SnapshotInBucket inBucket) || inBucket.clusterId().isEmpty()) {
       return Optional.empty();
     }
-    SnapshotCatalog catalog =
-        bucketSnapshot.connection().catalog().withDeadline(Deadlines.forLookup());
+    SnapshotCatalog catalog = inBucket.connection().catalog().withDeadline(Deadlines.forRequest());
     try {
-      for (ListedSnapshot listedSnapshot : catalog.list()) {
-        if (!listedSnapshot.isMisdated()
+      for (ListedSnapshot listed : catalog.listNewestFirst()) {
+        if (!listed.isMisdated()
             && catalog
-                .find(listedSnapshot.name())
+                .head(listed.name())
                 .flatMap(BucketObject::clusterId)
-                .equals(bucketSnapshot.clusterId())) {
-          return Optional.of(
-              keepAdvice(context, bucketSnapshot.connection().settings(), listedSnapshot.name()));
+                .equals(inBucket.clusterId())) {
+          return Optional.of(keepAdvice(context, inBucket.connection().settings(), listed.name()));
         }
       }
       return Optional.empty();
@@ -55,13 +52,13 @@ final class KeepLastSnapshotAdvice {
   private static String keepAdvice(
       CommandContext context, StorageSettings storage, SnapshotName lastSnapshot) {
     return "The cluster's last snapshot from before this restore, %s, can expire within days. To keep it, run:"
-            .formatted(Printable.escapeLine(lastSnapshot.key()))
+            .formatted(TerminalText.escapeLine(lastSnapshot.key()))
         + Stream.of(lastSnapshot.key(), lastSnapshot.receiptKey())
             .map(key ->
                 "\n  aws s3api put-object-tagging --bucket %s --key %s --tagging 'TagSet=[{Key=retention,Value=kept}]'%s"
                     .formatted(
-                        Printable.shellWord(storage.bucket()),
-                        Printable.shellWord(storage.fullKey(key)),
+                        TerminalText.shellQuote(storage.bucket()),
+                        TerminalText.shellQuote(storage.fullKey(key)),
                         context.aws().optionsToSuggest()))
             .collect(Collectors.joining());
   }

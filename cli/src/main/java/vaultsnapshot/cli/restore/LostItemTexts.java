@@ -6,16 +6,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.plan.text.ShortPathList;
 import vaultsnapshot.core.text.Amounts;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.restore.consequences.Consequences;
 import vaultsnapshot.recovery.restore.consequences.ItemChanges;
 
 /** Describes the changes since a snapshot, which a restore reverts. */
-record LostItemTexts(ItemChanges items, List<Consequences.AccessRow> accessChanges) {
+record LostItemTexts(ItemChanges changes, List<Consequences.AccessEffect> accessChanges) {
 
   String planText() {
-    long changeCount = items.addedCount() + items.changedCount() + items.deletedCount();
+    long changeCount = changes.addedCount() + changes.changedCount() + changes.deletedCount();
     if (changeCount == 0) {
       return "No items have changed since the snapshot.\n" + summary();
     }
@@ -23,14 +23,14 @@ record LostItemTexts(ItemChanges items, List<Consequences.AccessRow> accessChang
     String counts =
         "Changes to %s since the snapshot: %d added, %d changed, %d deleted. To review them, run 'vault-snapshot diff' with this snapshot.\n"
             .formatted(
-                Amounts.count(changeCount, "item"),
-                items.addedCount(),
-                items.changedCount(),
-                items.deletedCount());
-    if (items.countInsideMounts() > 0) {
+                Amounts.pluralize(changeCount, "item"),
+                changes.addedCount(),
+                changes.changedCount(),
+                changes.deletedCount());
+    if (changes.countInWholeMounts() > 0) {
       counts +=
           "This total includes %s inside added or deleted mounts, so 'diff' will show a lower total.\n"
-              .formatted(Amounts.count(items.countInsideMounts(), "item"));
+              .formatted(Amounts.pluralize(changes.countInWholeMounts(), "item"));
     }
     return counts + summary();
   }
@@ -38,13 +38,13 @@ record LostItemTexts(ItemChanges items, List<Consequences.AccessRow> accessChang
   /** Returns the first paths that lose data, and the namespaces in which more may be lost. */
   String summary() {
     String paths = ShortPathList.line("Later writes to these paths", paths());
-    if (items.uncomparedNamespaces().isEmpty()) {
+    if (changes.uncomparedNamespaces().isEmpty()) {
       return paths;
     }
 
     String namespaceWarning =
         "The CLI couldn't read these namespaces. Any changes in them will also be lost: "
-            + Printable.escapeLine(String.join(", ", items.uncomparedNamespaces()));
+            + TerminalText.escapeLine(String.join(", ", changes.uncomparedNamespaces()));
     return (paths + "\n" + namespaceWarning).strip();
   }
 
@@ -56,13 +56,16 @@ record LostItemTexts(ItemChanges items, List<Consequences.AccessRow> accessChang
         Comparator.comparingLong(LostItemTexts::itemCountOf)
             .reversed()
             .thenComparing(change -> accessPaths.contains(change.path()));
-    return items.addedOrChangedItems().stream().sorted(order).map(LostItemTexts::describe).toList();
+    return changes.addedOrChangedItems().stream()
+        .sorted(order)
+        .map(LostItemTexts::describe)
+        .toList();
   }
 
   private static String describe(Change change) {
-    String path = Printable.shellWord(change.path());
+    String path = TerminalText.shellQuote(change.path());
     long itemCount = itemCountOf(change);
-    return itemCount == 0 ? path : path + " with " + Amounts.count(itemCount, "item");
+    return itemCount == 0 ? path : path + " with " + Amounts.pluralize(itemCount, "item");
   }
 
   private static long itemCountOf(Change change) {

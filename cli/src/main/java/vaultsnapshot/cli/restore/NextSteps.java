@@ -12,14 +12,14 @@ import vaultsnapshot.cli.cluster.RestoreStageTexts;
 import vaultsnapshot.cli.cluster.RestoreWarningTexts;
 import vaultsnapshot.cli.plan.notes.AccessTexts;
 import vaultsnapshot.cli.terminal.ListLimit;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.cluster.PauseState;
+import vaultsnapshot.recovery.restore.AccessAfterRestore;
 import vaultsnapshot.recovery.restore.Node;
-import vaultsnapshot.recovery.restore.OperatorLogin;
 import vaultsnapshot.recovery.restore.RestorePlan;
 import vaultsnapshot.recovery.restore.RestoreResult;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
-import vaultsnapshot.recovery.restore.check.SourceClusterState;
+import vaultsnapshot.recovery.restore.check.RestorePurpose;
 import vaultsnapshot.recovery.restore.consequences.Consequences;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
@@ -33,33 +33,33 @@ final class NextSteps {
 
   private NextSteps() {}
 
-  static String describeBackup(RestorePlan plan, String backupLocation, CommandRenderer commands) {
+  static String describeBackup(RestorePlan plan, String location, CommandRenderer commands) {
     ClusterComparison comparison = plan.comparison();
-    if (comparison.target().contents().isEmpty()) {
+    if (comparison.target().contents().hasOnlyDefaults()) {
       return "Backed up this new cluster's current data (only the default mounts and policies) to %s"
-          .formatted(backupLocation);
+          .formatted(location);
     }
     // Warn that the snapshot's root tokens can survive a rollback. The rollback re-encrypts the
     // backup for this cluster, and such a restore keeps all root tokens that the cluster has at
     // that time.
     String rootTokenWarning =
         comparison.sourceRelation() == ClusterComparison.SourceRelation.SAME_CLUSTER
-                || plan.sourceState() == SourceClusterState.STILL_RUNNING
+                || plan.purpose() == RestorePurpose.COPY
             ? ""
             : "\nIf the snapshot is from another cluster, its root tokens can still work here after a rollback. The rollback prints the commands that revoke them.";
     return "Backed up the current data. "
-        + rollbackAdvice(comparison, backupLocation, commands)
+        + rollbackAdvice(comparison, location, commands)
         + rootTokenWarning;
   }
 
   static String rollbackAdvice(
-      ClusterComparison comparison, String backupLocation, CommandRenderer commands) {
+      ClusterComparison comparison, String location, CommandRenderer commands) {
     // The rollback command needs --move after restoring another cluster's snapshot, because the CLI
     // then can't tell that the backup was taken from this cluster.
     return "To roll back this restore, run:"
         + (comparison.sourceRelation() == ClusterComparison.SourceRelation.OTHER_CLUSTER
-            ? commands.line("restore", backupLocation, "--move")
-            : commands.line("restore", backupLocation));
+            ? commands.onNewLine("restore", location, "--move")
+            : commands.onNewLine("restore", location));
   }
 
   /**
@@ -73,7 +73,7 @@ final class NextSteps {
     // If the target cluster was empty, recommend a snapshot from before the old cluster was lost. A
     // scheduled backup may since have stored the new cluster's empty data.
     String cutoffText =
-        comparison.target().contents().isEmpty()
+        comparison.target().contents().hasOnlyDefaults()
             ? "the old cluster was lost"
             : "this restore began (" + startedAt.truncatedTo(ChronoUnit.SECONDS) + ")";
     return "If this was the wrong snapshot, run 'vault-snapshot list%s' and restore another one taken before %s. Avoid 'newest': backups after that time may contain the data that you just restored."
@@ -97,23 +97,23 @@ final class NextSteps {
     List<String> steps = new ArrayList<>(clusterSteps(plan, result, commands));
     if (result.isSealed()) {
       VersionTexts.noActiveNodeAdvice(plan).ifPresent(steps::add);
-      steps.add(END_PAUSE_STEP + commands.line("end-pause"));
+      steps.add(END_PAUSE_STEP + commands.onNewLine("end-pause"));
     }
     steps.addAll(SettingsTexts.steps(plan, commands));
     steps.addAll(repairSteps);
-    boolean isTestCopy = plan.sourceState() == SourceClusterState.STILL_RUNNING;
+    boolean isTestCopy = plan.purpose() == RestorePurpose.COPY;
     if (!isTestCopy) {
       steps.addAll(clientSteps(plan, commands, listLimit));
     }
     if (needsSpareKey) {
-      steps.add(NEW_SPARE_KEY_STEP + CommandRenderer.withoutInheritedSettings().line("spare-key"));
+      steps.add(NEW_SPARE_KEY_STEP + CommandRenderer.standalone().onNewLine("spare-key"));
     }
     return outcome + formatSteps(steps);
   }
 
   /** With --new-cluster, a snapshot that isn't rewritten brings its own seal and keys. */
   private static boolean takesSnapshotSeal(RestorePlan plan) {
-    return plan.comparison().hasNewClusterOption() && !plan.isRewritten();
+    return plan.comparison().forcesNewCluster() && !plan.isRewritten();
   }
 
   private static String describeResult(
@@ -151,7 +151,10 @@ final class NextSteps {
     }
     steps.add(clusterCheckStep(plan));
     RevocationTexts revocations = new RevocationTexts(plan.target(), commands);
-    plan.impact().operatorLogin().map(revocations::keptRootTokensStep).ifPresent(steps::add);
+    plan.impact()
+        .accessAfterRestore()
+        .map(revocations::carriedOverTokensStep)
+        .ifPresent(steps::add);
     steps.add(RestoreTexts.selfSealedNamespacesWarning(plan));
     return steps;
   }
@@ -165,11 +168,12 @@ final class NextSteps {
         new ArrayList<>(
             revocations.revivedTokenSteps(compared.map(Consequences::leaseChanges), listLimit));
     consequences
-        .map(known -> known.accessChanges().stream().map(Consequences.AccessRow::change).toList())
+        .map(
+            known -> known.accessChanges().stream().map(Consequences.AccessEffect::change).toList())
         .flatMap(changes -> AccessTexts.destroySecretIdsAdvice(changes, ""))
         .ifPresent(steps::add);
-    String lockoutStep = ClientTexts.lockoutStep(plan.target().cliProgram(), commands);
-    steps.addAll(ClientTexts.steps(consequences, lockoutStep, listLimit));
+    String lockoutStep = ClientSteps.lockoutStep(plan.target().vaultOrBao(), commands);
+    steps.addAll(ClientSteps.steps(consequences, lockoutStep, listLimit));
     return steps;
   }
 
@@ -195,32 +199,30 @@ final class NextSteps {
         .formatted(
             loginAdvice(plan),
             quoteAddress(plan.target().addressForCommands()),
-            plan.target().cliProgram());
+            plan.target().vaultOrBao());
   }
 
   private static String loginAdvice(RestorePlan plan) {
-    List<String> keptCredentials = new ArrayList<>();
-    Optional<OperatorLogin> login = plan.impact().operatorLogin();
-    if (login.filter(OperatorLogin::keepsUnsealOrRecoveryKeys).isPresent()) {
-      keptCredentials.add(plan.target().seal().isShamir() ? "unseal keys" : "recovery keys");
+    List<String> kept = new ArrayList<>();
+    Optional<AccessAfterRestore> login = plan.impact().accessAfterRestore();
+    if (login.filter(AccessAfterRestore::keepsUnsealOrRecoveryKeys).isPresent()) {
+      kept.add(plan.target().seal().isShamir() ? "unseal keys" : "recovery keys");
     }
-    if (login.filter(OperatorLogin::keepsRootTokens).isPresent()) {
-      keptCredentials.add("root tokens");
+    if (login.filter(AccessAfterRestore::keepsRootTokens).isPresent()) {
+      kept.add("root tokens");
     }
-    if (plan.sourceState() == SourceClusterState.STILL_RUNNING) {
-      return (keptCredentials.isEmpty()
+    if (plan.purpose() == RestorePurpose.COPY) {
+      return (kept.isEmpty()
               ? ""
-              : "This cluster kept its own %s. ".formatted(String.join(" and ", keptCredentials)))
+              : "This cluster kept its own %s. ".formatted(String.join(" and ", kept)))
           + "The source's passwords and secret IDs work here too, but its tokens don't.";
     }
-    String revivedLoginsText =
+    String revived =
         "The snapshot's root tokens and users are valid again, including those that were"
             + " later revoked or deleted.";
-    return keptCredentials.isEmpty()
-        ? "Log in with a token or user that existed when the snapshot was taken. "
-            + revivedLoginsText
-        : "This cluster kept its %s. %s"
-            .formatted(String.join(" and ", keptCredentials), revivedLoginsText);
+    return kept.isEmpty()
+        ? "Log in with a token or user that existed when the snapshot was taken. " + revived
+        : "This cluster kept its %s. %s".formatted(String.join(" and ", kept), revived);
   }
 
   private static String headline(RestoreResult result, String rewriteRows) {
@@ -235,7 +237,7 @@ final class NextSteps {
   /** A snapshot that was taken during a pause contains its rate limit quotas. */
   private static String pauseMessage(
       RestorePlan plan, RestoreResult result, CommandRenderer commands) {
-    if (result.pauseState().equals(PauseState.NONE)) {
+    if (result.pauseState().equals(PauseState.NOT_PAUSED)) {
       return "";
     }
     if (result.pauseState().equals(PauseState.UNKNOWN)) {
@@ -243,12 +245,13 @@ final class NextSteps {
           + commands.inline("end-pause")
           + "\n";
     }
-    PauseState fullyEnded = new PauseState(PauseState.Clients.PAUSE_ENDED, List.of(), List.of());
+    PauseState fullyEnded =
+        new PauseState(PauseState.ClientStatus.PAUSE_ENDED, List.of(), List.of());
     if (result.pauseState().equals(fullyEnded)) {
       return "This snapshot was taken while 'recover' or 'undo' was blocking clients with rate limit quotas. The CLI has reset those quotas, so no action is needed.\n";
     }
     return "This snapshot was taken while 'recover' or 'undo' was blocking clients with rate limit quotas, so the restore brought those quotas back. "
-        + RestoreStageTexts.describePauseState(result.pauseState(), plan.target().cliProgram())
+        + RestoreStageTexts.describePauseState(result.pauseState(), plan.target().vaultOrBao())
         + "\n";
   }
 
@@ -259,7 +262,7 @@ final class NextSteps {
         + (comparison.target().isOpenBao()
             ? " If a node was down during the restore, start it, let it catch up, and then restart it."
             : "")
-        + (nodes.stream().anyMatch(Node::sharesAddress)
+        + (nodes.stream().anyMatch(Node::isAddressShared)
             ? " Replace PORT with the node's API port (usually 8200). Don't use the shared"
                 + " api_addr, because the load balancer may route to a different node."
             : "")
@@ -274,7 +277,7 @@ final class NextSteps {
   }
 
   static String describeNode(Node node) {
-    return Printable.escapeLine("%s (Raft address %s)".formatted(node.id(), node.raftAddress()));
+    return TerminalText.escapeLine("%s (Raft address %s)".formatted(node.id(), node.raftAddress()));
   }
 
   private static List<String> newClusterSteps(
@@ -297,26 +300,26 @@ final class NextSteps {
                 seal.isShamir() ? ", and unseal it with the same keys" : "",
                 commands
                     .withAddress(URI.create("https://OTHER_NODE:8200"))
-                    .line("raft", "join", node.address().toString())));
+                    .onNewLine("raft", "join", node.apiAddress().toString())));
   }
 
   private static String restartCommand(ClusterComparison comparison, Node node) {
     // Unlike a URL, ssh takes an IPv6 address without brackets.
-    String host = Printable.shellWord(node.host().replaceAll("[\\[\\]]", ""));
+    String host = TerminalText.shellQuote(node.host().replaceAll("[\\[\\]]", ""));
     String service = comparison.target().isOpenBao() ? "openbao" : "vault";
     return "ssh " + host + " sudo systemctl restart " + service;
   }
 
   /** Returns the command that unseals the node, or shows whether it has unsealed itself. */
   private static String unsealCommand(ClusterComparison comparison, Node node, Seal seal) {
-    return comparison.target().cliProgram()
+    return comparison.target().vaultOrBao()
         + (seal.isShamir() ? " operator unseal -address=" : " status -address=")
-        + (node.sharesAddress()
-            ? Printable.shellWord(node.address().getScheme() + "://" + node.host() + ":PORT")
-            : quoteAddress(node.address()));
+        + (node.isAddressShared()
+            ? TerminalText.shellQuote(node.apiAddress().getScheme() + "://" + node.host() + ":PORT")
+            : quoteAddress(node.apiAddress()));
   }
 
   private static String quoteAddress(URI node) {
-    return Printable.shellWord(node.toString());
+    return TerminalText.shellQuote(node.toString());
   }
 }

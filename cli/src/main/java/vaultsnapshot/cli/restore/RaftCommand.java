@@ -19,13 +19,13 @@ import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.SealStatus;
+import vaultsnapshot.vault.NodeApi;
 import vaultsnapshot.vault.RaftApi;
 import vaultsnapshot.vault.RaftPeer;
-import vaultsnapshot.vault.SystemApi;
 import vaultsnapshot.vault.VaultVariables;
 
 /** Shows and changes the members of a Raft cluster. */
@@ -47,11 +47,11 @@ public record RaftCommand(CommandContext context) {
       description = "List the Raft peers.")
   int peers(@Option(names = "--json", description = "Print JSON.") boolean json)
       throws IOException, InterruptedException {
-    try (VaultClient vault = ClusterLogin.connectWithRetries(context)) {
-      List<RaftPeer> peers = RaftApi.of(ClusterLogin.logIn(context, vault)).listPeers();
+    try (VaultClient vault = ClusterLogin.newRetryingClient(context)) {
+      List<RaftPeer> peers = RaftApi.of(ClusterLogin.openSession(context, vault)).listPeers();
       if (json) {
-        context.printData(
-            RecordJson.format(Json.of("peers", peers.stream().map(RecordJson::toObject).toList()))
+        context.printRaw(
+            JsonMapper.format(Json.of("peers", peers.stream().map(JsonMapper::toObject).toList()))
                 .strip());
         return ExitCode.SUCCESS;
       }
@@ -74,8 +74,8 @@ public record RaftCommand(CommandContext context) {
       @Parameters(paramLabel = "NODE", description = "The node ID, as shown by 'raft peers'.")
           String nodeId)
       throws IOException, InterruptedException {
-    try (VaultClient vault = ClusterLogin.connectWithRetries(context)) {
-      VaultSession cluster = ClusterLogin.logIn(context, vault);
+    try (VaultClient vault = ClusterLogin.newRetryingClient(context)) {
+      VaultSession cluster = ClusterLogin.openSession(context, vault);
       URI node = cluster.node().address();
       // Check first, because Vault reports success even for an unknown node ID.
       List<String> members =
@@ -111,19 +111,19 @@ public record RaftCommand(CommandContext context) {
       throws IOException, InterruptedException {
     VaultSettings settings = readSettings();
     URI node = settings.addresses().getFirst();
-    try (VaultClient vault = new VaultClient(settings, Deadlines.forLookup())) {
+    try (VaultClient vault = new VaultClient(settings, Deadlines.forRequest())) {
       if (settings.clientCertificate().isPresent()) {
-        context.inform(
+        context.printStderr(
             "Sending your client certificate and its private key to %s, which uses them to reach the leader."
                 .formatted(node));
       }
       settings
           .ignoredSettings()
-          .describeSkippedCaCertificates()
+          .describeSkippedCas()
           .ifPresent(skipped ->
               context.warn("Warning: %s. They aren't sent to %s.".formatted(skipped, node)));
-      SealStatus statusBeforeJoin = SystemApi.of(vault).readSealStatus(node);
-      SystemApi.of(vault).join(node, leader);
+      SealStatus statusBeforeJoin = NodeApi.of(vault).readSealStatus(node);
+      NodeApi.of(vault).join(node, leader);
       context.print(describeJoin(node, statusBeforeJoin));
       return ExitCode.SUCCESS;
     }
@@ -149,8 +149,8 @@ public record RaftCommand(CommandContext context) {
   int bootstrap() throws IOException, InterruptedException {
     VaultSettings settings = readSettings();
     URI node = settings.addresses().getFirst();
-    try (VaultClient vault = new VaultClient(settings, Deadlines.forLookup())) {
-      SystemApi.of(vault).bootstrap(node);
+    try (VaultClient vault = new VaultClient(settings, Deadlines.forRequest())) {
+      NodeApi.of(vault).bootstrap(node);
       context.print("Started the Raft cluster at " + node + ". Now join the other nodes.");
       return ExitCode.SUCCESS;
     }
@@ -158,7 +158,7 @@ public record RaftCommand(CommandContext context) {
 
   private VaultSettings readSettings() throws InvalidInputException {
     Environment environment = context.environment();
-    VaultSettings settings = VaultVariables.settings(environment);
+    VaultSettings settings = VaultVariables.readSettings(environment);
     environment.problems().throwIfAny("Configuration error");
     return settings;
   }

@@ -17,7 +17,7 @@ import vaultsnapshot.recovery.restore.consequences.RevertedCredentials.Recoverab
  * @param backupLocation the S3 URI or file path of the pre-restore backup
  */
 record RepairTexts(
-    RevertedCredentials credentials, String backupLocation, CommandRenderer commands) {
+    RevertedCredentials credentials, String backupLocation, CommandRenderer renderer) {
   /** Returns the repair steps in order. A step that doesn't apply is an empty string. */
   List<String> steps() {
     return List.of(revertedCredentialsStep(), removedNamespacesStep(), replacedKeyVersionsStep());
@@ -52,7 +52,7 @@ record RepairTexts(
       words.add("-namespace=" + namespace.substring(0, slashIndex));
     }
     words.add(namespace.substring(slashIndex + 1));
-    return commands.vaultCliLine("bao", words);
+    return renderer.rootVaultLine("bao", words);
   }
 
   /**
@@ -77,6 +77,6 @@ record RepairTexts(
     words.addAll(paths);
     words.addAll(List.of("--snapshot", backupLocation));
     words.addAll(List.of(options));
-    return commands.inRootNamespace().line(words);
+    return renderer.inRootNamespace().onNewLine(words);
   }
 }

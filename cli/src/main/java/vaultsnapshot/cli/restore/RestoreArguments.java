@@ -5,12 +5,12 @@ import java.util.Optional;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.options.HostConfirmation;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
-import vaultsnapshot.recovery.restore.check.SourceClusterState;
+import vaultsnapshot.recovery.restore.check.RestorePurpose;
 
-/** The options of {@code restore}. {@code sourceState} stands for --copy or --move. */
+/** The options of {@code restore}. {@code purpose} stands for --copy or --move. */
 record RestoreArguments(
     boolean newCluster,
-    SourceClusterState sourceState,
+    RestorePurpose purpose,
     boolean noBackup,
     Optional<String> confirmedHost,
     boolean dryRun,
@@ -19,13 +19,13 @@ record RestoreArguments(
     boolean listAll) {
 
   /** Checks the value of {@code --confirm}, or asks for the cluster's host name. */
-  void requireConfirmation(CommandContext context, ClusterComparison comparison)
+  void confirmHost(CommandContext context, ClusterComparison comparison)
       throws IOException, InterruptedException {
     HostConfirmation.requireConfirmed(
         context,
         comparison.target(),
         confirmedHost,
         "replace this cluster's data",
-        context.environment().text("CLUSTER_NAME").filter(_ -> comparison.acceptsClusterName()));
+        context.environment().text("CLUSTER_NAME").filter(_ -> comparison.mayConfirmByName()));
   }
 }

@@ -16,20 +16,20 @@ import vaultsnapshot.cli.plan.text.PlanTimes;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.terminal.ListLimit;
 import vaultsnapshot.core.text.Amounts;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.cluster.MountCheck;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
 import vaultsnapshot.recovery.cluster.PolicyCheck;
 import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.restore.AccessAfterRestore;
 import vaultsnapshot.recovery.restore.Node;
-import vaultsnapshot.recovery.restore.OperatorLogin;
-import vaultsnapshot.recovery.restore.PlainPayload;
 import vaultsnapshot.recovery.restore.RestoreImpact;
 import vaultsnapshot.recovery.restore.RestorePayload;
 import vaultsnapshot.recovery.restore.RestorePlan;
+import vaultsnapshot.recovery.restore.SameSealPayload;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
 import vaultsnapshot.recovery.restore.check.ClusterComparison.SourceRelation;
-import vaultsnapshot.recovery.restore.check.SourceClusterState;
+import vaultsnapshot.recovery.restore.check.RestorePurpose;
 import vaultsnapshot.recovery.restore.check.TargetWarning;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
@@ -80,7 +80,7 @@ final class RestoreTexts {
     String source =
         takenAt
             .map(time -> "the snapshot of " + PlanTimes.formatWithAge(time, Instant.now()))
-            .orElseGet(() -> Printable.escapeLine(snapshot.location()));
+            .orElseGet(() -> TerminalText.escapeLine(snapshot.location()));
 
     List<String> lines = new ArrayList<>();
     lines.add(
@@ -111,8 +111,8 @@ final class RestoreTexts {
             "%s, %s, Raft index %d"
                 .formatted(
                     damageTexts.integritySummary(),
-                    Amounts.size(snapshot.sizeBytes()),
-                    comparison.meta().index()))
+                    Amounts.formatSize(snapshot.sizeBytes()),
+                    comparison.snapshotMeta().index()))
         + row(
             "Taken",
             takenAt.map(time -> PlanTimes.formatWithAge(time, Instant.now())).orElse("unknown"))
@@ -122,10 +122,10 @@ final class RestoreTexts {
                 .formatted(
                     target.advertisedAddress(),
                     target.activeNode().version(),
-                    Amounts.count(target.addresses().size(), "node"),
-                    target.activeNode().raftAppliedIndex()))
+                    Amounts.pluralize(target.addresses().size(), "node"),
+                    target.activeNode().highestRaftIndex()))
         + row("Mode", describeMode(plan))
-        + row("Version", VersionTexts.planLine(plan))
+        + row("Version", VersionTexts.upgradeLine(plan))
         + row("Contents", "The cluster currently has " + target.contents().describe());
   }
 
@@ -141,10 +141,10 @@ final class RestoreTexts {
             describeLosses(plan, LostItemTexts::planText),
             impact.isComparedWithTarget() ? "" : genericLossWarnings(plan))
         + consequences
-            .map(texts -> texts.rows(hasBackup, impact.backupHasNewerVersion(), plan.isRewritten()))
+            .map(texts -> texts.rows(hasBackup, impact.isBackupVersionNewer(), plan.isRewritten()))
             .orElse("")
         + row("Unchecked", tamperingWarning(plan), uncheckedWarning(plan, hasBackup))
-        + row("Login", impact.operatorLogin().map(RestoreTexts::loginWarning).orElse(""));
+        + row("Login", impact.accessAfterRestore().map(RestoreTexts::loginWarning).orElse(""));
   }
 
   private static String warningRow(
@@ -153,7 +153,7 @@ final class RestoreTexts {
     return row(
         "Warning",
         otherClusterWarning(snapshot, comparison, clusterName),
-        CopyOrMove.undecidedWarning(plan),
+        CopyOrMovePrompt.undecidedWarning(plan),
         compatibilityWarning(comparison, plan.payload()),
         selfSealedNamespacesWarning(plan),
         ConfigConflictTexts.planWarning(plan.impact()),
@@ -170,11 +170,11 @@ final class RestoreTexts {
     List<String> lines = new ArrayList<>();
     check
         .errorsByMount()
-        .forEach((path, error) -> lines.add(Printable.escapeLine(path + ": " + error)));
+        .forEach((path, error) -> lines.add(TerminalText.escapeLine(path + ": " + error)));
     String failingRow = row("Failing", lines, listLimit);
 
     List<String> advice = new ArrayList<>();
-    if (check.hasOtherMountError()) {
+    if (check.hasUntaintedError()) {
       advice.add(
           "Install and register the correct plugin versions for these mounts, then restart"
               + " the active node. See its log for details.");
@@ -187,7 +187,7 @@ final class RestoreTexts {
     String namespaceSuffix =
         isRootUnchecked
             ? ""
-            : " in " + Printable.escapeLine(String.join(", ", check.uncheckedNamespaces()));
+            : " in " + TerminalText.escapeLine(String.join(", ", check.uncheckedNamespaces()));
     return failingRow
         + row("", advice.toArray(String[]::new))
         + (check.uncheckedNamespaces().isEmpty()
@@ -202,7 +202,7 @@ final class RestoreTexts {
     List<String> errors = new ArrayList<>();
     check
         .errorsByPolicy()
-        .forEach((path, error) -> errors.add(Printable.escapeLine(path + ": " + error)));
+        .forEach((path, error) -> errors.add(TerminalText.escapeLine(path + ": " + error)));
     String advice =
         errors.isEmpty()
             ? ""
@@ -215,13 +215,13 @@ final class RestoreTexts {
   }
 
   private static String describeMode(RestorePlan plan) {
-    return switch (plan.sourceState()) {
-      case STILL_RUNNING ->
+    return switch (plan.purpose()) {
+      case COPY ->
           "A copy: this cluster gets the snapshot's data, and the source cluster keeps running.";
-      case GONE ->
+      case MOVE ->
           switch (plan.comparison().sourceRelation()) {
             case SAME_CLUSTER -> "";
-            case OTHER_NODES ->
+            case SAME_ID_OTHER_NODES ->
                 "A move: this cluster takes over from the snapshot's nodes, which must already be stopped.";
             case OTHER_CLUSTER ->
                 "A move: this cluster takes over from the source cluster, which must already be stopped.";
@@ -244,25 +244,31 @@ final class RestoreTexts {
       return laterWritesText;
     }
     String allDataText =
-        comparison.target().contents().isEmpty()
+        comparison.target().contents().hasOnlyDefaults()
             ? "No secrets will be lost, because this cluster is new."
             : "All data in this cluster.";
     String lostDataText =
-        comparison.sourceRelation() == SourceRelation.OTHER_NODES ? laterWritesText : allDataText;
+        comparison.sourceRelation() == SourceRelation.SAME_ID_OTHER_NODES
+            ? laterWritesText
+            : allDataText;
     return (lostDataText + "\n" + describeLostLogins(plan)).strip();
   }
 
   private static String describeLostLogins(RestorePlan plan) {
-    if (plan.sourceState() == SourceClusterState.STILL_RUNNING) {
+    if (plan.purpose() == RestorePurpose.COPY) {
       return "Service tokens will stop working here, except this cluster's own root tokens. If this cluster already is a copy of the same source, its batch tokens can stay valid until they expire.";
     }
-    if (!plan.isRewritten() && plan.comparison().sourceRelation() == SourceRelation.OTHER_NODES) {
+    if (!plan.isRewritten()
+        && plan.comparison().sourceRelation() == SourceRelation.SAME_ID_OTHER_NODES) {
       return "This cluster gets the snapshot's tokens, including root tokens, and its autopilot settings.";
     }
     if (!plan.isRewritten()) {
       return "This cluster's unseal or recovery keys will stop working, and so will its tokens, including root tokens. It gets the snapshot's keys, tokens and autopilot settings instead.";
     }
-    return plan.impact().operatorLogin().filter(OperatorLogin::keepsRootTokens).isPresent()
+    return plan.impact()
+            .accessAfterRestore()
+            .filter(AccessAfterRestore::keepsRootTokens)
+            .isPresent()
         ? "This cluster's root tokens stay valid. All its other tokens and credentials will"
             + " stop working, unless they are in the snapshot."
         : "All of this cluster's tokens and credentials will stop working, unless they are"
@@ -274,9 +280,7 @@ final class RestoreTexts {
     return (plan.target().contents().hasNoEngines()
             ? ""
             : "Leases that aren't in the snapshot will be lost. Revoke them before you restore, or Vault will never delete the database and cloud users that it created for them.\n")
-        + (plan.sourceState() == SourceClusterState.STILL_RUNNING
-            ? "Secret IDs"
-            : "Tokens and secret IDs")
+        + (plan.purpose() == RestorePurpose.COPY ? "Secret IDs" : "Tokens and secret IDs")
         + " that were revoked after the snapshot will be valid again.";
   }
 
@@ -287,23 +291,23 @@ final class RestoreTexts {
    */
   private static String tamperingWarning(RestorePlan plan) {
     return !plan.impact().isAuthentic()
-            && (plan.comparison().hasNewClusterOption() || plan.isRewritten())
+            && (plan.comparison().forcesNewCluster() || plan.isRewritten())
         ? "The snapshot wasn't checked for tampering, and the server won't check it either."
         : "";
   }
 
   private static String uncheckedWarning(RestorePlan plan, boolean hasBackup) {
     RestoreImpact impact = plan.impact();
-    String reason = impact.skipReason().map(Printable::escapeLine).orElse("");
-    if (impact.isComparedWithTarget() || plan.sourceState() == SourceClusterState.STILL_RUNNING) {
+    String reason = impact.skipReason().map(TerminalText::escapeLine).orElse("");
+    if (impact.isComparedWithTarget() || plan.purpose() == RestorePurpose.COPY) {
       return reason;
     }
-    boolean hasCurrentData = plan.comparison().sourceRelation() != SourceRelation.OTHER_CLUSTER;
-    return (hasCurrentData
+    boolean isSameCluster = plan.comparison().sourceRelation() != SourceRelation.OTHER_CLUSTER;
+    return (isSameCluster
             ? "This plan can't show who regains access. Anyone whose access was revoked, deleted or restricted since the snapshot will get it back.\n"
             : "")
         + "This plan can't show which keys and passwords were rotated since the snapshot. The restore reverts any such rotation, so Vault may be unable to decrypt newer ciphertexts or log in to its databases."
-        + (hasCurrentData && !hasBackup
+        + (isSameCluster && !hasBackup
             ? " With --no-backup, the newer keys and passwords will be permanently lost."
             : "")
         + (impact.consequences().isPresent()
@@ -313,7 +317,7 @@ final class RestoreTexts {
         + reason;
   }
 
-  private static String loginWarning(OperatorLogin login) {
+  private static String loginWarning(AccessAfterRestore login) {
     if (!login.invalidatesOperatorToken()) {
       return "";
     }
@@ -336,7 +340,7 @@ final class RestoreTexts {
             ? " To log in afterwards, use one of this cluster's root tokens, or one of these"
                 + " from the snapshot: "
             : " To log in afterwards, you need credentials that were valid when the snapshot was taken. The snapshot has: ")
-        + Printable.escapeLine(String.join(", ", logins));
+        + TerminalText.escapeLine(String.join(", ", logins));
   }
 
   /** Warns because restarting another node after the restore could cost the cluster its quorum. */
@@ -344,12 +348,12 @@ final class RestoreTexts {
     return plan.unavailableNodes().isEmpty()
         ? ""
         : "These nodes are down, sealed or unreachable from this machine: %s. While a node is down or sealed, restarting another one can cost the cluster its quorum. Before you restart any other node, make sure that these are running and unsealed, or replace them (docs/outage/node-lost.md)."
-            .formatted(Printable.escapeLine(String.join(", ", plan.unavailableNodes())));
+            .formatted(TerminalText.escapeLine(String.join(", ", plan.unavailableNodes())));
   }
 
   /** If nodes share an {@code api_addr}, the CLI can't choose which of them gets the keys. */
   private static String sharedAddressWarning(RestorePlan plan) {
-    List<Node> nodes = plan.nodes().stream().filter(Node::sharesAddress).toList();
+    List<Node> nodes = plan.nodes().stream().filter(Node::isAddressShared).toList();
     if (nodes.isEmpty() || !plan.isRewritten() || !plan.target().seal().isShamir()) {
       return "";
     }
@@ -358,8 +362,8 @@ final class RestoreTexts {
   }
 
   static String selfSealedNamespacesWarning(RestorePlan plan) {
-    return plan.selfSealedNamespaces().stream()
-        .map(RestoreStageTexts::selfSealedNamespacesWarning)
+    return plan.namespacesWithSeal().stream()
+        .map(RestoreStageTexts::namespaceSealWarning)
         .collect(Collectors.joining("\n"));
   }
 
@@ -374,15 +378,16 @@ final class RestoreTexts {
           + FORGERY_WARNING;
     }
     if (comparison.sourceRelation() == SourceRelation.SAME_CLUSTER
-        || comparison.target().contents().isEmpty()) {
+        || comparison.target().contents().hasOnlyDefaults()) {
       return "";
     }
-    String nodes = String.join(", ", comparison.meta().nodes());
-    if (comparison.sourceRelation() == SourceRelation.OTHER_NODES) {
+    String nodes = String.join(", ", comparison.snapshotMeta().addresses());
+    if (comparison.sourceRelation() == SourceRelation.SAME_ID_OTHER_NODES) {
       return "The snapshot was taken on other nodes: %s.\nThis is normal if you have replaced the nodes since then. If you haven't, check VAULT_ADDR: it points to a different cluster than the one that took the snapshot."
           .formatted(nodes);
     }
-    if (!Collections.disjoint(comparison.meta().nodes(), comparison.target().raftAddresses())) {
+    if (!Collections.disjoint(
+        comparison.snapshotMeta().addresses(), comparison.target().raftAddresses())) {
       return "The snapshot comes from another cluster with the same node addresses (%s).\nThis is normal if you rebuilt or restored the cluster after the snapshot was taken. Otherwise, check VAULT_ADDR."
           .formatted(nodes);
     }
@@ -394,7 +399,7 @@ final class RestoreTexts {
 
   /** Warns of another product's or cluster's risks, whose affected items the CLI can't list. */
   private static String compatibilityWarning(ClusterComparison comparison, RestorePayload payload) {
-    if (payload instanceof PlainPayload) {
+    if (payload instanceof SameSealPayload) {
       if (comparison.changesProduct()) {
         return "--new-cluster doesn't convert Vault's data for OpenBao, so some engines, keys and policies may not work. Use --move instead.";
       }
@@ -417,12 +422,12 @@ final class RestoreTexts {
   static String describeOrigin(SelectedSnapshot snapshot, ClusterComparison comparison) {
     return snapshot
         .clusterDescription()
-        .orElse("nodes " + String.join(", ", comparison.meta().nodes()));
+        .orElse("nodes " + String.join(", ", comparison.snapshotMeta().addresses()));
   }
 
   /** Returns the keys or seal that the cluster will need, if they differ from its current ones. */
   private static String describeKeysNeeded(ClusterComparison comparison) {
-    return comparison.hasNewClusterOption() && comparison.snapshotOrigin().seal().isShamir()
+    return comparison.forcesNewCluster() && comparison.snapshotOrigin().seal().isShamir()
         ? ("The unseal keys that were valid when the snapshot was taken. "
                 + sealChangeAdvice(comparison))
             .strip()
@@ -446,7 +451,7 @@ final class RestoreTexts {
     if (comparison.needsRewriting() || !comparison.changesSealKey()) {
       return "";
     }
-    if (!snapshotSeal.isFound()) {
+    if (!snapshotSeal.isKnown()) {
       return "The snapshot's seal type couldn't be determined. Configure each node with the"
           + " source cluster's seal, and unseal it the same way.";
     }
@@ -462,13 +467,13 @@ final class RestoreTexts {
             .formatted(snapshotSeal.type(), snapshotSeal.describeKey());
   }
 
-  static String whyRewritten(ClusterComparison comparison, boolean isTestCopy) {
+  static String whyRewritten(ClusterComparison comparison, boolean isCopy) {
     String reason =
         switch (comparison.sourceRelation()) {
           case OTHER_CLUSTER -> "The snapshot comes from another cluster.";
-          case OTHER_NODES -> "The snapshot was taken on other nodes.";
+          case SAME_ID_OTHER_NODES -> "The snapshot was taken on other nodes.";
           case SAME_CLUSTER ->
-              isTestCopy
+              isCopy
                   ? "Preparing to restore as a copy."
                   : "The snapshot's encryption keys or format may differ from the cluster's, for example after a rekey, a seal change or an earlier restore.";
         };

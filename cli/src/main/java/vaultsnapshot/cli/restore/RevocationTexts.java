@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.advice.CommandRenderer;
-import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.advice.ShellText;
 import vaultsnapshot.cli.terminal.ListLimit;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.restore.OperatorLogin;
+import vaultsnapshot.recovery.restore.AccessAfterRestore;
 import vaultsnapshot.recovery.restore.consequences.LeaseChanges;
 import vaultsnapshot.recovery.snapshot.edit.RootTokens;
 import vaultsnapshot.recovery.snapshot.leases.Lease;
 
 /** The next steps that revoke tokens that shouldn't be valid after a restore. */
-record RevocationTexts(TargetCluster target, CommandRenderer commands) {
+record RevocationTexts(TargetCluster target, CommandRenderer renderer) {
   /** Not reduced to fit the screen, because no later run can list the tokens again. */
   private static final int MAX_COMMANDS = 10;
 
@@ -55,8 +55,9 @@ record RevocationTexts(TargetCluster target, CommandRenderer commands) {
     return "%d revoked or used-up tokens are valid again. If you saved their lease IDs with --list-all, run '%s lease revoke -sync ID' for each. Otherwise, 'lease revoke -sync -prefix PATH' revokes all tokens from a login path, including those in use. The paths are: %s"
         .formatted(
             tokens.size(),
-            target.cliProgram(),
-            SafeText.quoteAndJoin(tokens.stream().map(Lease::path).distinct().sorted().toList()));
+            target.vaultOrBao(),
+            ShellText.quoteAndJoin(
+                tokens.stream().map(Lease::issuingPath).distinct().sorted().toList()));
   }
 
   private String revokeLeaseCommand(Lease lease) {
@@ -65,7 +66,7 @@ record RevocationTexts(TargetCluster target, CommandRenderer commands) {
       words.add("-namespace=" + lease.namespace());
     }
     words.add(lease.id());
-    return commands.vaultCliLine(target.cliProgram(), words);
+    return renderer.rootVaultLine(target.vaultOrBao(), words);
   }
 
   /**
@@ -73,10 +74,10 @@ record RevocationTexts(TargetCluster target, CommandRenderer commands) {
    * previous data. They aren't revoked automatically, because only the user knows whether such a
    * token belongs to this cluster or came from an earlier restore of another cluster's snapshot.
    */
-  String keptRootTokensStep(OperatorLogin login) {
+  String carriedOverTokensStep(AccessAfterRestore login) {
     List<RootTokens.Token> tokens = login.carriedOverRootTokens();
     boolean isOnlyInitialToken =
-        target.contents().isEmpty() && tokens.stream().allMatch(login::isOperatorToken);
+        target.contents().hasOnlyDefaults() && tokens.stream().allMatch(login::isOperatorToken);
     if (tokens.isEmpty() || isOnlyInitialToken) {
       return "";
     }
@@ -97,9 +98,9 @@ record RevocationTexts(TargetCluster target, CommandRenderer commands) {
         .formatted(
             token.createdAt(),
             remark,
-            commands
-                .vaultCliLine(
-                    target.cliProgram(), List.of("token", "revoke", "-accessor", token.accessor()))
+            renderer
+                .rootVaultLine(
+                    target.vaultOrBao(), List.of("token", "revoke", "-accessor", token.accessor()))
                 .strip());
   }
 }

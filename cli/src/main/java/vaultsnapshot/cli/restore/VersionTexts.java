@@ -1,10 +1,10 @@
 package vaultsnapshot.cli.restore;
 
 import java.util.Optional;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.restore.RestorePlan;
 import vaultsnapshot.recovery.restore.check.ClusterComparison.SourceRelation;
-import vaultsnapshot.recovery.restore.check.SourceClusterState;
+import vaultsnapshot.recovery.restore.check.RestorePurpose;
 import vaultsnapshot.recovery.restore.check.TargetWarning;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 
@@ -16,16 +16,16 @@ final class VersionTexts {
    * Returns an empty string unless the cluster was upgraded after the snapshot. The server then
    * upgrades the restored data again.
    */
-  static String planLine(RestorePlan plan) {
+  static String upgradeLine(RestorePlan plan) {
     ServerVersion snapshotVersion = plan.payload().incomingSnapshot().version();
     // An upgrade often replaces all nodes, so OTHER_NODES counts as the same cluster.
-    boolean isInPlace =
+    boolean isSameCluster =
         plan.comparison().sourceRelation() != SourceRelation.OTHER_CLUSTER
-            && plan.sourceState() != SourceClusterState.STILL_RUNNING;
-    if (!isInPlace || !snapshotVersion.isOlderThan(plan.target().version())) {
+            && plan.purpose() != RestorePurpose.COPY;
+    if (!isSameCluster || !snapshotVersion.isOlderThan(plan.target().version())) {
       return "";
     }
-    return Printable.escapeLine(
+    return TerminalText.escapeLine(
         "This doesn't roll back the upgrade from %s: see docs/outage/upgrade-failed.md"
             .formatted(snapshotVersion));
   }
@@ -33,9 +33,9 @@ final class VersionTexts {
   /** Returns the remedy for an older server that can't start with the restored data. */
   static Optional<String> noActiveNodeAdvice(RestorePlan plan) {
     for (TargetWarning warning : plan.warnings()) {
-      if (warning instanceof TargetWarning.NewerSnapshot versionWarning) {
+      if (warning instanceof TargetWarning.Downgrade versionWarning) {
         return Optional.of(
-            Printable.escapeLine(
+            TerminalText.escapeLine(
                 "If no node becomes active, install %s on every node, because %s may be unable to use the snapshot's newer data. Then restart and unseal the nodes."
                     .formatted(versionWarning.snapshotVersion(), versionWarning.serverVersion())));
       }

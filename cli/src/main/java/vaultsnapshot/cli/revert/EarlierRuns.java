@@ -14,11 +14,11 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.advice.ShellText;
 import vaultsnapshot.cli.cluster.StateDirectory;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.core.text.Amounts;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.core.text.TextDecoder;
 import vaultsnapshot.recovery.merge.UndoSelection;
 
@@ -46,7 +46,7 @@ public final class EarlierRuns {
   private EarlierRuns() {}
 
   /** What an undo covers. {@code fromFile} is the FROM snapshot, if that is a local file. */
-  public record Period(
+  public record UndoScope(
       String clusterId,
       Instant from,
       Instant to,
@@ -58,54 +58,54 @@ public final class EarlierRuns {
       String clusterId,
       Instant startedAt,
       String reminder,
-      String commandText) {}
+      String revertAdvice) {}
 
   /** Returns a paragraph for each of the latest runs on this cluster between two snapshots. */
-  public static List<String> remindersBetween(CommandContext context, Period period) {
-    return remindersBetween(context, period, /* withCommands= */ true);
+  public static List<String> reminders(CommandContext context, UndoScope undoScope) {
+    return reminders(context, undoScope, /* withCommands= */ true);
   }
 
   /** Only names the files, because a script may run the first command that a refusal prints. */
-  public static List<String> remindersWithoutCommands(CommandContext context, Period period) {
-    return remindersBetween(context, period, /* withCommands= */ false);
+  public static List<String> remindersWithoutCommands(CommandContext context, UndoScope undoScope) {
+    return reminders(context, undoScope, /* withCommands= */ false);
   }
 
-  private static List<String> remindersBetween(
-      CommandContext context, Period period, boolean withCommands) {
+  private static List<String> reminders(
+      CommandContext context, UndoScope undoScope, boolean withCommands) {
     return StateDirectory.candidates(context).stream()
-        .flatMap(stateDirectory -> remindersBetween(stateDirectory, period, withCommands).stream())
+        .flatMap(stateDirectory -> reminders(stateDirectory, undoScope, withCommands).stream())
         .toList();
   }
 
-  static List<String> remindersBetween(Path stateDirectory, Period period, boolean withCommands) {
+  static List<String> reminders(Path stateDirectory, UndoScope undoScope, boolean withCommands) {
     List<String> reminders =
         Stream.ofNullable(stateDirectory.toFile().listFiles())
             .flatMap(Stream::of)
             .flatMap(directory -> read(new RunDirectory(directory.toPath())).stream())
-            .filter(run -> run.clusterId().equals(period.clusterId()))
-            .filter(run -> period.fromFile().filter(file -> isBackupOf(run, file)).isEmpty())
+            .filter(run -> run.clusterId().equals(undoScope.clusterId()))
+            .filter(run -> undoScope.fromFile().filter(file -> startsFrom(run, file)).isEmpty())
             .filter(run ->
-                run.startedAt().isAfter(period.from().minus(ROUNDING_TOLERANCE))
-                    && run.startedAt().isBefore(period.to().plus(ROUNDING_TOLERANCE)))
-            .filter(run -> PlannedPaths.mayOverlap(run.directory(), period.selection()))
+                run.startedAt().isAfter(undoScope.from().minus(ROUNDING_TOLERANCE))
+                    && run.startedAt().isBefore(undoScope.to().plus(ROUNDING_TOLERANCE)))
+            .filter(run -> PlannedPaths.mayOverlap(run.directory(), undoScope.selection()))
             .sorted(Comparator.comparing(Run::startedAt).reversed())
-            .map(run -> run.reminder() + (withCommands ? run.commandText() : ""))
+            .map(run -> run.reminder() + (withCommands ? run.revertAdvice() : ""))
             .toList();
     if (reminders.size() <= MAX_SHOWN) {
       return reminders;
     }
-    String more = Amounts.count(reminders.size() - MAX_SHOWN, "earlier run");
+    String more = Amounts.pluralize(reminders.size() - MAX_SHOWN, "earlier run");
     String summary =
         "%s has %s from this period."
-            .formatted(Printable.shellWord(stateDirectory.toString()), more);
+            .formatted(TerminalText.shellQuote(stateDirectory.toString()), more);
     return Stream.concat(reminders.stream().limit(MAX_SHOWN), Stream.of(summary)).toList();
   }
 
   /** An undo that starts from a run's backup is already reverting it, and needs no reminder. */
-  private static boolean isBackupOf(Run run, Path snapshot) {
+  private static boolean startsFrom(Run run, Path snapshot) {
     return Stream.of(snapshot, snapshot.toAbsolutePath().normalize())
         .anyMatch(
-            path -> run.commandText().contains(" undo " + SafeText.quote(path.toString()) + " "));
+            path -> run.revertAdvice().contains(" undo " + ShellText.quote(path.toString()) + " "));
   }
 
   private static Optional<Run> read(RunDirectory directory) {
@@ -122,15 +122,15 @@ public final class EarlierRuns {
               .formatted(
                   startedAt.truncatedTo(ChronoUnit.SECONDS),
                   valueOf(RevertInstructions.PATHS_LABEL, text)
-                      .map(paths -> " for " + Printable.escapeLine(paths))
+                      .map(paths -> " for " + TerminalText.escapeLine(paths))
                       .orElse(""),
-                  Printable.shellWord(file.toString()));
+                  TerminalText.shellQuote(file.toString()));
       String commandText =
           command.find()
               ? " To revert that run%s\n  %s"
                   .formatted(
-                      Printable.escapeLine(command.group(1)),
-                      Printable.escapeLine(command.group(2).strip()))
+                      TerminalText.escapeLine(command.group(1)),
+                      TerminalText.escapeLine(command.group(2).strip()))
               : "";
       return valueOf(RevertInstructions.CLUSTER_ID_LABEL, text)
           .map(id -> new Run(directory, id, startedAt, reminder, commandText));

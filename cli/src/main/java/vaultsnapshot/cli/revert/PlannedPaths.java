@@ -27,7 +27,7 @@ final class PlannedPaths {
     List<String> paths =
         changes.stream()
             .flatMap(
-                change -> Stream.concat(Stream.of(change.path()), change.writtenPaths().stream()))
+                change -> Stream.concat(Stream.of(change.path()), change.pathsToWrite().stream()))
             .map(FullPath::text)
             .distinct()
             .toList();
@@ -50,7 +50,7 @@ final class PlannedPaths {
     }
     try {
       return Json.parseObject(Files.readString(directory.plannedPathsFile())).stream()
-          .flatMap(json -> Json.texts(json, PATHS_FIELD).stream())
+          .flatMap(json -> Json.textList(json, PATHS_FIELD).stream())
           .map(FullPath::new)
           .toList();
     } catch (IOException unreadable) {
@@ -65,8 +65,8 @@ final class PlannedPaths {
 
     // The file doesn't say which paths are mounts, so try the path and each parent as one. The undo
     // may select something inside the path, the path itself, or the mount around it.
-    return selection.selectsPartOf(path)
+    return selection.selectsInside(path)
         || path.selfAndParents().stream()
-            .anyMatch(mount -> selection.wantsItemOfDeletedMount(mount, item));
+            .anyMatch(mount -> selection.selectsItemOrMount(mount, item));
   }
 }

@@ -10,15 +10,15 @@ import vaultsnapshot.core.errors.InputProblems;
 /**
  * How to revert a run, for the terminal and for {@code revert.txt}.
  *
- * @param secretsWithoutCommand the overwritten KV secrets for which no step has a command, with
+ * @param secretsToRevertByHand the overwritten KV secrets for which no step has a command, with
  *     their former versions
- * @param accessWithoutCommand the created access for which no step has a command
+ * @param accessToReview the created access for which no step has a command
  * @param createdPaths the other created items and mounts, which no step deletes
  */
 record RevertInstructions(
     List<RevertStep> steps,
-    List<String> secretsWithoutCommand,
-    List<Access> accessWithoutCommand,
+    List<String> secretsToRevertByHand,
+    List<CreatedAccess> accessToReview,
     List<String> createdPaths) {
   // EarlierRuns finds its values in revert.txt by these texts.
   static final String CLUSTER_ID_LABEL = "Cluster ID: ";
@@ -29,14 +29,14 @@ record RevertInstructions(
   private static final int MAX_COMMANDS_SHOWN = 3;
 
   /** A created item that grants access. If {@code mayDeny}, deleting it can lift a deny rule. */
-  record Access(String path, boolean mayDeny) {}
+  record CreatedAccess(String path, boolean mayDeny) {}
 
   RevertInstructions {
     steps = steps.stream().filter(step -> !step.commands().isEmpty()).toList();
   }
 
   boolean isWorthSaving() {
-    return !steps.isEmpty() || !secretsWithoutCommand.isEmpty();
+    return !steps.isEmpty() || !secretsToRevertByHand.isEmpty();
   }
 
   /** Returns the paragraphs to print. Commands are omitted only if the file has them. */
@@ -64,10 +64,10 @@ record RevertInstructions(
                   ? "\n%s has %d more.".formatted(RunDirectory.INSTRUCTIONS_FILE_NAME, omittedCount)
                   : ""));
     }
-    if (!secretsWithoutCommand.isEmpty()) {
+    if (!secretsToRevertByHand.isEmpty()) {
       paragraphs.add(
           "These secrets have no rollback command. If this run changed them by mistake, write their former versions back by hand: "
-              + joinPaths.apply(secretsWithoutCommand));
+              + joinPaths.apply(secretsToRevertByHand));
     }
     // Without other instructions, nothing suggests that the run can be reverted.
     if (!createdPaths.isEmpty() && isWorthSaving()) {
@@ -75,7 +75,7 @@ record RevertInstructions(
           "What this run created or undeleted stays after a revert. If the run was a mistake, review these paths: "
               + joinPaths.apply(createdPaths));
     }
-    if (!accessWithoutCommand.isEmpty()) {
+    if (!accessToReview.isEmpty()) {
       paragraphs.add(accessParagraph(joinPaths));
     }
     return paragraphs;
@@ -97,9 +97,9 @@ record RevertInstructions(
   }
 
   private List<String> accessPaths(boolean mayDeny) {
-    return accessWithoutCommand.stream()
+    return accessToReview.stream()
         .filter(access -> access.mayDeny() == mayDeny)
-        .map(Access::path)
+        .map(CreatedAccess::path)
         .toList();
   }
 }

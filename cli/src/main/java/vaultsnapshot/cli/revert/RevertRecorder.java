@@ -17,9 +17,9 @@ import vaultsnapshot.cli.pause.RunRecorder;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.errors.InputProblems;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.text.Amounts;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.pause.ClusterConnection;
 import vaultsnapshot.recovery.plan.RunResult;
@@ -49,14 +49,14 @@ public final class RevertRecorder {
   private final RunRecorder runRecord;
   private final RunFiles files;
 
-  /** False with {@code --no-backup}, which also makes {@code report.takesBackup()} false. */
+  /** False with {@code --no-backup}, which also makes {@code report.backsUpFirst()} false. */
   private final boolean mayWriteFiles;
 
   private final Instant startedAt;
   private Backup firstBackup = new Backup.None();
 
   /** Whether the user was told before the writes where revert.txt is. */
-  private boolean hasPointedToFile;
+  private boolean hasShownFilePath;
 
   /** What protects the run. It starts without a backup, and gets at most one before its writes. */
   private sealed interface Backup {
@@ -133,7 +133,7 @@ public final class RevertRecorder {
       case Backup.Taken takenBackup -> Optional.of(takenBackup.snapshot());
       // With --no-backup, the pause's backup is only a last resort, and no undo is offered.
       case Backup.OfPause pauseBackup ->
-          report.takesBackup() ? Optional.of(pauseBackup.snapshot()) : Optional.empty();
+          report.backsUpFirst() ? Optional.of(pauseBackup.snapshot()) : Optional.empty();
     };
   }
 
@@ -148,7 +148,7 @@ public final class RevertRecorder {
     if (hasPause()) {
       return true;
     }
-    if (report.takesBackup()) {
+    if (report.backsUpFirst()) {
       boolean isBackedUp = takeFirstSnapshot();
       if (!isBackedUp && mayAsk && !confirmsWithoutBackup()) {
         return false;
@@ -163,7 +163,7 @@ public final class RevertRecorder {
   }
 
   private boolean confirmsWithoutBackup() throws IOException, InterruptedException {
-    String address = Printable.escapeLine(report.cluster().address());
+    String address = TerminalText.escapeLine(report.cluster().address());
     return context.askYesOrNo("The plan changes %s. Apply without a backup?".formatted(address));
   }
 
@@ -210,9 +210,9 @@ public final class RevertRecorder {
       }
       boolean isSaved = save(instructions, List.of(SAVED_BEFORE_WRITES_CAVEAT));
       // A script gets the instructions themselves at the end, and a person only this pointer.
-      boolean isScript = context.outputMode().printsOnScreen(TextKind.REVERT_ADVICE);
+      boolean isScript = context.outputMode().shows(TextKind.REVERT_ADVICE);
       if (isSaved && !isScript) {
-        pointToFile();
+        showFilePath();
       }
       return isSaved;
     } catch (IOException unwritable) {
@@ -220,19 +220,19 @@ public final class RevertRecorder {
     }
   }
 
-  private void pointToFile() throws IOException {
+  private void showFilePath() throws IOException {
     String deletionClause = snapshotBeforeRun().isPresent() ? " or delete its backup" : "";
     String file = context.shortPath(files.getOrCreateDirectory().instructionsFile());
     context.print("To revert this run%s, see %s".formatted(deletionClause, file));
-    hasPointedToFile = true;
+    hasShownFilePath = true;
   }
 
   /** Applies the plan, and prints how to revert it, even if it stops early. */
-  public RunResult apply(PlanRunner runner, Task<RunResult> writes)
+  public RunResult apply(PlanRunner runner, IoSupplier<RunResult> writes)
       throws IOException, InterruptedException {
     boolean completedNormally = false;
     try {
-      RunResult result = writes.run();
+      RunResult result = writes.get();
       completedNormally = !Thread.currentThread().isInterrupted();
       return result;
     } finally {
@@ -261,7 +261,7 @@ public final class RevertRecorder {
     // If all went well, a person who knows the file doesn't need its text on the screen too.
     // ESSENTIAL is always printed, and REVERT_ADVICE only for scripts.
     boolean wentWell = isSaved && writes.completedNormally() && files.failureMessage().isEmpty();
-    TextKind kind = wentWell && hasPointedToFile ? TextKind.REVERT_ADVICE : TextKind.ESSENTIAL;
+    TextKind kind = wentWell && hasShownFilePath ? TextKind.REVERT_ADVICE : TextKind.ESSENTIAL;
     instructions.forTerminal(isSaved).forEach(paragraph -> context.print(kind, paragraph));
     files
         .existingDirectory()
@@ -278,7 +278,7 @@ public final class RevertRecorder {
     if (files.failureMessage().isEmpty()) {
       // A write that Vault refused in part may still need the snapshot.
       files.discard(/* keepsSnapshot= */ writes.hasSentAny());
-      if (hasPointedToFile) {
+      if (hasShownFilePath) {
         context.print("No command is left in revert.txt, so the CLI removed that file.");
       }
     }
@@ -290,7 +290,7 @@ public final class RevertRecorder {
   }
 
   private static String deletionAdvice(RunDirectory directory, boolean hasInstructions) {
-    String size = Amounts.size(directory.sizeBytes());
+    String size = Amounts.formatSize(directory.sizeBytes());
     return hasInstructions
         ? "This is saved in %s. Delete that directory (%s) once you are sure that this run was right."
             .formatted(quotePath(directory.instructionsFile()), size)
@@ -332,8 +332,8 @@ public final class RevertRecorder {
         written.undoCommand(
             snapshotBeforeRun().orElseThrow(),
             afterSnapshot,
-            files.getOrCreateDirectory().pathFile());
-    CommandRenderer renderer = report.suggestions().commandRenderer().withExplicitCluster();
+            files.getOrCreateDirectory().writtenPathsFile());
+    CommandRenderer renderer = report.suggester().commandRenderer().withExplicitCluster();
     return new RevertStep(
         written.undoIntroduction(afterSnapshot.isPresent()),
         List.of(renderer.render(command).orElseThrow()));
@@ -341,7 +341,7 @@ public final class RevertRecorder {
 
   private void savePaths(RevertSelection written) throws IOException {
     RunDirectory directory = files.getOrCreateDirectory();
-    directory.write(directory.pathFile(), String.join("\n", written.pathFileLines()));
+    directory.write(directory.writtenPathsFile(), String.join("\n", written.pathFileLines()));
   }
 
   /** Returns whether revert.txt was written. Otherwise, the terminal gets all of its commands. */
@@ -372,16 +372,16 @@ public final class RevertRecorder {
   private String fileHeader() {
     List<String> paths =
         selection.changes().stream()
-            .map(change -> report.suggestions().quotedPath(change.path()))
+            .map(change -> report.suggester().quotedPath(change.path()))
             .toList();
     return String.join(
         "\n",
-        RevertInstructions.CLUSTER_ID_LABEL + Printable.escapeLine(report.cluster().id()),
+        RevertInstructions.CLUSTER_ID_LABEL + TerminalText.escapeLine(report.cluster().id()),
         RevertInstructions.STARTED_LABEL + startedAt,
         RevertInstructions.PATHS_LABEL + InputProblems.joinFirstTen(paths, ", "));
   }
 
   private static String quotePath(Path path) {
-    return Printable.shellWord(path.toString());
+    return TerminalText.shellQuote(path.toString());
   }
 }

@@ -9,10 +9,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.advice.CliCommand;
 import vaultsnapshot.cli.advice.CommandWords;
-import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.advice.ShellText;
 import vaultsnapshot.cli.plan.suggest.Exclusions;
 import vaultsnapshot.cli.plan.suggest.SuggestedUndo;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
@@ -25,7 +25,7 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
    * doesn't complain if the path has no change. If all lines are marked, {@code undo} knows that it
    * is reverting a run.
    */
-  public static final String REVERT_LINE_SUFFIX = "  # written or attempted";
+  public static final String REVERT_MARKER = "  # written or attempted";
 
   RevertSelection limitedTo(Set<FullPath> writtenPaths) {
     return new RevertSelection(
@@ -41,7 +41,7 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
   String undoIntroduction(boolean hasAfterSnapshot) {
     // Undo keeps a recovered mount, issuer or key, which blocks the one whose path or name it took.
     List<String> mounts = quotedPathsOf(UndoLimitations::movesMountAside);
-    List<String> items = quotedPathsOf(UndoLimitations::takesAnotherItemsName);
+    List<String> items = quotedPathsOf(UndoLimitations::takesPkiName);
     List<String> steps = new ArrayList<>();
     if (!mounts.isEmpty()) {
       steps.add("move %s to another path".formatted(String.join(" and ", mounts)));
@@ -57,18 +57,18 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
   private List<String> quotedPathsOf(Predicate<PlannedChange> isWanted) {
     return changes.stream()
         .filter(isWanted)
-        .map(change -> SafeText.quote(change.path().relativeTo(namespace)))
+        .map(change -> ShellText.quote(change.path().relativeTo(namespace)))
         .toList();
   }
 
   /** The lines have the format of {@code diff}, where {@code ~} marks a changed path. */
   List<String> pathFileLines() {
     return changes.stream()
-        .flatMap(change -> change.writtenPaths().stream())
+        .flatMap(change -> change.pathsToWrite().stream())
         .filter(path -> path.text().startsWith(FullPath.namespacePrefix(namespace)))
         .distinct()
         .sorted()
-        .map(path -> "~ " + Printable.shellWord(path.relativeTo(namespace)) + REVERT_LINE_SUFFIX)
+        .map(path -> "~ " + TerminalText.shellQuote(path.relativeTo(namespace)) + REVERT_MARKER)
         .toList();
   }
 
@@ -77,10 +77,10 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
    * have rotated them since the run.
    */
   CliCommand undoCommand(Path beforeSnapshot, Optional<Path> afterSnapshot, Path pathFile) {
-    Set<FullPath> explicitPaths = commandLinePathsOf(UndoLimitations::needsExactPath);
+    Set<FullPath> explicitPaths = typeablePathsOf(UndoLimitations::needsExactPath);
     Set<FullPath> oldCredentials =
         afterSnapshot.isPresent()
-            ? commandLinePathsOf(UndoLimitations::needsOldCredentials)
+            ? typeablePathsOf(UndoLimitations::needsOldCredentialsFlag)
             : Set.of();
     return new SuggestedUndo(
             beforeSnapshot.toString(),
@@ -94,11 +94,11 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
   }
 
   /** Leaves out a path that can't be typed, because the command couldn't be printed with it. */
-  private Set<FullPath> commandLinePathsOf(Predicate<PlannedChange> isWanted) {
+  private Set<FullPath> typeablePathsOf(Predicate<PlannedChange> isWanted) {
     return changes.stream()
         .filter(isWanted)
-        .map(change -> change.writtenPaths().getFirst())
-        .filter(path -> new CommandWords(namespace).addPath(path).toListIfTypeable().isPresent())
+        .map(change -> change.pathsToWrite().getFirst())
+        .filter(path -> new CommandWords(namespace).addPath(path).toListIfUnambiguous().isPresent())
         .collect(Collectors.toSet());
   }
 }

@@ -48,7 +48,7 @@ record RunDirectory(Path path) {
     return path.resolve("after.snap");
   }
 
-  Path pathFile() {
+  Path writtenPathsFile() {
     return path.resolve("paths");
   }
 
@@ -77,7 +77,7 @@ record RunDirectory(Path path) {
    * Opens a snapshot's file. Writing fails before the disk is nearly full, and the first snapshot
    * leaves room for the second.
    */
-  OutputStream openSnapshot(Path file) throws IOException {
+  OutputStream newSnapshotOutput(Path file) throws IOException {
     long availableBytes = Files.getFileStore(path).getUsableSpace() - RESERVE_BYTES;
     if (Files.notExists(file)) {
       SafetyBackup.createPrivateFile(file);
@@ -103,14 +103,18 @@ record RunDirectory(Path path) {
 
   long sizeBytes() {
     return Stream.of(
-            beforeSnapshot(), afterSnapshot(), pathFile(), plannedPathsFile(), instructionsFile())
+            beforeSnapshot(),
+            afterSnapshot(),
+            writtenPathsFile(),
+            plannedPathsFile(),
+            instructionsFile())
         .mapToLong(file -> file.toFile().length())
         .sum();
   }
 
   /** Removes the directory of a run that has nothing to revert, or whose first snapshot failed. */
   void delete() {
-    Stream.of(beforeSnapshot(), pathFile(), plannedPathsFile(), instructionsFile(), path)
+    Stream.of(beforeSnapshot(), writtenPathsFile(), plannedPathsFile(), instructionsFile(), path)
         .forEach(file -> file.toFile().delete());
   }
 }

@@ -10,7 +10,7 @@ import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.event.Labels;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.listing.EarlyDeletionSearch;
 
 /** Warns if a label or a time would have selected a newer snapshot, had that not been deleted. */
@@ -21,33 +21,34 @@ public final class DeletedSnapshotWarning {
   public static void warnIfNewerWasDeleted(
       CommandContext context, String argument, SelectedSnapshot selected)
       throws InterruptedException {
-    if (!(selected instanceof SnapshotInBucket inBucket) || inBucket.name().isEmpty()) {
+    if (!(selected instanceof SnapshotInBucket inBucket) || inBucket.parsedName().isEmpty()) {
       return;
     }
-    SnapshotName selectedName = inBucket.name().get();
+    SnapshotName selectedName = inBucket.parsedName().get();
     Predicate<SnapshotName> matchesArgument = matcherFor(argument);
     // An argument that matches neither as a time nor as a label is the snapshot's exact name.
     if (!matchesArgument.test(selectedName)) {
       return;
     }
     Predicate<SnapshotName> isNewerMatch =
-        matchesArgument.and(name -> name.scheduledAt().isAfter(selectedName.scheduledAt()));
+        matchesArgument.and(name -> name.timestamp().isAfter(selectedName.timestamp()));
     try {
       // A recovery host's credentials often can't list versions.
-      Task.runOrEmptyOnPermanentFailure(() ->
-              new EarlyDeletionSearch(inBucket.connection().catalog()).findAbsent(isNewerMatch))
+      IoSupplier.emptyOnPermanentFailure(() ->
+              new EarlyDeletionSearch(inBucket.connection().catalog())
+                  .findStillMissing(isNewerMatch))
           .filter(keys -> !keys.isEmpty())
           .ifPresent(keys -> context.warn(warningMessage(selectedName, keys)));
     } catch (IOException failure) {
-      context.inform(
+      context.printStderr(
           "Couldn't look for newer, deleted snapshots: " + Failures.messageAsSentence(failure));
     }
   }
 
   private static Predicate<SnapshotName> matcherFor(String argument) {
-    Optional<Instant> cutoff = SnapshotSelector.parseCutoff(argument);
+    Optional<Instant> cutoff = SnapshotSelector.parseAsOfTime(argument);
     return cutoff.isPresent()
-        ? name -> !name.isPreRestoreBackup() && !name.scheduledAt().isAfter(cutoff.get())
+        ? name -> !name.isPreRestoreBackup() && !name.timestamp().isAfter(cutoff.get())
         : name -> name.isManual() && name.label().equals(Labels.normalize(argument));
   }
 
@@ -56,6 +57,6 @@ public final class DeletedSnapshotWarning {
         .formatted(
             selectedName.key(),
             InputProblems.joinFirstTen(keysOldestFirst.reversed(), ", "),
-            SnapshotInBucket.UNDELETE_MANUAL_SECTION);
+            SnapshotInBucket.UNDELETE_DOCS_LINK);
   }
 }

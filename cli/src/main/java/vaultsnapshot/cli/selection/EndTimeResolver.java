@@ -34,9 +34,9 @@ public record EndTimeResolver(RawCommandLine line, CommandContext context) {
     int toIndex = line.positionalIndexes().get(1);
     String typedFrom = line.word(line.positionalIndexes().getFirst());
     String typedTo = line.word(toIndex);
-    Optional<Instant> bareTime = parseBareTime(typedTo);
-    if (bareTime.isPresent() && hasDate(typedFrom)) {
-      requireClearDay(typedFrom, toIndex, bareTime.get());
+    Optional<Instant> timeOfDay = parseTimeOfDay(typedTo);
+    if (timeOfDay.isPresent() && hasDate(typedFrom)) {
+      requireCertainDate(typedFrom, toIndex, timeOfDay.get());
     }
     UnquotedTimes.requireNoSplitTime(line, context);
     try {
@@ -44,9 +44,9 @@ public record EndTimeResolver(RawCommandLine line, CommandContext context) {
     } catch (TypeConversionException conversionFailure) {
       // A valid bare time only fails if it is in the future.
       String advice =
-          bareTime.isEmpty()
+          timeOfDay.isEmpty()
               ? ""
-              : line.remove(toIndex)
+              : line.withoutWord(toIndex)
                   .suggestionText("To include all changes until now, omit TO:", context);
       throw new InvalidInputException(
           "Invalid value for TO: " + Failures.message(conversionFailure) + advice);
@@ -54,8 +54,8 @@ public record EndTimeResolver(RawCommandLine line, CommandContext context) {
   }
 
   /** Returns today's instant for a valid time without a date, unless a file has that name. */
-  private Optional<Instant> parseBareTime(String argument) {
-    if (!TimeConverter.isBareTime(argument) || SnapshotFile.findPath(argument).isPresent()) {
+  private Optional<Instant> parseTimeOfDay(String argument) {
+    if (!TimeConverter.isTimeOfDay(argument) || SnapshotFile.findFile(argument).isPresent()) {
       return Optional.empty();
     }
     String today = LocalDate.ofInstant(context.clock().instant(), ZoneOffset.UTC).toString();
@@ -63,21 +63,21 @@ public record EndTimeResolver(RawCommandLine line, CommandContext context) {
   }
 
   private static boolean hasDate(String argument) {
-    return TimeConverter.parseUpperBound(argument).isPresent()
-        && SnapshotFile.findPath(argument).isEmpty();
+    return TimeConverter.parseInclusiveEnd(argument).isPresent()
+        && SnapshotFile.findFile(argument).isEmpty();
   }
 
-  private void requireClearDay(String typedFrom, int toIndex, Instant end)
+  private void requireCertainDate(String typedFrom, int toIndex, Instant end)
       throws InvalidInputException {
     String typedTo = line.word(toIndex);
     String problem =
         "%s is read as TO, and without a date it means today in UTC"
-            .formatted(line.quotedWord(toIndex));
-    if (TimeConverter.isDate(typedFrom)) {
+            .formatted(line.describeWord(toIndex));
+    if (TimeConverter.isDateOnly(typedFrom)) {
       int fromIndex = line.positionalIndexes().getFirst();
       RawCommandLine correctedLine =
-          line.replace(fromIndex, fromIndex, TimeConverter.joinDateAndTime(typedFrom, typedTo))
-              .remove(toIndex);
+          line.replaceWords(fromIndex, fromIndex, TimeConverter.joinDateAndTime(typedFrom, typedTo))
+              .withoutWord(toIndex);
       throw correctedLine.errorWithSuggestion(
           problem + ". If it is FROM's time, type both as one word. Otherwise, add TO's date.",
           context);
@@ -96,7 +96,7 @@ public record EndTimeResolver(RawCommandLine line, CommandContext context) {
         namesUtc ? start.withOffsetSameInstant(ZoneOffset.UTC) : start;
     OffsetDateTime meantEnd =
         firstAfter(startInEndOffset, LocalTime.ofInstant(end, ZoneOffset.UTC));
-    throw line.replace(toIndex, toIndex, meantEnd.toString())
+    throw line.replaceWords(toIndex, toIndex, meantEnd.toString())
         .errorWithSuggestion(problem + reason + " Add its date.", context);
   }
 

@@ -45,7 +45,7 @@ public final class FutureTimeCheck {
     if (TimeConverter.parseDateTime(argument).isPresent()) {
       return TimeConverter.parseDateTime(argument).get().isAfter(now.plus(TOLERANCE));
     }
-    return TimeConverter.parseUpperBound(argument).isPresent()
+    return TimeConverter.parseInclusiveEnd(argument).isPresent()
         && LocalDate.parse(argument).isAfter(LocalDate.ofInstant(now, EASTERNMOST_OFFSET));
   }
 

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
 import vaultsnapshot.cli.context.CommandContext;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.EnteredKeys;
 import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
@@ -16,13 +16,13 @@ import vaultsnapshot.recovery.snapshot.unseal.UnsealNotice;
 public record KeyDialog(CommandContext context) implements UnsealDialog {
 
   @Override
-  public <T> T ask(KeyRequest request, EnteredKeys.Opener<T> opener)
+  public <T> T ask(KeyRequest request, EnteredKeys.KeyAttempt<T> opener)
       throws IOException, InterruptedException {
     return new KeyPrompt(context, request).ask(opener);
   }
 
   @Override
-  public <T> Optional<T> askOrSkip(KeyRequest request, EnteredKeys.Opener<T> opener)
+  public <T> Optional<T> askOrSkip(KeyRequest request, EnteredKeys.KeyAttempt<T> opener)
       throws IOException, InterruptedException {
     return new KeyPrompt(context, request).askOrSkip(opener);
   }
@@ -33,28 +33,28 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
         || notice instanceof UnsealNotice.UsedSpareKeyAgain) {
       context.warn(noticeText(notice));
     } else if (notice instanceof UnsealNotice.UsesExternalKey(String name)) {
-      context.inform(context.outputState().textKindForSealKey(name), noticeText(notice));
+      context.printStderr(context.outputState().textKindForSealKey(name), noticeText(notice));
     } else {
-      context.inform(noticeText(notice));
+      context.printStderr(noticeText(notice));
     }
   }
 
   private static String noticeText(UnsealNotice notice) {
     return switch (notice) {
       case UnsealNotice.UsesExternalKey(String name) ->
-          "Decrypting with " + Printable.escapeLine(name);
+          "Decrypting with " + TerminalText.escapeLine(name);
       case UnsealNotice.NeedsOtherKeys(Instant takenAt) ->
           "The snapshot from %s was sealed with different keys, so the CLI needs those keys too."
               .formatted(takenAt);
-      case UnsealNotice.NeedsFormerKey(Instant takenAt, String id) ->
+      case UnsealNotice.NeedsOldStaticKey(Instant takenAt, String id) ->
           ("The snapshot from %s was sealed with the earlier static seal key '%s'. Enter"
                   + " that key to check the snapshot for tampering, or an empty line if you no"
                   + " longer have it.")
-              .formatted(takenAt, Printable.escapeLine(id));
+              .formatted(takenAt, TerminalText.escapeLine(id));
       case UnsealNotice.KmsFailed(String reason) -> reason;
       case UnsealNotice.UsesSpareKey(SealedSnapshot.Source source) ->
           "Decrypting %s without KMS, using the spare key that you saved earlier and your recovery keys. Without KMS, the snapshot can't be checked for tampering.%s"
-              .formatted(Printable.escapeLine(source.location()), describeUploadTime(source));
+              .formatted(TerminalText.escapeLine(source.location()), describeUploadTime(source));
       case UnsealNotice.UsedSpareKeyAgain(SealedSnapshot.Source source) ->
           "Decrypted this snapshot with the spare key and the recovery keys that you already entered. Without KMS, the snapshot can't be checked for tampering."
               + describeUploadTime(source);

@@ -8,7 +8,7 @@ import java.util.OptionalInt;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.selection.SnapshotHistory.Entry;
 import vaultsnapshot.core.text.Amounts;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 
 /**
  * Searches older snapshots for data that a newer snapshot doesn't have. Reads them one by one
@@ -18,13 +18,13 @@ import vaultsnapshot.core.text.Printable;
  */
 public record OlderSnapshots(CommandContext context, SnapshotHistory history, int startPosition) {
 
-  public List<Entry> newestFirst() throws IOException, InterruptedException {
-    return history.newestFirst(startPosition, history.maxSnapshotsPerSearch());
+  public List<Entry> entries() throws IOException, InterruptedException {
+    return history.entriesFrom(startPosition, history.maxSnapshotsPerSearch());
   }
 
   /** Returns the first snapshot that a search leaves out because of its limit. */
   public Optional<Entry> firstBeyondLimit() throws IOException, InterruptedException {
-    return history.get(startPosition + newestFirst().size());
+    return history.nthNewest(startPosition + entries().size());
   }
 
   /** Returns the snapshots that are older than the snapshot at a location, if there are any. */
@@ -32,18 +32,18 @@ public record OlderSnapshots(CommandContext context, SnapshotHistory history, in
       CommandContext context, SnapshotHistory history, String location)
       throws IOException, InterruptedException {
     OptionalInt position = history.positionOf(location);
-    return position.isPresent() && hasSnapshotFrom(history, position.getAsInt() + 1)
+    return position.isPresent() && hasUsableFrom(history, position.getAsInt() + 1)
         ? Optional.of(new OlderSnapshots(context, history, position.getAsInt() + 1))
         : Optional.empty();
   }
 
-  private static boolean hasSnapshotFrom(SnapshotHistory history, int start)
+  private static boolean hasUsableFrom(SnapshotHistory history, int start)
       throws IOException, InterruptedException {
     int position = start;
-    while (history.get(position).filter(history::isIgnorable).isPresent()) {
+    while (history.nthNewest(position).filter(history::isSkippedFile).isPresent()) {
       position++;
     }
-    return history.get(position).isPresent();
+    return history.nthNewest(position).isPresent();
   }
 
   /** Returns the snapshots up to a time, if there are any. */
@@ -60,32 +60,33 @@ public record OlderSnapshots(CommandContext context, SnapshotHistory history, in
   }
 
   public String describeCountAndSizeAs(String noun) throws IOException, InterruptedException {
-    List<Entry> entries = newestFirst();
+    List<Entry> entries = entries();
     long bytes = entries.stream().mapToLong(Entry::sizeBytes).sum();
-    return "%s (%s)".formatted(Amounts.count(entries.size(), noun), Amounts.size(bytes));
+    return "%s (%s)".formatted(Amounts.pluralize(entries.size(), noun), Amounts.formatSize(bytes));
   }
 
   /** Reads a snapshot, and returns whether the search can end. */
   @FunctionalInterface
-  public interface Reader {
+  public interface SnapshotVisitor {
     boolean visitAndShouldStop(Entry entry) throws IOException, InterruptedException;
   }
 
   /** Reads the snapshots from newest to oldest, and tells the user which ones it skips. */
-  public void search(Reader reader) throws IOException, InterruptedException {
-    List<Entry> entries = newestFirst();
+  public void visitUntil(SnapshotVisitor reader) throws IOException, InterruptedException {
+    List<Entry> entries = entries();
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
-      context.showStep("Searching snapshot %d of %d.".formatted(i + 1, entries.size()));
+      context.showProgress("Searching snapshot %d of %d.".formatted(i + 1, entries.size()));
       Optional<String> unreadableReason = history.whyNotReadable(entry);
       if (unreadableReason.isPresent()) {
-        context.inform(
+        context.printStderr(
             "Not searched: %s. %s"
-                .formatted(Printable.escapeLine(entry.name()), unreadableReason.get()));
+                .formatted(TerminalText.escapeLine(entry.name()), unreadableReason.get()));
       } else if (entry.isPreRestoreBackup()) {
-        context.inform(
+        context.printStderr(
             "Skipped %s, which was taken just before a restore and may contain bad data. To use it anyway, add --snapshot %s"
-                .formatted(Printable.escapeLine(entry.name()), Printable.shellWord(entry.name())));
+                .formatted(
+                    TerminalText.escapeLine(entry.name()), TerminalText.shellQuote(entry.name())));
       } else if (reader.visitAndShouldStop(entry)) {
         return;
       }

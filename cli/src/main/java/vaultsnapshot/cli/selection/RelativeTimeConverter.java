@@ -29,13 +29,13 @@ public record RelativeTimeConverter(InstantSource clock) implements ITypeConvert
   /** Makes an age or a time of day absolute, unless a file has that name. Other text stays. */
   @Override
   public String convert(String argument) {
-    return TimeConverter.isRelative(argument) && SnapshotFile.findPath(argument).isEmpty()
+    return TimeConverter.dependsOnNow(argument) && SnapshotFile.findFile(argument).isEmpty()
         ? new TimeConverter(clock).convert(argument).toString()
         : argument;
   }
 
   /** Returns the time without date or zone, such as 09:30, that the user typed for an argument. */
-  static Optional<String> findBareTime(String convertedArgument, List<String> typedArguments) {
+  static Optional<String> findTypedTime(String convertedArgument, List<String> typedArguments) {
     Optional<Instant> time = TimeConverter.parseDateTime(convertedArgument);
     if (time.isEmpty() || typedArguments.contains(convertedArgument)) {
       return Optional.empty();
@@ -44,7 +44,7 @@ public record RelativeTimeConverter(InstantSource clock) implements ITypeConvert
     return typedArguments.stream()
         .map(word -> word.replaceFirst("^--[a-z-]+=", ""))
         .filter(word ->
-            TimeConverter.isBareTime(word)
+            TimeConverter.isTimeOfDay(word)
                 && TimeConverter.lacksZone(TimeConverter.joinDateAndTime(day, word)))
         .filter(word ->
             TimeConverter.parseDateTime(TimeConverter.joinDateAndTime(day, word)).equals(time))

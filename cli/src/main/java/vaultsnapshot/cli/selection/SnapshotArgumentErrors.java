@@ -14,7 +14,7 @@ public final class SnapshotArgumentErrors {
   private SnapshotArgumentErrors() {}
 
   static void requireValidIfDate(String snapshot) throws InvalidInputException {
-    if (snapshot.matches(DATE_LIKE_REGEX) && TimeConverter.parseUpperBound(snapshot).isEmpty()) {
+    if (snapshot.matches(DATE_LIKE_REGEX) && TimeConverter.parseInclusiveEnd(snapshot).isEmpty()) {
       throw new InvalidInputException(
           "Unknown date '" + snapshot + "'",
           "specify a valid UTC date or time, such as 2026-11-22 or 2026-11-22T14:00Z");
@@ -25,20 +25,20 @@ public final class SnapshotArgumentErrors {
    * Returns the error to report for invalid settings, which only matter if the user meant a
    * snapshot in S3. The argument may instead be a path in Vault, or a mistyped file name.
    */
-  public static InvalidInputException withMissingFileHint(
+  public static InvalidInputException explainConfigError(
       CommandContext context, InvalidInputException configError, String snapshot) {
     if (looksLikeVaultPath(snapshot)) {
       return vaultPathError(context, snapshot);
     }
     boolean isUnderstood =
-        SnapshotSelector.parseCutoff(snapshot).isPresent()
-            || CatalogConnection.isS3Uri(snapshot)
-            || SnapshotFile.findPath(snapshot).isPresent();
+        SnapshotSelector.parseAsOfTime(snapshot).isPresent()
+            || BucketConnection.isS3Uri(snapshot)
+            || SnapshotFile.findFile(snapshot).isPresent();
     if (isUnderstood) {
       return configError;
     }
     return new InvalidInputException(
-        notAFileTemplate(Path.of(snapshot)).formatted(snapshot)
+        whyNotAFile(Path.of(snapshot)).formatted(snapshot)
             + ". If you meant a snapshot in S3, fix this configuration error first",
         configError.problems());
   }
@@ -66,10 +66,11 @@ public final class SnapshotArgumentErrors {
         "Unknown snapshot '" + path + "'",
         "there is no such file, and it looks like a path in Vault. To recover that path, run:%s\nTo see how it has changed, run:%s"
             .formatted(
-                commands.line("recover", path), commands.line("diff", "newest", "--path", path)));
+                commands.onNewLine("recover", path),
+                commands.onNewLine("diff", "newest", "--path", path)));
   }
 
-  private static String notAFileTemplate(Path path) {
+  private static String whyNotAFile(Path path) {
     if (Files.isDirectory(path)) {
       return "'%s' is a directory, not a file";
     }

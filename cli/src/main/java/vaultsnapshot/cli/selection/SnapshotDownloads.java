@@ -11,7 +11,7 @@ import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.selection.SnapshotHistory.Entry;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 
 /**
  * Downloads a series of snapshots, and prefetches the next snapshot in the background while the
@@ -30,7 +30,7 @@ public final class SnapshotDownloads implements AutoCloseable {
   private final Map<Entry, Entry> successors = new HashMap<>();
   private final Map<Entry, Download> prefetches = new HashMap<>();
 
-  private record Download(ExecutorService executor, Future<TemporarySnapshot> future) {}
+  private record Download(ExecutorService executor, Future<UnpackedSnapshot> future) {}
 
   /** Takes the series in the order in which the caller will probably fetch it. Starts nothing. */
   public SnapshotDownloads(CommandContext context, SnapshotHistory history, List<Entry> series) {
@@ -43,9 +43,9 @@ public final class SnapshotDownloads implements AutoCloseable {
 
   /**
    * Returns a verified local copy of a snapshot. The caller closes the copy. Its SHA-256 isn't
-   * computed, because only a plan needs that; see {@link TemporarySnapshot#computeSha256}.
+   * computed, because only a plan needs that; see {@link UnpackedSnapshot#loadSha256}.
    */
-  public TemporarySnapshot fetch(Entry entry) throws IOException, InterruptedException {
+  public UnpackedSnapshot fetch(Entry entry) throws IOException, InterruptedException {
     if (!prefetches.containsKey(entry)) {
       cancelPrefetches();
     }
@@ -55,10 +55,10 @@ public final class SnapshotDownloads implements AutoCloseable {
     Download download = prefetches.get(entry);
     if (download != null) {
       try {
-        TemporarySnapshot snapshot = Task.await(download.future());
+        UnpackedSnapshot snapshot = IoSupplier.await(download.future());
         prefetches.remove(entry);
         download.executor().close();
-        return snapshot.postponeNeighborChecks();
+        return snapshot.skipNeighborChecks();
       } catch (DamagedArchiveException damaged) {
         prefetches.remove(entry);
         download.executor().close();
@@ -69,7 +69,7 @@ public final class SnapshotDownloads implements AutoCloseable {
         cancelPrefetches();
       }
     }
-    return TemporarySnapshot.unpack(context, history.select(entry)).postponeNeighborChecks();
+    return UnpackedSnapshot.unpack(context, history.snapshotOf(entry)).skipNeighborChecks();
   }
 
   private void prefetchIfPossible(Entry nextEntry) throws IOException, InterruptedException {
@@ -83,17 +83,17 @@ public final class SnapshotDownloads implements AutoCloseable {
     try {
       // Send the first request from the caller's thread, because renewing AWS credentials can
       // prompt for an MFA code.
-      selected = history.select(nextEntry);
+      selected = history.snapshotOf(nextEntry);
     } catch (ExplainedException reportedByFetch) {
       return;
     }
-    ExecutorService thread =
+    ExecutorService executor =
         Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("download-ahead").factory());
     prefetches.put(
         nextEntry,
         new Download(
-            thread, thread.submit(() -> TemporarySnapshot.unpackSilently(context, selected))));
+            executor, executor.submit(() -> UnpackedSnapshot.unpackSilently(context, selected))));
   }
 
   /** Cancels the prefetch, and deletes its file. */

@@ -24,12 +24,12 @@ public record SnapshotGap(
    */
   public static Optional<SnapshotGap> of(String argument, SelectedSnapshot selected)
       throws IOException, InterruptedException {
-    Optional<Instant> typedTime = TimeConverter.parseDateTime(argument);
-    if (typedTime.isEmpty() || selected.history().isEmpty()) {
+    Optional<Instant> requested = TimeConverter.parseDateTime(argument);
+    if (requested.isEmpty() || selected.history().isEmpty()) {
       return Optional.empty();
     }
     Instant takenAt = selected.takenAt().orElseThrow();
-    if (!typedTime.get().isAfter(takenAt)) {
+    if (!requested.get().isAfter(takenAt)) {
       return Optional.empty();
     }
 
@@ -41,12 +41,12 @@ public record SnapshotGap(
                 new ExplainedException(
                     selected.location()
                         + " was deleted while this command ran. Run the command again."));
-    Instant listedAt = history.get(position).orElseThrow().time();
-    if (typedTime.get().equals(listedAt)) {
+    Instant listedTime = history.nthNewest(position).orElseThrow().time();
+    if (requested.get().equals(listedTime)) {
       return Optional.empty();
     }
     return Optional.of(
-        new SnapshotGap(takenAt, typedTime.get(), findNext(history, listedAt, typedTime.get())));
+        new SnapshotGap(takenAt, requested.get(), findNext(history, listedTime, requested.get())));
   }
 
   private static Optional<NextSnapshot> findNext(

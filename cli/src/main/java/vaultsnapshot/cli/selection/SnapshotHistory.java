@@ -34,14 +34,14 @@ public interface SnapshotHistory extends AutoCloseable {
     Optional<ExternalHistory> externalHistory = ExternalHistory.of(context);
     return externalHistory.isPresent()
         ? externalHistory.get()
-        : new CatalogHistory(CatalogConnection.open(context));
+        : new BucketHistory(BucketConnection.open(context));
   }
 
   /**
    * Returns the entry at a position, where 0 is the newest, or nothing after the oldest. Each
    * position may cost a request, so read only as far as needed.
    */
-  Optional<Entry> get(int position) throws IOException, InterruptedException;
+  Optional<Entry> nthNewest(int position) throws IOException, InterruptedException;
 
   /**
    * Returns when a snapshot was taken, which can be later than its entry's time. Returns nothing if
@@ -53,18 +53,17 @@ public interface SnapshotHistory extends AutoCloseable {
   Optional<String> whyNotReadable(Entry entry) throws IOException, InterruptedException;
 
   /** Returns whether an entry is unreadable, and a search goes on as if it weren't there. */
-  default boolean isIgnorable(Entry entry) {
+  default boolean isSkippedFile(Entry entry) {
     return false;
   }
 
   /** The result shares this history's connection, so don't close it. */
-  SelectedSnapshot select(Entry entry) throws IOException, InterruptedException;
+  SelectedSnapshot snapshotOf(Entry entry) throws IOException, InterruptedException;
 
   String noSnapshotMessage(CommandContext context) throws IOException, InterruptedException;
 
   /** Describes other tools' snapshots in the same place, for a command that has found nothing. */
-  default Optional<String> describeIgnoredSnapshots(CommandContext context)
-      throws InterruptedException {
+  default Optional<String> externalHistoryHint(CommandContext context) throws InterruptedException {
     return Optional.empty();
   }
 
@@ -76,13 +75,13 @@ public interface SnapshotHistory extends AutoCloseable {
    * Fails if the snapshots from a position (0 is the newest) on seem to alternate between clusters.
    * This program's backups aren't checked here, because the backup audit does that.
    */
-  default void requireOneCluster(int position) throws IOException, InterruptedException {}
+  default void requireOneClusterAt(int position) throws IOException, InterruptedException {}
 
   /** Returns the position of the newest entry that matches. */
   default OptionalInt positionOf(Predicate<Entry> isWanted)
       throws IOException, InterruptedException {
-    for (int position = 0; get(position).isPresent(); position++) {
-      if (isWanted.test(get(position).orElseThrow())) {
+    for (int position = 0; nthNewest(position).isPresent(); position++) {
+      if (isWanted.test(nthNewest(position).orElseThrow())) {
         return OptionalInt.of(position);
       }
     }
@@ -96,7 +95,9 @@ public interface SnapshotHistory extends AutoCloseable {
   /** Returns the time under which the history lists the snapshot at a location. */
   default Optional<Instant> timeOf(String location) throws IOException, InterruptedException {
     OptionalInt position = positionOf(location);
-    return position.isPresent() ? get(position.getAsInt()).map(Entry::time) : Optional.empty();
+    return position.isPresent()
+        ? nthNewest(position.getAsInt()).map(Entry::time)
+        : Optional.empty();
   }
 
   /**
@@ -105,7 +106,7 @@ public interface SnapshotHistory extends AutoCloseable {
    */
   default long countBetween(String location, Instant end) throws IOException, InterruptedException {
     Instant start = timeOf(location).orElse(end);
-    return entriesAfter(location).stream()
+    return newerEntries(location).stream()
         .filter(entry -> !entry.isPreRestoreBackup())
         .map(Entry::time)
         .filter(time -> time.isAfter(start) && time.isBefore(end))
@@ -114,17 +115,17 @@ public interface SnapshotHistory extends AutoCloseable {
   }
 
   /** Returns at most {@code limit} entries, starting at a position. */
-  default List<Entry> newestFirst(int start, int limit) throws IOException, InterruptedException {
+  default List<Entry> entriesFrom(int start, int limit) throws IOException, InterruptedException {
     List<Entry> entries = new ArrayList<>();
-    while (entries.size() < limit && get(start + entries.size()).isPresent()) {
-      entries.add(get(start + entries.size()).orElseThrow());
+    while (entries.size() < limit && nthNewest(start + entries.size()).isPresent()) {
+      entries.add(nthNewest(start + entries.size()).orElseThrow());
     }
     return entries;
   }
 
   /** Returns the entries at or after a time, newest first. */
   default List<Entry> entriesSince(Instant time) throws IOException, InterruptedException {
-    return newestFirst(
+    return entriesFrom(
         0, positionOf(entry -> entry.time().isBefore(time)).orElse(Integer.MAX_VALUE));
   }
 
@@ -132,9 +133,9 @@ public interface SnapshotHistory extends AutoCloseable {
    * Returns the entries that follow the snapshot at a location, oldest first, without ignorable
    * ones. There are none if the history lacks that snapshot.
    */
-  default List<Entry> entriesAfter(String location) throws IOException, InterruptedException {
-    return newestFirst(0, positionOf(location).orElse(0)).reversed().stream()
-        .filter(entry -> !isIgnorable(entry))
+  default List<Entry> newerEntries(String location) throws IOException, InterruptedException {
+    return entriesFrom(0, positionOf(location).orElse(0)).reversed().stream()
+        .filter(entry -> !isSkippedFile(entry))
         .toList();
   }
 

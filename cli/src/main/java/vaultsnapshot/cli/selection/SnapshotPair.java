@@ -8,25 +8,25 @@ import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
 
 /** Two unpacked snapshots. Closing the pair closes both. */
-public record SnapshotPair(TemporarySnapshot first, TemporarySnapshot second)
+public record SnapshotPair(UnpackedSnapshot first, UnpackedSnapshot second)
     implements AutoCloseable {
   /** Unpacks two snapshots in parallel, and shows the progress of only the first. */
   public static SnapshotPair unpack(
       CommandContext context, SelectedSnapshot first, SelectedSnapshot second)
       throws IOException, InterruptedException {
-    Map<Integer, TemporarySnapshot> files = new ConcurrentSkipListMap<>();
+    Map<Integer, UnpackedSnapshot> files = new ConcurrentSkipListMap<>();
     try {
       ParallelCalls.run(calls -> {
-        calls.add(() -> files.put(0, TemporarySnapshot.unpack(context, first)));
-        calls.add(() -> files.put(1, TemporarySnapshot.unpackSilently(context, second)));
+        calls.add(() -> files.put(0, UnpackedSnapshot.unpack(context, first)));
+        calls.add(() -> files.put(1, UnpackedSnapshot.unpackSilently(context, second)));
       });
     } catch (IOException | InterruptedException | RuntimeException failure) {
-      for (TemporarySnapshot done : files.values()) {
+      for (UnpackedSnapshot done : files.values()) {
         done.close();
       }
       throw failure;
     }
-    List<TemporarySnapshot> inOrder = List.copyOf(files.values());
+    List<UnpackedSnapshot> inOrder = List.copyOf(files.values());
     return new SnapshotPair(inOrder.getFirst(), inOrder.getLast());
   }
 

@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.ProgressLine;
-import vaultsnapshot.core.archive.ArchiveContent;
+import vaultsnapshot.core.archive.ArchiveCursor;
 import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
 
 /** Shows the progress of each pass over an unpacked snapshot, as bytes read or entries done. */
@@ -21,11 +21,11 @@ public final class SnapshotProgress {
     this.line = new ProgressLine(context);
   }
 
-  ArchiveContent startPass(UnpackedArchive archive) {
+  ArchiveCursor startPass(UnpackedArchive archive) {
     if (showsEntryCount || isLineTaken.getAndSet(true)) {
-      return archive.startPass(_ -> {}, () -> {});
+      return archive.openPass(_ -> {}, () -> {});
     }
-    return archive.startPass(
+    return archive.openPass(
         line.forStage("Reading", archive.sizeBytes()),
         () -> {
           line.clear();

@@ -13,8 +13,8 @@ import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.event.Labels;
-import vaultsnapshot.recovery.foreign.NonSnapshotFile;
-import vaultsnapshot.recovery.listing.NewestSnapshot;
+import vaultsnapshot.recovery.foreign.UnusableFileAdvice;
+import vaultsnapshot.recovery.listing.NewestSnapshotFinder;
 
 /** Finds the snapshot that an argument selects, such as a file, S3 key, label or time. */
 public final class SnapshotSelector {
@@ -24,7 +24,7 @@ public final class SnapshotSelector {
   public static final String NEWEST = "newest";
 
   /** What happens if an unreadable file may match a time better than the selected snapshot. */
-  public enum OnUnreadableMatch {
+  public enum OnUnreadableFile {
     WARN,
     /** For commands that would revert too much, or report another snapshot as verified. */
     FAIL
@@ -35,11 +35,11 @@ public final class SnapshotSelector {
   /** Fails if the selected file isn't a plain Raft snapshot. The caller closes the result. */
   public static SelectedSnapshot select(CommandContext context, String argument)
       throws IOException, InterruptedException {
-    return select(context, argument, OnUnreadableMatch.WARN);
+    return select(context, argument, OnUnreadableFile.WARN);
   }
 
   public static SelectedSnapshot select(
-      CommandContext context, String argument, OnUnreadableMatch onUnreadable)
+      CommandContext context, String argument, OnUnreadableFile onUnreadable)
       throws IOException, InterruptedException {
     SelectedSnapshot selected = selectWithoutFormatCheck(context, argument, onUnreadable);
     try {
@@ -59,14 +59,14 @@ public final class SnapshotSelector {
     Optional<String> zonelessTime =
         TimeConverter.lacksZone(argument)
             ? Optional.of(argument)
-            : RelativeTimeConverter.findBareTime(
+            : RelativeTimeConverter.findTypedTime(
                 argument, context.historyOption().commandArguments());
     if (zonelessTime.isEmpty()) {
       return;
     }
     Optional<ZonedDateTime> local = selected.takenAt().map(time -> time.atZone(context.zone()));
     if (local.isPresent() && !local.get().getOffset().equals(ZoneOffset.UTC)) {
-      context.inform(
+      context.printStderr(
           "%s is interpreted as UTC. The selected snapshot is from %s, which is %s in your local time."
               .formatted(
                   zonelessTime.get(), local.get().toInstant(), local.get().toOffsetDateTime()));
@@ -79,7 +79,7 @@ public final class SnapshotSelector {
    */
   public static void requireRaftArchive(CommandContext context, SelectedSnapshot selected)
       throws IOException, InterruptedException {
-    if (selected instanceof SnapshotInBucket inBucket && inBucket.isFromThisProgram()) {
+    if (selected instanceof SnapshotInBucket inBucket && inBucket.hasNativeName()) {
       return;
     }
     Optional<ExplainedException> refusal =
@@ -87,7 +87,7 @@ public final class SnapshotSelector {
             context,
             "Reading",
             file ->
-                NonSnapshotFile.findUnusableFileError(
+                UnusableFileAdvice.findError(
                     file,
                     selected.location(),
                     context.aws().optionsToSuggest(),
@@ -100,29 +100,29 @@ public final class SnapshotSelector {
   /** Unlike {@link #select}, this doesn't check that the file is a plain Raft snapshot. */
   public static SelectedSnapshot selectWithoutFormatCheck(CommandContext context, String argument)
       throws IOException, InterruptedException {
-    return selectWithoutFormatCheck(context, argument, OnUnreadableMatch.WARN);
+    return selectWithoutFormatCheck(context, argument, OnUnreadableFile.WARN);
   }
 
   private static SelectedSnapshot selectWithoutFormatCheck(
-      CommandContext context, String argument, OnUnreadableMatch onUnreadable)
+      CommandContext context, String argument, OnUnreadableFile onUnreadable)
       throws IOException, InterruptedException {
-    Optional<Path> file = SnapshotFile.findPath(argument);
-    if (file.isPresent() || CatalogConnection.isS3Uri(argument)) {
+    Optional<Path> file = SnapshotFile.findFile(argument);
+    if (file.isPresent() || BucketConnection.isS3Uri(argument)) {
       String location =
           file.map(path -> path.toAbsolutePath().normalize().toString()).orElse(argument);
       Optional<ExternalHistory> enclosingHistory = ExternalHistory.containing(context, location);
       if (enclosingHistory.isPresent()) {
-        return enclosingHistory.get().selectAt(location);
+        return enclosingHistory.get().selectLocation(location);
       }
-    } else if (context.historyOption().address().isPresent()) {
+    } else if (context.historyOption().location().isPresent()) {
       return selectFromHistory(
           context, ExternalHistory.of(context).orElseThrow(), argument, onUnreadable);
     }
     if (file.isPresent()) {
-      return SnapshotFile.select(file.get());
+      return SnapshotFile.of(file.get());
     }
-    CatalogConnection connection = CatalogConnection.openFor(context, argument);
-    Optional<String> otherToolsKey = CatalogConnection.foreignObjectKey(argument);
+    BucketConnection connection = BucketConnection.openFor(context, argument);
+    Optional<String> otherToolsKey = BucketConnection.otherToolKey(argument);
     return otherToolsKey.isPresent()
         ? SnapshotInBucket.select(connection, otherToolsKey.get())
         : SnapshotInBucket.select(connection, resolveName(context, connection, argument).key());
@@ -132,11 +132,11 @@ public final class SnapshotSelector {
       CommandContext context,
       ExternalHistory history,
       String argument,
-      OnUnreadableMatch onUnreadable)
+      OnUnreadableFile onUnreadable)
       throws IOException, InterruptedException {
-    Optional<Instant> cutoff = parseCutoff(argument);
+    Optional<Instant> cutoff = parseAsOfTime(argument);
     if (cutoff.isEmpty()) {
-      return history.selectAt(history.locate(argument));
+      return history.selectLocation(history.resolveName(argument));
     }
     FutureTimeCheck.rejectOrWarnIfFuture(context, argument);
     return new ExternalSnapshotSelector(context, history)
@@ -145,13 +145,13 @@ public final class SnapshotSelector {
 
   /** Returns true for a time or "newest", and false for a file, S3 key or label. */
   public static boolean selectsByTime(String argument) {
-    return SnapshotFile.findPath(argument).isEmpty() && parseCutoff(argument).isPresent();
+    return SnapshotFile.findFile(argument).isEmpty() && parseAsOfTime(argument).isPresent();
   }
 
   public static SnapshotName resolveName(
-      CommandContext context, CatalogConnection connection, String argument)
+      CommandContext context, BucketConnection connection, String argument)
       throws IOException, InterruptedException {
-    Optional<Instant> cutoff = parseCutoff(argument);
+    Optional<Instant> cutoff = parseAsOfTime(argument);
     if (cutoff.isEmpty()) {
       boolean isName =
           argument.contains("/") || connection.catalog().parseName(argument).isPresent();
@@ -159,23 +159,23 @@ public final class SnapshotSelector {
     }
     FutureTimeCheck.rejectOrWarnIfFuture(context, argument);
     Optional<SnapshotName> newestName =
-        new NewestSnapshot(connection.catalog(), context::inform).find(cutoff.get());
+        new NewestSnapshotFinder(connection.catalog(), context::printStderr).find(cutoff.get());
     if (newestName.isEmpty()) {
       throw new ExplainedException(
           explainNoMatch(context, connection, cutoff.get())
               + "\nIf snapshots were deleted, 'vault-snapshot list' shows which ones can be"
               + " undeleted.");
     }
-    ForeignSnapshotHints.warnIfCloserSnapshotExists(
+    ExternalHistoryHints.warnIfCloserSnapshotExists(
         context, connection, newestName.get(), cutoff.get());
     return newestName.get();
   }
 
   private static String explainNoMatch(
-      CommandContext context, CatalogConnection connection, Instant cutoff)
+      CommandContext context, BucketConnection connection, Instant cutoff)
       throws IOException, InterruptedException {
     List<SnapshotName> namesNewestFirst =
-        connection.catalog().list().stream()
+        connection.catalog().listNewestFirst().stream()
             .map(ListedSnapshot::name)
             .filter(name -> !name.isPreRestoreBackup())
             .toList();
@@ -185,16 +185,16 @@ public final class SnapshotSelector {
             .formatted(
                 cutoff.truncatedTo(ChronoUnit.SECONDS),
                 namesNewestFirst.getLast().key(),
-                ForeignSnapshotHints.describeUnderClusterPrefix(context, connection)
+                ExternalHistoryHints.describeUnderClusterPrefix(context, connection)
                     .map("\n"::concat)
                     .orElse(""));
   }
 
   private static SnapshotName resolveLabel(
-      CommandContext context, CatalogConnection connection, String label)
+      CommandContext context, BucketConnection connection, String label)
       throws IOException, InterruptedException {
     List<SnapshotName> matches =
-        connection.catalog().list().stream()
+        connection.catalog().listNewestFirst().stream()
             .map(ListedSnapshot::name)
             .filter(name -> name.isManual() && name.label().equals(Labels.normalize(label)))
             .toList();
@@ -210,9 +210,9 @@ public final class SnapshotSelector {
   }
 
   /** Parses a date, a time, or 'newest' as {@code Instant.MAX}. Other text gives nothing. */
-  public static Optional<Instant> parseCutoff(String argument) {
+  public static Optional<Instant> parseAsOfTime(String argument) {
     return argument.equals(NEWEST) || argument.equals("latest")
         ? Optional.of(Instant.MAX)
-        : TimeConverter.parseUpperBound(argument);
+        : TimeConverter.parseInclusiveEnd(argument);
   }
 }

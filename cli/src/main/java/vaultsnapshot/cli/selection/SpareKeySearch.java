@@ -12,9 +12,9 @@ import vaultsnapshot.core.catalog.SpareKey;
 import vaultsnapshot.core.catalog.SpareKeyStore;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.text.TextDecoder;
-import vaultsnapshot.recovery.history.HistoryAddress;
+import vaultsnapshot.recovery.history.HistoryLocation;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.unseal.SpareKeySource;
 
@@ -55,27 +55,27 @@ record SpareKeySearch(CommandContext context, Optional<SpareKey> givenKey)
       return new FoundSpareKeys(List.of(givenKey.get()), SPARE_KEY_FILE_ADVICE);
     }
     if (isUnderClusterPrefix(snapshot)) {
-      return findInCatalogOf(snapshot.location());
+      return findInBucketOf(snapshot.location());
     }
-    Optional<HistoryAddress> history = context.historyOption().address();
+    Optional<HistoryLocation> history = context.historyOption().location();
     if (history.isPresent()) {
       return history.get().isInS3()
-          ? findInBucket(() -> CatalogConnection.openHistory(context, history.get()))
+          ? findInBucket(() -> BucketConnection.openHistory(context, history.get()))
           : new FoundSpareKeys(List.of(), SPARE_KEY_FILE_ADVICE);
     }
     if (context.environment().text("SNAPSHOT_BUCKET").isPresent()) {
-      return findInCatalogOf(SnapshotSelector.NEWEST);
+      return findInBucketOf(SnapshotSelector.NEWEST);
     }
     return new FoundSpareKeys(List.of(), SPARE_KEY_FILE_ADVICE);
   }
 
-  private FoundSpareKeys findInCatalogOf(String snapshot) throws IOException, InterruptedException {
-    return findInBucket(() -> CatalogConnection.openFor(context, snapshot));
+  private FoundSpareKeys findInBucketOf(String snapshot) throws IOException, InterruptedException {
+    return findInBucket(() -> BucketConnection.openFor(context, snapshot));
   }
 
-  private FoundSpareKeys findInBucket(Task<CatalogConnection> connectTask)
+  private FoundSpareKeys findInBucket(IoSupplier<BucketConnection> connectTask)
       throws IOException, InterruptedException {
-    try (CatalogConnection connection = connectTask.run()) {
+    try (BucketConnection connection = connectTask.get()) {
       SpareKeyStore keyStore = new SpareKeyStore(connection.catalog().bucket());
       String location = connection.settings().s3Url(keyStore.prefix());
       return new FoundSpareKeys(
@@ -99,14 +99,14 @@ record SpareKeySearch(CommandContext context, Optional<SpareKey> givenKey)
           spareKeys.add(SpareKey.fromJson(key, text.get()));
         }
       } catch (ExplainedException unusable) {
-        context.inform("Skipping a spare key. " + unusable.getMessage());
+        context.printStderr("Skipping a spare key. " + unusable.getMessage());
       }
     }
     return spareKeys;
   }
 
   private static boolean isUnderClusterPrefix(SealedSnapshot snapshot) {
-    return CatalogConnection.isS3Uri(snapshot.location())
-        && CatalogConnection.foreignObjectKey(snapshot.location()).isEmpty();
+    return BucketConnection.isS3Uri(snapshot.location())
+        && BucketConnection.otherToolKey(snapshot.location()).isEmpty();
   }
 }

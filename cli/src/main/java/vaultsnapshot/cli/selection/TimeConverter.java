@@ -23,7 +23,7 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
   /** Matches an age such as {@code 2h}. As in Vault's durations, m means minutes. */
   private static final Pattern AGE = Pattern.compile("(\\d{1,6})([mhdw])");
 
-  private static final Pattern BARE_TIME =
+  private static final Pattern TIME_OF_DAY =
       Pattern.compile("\\d?\\d:\\d\\d(:\\d\\d(\\.\\d+)?)?(Z| UTC)?");
 
   /** Matches the time in a snapshot's name, such as {@code 20261122T020000Z}. */
@@ -40,7 +40,7 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
    * Parses a date with an optional time. A date alone means the last second of that UTC day.
    * Returns nothing for any other text.
    */
-  public static Optional<Instant> parseUpperBound(String text) {
+  public static Optional<Instant> parseInclusiveEnd(String text) {
     try {
       Instant time = parseAbsolute(text);
       return Optional.of(
@@ -55,26 +55,26 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
     if (text.length() == DATE_LENGTH) {
       return Optional.empty();
     }
-    return parseUpperBound(text).map(time -> time.truncatedTo(ChronoUnit.SECONDS));
+    return parseInclusiveEnd(text).map(time -> time.truncatedTo(ChronoUnit.SECONDS));
   }
 
   /** Returns whether a text is a date or a time that doesn't name its zone. */
   static boolean lacksZone(String text) {
-    return parseUpperBound(text).isPresent()
+    return parseInclusiveEnd(text).isPresent()
         && !toIso(text).substring(DATE_LENGTH).matches(".*[Zz+-].*");
   }
 
-  static boolean isRelative(String text) {
-    return AGE.matcher(text).matches() || isBareTime(text);
+  static boolean dependsOnNow(String text) {
+    return AGE.matcher(text).matches() || isTimeOfDay(text);
   }
 
   /** Returns whether a text is a time without a date, such as {@code 09:30}. */
-  public static boolean isBareTime(String text) {
-    return BARE_TIME.matcher(text).matches();
+  public static boolean isTimeOfDay(String text) {
+    return TIME_OF_DAY.matcher(text).matches();
   }
 
-  static boolean isDate(String text) {
-    return text.length() == DATE_LENGTH && parseUpperBound(text).isPresent();
+  static boolean isDateOnly(String text) {
+    return text.length() == DATE_LENGTH && parseInclusiveEnd(text).isPresent();
   }
 
   /** Puts a date before a bare time, and pads an hour of one digit. */
@@ -91,7 +91,7 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
 
   @Override
   public Instant convert(String text) {
-    if (isBareTime(text)) {
+    if (isTimeOfDay(text)) {
       return parseAsToday(text);
     }
     Optional<Duration> age = parseAge(text);

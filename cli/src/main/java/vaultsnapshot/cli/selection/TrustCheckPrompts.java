@@ -6,7 +6,7 @@ import java.util.Optional;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.SnapshotWarning;
@@ -32,7 +32,7 @@ public record TrustCheckPrompts(CommandContext context, SnapshotPurpose purpose,
         new SnapshotUnsealer(
             new KeyDialog(context),
             SpareKeySearch.of(context, spareKeyFile),
-            context.sealAccess()));
+            context.sealCredentials()));
   }
 
   @Override
@@ -48,7 +48,7 @@ public record TrustCheckPrompts(CommandContext context, SnapshotPurpose purpose,
           SnapshotWarning.OTHER_NODES ->
           context.warnOnce(TrustCheckTexts.warningText(warning));
       // Nothing points to a forgery here, so the text isn't highlighted.
-      case SnapshotWarning.SEAL_KEY_UNCONFIRMED -> context.inform(recordAndFormat(warning));
+      case SnapshotWarning.SEAL_KEY_UNCONFIRMED -> context.printStderr(recordAndFormat(warning));
       default -> context.warn(recordAndFormat(warning));
     }
   }
@@ -56,7 +56,7 @@ public record TrustCheckPrompts(CommandContext context, SnapshotPurpose purpose,
   /** Returns the text, and records it as shown, so that the plan doesn't repeat it. */
   private String recordAndFormat(Note warning) {
     String text = TrustCheckTexts.warningText(warning);
-    context.outputState().recordWarningIfNew(text);
+    context.outputState().markPrintedIfNew(text);
     return text;
   }
 
@@ -64,7 +64,8 @@ public record TrustCheckPrompts(CommandContext context, SnapshotPurpose purpose,
   public void requireConfirmation(String location, Note warning)
       throws IOException, InterruptedException {
     // Name the snapshot, because this question precedes the plan.
-    String question = "Snapshot: %s\nUse this snapshot?".formatted(Printable.escapeLine(location));
+    String question =
+        "Snapshot: %s\nUse this snapshot?".formatted(TerminalText.escapeLine(location));
     if (!mayAsk) {
       warn(warning);
     } else if (purpose == SnapshotPurpose.RESTORE) {
@@ -81,15 +82,16 @@ public record TrustCheckPrompts(CommandContext context, SnapshotPurpose purpose,
     if (!context.isInteractive()) {
       throw new ExplainedException(
           "The snapshot wasn't used, because no option can accept another seal key. The cluster was not changed. Run the command on a terminal, where a person can answer. Or, if you trust the key, "
-              + (CatalogConnection.isS3Uri(location)
+              + (BucketConnection.isS3Uri(location)
                   ? "download the snapshot and pass the file:\n  aws s3 cp %s .%s"
-                      .formatted(Printable.shellWord(location), context.aws().optionsToSuggest())
-                  : "pass the file without --history:\n  " + Printable.shellWord(location)));
+                      .formatted(
+                          TerminalText.shellQuote(location), context.aws().optionsToSuggest())
+                  : "pass the file without --history:\n  " + TerminalText.shellQuote(location)));
     }
     if (!context.askYesOrNo(question)) {
       throw new ExplainedException(
           "The snapshot wasn't used, and the cluster was not changed. To find another snapshot, run 'vault-snapshot list%s'."
-              .formatted(context.historyOption().optionToSuggest()));
+              .formatted(context.historyOption().commandSuffix()));
     }
   }
 
@@ -99,10 +101,10 @@ public record TrustCheckPrompts(CommandContext context, SnapshotPurpose purpose,
   }
 
   @Override
-  public void onSealKeyConfirmed(Seal seal) {
+  public void onSealKeyVerified(Seal seal) {
     // A checked key is named only in the plan's details, and a read-only command has no plan.
     if (purpose != SnapshotPurpose.READ) {
-      context.outputState().markKeyChecked(seal.keyId());
+      context.outputState().trustSealKey(seal.keyId());
     }
   }
 }

@@ -1,7 +1,7 @@
 package vaultsnapshot.cli.selection;
 
-import vaultsnapshot.cli.advice.SafeText;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.cli.advice.ShellText;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.NoteValues.IndexDrop;
 import vaultsnapshot.recovery.plan.NoteValues.OtherNodes;
@@ -24,11 +24,11 @@ public final class TrustCheckTexts {
     Note note =
         warning
             .code()
-            .noteWithValues(warning.values().stream().map(Printable::escapeLine).toList());
+            .noteWithValues(warning.values().stream().map(TerminalText::escapeLine).toList());
     return switch ((SnapshotWarning) note.code()) {
       case OTHER_CLUSTER ->
           "Warning: The snapshot is from another cluster, %s (ID %s). That is expected if the target is a rebuild or a copy of that cluster. Otherwise, check that VAULT_ADDR and the snapshot are the ones you meant."
-              .formatted(SafeText.quote(warning.valueAt(1)), SafeText.quote(warning.valueAt(0)));
+              .formatted(ShellText.quote(warning.valueAt(1)), ShellText.quote(warning.valueAt(0)));
       case TWO_SEAL_KEYS ->
           "This snapshot was sealed with two different keys. That is normal if you changed the cluster's seal key before it was taken. If you didn't, the snapshot has been tampered with, so don't use it.";
       case SEAL_KEY_UNAVAILABLE ->
@@ -55,7 +55,7 @@ public final class TrustCheckTexts {
   }
 
   public static String refusalMessage(String location, CheckResult result) {
-    String overrideAdvice = " To use it anyway, add --snapshot " + SafeText.quote(location);
+    String overrideAdvice = " To use it anyway, add --snapshot " + ShellText.quote(location);
     return switch (result) {
       case OTHER_KEYS_THAN_FIRST ->
           "It has other keys than the first snapshot, so it is from another cluster, or from before the keys were changed."
@@ -63,7 +63,7 @@ public final class TrustCheckTexts {
       case OTHER_ID_THAN_FIRST ->
           "It has another cluster ID than the first snapshot." + overrideAdvice;
       case TWO_SEAL_KEYS -> SealedSnapshot.TWO_SEAL_KEYS_MESSAGE;
-      case OTHER_CLUSTER_ID, NO_CLUSTER_ID -> Incident.OTHER_CLUSTER_MESSAGE;
+      case OTHER_CLUSTER_ID, NO_CLUSTER_ID -> Incident.OTHER_CLUSTER_ID_MESSAGE;
       case SHARES_ONLY_SEAL_KEY, UNRELATED_KEYS, UNPROVEN_CLUSTER_ID ->
           SealedSnapshot.OTHER_CLUSTER_MESSAGE;
       case NOT_RUN,
@@ -95,10 +95,10 @@ public final class TrustCheckTexts {
     SeveralClusters clusters = SeveralClusters.of(note);
     return "%s seems to have the snapshots of several clusters, because their Raft index keeps going down. For example, %s. %sPass a snapshot by name, or select one cluster's files by the start of their names, as in --history %s"
         .formatted(
-            Printable.escapeLine(clusters.history()),
-            Printable.escapeLine(describe(clusters.exampleDrop())),
+            TerminalText.escapeLine(clusters.history()),
+            TerminalText.escapeLine(describe(clusters.exampleDrop())),
             consequence,
-            Printable.shellWord(clusters.folder() + "NAME*"));
+            TerminalText.shellQuote(clusters.folder() + "NAME*"));
   }
 
   private static String doubtfulTimeMessage(IndexDrop drop) {
@@ -115,17 +115,17 @@ public final class TrustCheckTexts {
   private static String describe(OtherNodes nodes) {
     return "Warning: %s has none of the nodes of %s. Either all nodes were replaced, or its subfolder belongs to another cluster. In that case, pass this snapshot by name:\n  %s"
         .formatted(
-            Printable.escapeLine(nodes.snapshot()),
-            Printable.escapeLine(nodes.earlierSnapshot()),
-            SafeText.quote(nodes.folder() + nodes.earlierSnapshot()));
+            TerminalText.escapeLine(nodes.snapshot()),
+            TerminalText.escapeLine(nodes.earlierSnapshot()),
+            ShellText.quote(nodes.folder() + nodes.earlierSnapshot()));
   }
 
   private static String describe(OtherSealKey seal) {
     return sealKeyMessage(
         "The snapshot is encrypted with a different seal key than "
-            + (seal.isInS3() ? "an earlier snapshot" : "its neighbor"),
+            + (seal.areBothInS3() ? "an earlier snapshot" : "its neighbor"),
         seal.key(),
-        (seal.isInS3() ? "Earlier snapshot (%s)" : "Its neighbor (%s)")
+        (seal.areBothInS3() ? "Earlier snapshot (%s)" : "Its neighbor (%s)")
             .formatted(seal.referenceSnapshot()),
         seal.otherKey());
   }
@@ -150,8 +150,8 @@ public final class TrustCheckTexts {
   }
 
   private static String sealKeyMessage(
-      String finding, String key, String referenceSnapshot, String result) {
+      String finding, String key, String referenceLabel, String result) {
     return "%s:\n  This snapshot: %s\n  %s: %s\nCheck that this snapshot's key is your cluster's. If it isn't, someone else uploaded the snapshot to the bucket."
-        .formatted(finding, key, referenceSnapshot, result);
+        .formatted(finding, key, referenceLabel, result);
   }
 }

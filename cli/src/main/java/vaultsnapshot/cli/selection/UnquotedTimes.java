@@ -29,8 +29,7 @@ public final class UnquotedTimes {
     return Optional.of(
         "The space before %s splits a time into two arguments. Type it as one word.%s"
             .formatted(
-                line.quotedWord(secondHalf.getAsInt()),
-                joinAll(line).probablyMeantAdvice(context)));
+                line.describeWord(secondHalf.getAsInt()), joinTimes(line).didYouMeanText(context)));
   }
 
   public static void requireNoSplitTime(RawCommandLine line, CommandContext context)
@@ -48,18 +47,18 @@ public final class UnquotedTimes {
         .findFirst();
   }
 
-  public static boolean isSecondHalf(RawCommandLine line, int index) {
+  public static boolean continuesTime(RawCommandLine line, int index) {
     return joinAt(line, index).isPresent();
   }
 
   /** Returns the line with each time in one word. */
-  public static RawCommandLine joinAll(RawCommandLine line) {
+  public static RawCommandLine joinTimes(RawCommandLine line) {
     OptionalInt secondHalf = findSecondHalf(line);
     if (secondHalf.isEmpty()) {
       return line;
     }
     int index = secondHalf.getAsInt();
-    return joinAll(line.replace(index - 1, index, joinAt(line, index).orElseThrow()));
+    return joinTimes(line.replaceWords(index - 1, index, joinAt(line, index).orElseThrow()));
   }
 
   /** Returns whether a word is an offset such as +01:00, or a zone such as Europe/Berlin. */
@@ -81,14 +80,14 @@ public final class UnquotedTimes {
 
   /** Joins "2026-11-22" and "09:30", "09:30" and "UTC", or "2026-11-22T09:30" and a zone. */
   private static Optional<String> joinHalves(String firstHalf, String secondHalf) {
-    if (TimeConverter.isDate(firstHalf)) {
+    if (TimeConverter.isDateOnly(firstHalf)) {
       return Optional.of(TimeConverter.joinDateAndTime(firstHalf, secondHalf))
           .filter(time -> TIME_OF_DAY.matcher(secondHalf).matches())
           .filter(time -> TimeConverter.parseDateTime(time).isPresent());
     }
     boolean isUtc = secondHalf.matches("Z|UTC|GMT");
-    if (TimeConverter.isBareTime(firstHalf)) {
-      return Optional.of(firstHalf + "Z").filter(time -> isUtc && TimeConverter.isBareTime(time));
+    if (TimeConverter.isTimeOfDay(firstHalf)) {
+      return Optional.of(firstHalf + "Z").filter(time -> isUtc && TimeConverter.isTimeOfDay(time));
     }
     if (!TimeConverter.lacksZone(firstHalf)) {
       return Optional.empty();

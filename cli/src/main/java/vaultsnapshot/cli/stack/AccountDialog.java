@@ -3,7 +3,7 @@ package vaultsnapshot.cli.stack;
 import java.io.IOException;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.terminal.TextTable;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.stack.setup.DeployTarget;
 import vaultsnapshot.stack.setup.InheritedSettings;
 
@@ -47,11 +47,11 @@ record AccountDialog(CommandContext context, DeployTarget target) {
    */
   boolean confirmAccountIfUnexpected(String cluster, boolean dryRun)
       throws IOException, InterruptedException {
-    if (target.accountMismatch().isEmpty() && target.overriddenProfile().isEmpty()) {
+    if (target.accountMismatch().isEmpty() && target.savedProfileIfOther().isEmpty()) {
       return true;
     }
     target.accountMismatch().ifPresent(this::warnAboutAccount);
-    target.overriddenProfile().ifPresent(this::warnAboutProfile);
+    target.savedProfileIfOther().ifPresent(this::warnAboutProfile);
     return dryRun
         || !context.isInteractive()
         || context.askYesOrNo(
@@ -63,8 +63,8 @@ record AccountDialog(CommandContext context, DeployTarget target) {
         "Warning: You passed --profile %3$s, but [%1$s] in %4$s has the AWS profile %2$s. Later commands will use %2$s, and won't find the Secrets Manager secret if that is a different account. Run setup with --profile %2$s, or change the profile in the file."
             .formatted(
                 target.environment().environmentName(),
-                Printable.shellWord(savedProfile),
-                Printable.shellWord(target.account().profile().orElseThrow()),
+                TerminalText.shellQuote(savedProfile),
+                TerminalText.shellQuote(target.aws().profile().orElseThrow()),
                 target.environment().file()));
   }
 
@@ -79,7 +79,7 @@ record AccountDialog(CommandContext context, DeployTarget target) {
                 mismatch
                     .environment()
                     .setting("profile")
-                    .map(Printable::shellWord)
+                    .map(TerminalText::shellQuote)
                     .orElse("NAME")));
   }
 }

@@ -40,15 +40,16 @@ public final class BackupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    String label = options.label();
+    String label = options.requireLabel();
     BackupStack stack = findStack();
-    context.inform(
+    context.printStderr(
         "Backing up %s with the stack %s in %s."
-            .formatted(stack.cluster(), stack.name(), stack.account().region()));
+            .formatted(stack.clusterName(), stack.name(), stack.aws().region()));
     BackupInvoker invoker =
-        new BackupInvoker(stack, StackOptions.suggestedCommand("list", stack), context::inform);
+        new BackupInvoker(
+            stack, StackOptions.suggestedCommand("list", stack), context::printStderr);
     Receipt receipt = invoker.takeBackup(label);
-    options.print(context, receipt, /* prefix= */ "");
+    options.printReceipt(context, receipt, /* prefix= */ "");
     if (invoker.needsFirstAudit(receipt, context.clock().instant())) {
       runFirstAudit(invoker);
     }
@@ -56,29 +57,30 @@ public final class BackupCommand implements Callable<Integer> {
   }
 
   private BackupStack findStack() throws IOException {
-    return stackOptions.namesAStack()
+    return stackOptions.hasStackOption()
         ? stackOptions.find(context).stack()
-        : stackOptions.findByClusterName(context).stack();
+        : stackOptions.findByClusterVariable(context).stack();
   }
 
   /** A failed audit doesn't fail the command, or a script would repeat a successful backup. */
   private void runFirstAudit(BackupInvoker invoker) {
-    context.inform(
+    context.printStderr(
         "The stack is new. Checking the newest snapshot's age and running the first backup audit, which verifies the stored snapshots.");
     try {
       List<String> problems = invoker.runAudit();
-      problems.forEach(problem -> context.inform("The backup audit found a problem: " + problem));
+      problems.forEach(
+          problem -> context.printStderr("The backup audit found a problem: " + problem));
       if (problems.isEmpty()) {
-        context.inform(
+        context.printStderr(
             "The backup audit passed. Any initial alarms on the new stack will clear within an hour.");
       }
     } catch (ExplainedException failure) {
-      context.inform(
+      context.printStderr(
           "Warning: The backup is stored, but the first backup audit (a daily check of the bucket) didn't finish. The new stack's alarms may keep firing until an audit succeeds. Cause: "
               + failure.getMessage());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      context.inform(
+      context.printStderr(
           "Interrupted. The backup is stored, but the backup audit didn't run. The new stack's alarms may keep firing until the daily backup audit checks the stored snapshots.");
     }
   }

@@ -1,6 +1,6 @@
 package vaultsnapshot.cli.stack;
 
-import static vaultsnapshot.core.text.Printable.shellWord;
+import static vaultsnapshot.core.text.TerminalText.shellQuote;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -17,15 +17,15 @@ import vaultsnapshot.cli.terminal.DisplayNames;
 import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.core.text.RecordJson;
-import vaultsnapshot.stack.AwsAccount;
+import vaultsnapshot.core.text.JsonMapper;
+import vaultsnapshot.core.text.TerminalText;
+import vaultsnapshot.stack.AwsClients;
 import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.check.StackCheck;
 import vaultsnapshot.stack.check.StackCheck.Report;
 import vaultsnapshot.stack.check.StackCheck.Result;
 import vaultsnapshot.stack.check.StackCheck.StackFinding;
-import vaultsnapshot.stack.status.ClusterStatus;
+import vaultsnapshot.stack.status.BackupStatus;
 import vaultsnapshot.stack.status.HealthProblem;
 
 /** Runs the setup check in the deployed function, and shows its result and the cluster's status. */
@@ -53,16 +53,16 @@ public final class CheckCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     StackOptions.ChosenStack chosenStack = stackOptions.find(context);
     BackupStack stack = chosenStack.stack();
-    context.inform(
+    context.printStderr(
         "Checking the stack %s in %s. This can take two minutes."
-            .formatted(stack.name(), stack.account().region()));
+            .formatted(stack.name(), stack.aws().region()));
     Report report =
         new StackCheck(stack, chosenStack.environment(), StatusCommand.usesS3PathStyle(context))
-            .run(context::inform);
-    ClusterStatus status = StatusCommand.readStatus(context, stack).withVersion(report.version());
+            .run(context::printStderr);
+    BackupStatus status = StatusCommand.readStatus(context, stack).withVersion(report.version());
     boolean passed = report.hasNoProblems() && !status.hasFailed();
     if (json) {
-      context.printData(toJson(report, status, passed));
+      context.printRaw(toJson(report, status, passed));
     } else {
       print(report, status, passed);
       context.print(runbookAdvice(stack));
@@ -70,31 +70,33 @@ public final class CheckCommand implements Callable<Integer> {
     return passed ? ExitCode.SUCCESS : ExitCode.PROBLEM_FOUND;
   }
 
-  private static String toJson(Report report, ClusterStatus status, boolean passed) {
+  private static String toJson(Report report, BackupStatus status, boolean passed) {
     List<JsonObject> checks =
         report.findings().stream()
             .map(finding ->
                 Json.of(
                     "check", finding.check(),
-                    "result", RecordJson.jsonName(finding.result()),
+                    "result", JsonMapper.kebabCase(finding.result()),
                     "finding", finding.text()))
             .toList();
-    return RecordJson.format(
+    return JsonMapper.format(
             Json.of("passed", passed, "checks", checks, "status", StatusTexts.json(status)))
         .strip();
   }
 
-  private void print(Report report, ClusterStatus status, boolean passed) {
+  private void print(Report report, BackupStatus status, boolean passed) {
     context.print(findingsTable(report) + "\n");
-    context.printData(StatusTexts.formatTable(List.of(status), context.clock().instant()) + "\n");
+    context.printRaw(StatusTexts.formatTable(List.of(status), context.clock().instant()) + "\n");
     // The findings table has already reported on the delivery of alarms.
-    ClusterStatus remainingStatus = status.withoutDeliveryFindings();
+    BackupStatus remainingStatus = status.withoutDeliveryFindings();
     for (HealthProblem problem : remainingStatus.problems()) {
       String result = problem.severity() == HealthProblem.Severity.FAILED ? "failed" : "note";
-      context.print(result + ": " + Printable.escapeLine(problem.message()));
+      context.print(result + ": " + TerminalText.escapeLine(problem.message()));
     }
     StatusTexts.errorLines(status).forEach(error -> context.print("log: " + error));
-    remainingStatus.notes().forEach(note -> context.print("note: " + Printable.escapeLine(note)));
+    remainingStatus
+        .notes()
+        .forEach(note -> context.print("note: " + TerminalText.escapeLine(note)));
     boolean hasNotes =
         !status.isHealthy()
             || !status.notes().isEmpty()
@@ -111,28 +113,28 @@ public final class CheckCommand implements Callable<Integer> {
     int otherPassedCount = 0;
     for (StackFinding finding : report.findings()) {
       if (finding.result() == Result.PASSED
-          && !finding.check().equals(StackCheck.ALARM_MAIL_CHECK)) {
+          && !finding.check().equals(StackCheck.EMAIL_CHECK_NAME)) {
         otherPassedCount++;
       } else {
         table.addRow(
-            DisplayNames.forJsonValue(RecordJson.jsonName(finding.result())),
-            DisplayNames.forJsonValue(finding.check()),
+            DisplayNames.fromJsonValue(JsonMapper.kebabCase(finding.result())),
+            DisplayNames.fromJsonValue(finding.check()),
             finding.text());
       }
     }
     if (otherPassedCount > 0) {
-      table.addRow("passed", Amounts.count(otherPassedCount, "other check"));
+      table.addRow("passed", Amounts.pluralize(otherPassedCount, "other check"));
     }
     return table.text();
   }
 
   private static String runbookAdvice(BackupStack stack) {
-    AwsAccount account = stack.account();
+    AwsClients account = stack.aws();
     return "\nSave this line in your runbook. It lets the CLI find the bucket even if the CloudFormation stack is unavailable:\n  export %sAWS_REGION=%s SNAPSHOT_BUCKET=%s CLUSTER_NAME=%s"
         .formatted(
-            account.profile().map(name -> "AWS_PROFILE=" + shellWord(name) + " ").orElse(""),
-            shellWord(account.region()),
-            shellWord(stack.bucket()),
-            shellWord(stack.cluster()));
+            account.profile().map(name -> "AWS_PROFILE=" + shellQuote(name) + " ").orElse(""),
+            shellQuote(account.region()),
+            shellQuote(stack.bucket()),
+            shellQuote(stack.clusterName()));
   }
 }

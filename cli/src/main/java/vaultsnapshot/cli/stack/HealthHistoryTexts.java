@@ -15,9 +15,9 @@ import java.util.function.Function;
 import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.core.text.RecordJson;
-import vaultsnapshot.stack.status.ClusterStatus;
+import vaultsnapshot.core.text.JsonMapper;
+import vaultsnapshot.core.text.TerminalText;
+import vaultsnapshot.stack.status.BackupStatus;
 import vaultsnapshot.stack.status.Gap;
 import vaultsnapshot.stack.status.HealthHistory;
 import vaultsnapshot.stack.status.HealthHistory.Day;
@@ -41,7 +41,7 @@ final class HealthHistoryTexts {
       parts.add(
           "%s, from %s to %s in UTC. Backups count as overdue after %s h (MaxAgeHours)."
               .formatted(
-                  Printable.escapeLine(history.cluster()),
+                  TerminalText.escapeLine(history.cluster()),
                   history.days().getFirst().date(),
                   history.days().getLast().date(),
                   history.maxAgeHours()));
@@ -96,7 +96,7 @@ final class HealthHistoryTexts {
         .formatted(
             title,
             Collections.frequency(results, Result.GOOD),
-            Amounts.count(results.size(), "day"),
+            Amounts.pluralize(results.size(), "day"),
             Collections.frequency(results, Result.FAILED),
             results.contains(Result.NO_DATA) ? " The other days have no result." : "");
   }
@@ -108,7 +108,7 @@ final class HealthHistoryTexts {
     TextTable table = new TextTable().addRow("GAP", "START (APPROX.)", "END (APPROX.)", "LENGTH");
     for (Gap gap : history.gaps()) {
       table.addRow(
-          RecordJson.jsonName(gap.kind()).replace('-', ' '),
+          JsonMapper.kebabCase(gap.kind()).replace('-', ' '),
           TIME_FORMAT.format(gap.from()),
           TIME_FORMAT.format(gap.to()),
           Math.ceilDiv(Duration.between(gap.from(), gap.to()).toMinutes(), 60) + " h");
@@ -117,7 +117,7 @@ final class HealthHistoryTexts {
   }
 
   static String json(
-      List<HealthHistory> histories, List<ClusterStatus> unreadableClusters, boolean hasNoGaps) {
+      List<HealthHistory> histories, List<BackupStatus> unreadableClusters, boolean hasNoGaps) {
     List<JsonObject> clusters = new ArrayList<>();
     for (HealthHistory history : histories) {
       clusters.add(
@@ -125,24 +125,24 @@ final class HealthHistoryTexts {
               "cluster", history.cluster(),
               "noGaps", history.hasDataAndNoGaps(),
               "maxAgeHours", new BigDecimal(history.maxAgeHours()),
-              "gaps", history.gaps().stream().map(RecordJson::toObject).toList(),
+              "gaps", history.gaps().stream().map(JsonMapper::toObject).toList(),
               "days", history.days().stream().map(HealthHistoryTexts::json).toList()));
     }
-    for (ClusterStatus status : unreadableClusters) {
+    for (BackupStatus status : unreadableClusters) {
       clusters.add(
           Json.of(
               "cluster", status.cluster(),
               "noGaps", false,
-              "problems", status.problems().stream().map(RecordJson::toObject).toList()));
+              "problems", status.problems().stream().map(JsonMapper::toObject).toList()));
     }
-    return RecordJson.format(Json.of("noGaps", hasNoGaps, "clusters", clusters)).strip();
+    return JsonMapper.format(Json.of("noGaps", hasNoGaps, "clusters", clusters)).strip();
   }
 
   private static JsonObject json(Day day) {
     return Json.of(
         "date", day.date().toString(),
-        "backups", RecordJson.jsonName(day.backups()),
-        "audits", RecordJson.jsonName(day.audits()),
-        "restoreTests", RecordJson.jsonName(day.restoreTests()));
+        "backups", JsonMapper.kebabCase(day.backups()),
+        "audits", JsonMapper.kebabCase(day.audits()),
+        "restoreTests", JsonMapper.kebabCase(day.restoreTests()));
   }
 }

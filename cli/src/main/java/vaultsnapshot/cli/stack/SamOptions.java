@@ -5,8 +5,8 @@ import java.util.Optional;
 import picocli.CommandLine.Option;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.stack.samconfig.SamEnvironment;
+import vaultsnapshot.core.text.TerminalText;
+import vaultsnapshot.stack.samconfig.SamConfigEnv;
 
 /** The options that choose a stack in samconfig.toml, named as in the SAM CLI. */
 final class SamOptions {
@@ -29,24 +29,25 @@ final class SamOptions {
   }
 
   /** Returns the file from {@code --config-file}, or else the default samconfig.toml. */
-  Path configFile(CommandContext context) throws InvalidInputException {
+  Path resolveFile(CommandContext context) throws InvalidInputException {
     return usesDefaultFile()
         ? context
-            .clusterChoice()
-            .samConfig()
+            .stackSelection()
+            .samConfigPath()
             .orElseThrow(() -> new InvalidInputException("--config-file is missing."))
         : file;
   }
 
   /** Returns the options that make a command use the same stack, each with a leading space. */
-  static String optionsToSuggest(CommandContext context, SamEnvironment environment) {
+  static String optionsToSuggest(CommandContext context, SamConfigEnv environment) {
     String options = "";
     if (!environment.file().equals(DEFAULT_FILE)) {
       options +=
-          " --config-file " + Printable.shellWord(environment.file().toAbsolutePath().toString());
+          " --config-file "
+              + TerminalText.shellQuote(environment.file().toAbsolutePath().toString());
     }
-    if (!environment.environmentName().equals(SamEnvironment.DEFAULT_NAME)) {
-      options += " --config-env " + Printable.shellWord(environment.environmentName());
+    if (!environment.environmentName().equals(SamConfigEnv.DEFAULT_NAME)) {
+      options += " --config-env " + TerminalText.shellQuote(environment.environmentName());
     }
     return options + context.aws().optionsToSuggest();
   }

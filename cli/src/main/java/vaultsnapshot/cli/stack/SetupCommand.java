@@ -16,14 +16,14 @@ import vaultsnapshot.cli.context.Trait;
 import vaultsnapshot.cli.context.Traits;
 import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.options.YesOption;
-import vaultsnapshot.cli.terminal.SecretsInArguments;
+import vaultsnapshot.cli.terminal.ArgumentRedactor;
 import vaultsnapshot.core.config.GatewayHeaders;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.vault.VaultClient;
-import vaultsnapshot.stack.samconfig.SamEnvironment;
+import vaultsnapshot.stack.samconfig.SamConfigEnv;
 import vaultsnapshot.stack.setup.Setup;
 import vaultsnapshot.stack.setup.SetupPlan;
 import vaultsnapshot.stack.setup.SetupPlan.LoginResource;
@@ -89,14 +89,14 @@ public final class SetupCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     requireValidOptions();
-    try (VaultClient vault = ClusterLogin.connectWithRetries(context)) {
-      VaultSettings settings = VaultVariables.settings(context.environment());
-      Setup setup = new Setup(ClusterLogin.logIn(context, vault), settings, context.aws());
+    try (VaultClient vault = ClusterLogin.newRetryingClient(context)) {
+      VaultSettings settings = VaultVariables.readSettings(context.environment());
+      Setup setup = new Setup(ClusterLogin.openSession(context, vault), settings, context.aws());
       SetupRequest request =
           new SetupRequest(
-              cluster, role, sam.configFile(context), sam.environment, templateParameters());
+              cluster, role, sam.resolveFile(context), sam.environment, templateParameters());
       // Warn before planning, which fails if the environment's Region is down.
-      warnIfRegionDiffers(request.readEnvironment());
+      warnIfRegionDiffers(request.chooseEnvironment());
       return reviewAndApply(setup, setup.plan(request), settings);
     }
   }
@@ -106,7 +106,7 @@ public final class SetupCommand implements Callable<Integer> {
     SetupTexts texts = new SetupTexts(cluster, role, sam.file, settings);
     AccountDialog account = new AccountDialog(context, draft.target());
     context.print(texts.describePlan(draft, account));
-    if (draft.tiesClusterToAccount() && !account.confirmAccountIfUnexpected(cluster, dryRun)) {
+    if (draft.selectsAccount() && !account.confirmAccountIfUnexpected(cluster, dryRun)) {
       return cancel();
     }
 
@@ -115,7 +115,7 @@ public final class SetupCommand implements Callable<Integer> {
     if (plan.changesNothing()) {
       // An unverified address needs another CA certificate in the secret, which the user must add.
       context.print(
-          plan.unverifiedAddress().isPresent()
+          plan.untrustedAddress().isPresent()
               ? "Nothing was changed, because setup never replaces a secret."
               : "Setup found nothing to create or update. Nothing was changed.");
       printNextSteps(plan.environment());
@@ -131,7 +131,7 @@ public final class SetupCommand implements Callable<Integer> {
 
     String arn = setup.apply(plan);
     context.print(
-        plan.missingParts().contains(LoginResource.SECRET)
+        plan.missingResources().contains(LoginResource.SECRET)
             ? "The new Vault credentials work. They are stored in " + arn
             : "Done. The Vault credentials are stored in " + arn);
     printNextSteps(plan.environment());
@@ -144,13 +144,13 @@ public final class SetupCommand implements Callable<Integer> {
   }
 
   private SetupPlan askAboutNodeAddresses(SetupPlan plan) throws IOException, InterruptedException {
-    if (dryRun || plan.optionalNodeAddresses().isEmpty()) {
+    if (dryRun || plan.offeredAddresses().isEmpty()) {
       return plan;
     }
     String question =
         "Add the node addresses of %s to the stack parameter VaultAddr? Answer no if Lambda can only reach a load balancer."
             .formatted(cluster);
-    return yes.askOptionalQuestion(context, question) ? plan.withNodeAddresses() : plan;
+    return yes.askEvenIfGiven(context, question) ? plan.withNodeAddresses() : plan;
   }
 
   /**
@@ -162,7 +162,7 @@ public final class SetupCommand implements Callable<Integer> {
     if (headers.isEmpty() || plan.hasGatewayHeaders()) {
       return plan;
     }
-    if (plan.missingParts().contains(LoginResource.SECRET)) {
+    if (plan.missingResources().contains(LoginResource.SECRET)) {
       context.print(
           "VAULT_HEADERS adds these HTTP headers to your Vault requests: "
               + String.join(", ", headers.valuesByName().keySet()));
@@ -176,19 +176,19 @@ public final class SetupCommand implements Callable<Integer> {
         return plan.withGatewayHeaders();
       }
     }
-    context.inform(
+    context.printStderr(
         "Warning: The function won't send the HTTP headers from your VAULT_HEADERS. If it reaches Vault through a gateway that requires them, add the key 'headers' to its Secrets Manager secret. See docs/setup/gateway.md.");
     return plan;
   }
 
-  private void printNextSteps(SamEnvironment environment) {
+  private void printNextSteps(SamConfigEnv environment) {
     String options = SamOptions.optionsToSuggest(context, environment);
     // The release archive includes the built function, so it needs no 'sam build'.
     String build = Files.exists(sam.file.resolveSibling("function.zip")) ? "" : "  sam build\n";
-    String check = CommandRenderer.withoutInheritedSettings().line("check") + options;
-    String backup = CommandRenderer.withoutInheritedSettings().line("backup") + options;
+    String check = CommandRenderer.standalone().onNewLine("check") + options;
+    String backup = CommandRenderer.standalone().onNewLine("backup") + options;
     // Unlike SAM, 'backup' doesn't fall back to the default environment among several clusters.
-    if (environment.environmentName().equals(SamEnvironment.DEFAULT_NAME)) {
+    if (environment.environmentName().equals(SamConfigEnv.DEFAULT_NAME)) {
       backup += " --cluster " + cluster;
     }
     context.print("\nNext:\n%s  sam deploy%s%s%s".formatted(build, options, check, backup));
@@ -196,7 +196,7 @@ public final class SetupCommand implements Callable<Integer> {
 
   private void requireValidOptions() throws InvalidInputException {
     InputProblems problems = new InputProblems();
-    if (!StorageSettings.isValidClusterName(cluster) || SecretsInArguments.hasSecret(cluster)) {
+    if (!StorageSettings.isValidClusterName(cluster) || ArgumentRedactor.looksSecret(cluster)) {
       problems.add(
           "--cluster-name",
           "must be 1 to 63 letters, digits, dots, dashes and underscores, starting with a letter or digit. Names that resemble a Vault token (hvs.XXXX) or an unseal key are rejected, to avoid exposing a secret");
@@ -235,14 +235,14 @@ public final class SetupCommand implements Callable<Integer> {
     return parameters;
   }
 
-  private void warnIfRegionDiffers(SamEnvironment environment) throws InvalidInputException {
+  private void warnIfRegionDiffers(SamConfigEnv environment) throws InvalidInputException {
     // In the samconfig.toml that the release ships, the secret ARN's Region is a placeholder.
     Optional<String> savedRegion =
-        environment.isSetUp() ? environment.region() : environment.setting("region");
+        environment.isFilledIn() ? environment.region() : environment.setting("region");
     if (savedRegion.isEmpty()) {
       return;
     }
-    Optional<String> currentRegion = context.aws().explicitRegion(environment.setting("profile"));
+    Optional<String> currentRegion = context.aws().configuredRegion(environment.setting("profile"));
     if (currentRegion.isPresent() && !currentRegion.equals(savedRegion)) {
       context.warn(
           "Warning: [%1$s] in %2$s is for %3$s, but your current Region is %4$s. Setup doesn't move an environment or its secret. For a new stack in %4$s, run setup with --region %4$s --config-env NEW, where NEW is an unused name."

@@ -21,7 +21,7 @@ record SetupTexts(String cluster, String role, Path samFile, VaultSettings vault
     TextTable table = new TextTable();
     for (LoginResource part : LoginResource.values()) {
       table.addRow(
-          plan.missingParts().contains(part) ? "create" : "keep",
+          plan.missingResources().contains(part) ? "create" : "keep",
           switch (part) {
             case POLICY -> "the policy '%s', which only allows taking snapshots".formatted(role);
             case AUTH_METHOD -> "the auth method approle/";
@@ -53,10 +53,10 @@ record SetupTexts(String cluster, String role, Path samFile, VaultSettings vault
             plan.environment().environmentName(),
             samFile,
             table.text().indent(2),
-            plan.optionalNodeAddresses().isEmpty()
+            plan.offeredAddresses().isEmpty()
                 ? ""
                 : "\nOptional: the function can also reach the nodes directly if you add their addresses to VaultAddr: "
-                    + SetupPlan.joinAddresses(plan.optionalNodeAddresses()));
+                    + SetupPlan.joinAddresses(plan.offeredAddresses()));
   }
 
   private String describeNewSecret(SetupPlan plan) {
@@ -70,7 +70,7 @@ record SetupTexts(String cluster, String role, Path samFile, VaultSettings vault
   String shortSummary(SetupPlan plan) {
     List<String> createdItems = new ArrayList<>();
     for (LoginResource part : LoginResource.values()) {
-      if (plan.missingParts().contains(part)) {
+      if (plan.missingResources().contains(part)) {
         createdItems.add(
             switch (part) {
               case POLICY -> "sys/policies/acl/" + role;
@@ -111,29 +111,29 @@ record SetupTexts(String cluster, String role, Path samFile, VaultSettings vault
                     + ".";
           };
       if (!advice.isEmpty()) {
-        context.inform("Warning: " + address + " " + advice);
+        context.printStderr("Warning: " + address + " " + advice);
       }
     });
-    plan.addressesOfOtherEnvironments().entrySet().stream()
+    plan.sharedAddresses().entrySet().stream()
         .findFirst()
         .ifPresent(sharedAddress ->
-            context.inform(
+            context.printStderr(
                 "Warning: %s is also the address of [%s], another environment in your SAM configuration, so two stacks would back up the same cluster. Check VAULT_ADDR and --cluster-name."
                     .formatted(sharedAddress.getKey(), sharedAddress.getValue())));
-    plan.unverifiedAddress()
+    plan.untrustedAddress()
         .ifPresent(address ->
-            context.inform(
+            context.printStderr(
                 "Warning: The Secrets Manager secret has no ca_cert that verifies the certificate of %s. Backups fail if the function gets the same certificate. Follow \"Update the CA certificate\" in docs/setup/login.md."
                     .formatted(address)));
     vault
         .ignoredSettings()
-        .describeSkippedCaCertificates()
+        .describeSkippedCas()
         .ifPresent(skippedCasMessage ->
-            context.inform(
+            context.printStderr(
                 "Warning: " + skippedCasMessage + ". Setup doesn't store them for the function."));
     if (vault.clientCertificate().isPresent()
-        && plan.missingParts().contains(LoginResource.SECRET)) {
-      context.inform(
+        && plan.missingResources().contains(LoginResource.SECRET)) {
+      context.printStderr(
           "Warning: Your client certificate isn't copied to the Secrets Manager secret. If Vault requires one, add client_cert and client_key to the secret.");
     }
   }

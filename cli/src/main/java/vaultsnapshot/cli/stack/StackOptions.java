@@ -8,11 +8,11 @@ import picocli.CommandLine.Option;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.stack.AwsAccount;
+import vaultsnapshot.core.text.TerminalText;
+import vaultsnapshot.stack.AwsClients;
 import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.StackFinder;
-import vaultsnapshot.stack.samconfig.SamEnvironment;
+import vaultsnapshot.stack.samconfig.SamConfigEnv;
 
 /** The options that choose the stack for {@code check} and {@code backup}. */
 final class StackOptions {
@@ -25,18 +25,18 @@ final class StackOptions {
   private Optional<String> stackName = Optional.empty();
 
   /** A stack, with its environment in samconfig.toml if it was found through that file. */
-  record ChosenStack(BackupStack stack, Optional<SamEnvironment> environment) {}
+  record ChosenStack(BackupStack stack, Optional<SamConfigEnv> environment) {}
 
-  boolean namesAStack() {
+  boolean hasStackOption() {
     return stackName.isPresent() || sam.environment.isPresent();
   }
 
   private StackFinder createStackFinder(CommandContext context) throws IOException {
     if (sam.usesDefaultFile()) {
-      return context.clusterChoice().createStackFinder(context);
+      return context.stackSelection().createStackFinder(context);
     }
     // Read the file now to fail on a mistyped name, instead of falling back to the Region's stacks.
-    SamEnvironment.read(sam.file);
+    SamConfigEnv.read(sam.file);
     return StackFinder.of(context.aws(), sam.file);
   }
 
@@ -45,9 +45,9 @@ final class StackOptions {
    * deploy} would use. Without a samconfig.toml that is in use, it searches the Region.
    */
   ChosenStack find(CommandContext context) throws IOException {
-    Optional<String> cluster = context.clusterChoice().clusterOption();
+    Optional<String> cluster = context.stackSelection().clusterOption();
     if (cluster.isPresent()) {
-      if (namesAStack()) {
+      if (hasStackOption()) {
         throw new InvalidInputException(
             "--cluster can't be used with --stack-name or --config-env.");
       }
@@ -57,53 +57,54 @@ final class StackOptions {
       if (sam.environment.isPresent()) {
         throw new InvalidInputException("--stack-name can't be used with --config-env.");
       }
-      AwsAccount account = AwsAccount.fromOptionsOrShell(context.aws());
+      AwsClients account = AwsClients.withoutSamConfig(context.aws());
       return new ChosenStack(BackupStack.require(account, stackName.get()), Optional.empty());
     }
-    boolean hasNoOptions = sam.usesDefaultFile() && sam.environment.isEmpty();
-    if (hasNoOptions && context.clusterChoice().samConfig().filter(Files::exists).isEmpty()) {
-      return findByClusterName(context);
+    boolean usesSamDefaults = sam.usesDefaultFile() && sam.environment.isEmpty();
+    if (usesSamDefaults
+        && context.stackSelection().samConfigPath().filter(Files::exists).isEmpty()) {
+      return findByClusterVariable(context);
     }
-    SamEnvironment environment =
-        SamEnvironment.read(sam.configFile(context))
-            .forEnvironment(sam.environment.orElse(SamEnvironment.DEFAULT_NAME));
+    SamConfigEnv environment =
+        SamConfigEnv.read(sam.resolveFile(context))
+            .forEnvironment(sam.environment.orElse(SamConfigEnv.DEFAULT_NAME));
     Optional<String> name = environment.stackName();
     if (name.isEmpty()) {
       throw new InvalidInputException(
           environment.missingStackNameMessage() + " Check --config-env, or use --stack-name.");
     }
-    AwsAccount account = AwsAccount.of(context.aws(), environment);
+    AwsClients account = AwsClients.of(context.aws(), environment);
     // Ignore the example samconfig.toml if its stack doesn't exist. The release archive contains
     // that file, so it is also present for users who deploy with Terraform.
-    if (hasNoOptions
+    if (usesSamDefaults
         && environment.hasPlaceholderSecret()
         && BackupStack.find(account, name.get()).isEmpty()) {
-      return findByClusterName(context);
+      return findByClusterVariable(context);
     }
     BackupStack stack = BackupStack.require(account, name.get());
     Optional<String> clusterVariable = context.environment().text("CLUSTER_NAME");
-    if (clusterVariable.isPresent() && !clusterVariable.get().equals(stack.cluster())) {
+    if (clusterVariable.isPresent() && !clusterVariable.get().equals(stack.clusterName())) {
       context.warn(
           "Warning: Using the cluster %s from your SAM configuration, although CLUSTER_NAME names a different cluster. If you meant the other cluster, run the command with --cluster %s"
-              .formatted(stack.cluster(), Printable.shellWord(clusterVariable.get())));
+              .formatted(stack.clusterName(), TerminalText.shellQuote(clusterVariable.get())));
     }
     return new ChosenStack(stack, Optional.of(environment));
   }
 
   /** Finds the stack of the cluster in CLUSTER_NAME, or else the only stack. */
-  ChosenStack findByClusterName(CommandContext context) throws IOException {
+  ChosenStack findByClusterVariable(CommandContext context) throws IOException {
     return findForCluster(context, context.environment().text("CLUSTER_NAME"));
   }
 
   private ChosenStack findForCluster(CommandContext context, Optional<String> cluster)
       throws IOException {
     StackFinder finder = createStackFinder(context);
-    return new ChosenStack(finder.find(cluster), finder.environmentOf(cluster));
+    return new ChosenStack(finder.find(cluster), finder.findEnvironment(cluster));
   }
 
   /** Returns a command for this stack, which may be one of several that the run covers. */
   static String suggestedCommand(String command, BackupStack stack) {
-    return CommandRenderer.withoutInheritedSettings().inline(command, "--cluster", stack.cluster())
-        + stack.account().profileChoice().optionsToSuggest();
+    return CommandRenderer.standalone().inline(command, "--cluster", stack.clusterName())
+        + stack.aws().profileChoice().optionsToSuggest();
   }
 }

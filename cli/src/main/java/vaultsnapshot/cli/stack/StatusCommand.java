@@ -20,10 +20,10 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.StackFinder;
+import vaultsnapshot.stack.status.BackupStatus;
 import vaultsnapshot.stack.status.ClusterMetrics;
-import vaultsnapshot.stack.status.ClusterStatus;
+import vaultsnapshot.stack.status.FoundStacks;
 import vaultsnapshot.stack.status.HealthHistory;
-import vaultsnapshot.stack.status.StackSearch;
 import vaultsnapshot.stack.status.StatusReader;
 
 /** Shows whether the backups of all clusters are healthy, or their history. */
@@ -61,12 +61,12 @@ public final class StatusCommand implements Callable<Integer> {
     return healthy ? ExitCode.SUCCESS : ExitCode.PROBLEM_FOUND;
   }
 
-  static ClusterStatus readStatus(CommandContext context, BackupStack stack)
+  static BackupStatus readStatus(CommandContext context, BackupStack stack)
       throws InterruptedException {
     return readStatus(context, stack, List.of());
   }
 
-  private static ClusterStatus readStatus(
+  private static BackupStatus readStatus(
       CommandContext context, BackupStack stack, List<BackupStack> otherStacks)
       throws InterruptedException {
     return new StatusReader(
@@ -83,21 +83,21 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private boolean showStatus() throws IOException, InterruptedException {
-    StackSearch search = searchStacks();
-    List<ClusterStatus> clusters = new ArrayList<>();
+    FoundStacks search = searchStacks();
+    List<BackupStatus> clusters = new ArrayList<>();
     for (BackupStack stack : search.stacks()) {
-      clusters.add(readStatus(context, stack, findOtherStacks(stack, search)));
+      clusters.add(readStatus(context, stack, findPeerStacks(stack, search)));
     }
-    clusters.addAll(search.missingStackStatuses());
-    boolean healthy = !clusters.isEmpty() && clusters.stream().allMatch(ClusterStatus::isHealthy);
+    clusters.addAll(search.missingStacks());
+    boolean healthy = !clusters.isEmpty() && clusters.stream().allMatch(BackupStatus::isHealthy);
     if (json) {
-      context.printData(StatusTexts.json(clusters, healthy));
+      context.printRaw(StatusTexts.json(clusters, healthy));
     } else if (!clusters.isEmpty()) {
-      context.printData(StatusTexts.formatTable(clusters, context.clock().instant()));
+      context.printRaw(StatusTexts.formatTable(clusters, context.clock().instant()));
       if (!healthy) {
         context.printFailure("\n" + StatusTexts.formatProblems(clusters));
       }
-      StatusTexts.noteLines(clusters).forEach(context::inform);
+      StatusTexts.noteLines(clusters).forEach(context::printStderr);
     }
     return healthy;
   }
@@ -106,10 +106,10 @@ public final class StatusCommand implements Callable<Integer> {
    * Returns the stacks with which this one may share its metrics. With {@code --cluster}, the
    * search may have found only the stack that samconfig.toml names.
    */
-  private List<BackupStack> findOtherStacks(BackupStack stack, StackSearch search) {
+  private List<BackupStack> findPeerStacks(BackupStack stack, FoundStacks search) {
     try {
-      return context.clusterChoice().clusterOption().isPresent()
-          ? BackupStack.findAll(stack.account())
+      return context.stackSelection().clusterOption().isPresent()
+          ? BackupStack.findAll(stack.aws())
           : search.stacks();
     } catch (ExplainedException ignored) {
       return List.of();
@@ -117,16 +117,15 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private boolean showHistory(LocalDate firstDay) throws IOException {
-    StackSearch search = searchStacks();
-    List<ClusterStatus> unknownClusters = new ArrayList<>(search.missingStackStatuses());
+    FoundStacks search = searchStacks();
+    List<BackupStatus> unknownClusters = new ArrayList<>(search.missingStacks());
     List<HealthHistory> histories = new ArrayList<>();
     for (BackupStack stack : search.stacks()) {
       try {
         histories.add(HealthHistory.read(stack, firstDay, context.clock().instant()));
       } catch (ExplainedException failure) {
         unknownClusters.add(
-            ClusterStatus.unknown(
-                stack.cluster(), stack.name(), stack.account().region(), failure));
+            BackupStatus.unknown(stack.clusterName(), stack.name(), stack.aws().region(), failure));
       }
     }
     boolean hasNoGaps =
@@ -134,7 +133,7 @@ public final class StatusCommand implements Callable<Integer> {
             && !histories.isEmpty()
             && histories.stream().allMatch(HealthHistory::hasDataAndNoGaps);
     if (json) {
-      context.printData(HealthHistoryTexts.json(histories, unknownClusters, hasNoGaps));
+      context.printRaw(HealthHistoryTexts.json(histories, unknownClusters, hasNoGaps));
       return hasNoGaps;
     }
     if (!histories.isEmpty()) {
@@ -148,15 +147,15 @@ public final class StatusCommand implements Callable<Integer> {
     return hasNoGaps;
   }
 
-  private StackSearch searchStacks() throws IOException {
-    StackFinder finder = context.clusterChoice().createStackFinder(context);
-    if (context.clusterChoice().clusterOption().isPresent()) {
-      BackupStack stack = finder.find(context.clusterChoice().clusterOption());
-      return new StackSearch(List.of(stack), List.of(), List.of(stack.account().region()));
+  private FoundStacks searchStacks() throws IOException {
+    StackFinder finder = context.stackSelection().createStackFinder(context);
+    if (context.stackSelection().clusterOption().isPresent()) {
+      BackupStack stack = finder.find(context.stackSelection().clusterOption());
+      return new FoundStacks(List.of(stack), List.of(), List.of(stack.aws().region()));
     }
-    StackSearch search = StackSearch.run(finder, context.environment().text("AWS_REGION"));
-    if (search.stacks().isEmpty() && search.missingStackStatuses().isEmpty()) {
-      context.inform(
+    FoundStacks search = FoundStacks.find(finder, context.environment().text("AWS_REGION"));
+    if (search.stacks().isEmpty() && search.missingStacks().isEmpty()) {
+      context.printStderr(
           "No backup stack was found in %s. Check the Region and your AWS profile. To list snapshots without a stack, set SNAPSHOT_BUCKET and CLUSTER_NAME and run 'vault-snapshot list'. To check another tool's backups, run 'vault-snapshot verify --max-age 26h --history LOCATION'."
               .formatted(String.join(", ", search.regions())));
     }

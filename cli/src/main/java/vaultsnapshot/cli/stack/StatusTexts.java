@@ -11,18 +11,18 @@ import java.util.stream.Stream;
 import vaultsnapshot.cli.terminal.DisplayNames;
 import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.core.text.RecordJson;
-import vaultsnapshot.stack.status.ClusterStatus;
-import vaultsnapshot.stack.status.Health;
+import vaultsnapshot.core.text.JsonMapper;
+import vaultsnapshot.core.text.TerminalText;
+import vaultsnapshot.stack.status.BackupStatus;
 import vaultsnapshot.stack.status.HealthProblem;
 import vaultsnapshot.stack.status.LoggedError;
+import vaultsnapshot.stack.status.StatusColumn;
 
 /** Formats the output of {@code status}: its table, problems and notes, or its JSON. */
 final class StatusTexts {
   private StatusTexts() {}
 
-  static String formatTable(List<ClusterStatus> clusters, Instant now) {
+  static String formatTable(List<BackupStatus> clusters, Instant now) {
     TextTable table =
         new TextTable()
             .addRow(
@@ -34,7 +34,7 @@ final class StatusTexts {
                 "RESTORE TEST",
                 "ALARMS",
                 "VERSION");
-    for (ClusterStatus status : clusters) {
+    for (BackupStatus status : clusters) {
       List<String> cells = new ArrayList<>(List.of(clusterTitle(status, clusters)));
       status.columns().forEach(column -> cells.add(cell(column, now)));
       cells.add(status.version().number().orElse("not reported yet"));
@@ -43,21 +43,22 @@ final class StatusTexts {
     return table.text();
   }
 
-  static String formatProblems(List<ClusterStatus> clusters) {
+  static String formatProblems(List<BackupStatus> clusters) {
     List<String> lines = new ArrayList<>();
-    for (ClusterStatus status : clusters) {
+    for (BackupStatus status : clusters) {
       for (HealthProblem problem : status.problems()) {
-        lines.add(Printable.escapeLine(clusterTitle(status, clusters) + ": " + problem.message()));
+        lines.add(
+            TerminalText.escapeLine(clusterTitle(status, clusters) + ": " + problem.message()));
       }
       errorLines(status)
           .forEach(error ->
-              lines.add(Printable.escapeLine(clusterTitle(status, clusters)) + ": " + error));
+              lines.add(TerminalText.escapeLine(clusterTitle(status, clusters)) + ": " + error));
     }
     return String.join("\n", lines);
   }
 
   /** Returns a line for each function whose log has an error. */
-  static List<String> errorLines(ClusterStatus status) {
+  static List<String> errorLines(BackupStatus status) {
     return Stream.concat(
             status.lastBackup().error().map(error -> describe("backup", error)).stream(),
             status.lastAudit().error().map(error -> describe("audit", error)).stream())
@@ -71,18 +72,19 @@ final class StatusTexts {
         .formatted(function, error.time().truncatedTo(ChronoUnit.SECONDS), error.message());
   }
 
-  static List<String> noteLines(List<ClusterStatus> clusters) {
+  static List<String> noteLines(List<BackupStatus> clusters) {
     List<String> lines = new ArrayList<>();
-    for (ClusterStatus status : clusters) {
+    for (BackupStatus status : clusters) {
       for (String note : status.notes()) {
-        lines.add(Printable.escapeLine("Note for " + clusterTitle(status, clusters) + ": " + note));
+        lines.add(
+            TerminalText.escapeLine("Note for " + clusterTitle(status, clusters) + ": " + note));
       }
     }
     return lines;
   }
 
   /** Adds the stack and Region if two stacks have the same ClusterName. */
-  private static String clusterTitle(ClusterStatus status, List<ClusterStatus> all) {
+  private static String clusterTitle(BackupStatus status, List<BackupStatus> all) {
     long sameNameCount =
         all.stream().filter(other -> other.cluster().equals(status.cluster())).count();
     return sameNameCount == 1
@@ -90,17 +92,17 @@ final class StatusTexts {
         : "%s (%s, %s)".formatted(status.cluster(), status.stack(), status.region());
   }
 
-  private static String cell(Health health, Instant now) {
+  private static String cell(StatusColumn health, Instant now) {
     // Translate each state separately, because the alarms column can list several.
     String state =
-        Stream.of(health.state().split(", "))
-            .map(DisplayNames::forJsonValue)
+        Stream.of(health.label().split(", "))
+            .map(DisplayNames::fromJsonValue)
             .collect(Collectors.joining(", "));
     if (health.time().isEmpty()) {
       return state;
     }
     String ageText = formatDuration(Duration.between(health.time().get(), now)) + " ago";
-    return health.state().equals(Health.OK) ? ageText : state + ", " + ageText;
+    return health.label().equals(StatusColumn.OK) ? ageText : state + ", " + ageText;
   }
 
   private static String formatDuration(Duration time) {
@@ -111,12 +113,12 @@ final class StatusTexts {
     return time.toDays() < 2 ? time.toHours() + " h" : time.toDays() + " days";
   }
 
-  static String json(List<ClusterStatus> clusters, boolean healthy) {
+  static String json(List<BackupStatus> clusters, boolean healthy) {
     List<JsonObject> all = clusters.stream().map(StatusTexts::json).toList();
-    return RecordJson.format(Json.of("healthy", healthy, "clusters", all)).strip();
+    return JsonMapper.format(Json.of("healthy", healthy, "clusters", all)).strip();
   }
 
-  static JsonObject json(ClusterStatus status) {
+  static JsonObject json(BackupStatus status) {
     return Json.of(
         "cluster", status.cluster(),
         "stack", status.stack(),
@@ -129,14 +131,14 @@ final class StatusTexts {
         "copy", json(status.replication()),
         "restoreTest", json(status.restoreTest()),
         "alarms", json(status.alarms()),
-        "problems", status.problems().stream().map(RecordJson::toObject).toList(),
+        "problems", status.problems().stream().map(JsonMapper::toObject).toList(),
         "notes", status.notes());
   }
 
-  private static JsonObject json(Health health) {
+  private static JsonObject json(StatusColumn health) {
     return Json.of(
-        "state", health.state(),
+        "state", health.label(),
         "time", health.time().map(Instant::toString),
-        "error", health.error().map(RecordJson::toObject));
+        "error", health.error().map(JsonMapper::toObject));
   }
 }

@@ -8,7 +8,7 @@ public final class DisplayNames {
   private DisplayNames() {}
 
   /** Returns the value's display name, or the value itself if it has none. */
-  public static String forJsonValue(String value) {
+  public static String fromJsonValue(String value) {
     return switch (value) {
       // The states that the commands 'status' and 'list' show
       case "no mail" -> "alerts undeliverable";

@@ -2,7 +2,7 @@ package vaultsnapshot.cli.terminal;
 
 import java.io.IOException;
 import java.util.Set;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 
 /**
  * Hides the unseal keys and other keys that a user types, and keeps surplus input from reaching
@@ -39,7 +39,7 @@ public final class HiddenInput {
     return runShell("stty -g >/dev/null");
   }
 
-  public static <T> T runWithEchoOff(Task<T> task) throws IOException, InterruptedException {
+  public static <T> T runWithEchoOff(IoSupplier<T> task) throws IOException, InterruptedException {
     boolean interrupted = false;
     try {
       runShell("stty -echo && " + DISCARD_INPUT_COMMAND);
@@ -54,11 +54,12 @@ public final class HiddenInput {
     }
   }
 
-  private static <T> T runWithResumeHandler(Task<T> task) throws IOException, InterruptedException {
+  private static <T> T runWithResumeHandler(IoSupplier<T> task)
+      throws IOException, InterruptedException {
     Process resumeHandler = shellBuilder(HIDE_ON_RESUME_SCRIPT).start();
     try {
       resumeHandler.getInputStream().readNBytes(1); // Waits until the script is ready.
-      return task.run();
+      return task.get();
     } finally {
       resumeHandler.getOutputStream().close(); // Ends the script.
       resumeHandler.waitFor();
@@ -69,7 +70,7 @@ public final class HiddenInput {
    * Discards what the user typed or pasted too early, so that a surplus unseal key doesn't answer
    * the next question. Input from a file or another program stays as it is.
    */
-  public static void discardUnread() throws IOException, InterruptedException {
+  public static void discardTypeAhead() throws IOException, InterruptedException {
     runShell(DISCARD_INPUT_COMMAND);
   }
 

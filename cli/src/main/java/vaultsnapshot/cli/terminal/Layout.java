@@ -16,44 +16,48 @@ import java.util.regex.Pattern;
  * files and terminals with {@code NO_COLOR} get plain text.
  *
  * @param width the number of columns to wrap at, or 0 for plain text
- * @param window the terminal's size, which determines how much fits on a screen even for plain text
+ * @param terminal the terminal's size, which determines how much fits on a screen even for plain
+ *     text
  */
-public record Layout(int width, Window window) {
+public record Layout(int width, TerminalSize terminal) {
   public static final Layout PLAIN = new Layout(0);
 
-  public record Window(int rows, int columns) {
+  public record TerminalSize(int rows, int columns) {
     /** For a terminal that reports no size. It is so wide that lines aren't wrapped. */
-    static final Window UNKNOWN = new Window(40, 10_000);
+    static final TerminalSize UNKNOWN = new TerminalSize(40, 10_000);
 
     /** Shortens a status line, because only the cursor's row can be erased. */
-    public String cutToRow(String line) {
+    public String truncate(String line) {
       String text = line;
-      while (rowsOf(text + " ") > 1) {
+      while (countRows(text + " ") > 1) {
         text = text.substring(0, text.offsetByCodePoints(text.length(), -1));
       }
       return text;
     }
 
     /** Reads the output of {@code stty size}. */
-    static Window parse(String size) {
+    static TerminalSize parse(String size) {
       Matcher numbers = Pattern.compile("(\\d{1,5}) (\\d{1,5})").matcher(size.strip());
       if (!numbers.matches()) {
         return UNKNOWN;
       }
       int rows = Integer.parseInt(numbers.group(1));
       int columns = Integer.parseInt(numbers.group(2));
-      return new Window(rows == 0 ? UNKNOWN.rows : rows, columns < 10 ? UNKNOWN.columns : columns);
+      return new TerminalSize(
+          rows == 0 ? UNKNOWN.rows : rows, columns < 10 ? UNKNOWN.columns : columns);
     }
 
     /** Counts East Asian characters and emoji, which begin at U+1100, as two columns. */
-    public int rowsOf(String line) {
+    public int countRows(String line) {
       int width = line.codePoints().map(codePoint -> codePoint < 0x1100 ? 1 : 2).sum();
       return Math.max(1, Math.ceilDiv(width, columns));
     }
   }
 
   public Layout(int width) {
-    this(width, width == 0 ? Window.UNKNOWN : new Window(Window.UNKNOWN.rows(), width));
+    this(
+        width,
+        width == 0 ? TerminalSize.UNKNOWN : new TerminalSize(TerminalSize.UNKNOWN.rows(), width));
   }
 
   /** Matches the word that starts a warning, whether in a sentence or in a table row. */
@@ -87,22 +91,22 @@ public record Layout(int width, Window window) {
   /**
    * The layouts of standard output and of standard error.
    *
-   * @param shareDestination whether both streams go to the same terminal, pipe or file
+   * @param areMerged whether both streams go to the same terminal, pipe or file
    */
-  public record Streams(Layout out, Layout err, boolean shareDestination) {
-    public static final Streams PLAIN = new Streams(Layout.PLAIN, Layout.PLAIN, false);
+  public record StreamLayouts(Layout out, Layout err, boolean areMerged) {
+    public static final StreamLayouts PLAIN = new StreamLayouts(Layout.PLAIN, Layout.PLAIN, false);
 
-    public static Streams ofNonTerminal() {
+    public static StreamLayouts ofNonTerminal() {
       try {
         boolean isSameFile = Files.isSameFile(Path.of("/dev/fd/1"), Path.of("/dev/fd/2"));
-        return new Streams(Layout.PLAIN, Layout.PLAIN, isSameFile);
+        return new StreamLayouts(Layout.PLAIN, Layout.PLAIN, isSameFile);
       } catch (IOException ignored) {
         return PLAIN;
       }
     }
 
     /** Detects the layouts of a process whose standard input and standard output are a terminal. */
-    public static Streams ofTerminal(Map<String, String> variables) {
+    public static StreamLayouts ofTerminal(Map<String, String> variables) {
       boolean isPlain =
           !variables.getOrDefault("NO_COLOR", "").isEmpty() || "dumb".equals(variables.get("TERM"));
       // The output is the size, and the exit code says whether standard error is a terminal.
@@ -114,10 +118,12 @@ public record Layout(int width, Window window) {
       terminalProbe.environment().keySet().retainAll(Set.of("PATH"));
       try {
         Process shell = terminalProbe.start();
-        Window window = Window.parse(new String(shell.getInputStream().readAllBytes(), UTF_8));
+        TerminalSize window =
+            TerminalSize.parse(new String(shell.getInputStream().readAllBytes(), UTF_8));
         Layout layout = new Layout(isPlain ? 0 : window.columns(), window);
         boolean errorsOnTerminal = shell.onExit().join().exitValue() == 0;
-        return new Streams(layout, errorsOnTerminal ? layout : Layout.PLAIN, errorsOnTerminal);
+        return new StreamLayouts(
+            layout, errorsOnTerminal ? layout : Layout.PLAIN, errorsOnTerminal);
       } catch (IOException noShell) {
         return PLAIN;
       }
@@ -146,7 +152,7 @@ public record Layout(int width, Window window) {
 
   /** Returns the rows that a text takes, including those of commands that the terminal wraps. */
   int height(String text) {
-    return wrap(text).lines().mapToInt(window::rowsOf).sum();
+    return wrap(text).lines().mapToInt(terminal::countRows).sum();
   }
 
   public String wrap(String text) {

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.terminal.Layout.Colour;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 
 /** One line of output, already wrapped. */
 public record Line(String text, Colour colour) {
@@ -14,7 +14,7 @@ public record Line(String text, Colour colour) {
   /** A line that starts with a space is taken to be a command, and isn't wrapped. */
   public static List<Line> wrap(String indent, String text, Colour colour, Layout layout) {
     return text.lines()
-        .map(Printable::escapeLine)
+        .map(TerminalText::escapeLine)
         .flatMap(line ->
             line.startsWith(" ") ? Stream.of(indent + line) : layout.wrap(indent + line).lines())
         .map(line -> new Line(line, colour))
@@ -23,15 +23,16 @@ public record Line(String text, Colour colour) {
 
   /** Counts screen rows. A long command or path takes several, because the terminal wraps it. */
   public static int height(List<Line> lines, Layout layout) {
-    return lines.stream().mapToInt(line -> layout.window().rowsOf(line.text)).sum();
+    return lines.stream().mapToInt(line -> layout.terminal().countRows(line.text)).sum();
   }
 
   /** Returns the leading lines that fit on the screen with the question, but at least one. */
   public static List<Line> firstPage(List<Line> lines, String question, Layout layout) {
-    int rowsLeft = layout.window().rows() - height(wrap("", question, Colour.NONE, layout), layout);
+    int rowsLeft =
+        layout.terminal().rows() - height(wrap("", question, Colour.NONE, layout), layout);
     int count = 0;
     for (Line line : lines) {
-      rowsLeft -= layout.window().rowsOf(line.text);
+      rowsLeft -= layout.terminal().countRows(line.text);
       if (rowsLeft < 0) {
         break;
       }

@@ -27,7 +27,8 @@ final class LineWrapper {
   private static final String COMMAND_REGEX =
       "(?:(?:(?:\\S*/)?vault-snapshot|vault|bao|aws|sam|ssh|export) |source <|VAULT_ADDR=|AWS_MAX_ATTEMPTS=|BAO_[A-Z]+=).*";
 
-  private static final Pattern WORD = Pattern.compile(COMMAND_REGEX + "|\\(?'[^']*+'\\S*+|\\S++");
+  private static final Pattern UNBREAKABLE =
+      Pattern.compile(COMMAND_REGEX + "|\\(?'[^']*+'\\S*+|\\S++");
 
   private LineWrapper() {}
 
@@ -44,22 +45,22 @@ final class LineWrapper {
   }
 
   private static String wrapLine(String line, int width) {
-    int lead = prefixLengthOf(line);
-    String indent = " ".repeat(width - lead >= MIN_TEXT_WIDTH ? lead : 4);
-    StringBuilder text = new StringBuilder(line.substring(0, lead));
-    int column = lead;
-    int previousWordEnd = lead;
-    Matcher wordMatcher = WORD.matcher(line).region(lead, line.length());
-    while (wordMatcher.find()) {
-      int length = wordMatcher.end() - previousWordEnd;
-      if (previousWordEnd > lead && column + length > width) {
-        text.append('\n').append(indent).append(wordMatcher.group());
-        column = indent.length() + wordMatcher.group().length();
+    int prefixLength = prefixLengthOf(line);
+    String indent = " ".repeat(width - prefixLength >= MIN_TEXT_WIDTH ? prefixLength : 4);
+    StringBuilder text = new StringBuilder(line.substring(0, prefixLength));
+    int column = prefixLength;
+    int previousWordEnd = prefixLength;
+    Matcher word = UNBREAKABLE.matcher(line).region(prefixLength, line.length());
+    while (word.find()) {
+      int length = word.end() - previousWordEnd;
+      if (previousWordEnd > prefixLength && column + length > width) {
+        text.append('\n').append(indent).append(word.group());
+        column = indent.length() + word.group().length();
       } else {
-        text.append(line, previousWordEnd, wordMatcher.end());
+        text.append(line, previousWordEnd, word.end());
         column += length;
       }
-      previousWordEnd = wordMatcher.end();
+      previousWordEnd = word.end();
     }
     // Keep trailing whitespace, because a prompt ends with a space.
     return text.append(line, previousWordEnd, line.length()).toString();
@@ -68,10 +69,10 @@ final class LineWrapper {
   /** Double spaces inside a command or in quotes don't count as column separators. */
   private static int prefixLengthOf(String line) {
     int limit = line.length();
-    Matcher wordMatcher = WORD.matcher(line);
-    while (wordMatcher.find()) {
-      if (wordMatcher.group().contains("  ")) {
-        limit = wordMatcher.start();
+    Matcher word = UNBREAKABLE.matcher(line);
+    while (word.find()) {
+      if (word.group().contains("  ")) {
+        limit = word.start();
         break;
       }
     }

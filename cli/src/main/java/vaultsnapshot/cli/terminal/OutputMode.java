@@ -3,45 +3,45 @@ package vaultsnapshot.cli.terminal;
 /** Decides where each kind of text goes, because people miss warnings in long output. */
 public enum OutputMode {
   /** For scripts and logs, which need every fact and command. */
-  COMPLETE,
+  FULL,
   /** For a person at a prompt that offers {@code [d]etails}. */
   COMPACT,
   /** For a person who isn't offered {@code [d]etails}. */
-  COMPACT_WITHOUT_DETAILS;
+  COMPACT_NO_MENU;
 
   public enum Place {
-    SCREEN,
+    INLINE,
     STATUS_LINE,
     HEADER,
     DETAILS,
     /** Not printed, because {@code revert.txt} has the text. */
-    REVERT_FILE
+    OMITTED
   }
 
   public Place placeOf(TextKind kind) {
-    if (this == COMPLETE) {
-      return Place.SCREEN;
+    if (this == FULL) {
+      return Place.INLINE;
     }
     return switch (kind) {
       case PROGRESS -> Place.STATUS_LINE;
-      case SNAPSHOT_IN_USE -> Place.HEADER;
-      case ESSENTIAL -> Place.SCREEN;
-      case EXPLANATION -> this == COMPACT ? Place.DETAILS : Place.SCREEN;
-      case REVERT_ADVICE -> Place.REVERT_FILE;
+      case CHOSEN_SNAPSHOT -> Place.HEADER;
+      case ESSENTIAL -> Place.INLINE;
+      case EXPLANATION -> this == COMPACT ? Place.DETAILS : Place.INLINE;
+      case REVERT_ADVICE -> Place.OMITTED;
     };
   }
 
   /** Returns whether such a text is printed where it occurs, and stays there. */
-  public boolean printsOnScreen(TextKind kind) {
-    return placeOf(kind) == Place.SCREEN;
+  public boolean shows(TextKind kind) {
+    return placeOf(kind) == Place.INLINE;
   }
 
   /** Returns whether related facts share a line, to save rows on the screen. */
-  public boolean joinsRelatedLines() {
-    return this != COMPLETE;
+  public boolean isCompact() {
+    return this != FULL;
   }
 
   public OutputMode withoutDetails() {
-    return this == COMPACT ? COMPACT_WITHOUT_DETAILS : this;
+    return this == COMPACT ? COMPACT_NO_MENU : this;
   }
 }

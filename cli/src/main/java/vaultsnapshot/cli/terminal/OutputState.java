@@ -10,16 +10,16 @@ import java.util.Set;
  * already knows and needn't read again, and the lines held back for a plan's header or details.
  */
 public final class OutputState {
-  private OutputMode outputMode = OutputMode.COMPLETE;
+  private OutputMode outputMode = OutputMode.FULL;
 
   // What the user already knows
   private List<String> typedArguments = List.of();
-  private final Set<String> checkedKeyIds = new HashSet<>();
+  private final Set<String> trustedKeyIds = new HashSet<>();
   private final Set<String> printedWarnings = new HashSet<>();
 
   // The lines that are held back
-  private final List<String> snapshotLines = new ArrayList<>();
-  private final List<String> details = new ArrayList<>();
+  private final List<String> headerLines = new ArrayList<>();
+  private final List<String> heldDetails = new ArrayList<>();
 
   /** Switches to compact output, which doesn't repeat the values in the command line. */
   public synchronized void makeCompact(List<String> commandLine) {
@@ -32,26 +32,26 @@ public final class OutputState {
   }
 
   /** Returns whether the output is compact, and the user typed the value as an argument. */
-  public synchronized boolean wasTyped(String value) {
+  public synchronized boolean isInCommandLine(String value) {
     return typedArguments.stream()
         .anyMatch(word -> word.equals(value) || word.endsWith("=" + value));
   }
 
   /** Records that the running cluster, or its earlier snapshots, have this seal key. */
-  public synchronized void markKeyChecked(String keyId) {
-    checkedKeyIds.add(keyId);
+  public synchronized void trustSealKey(String keyId) {
+    trustedKeyIds.add(keyId);
   }
 
   /** A text that names an unchecked key is always shown, because it can reveal a forgery. */
   public synchronized TextKind textKindForSealKey(String name) {
     // AwsKms announces a key with these words.
-    return checkedKeyIds.stream().anyMatch(id -> name.equals("KMS key " + id))
+    return trustedKeyIds.stream().anyMatch(id -> name.equals("KMS key " + id))
         ? TextKind.EXPLANATION
         : TextKind.ESSENTIAL;
   }
 
   /** Records a warning, so that it is printed only once. Returns false if it is a repetition. */
-  public synchronized boolean recordWarningIfNew(String line) {
+  public synchronized boolean markPrintedIfNew(String line) {
     return printedWarnings.add(line);
   }
 
@@ -59,23 +59,23 @@ public final class OutputState {
     return Set.copyOf(printedWarnings);
   }
 
-  public synchronized void addSnapshotLine(String line) {
-    snapshotLines.add(line);
+  public synchronized void addHeaderLine(String line) {
+    headerLines.add(line);
   }
 
   /** Removes and returns the lines about snapshots that no header has named yet. */
-  public synchronized List<String> drainSnapshotLines() {
-    List<String> drainedLines = List.copyOf(snapshotLines);
-    snapshotLines.clear();
+  public synchronized List<String> drainHeaderLines() {
+    List<String> drainedLines = List.copyOf(headerLines);
+    headerLines.clear();
     return drainedLines;
   }
 
   /** Holds a line back until the user asks for {@code [d]etails} at the prompt. */
   public synchronized void addDetail(String line) {
-    details.add(line);
+    heldDetails.add(line);
   }
 
-  public synchronized List<String> details() {
-    return List.copyOf(details);
+  public synchronized List<String> heldDetails() {
+    return List.copyOf(heldDetails);
   }
 }

@@ -44,9 +44,9 @@ public final class RedirectedOutput extends FilterOutputStream {
   }
 
   /** Repeats the question that was just printed, and the text before it, on the terminal. */
-  public static void repeatQuestionIfRedirected(OutputStream stream) throws InterruptedException {
+  public static void repeatPromptIfRedirected(OutputStream stream) throws InterruptedException {
     if (stream instanceof SafeOutput safeOutput) {
-      repeatQuestionIfRedirected(safeOutput.target());
+      repeatPromptIfRedirected(safeOutput.unfiltered());
     } else if (stream instanceof RedirectedOutput redirectedOutput) {
       redirectedOutput.repeatOnTerminal();
     }

@@ -5,7 +5,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 
 /**
  * A stream that redacts secrets typed as arguments. It also escapes control characters, because
@@ -13,13 +13,13 @@ import vaultsnapshot.core.text.Printable;
  * both, so use {@link #writeBytes} to write control characters on purpose.
  */
 public final class SafeOutput extends PrintStream {
-  private final SecretsInArguments secrets;
+  private final ArgumentRedactor secrets;
 
   public SafeOutput(OutputStream out) {
-    this(out, SecretsInArguments.NONE);
+    this(out, ArgumentRedactor.NONE);
   }
 
-  public SafeOutput(OutputStream out, SecretsInArguments secrets) {
+  public SafeOutput(OutputStream out, ArgumentRedactor secrets) {
     super(out, true, StandardCharsets.UTF_8);
     this.secrets = secrets;
   }
@@ -32,12 +32,12 @@ public final class SafeOutput extends PrintStream {
     return terminalProbe.start().waitFor() == 0;
   }
 
-  OutputStream target() {
+  OutputStream unfiltered() {
     return out;
   }
 
   @Override
   public void print(@Nullable String text) {
-    super.print(Printable.escapeKeepingLineBreaks(secrets.hideIn(String.valueOf(text))));
+    super.print(TerminalText.escapeKeepingLineBreaks(secrets.hideIn(String.valueOf(text))));
   }
 }

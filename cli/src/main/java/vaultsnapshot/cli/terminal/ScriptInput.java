@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackInputStream;
 import java.nio.charset.StandardCharsets;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 
 /**
  * Standard input that can hold back a piped yes/no answer, so that the unseal keys after it are
@@ -29,10 +29,10 @@ public final class ScriptInput extends InputStream {
   }
 
   /** Runs a task that may read keys. A yes or no before the keys is held back until it ends. */
-  public <T> T readKeysBeforeAnswers(Task<T> task) throws IOException, InterruptedException {
+  public <T> T runDeferringAnswer(IoSupplier<T> task) throws IOException, InterruptedException {
     expectsKeys = true;
     try {
-      return task.run();
+      return task.get();
     } finally {
       expectsKeys = false;
       in.unread(heldAnswer);

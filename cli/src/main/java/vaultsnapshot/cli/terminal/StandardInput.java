@@ -14,7 +14,7 @@ public final class StandardInput {
   private StandardInput() {}
 
   /** Returns a line without its line feed, cut off after {@link #MAX_LINE_BYTES}. */
-  public static byte[] readLine(InputStream input, String expectedInput)
+  public static byte[] readLine(InputStream input, String description)
       throws IOException, InterruptedException {
     // Read on another thread so that Ctrl-C can end the wait. An interrupt doesn't end a blocked
     // read of standard input.
@@ -23,7 +23,7 @@ public final class StandardInput {
     try {
       return line.get();
     } catch (ExecutionException failure) {
-      throw new InputEndedException(expectedInput, failure);
+      throw new InputEndedException(description, failure);
     }
   }
 

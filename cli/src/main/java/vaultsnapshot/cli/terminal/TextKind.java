@@ -5,7 +5,7 @@ public enum TextKind {
   /** The step that is running. */
   PROGRESS,
   /** The snapshot that is being read. */
-  SNAPSHOT_IN_USE,
+  CHOSEN_SNAPSHOT,
   /** A change, loss, downtime, warning or failure. A text without a kind counts as this. */
   ESSENTIAL,
   /** Background or an alternative, which the user doesn't need in order to judge the plan. */

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 
 /** Formats rows of text as a table with aligned columns. */
 public final class TextTable {
@@ -22,7 +22,7 @@ public final class TextTable {
   }
 
   public TextTable addRow(String... cells) {
-    rows.add(Stream.of(cells).map(Printable::escapeLine).toList());
+    rows.add(Stream.of(cells).map(TerminalText::escapeLine).toList());
     for (int i = 0; i < cells.length; i++) {
       columnWidths.merge(i, rows.getLast().get(i).length(), Math::max);
     }

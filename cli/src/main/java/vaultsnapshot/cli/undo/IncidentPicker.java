@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import vaultsnapshot.cli.approval.CliClusterConnection;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.plan.text.IntervalSummary;
-import vaultsnapshot.cli.selection.ForeignSnapshotHints;
+import vaultsnapshot.cli.selection.ExternalHistoryHints;
 import vaultsnapshot.cli.selection.SnapshotHistory;
 import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.cli.undo.RecentChanges.Interval;
@@ -28,11 +28,11 @@ final class IncidentPicker {
   private final DiffScope scope;
   private final RecentChanges recentChanges;
 
-  IncidentPicker(CliClusterConnection access, SnapshotHistory history, DiffScope scope)
+  IncidentPicker(CliClusterConnection connection, SnapshotHistory history, DiffScope scope)
       throws IOException, InterruptedException {
-    this.context = access.context();
+    this.context = connection.context();
     this.scope = scope;
-    this.recentChanges = new RecentChanges(access, history, scope);
+    this.recentChanges = new RecentChanges(connection, history, scope);
     recentChanges.readPage();
   }
 
@@ -101,7 +101,7 @@ final class IncidentPicker {
           row.summary().text(context.layouts().out(), CHANGES_COLUMN_INDENT));
     }
     if (!rows.isEmpty()) {
-      context.printData(table.text());
+      context.printRaw(table.text());
     }
     List<Interval> allIntervals = recentChanges.intervalsNewestFirst();
     if (allIntervals.size() > rows.size()) {
@@ -113,19 +113,19 @@ final class IncidentPicker {
                       allIntervals.size() - rows.size(), !rows.isEmpty())));
     }
     if (rows.isEmpty() && !scope.paths().isEmpty()) {
-      context.inform("If you expected changes, check --path.");
+      context.printStderr("If you expected changes, check --path.");
       recentChanges
           .pathCorrections()
-          .forEach(correction -> context.inform(correction.advice(context.namespace())));
+          .forEach(correction -> context.printStderr(correction.advice(context.namespace())));
     }
     if (rows.isEmpty()) {
-      ForeignSnapshotHints.printHintIfAny(context);
+      ExternalHistoryHints.printHintIfAny(context);
     }
-    if (recentChanges.countUnreadableAtEnd() > 0) {
+    if (recentChanges.countUnreadableOldest() > 0) {
       context.warn(
           "Earlier changes are unknown, because of %s."
               .formatted(
-                  Amounts.count(recentChanges.countUnreadableAtEnd(), "unreadable snapshot")));
+                  Amounts.pluralize(recentChanges.countUnreadableOldest(), "unreadable snapshot")));
     }
   }
 }

@@ -9,9 +9,9 @@ import vaultsnapshot.cli.approval.CliClusterConnection;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotHistory;
-import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.selection.UnpackedSnapshot;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.trust.KeyChoice;
 import vaultsnapshot.recovery.undo.DeletedMountOrKey;
 
@@ -20,27 +20,27 @@ import vaultsnapshot.recovery.undo.DeletedMountOrKey;
  * transit key. Searches nothing if FROM isn't part of a history.
  */
 final class IntermediateSnapshots {
-  private final CliClusterConnection access;
+  private final CliClusterConnection connection;
 
   /** A fresh snapshot of the running cluster, whose keyring decrypts the searched snapshots. */
-  private final OpenSnapshot keyringSnapshot;
+  private final UnsealedSnapshot freshSnapshot;
 
   private final SelectedSnapshot fromSnapshot;
 
   /** Empty if the undo ends at the running cluster. */
-  private final Optional<String> toLocation;
+  private final Optional<String> endLocation;
 
   private Optional<Map<String, String>> cachedLocations = Optional.empty();
 
   IntermediateSnapshots(
-      CliClusterConnection access,
-      OpenSnapshot keyringSnapshot,
+      CliClusterConnection connection,
+      UnsealedSnapshot freshSnapshot,
       SelectedSnapshot fromSnapshot,
-      Optional<String> toLocation) {
-    this.access = access;
-    this.keyringSnapshot = keyringSnapshot;
+      Optional<String> endLocation) {
+    this.connection = connection;
+    this.freshSnapshot = freshSnapshot;
     this.fromSnapshot = fromSnapshot;
-    this.toLocation = toLocation;
+    this.endLocation = endLocation;
   }
 
   /**
@@ -48,7 +48,7 @@ final class IntermediateSnapshots {
    * still contains it. Only the first call searches. Later calls, made after the user has narrowed
    * the plan, reuse its result.
    */
-  Map<String, String> findLastLocations(List<DeletedMountOrKey> deletedItems)
+  Map<String, String> findLastSnapshots(List<DeletedMountOrKey> deletedItems)
       throws IOException, InterruptedException {
     if (cachedLocations.isEmpty()) {
       cachedLocations = Optional.of(search(deletedItems));
@@ -63,35 +63,34 @@ final class IntermediateSnapshots {
       return Map.of();
     }
     List<SnapshotHistory.Entry> entriesBetween =
-        history.get().entriesAfter(fromSnapshot.location()).stream()
-            .takeWhile(entry -> !toLocation.equals(Optional.of(entry.location())))
+        history.get().newerEntries(fromSnapshot.location()).stream()
+            .takeWhile(entry -> !endLocation.equals(Optional.of(entry.location())))
             .toList();
     Map<String, String> locations = new TreeMap<>();
-    DeletedMountOrKey.findLastSnapshotIndexes(
+    DeletedMountOrKey.findLastPositions(
             deletedItems,
             entriesBetween.size(),
-            (index, wantedItems) ->
-                findPresentIn(history.get(), entriesBetween.get(index), wantedItems))
+            (index, items) -> findPresentIn(history.get(), entriesBetween.get(index), items))
         .forEach((path, index) -> locations.put(path, entriesBetween.get(index).location()));
     return locations;
   }
 
   private List<DeletedMountOrKey> findPresentIn(
-      SnapshotHistory history, SnapshotHistory.Entry entry, List<DeletedMountOrKey> wantedItems)
+      SnapshotHistory history, SnapshotHistory.Entry entry, List<DeletedMountOrKey> items)
       throws IOException, InterruptedException {
-    CommandContext context = access.context();
-    context.inform(
+    CommandContext context = connection.context();
+    context.printStderr(
         "Searching %s for the last copy of each deleted mount and transit key."
             .formatted(entry.name()));
-    try (TemporarySnapshot file = TemporarySnapshot.unpack(context, history.select(entry));
-        OpenSnapshot snapshot =
-            access
+    try (UnpackedSnapshot file = UnpackedSnapshot.unpack(context, history.snapshotOf(entry));
+        UnsealedSnapshot snapshot =
+            connection
                 .gate()
-                .open(file.postponeNeighborChecks(), new KeyChoice.ClusterKeyring(keyringSnapshot))
+                .open(file.skipNeighborChecks(), new KeyChoice.ClusterKeyring(freshSnapshot))
                 .decrypted()) {
-      return DeletedMountOrKey.presentIn(snapshot, wantedItems);
+      return DeletedMountOrKey.presentIn(snapshot, items);
     } catch (ExplainedException unreadable) {
-      context.inform(
+      context.printStderr(
           "Can't read %s, so the search continues with older snapshots only: %s"
               .formatted(entry.name(), unreadable.getMessage()));
       return List.of();

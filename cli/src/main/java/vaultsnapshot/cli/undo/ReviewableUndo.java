@@ -16,14 +16,14 @@ import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.suggest.Exclusions;
 import vaultsnapshot.cli.plan.suggest.SuggestedUndo;
-import vaultsnapshot.cli.plan.suggest.Suggestions;
+import vaultsnapshot.cli.plan.suggest.Suggester;
 import vaultsnapshot.cli.plan.suggest.UndoArguments;
-import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.cli.selection.UnpackedSnapshot;
 import vaultsnapshot.cli.terminal.TextKind;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
 import vaultsnapshot.recovery.plan.DroppedPaths;
-import vaultsnapshot.recovery.plan.EarlierKvVersion;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.KeptKvVersion;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.trust.PlanWarnings;
@@ -36,16 +36,16 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
   /**
    * The cluster and the snapshots that the plan was made for.
    *
-   * @param fromArgument the FROM argument to use in suggested commands
-   * @param toArgument the TO argument to use in suggested commands; empty for the running cluster
+   * @param startText the FROM argument to use in suggested commands
+   * @param endText the TO argument to use in suggested commands; empty for the running cluster
    */
   record Inputs(
-      CliClusterConnection access,
+      CliClusterConnection connection,
       PlanReport.Cluster target,
       Optional<String> clusterName,
-      TemporarySnapshot fromSnapshotFile,
-      String fromArgument,
-      Optional<String> toArgument,
+      UnpackedSnapshot fromSnapshotFile,
+      String startText,
+      Optional<String> endText,
       List<PlanReport.Snapshot> snapshots,
       PlanWarnings warnings) {}
 
@@ -59,22 +59,21 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
             arguments.window(),
             inputs.warnings().addTo(plan()),
             downtime,
-            plannedRun.selection().excludedPaths().stream().sorted().toList(),
-            suggestions())
+            plannedRun.selection().exclusions().stream().sorted().toList(),
+            suggester())
         .withAddedHints(hints());
   }
 
-  private Suggestions suggestions() throws IOException {
-    CommandRenderer renderer = inputs.access().commandRenderer();
+  private Suggester suggester() throws IOException {
+    CommandRenderer renderer = inputs.connection().commandRenderer();
     boolean isFromRevertFile = arguments.revertsRun().orElse(false);
     if (isFromRevertFile) {
       // A command from revert.txt sets the cluster's variables only for itself, not in the shell.
       renderer = renderer.withExplicitCluster();
     }
-    return Suggestions.of(
+    return Suggester.of(
         renderer,
-        SuggestedUndo.of(
-            arguments, inputs.fromArgument(), inputs.toArgument(), enteredExclusions()),
+        SuggestedUndo.of(arguments, inputs.startText(), inputs.endText(), promptExclusions()),
         plannedRun.differingPaths(),
         /* canSuggestInteractiveUndo= */ false);
   }
@@ -82,7 +81,7 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
   private List<Hint> hints() {
     List<Hint> hints = new ArrayList<>();
     VaultCommands vaultCommands = new VaultCommands(inputs.target().address());
-    for (EarlierKvVersion version : plannedRun.incidentStartVersions()) {
+    for (KeptKvVersion version : plannedRun.kvVersionsAtStart()) {
       vaultCommands
           .rollbackLine(version.namespace(), version.secretPath(), version.number())
           .ifPresent(command ->
@@ -93,7 +92,7 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
                           .formatted(version.number(), command))));
     }
     plannedRun
-        .conflictingPolicies()
+        .policiesEditedLater()
         .forEach((path, texts) ->
             hints.add(
                 new Hint(
@@ -105,25 +104,25 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
   }
 
   /** Returns the paths dropped at the prompt, as {@code --exclude} if that can select them. */
-  private Exclusions enteredExclusions() throws IOException {
+  private Exclusions promptExclusions() throws IOException {
     Set<FullPath> paths = plannedRun.selection().droppedPaths().all();
-    return plannedRun.canExclude(paths)
+    return plannedRun.fitsExcludeOption(paths)
         ? Exclusions.of(paths, /* promptOnlyPaths= */ Set.of())
         : Exclusions.of(Set.of(), /* promptOnlyPaths= */ paths);
   }
 
   @Override
   public JsonObject argumentsJson() {
-    return RecordJson.toObject(arguments);
+    return JsonMapper.toObject(arguments);
   }
 
   @Override
-  public Confirmations approval(PauseOptions options) {
+  public Confirmations confirmations(PauseOptions options) {
     return new Confirmations(/* needsYes= */ false, Optional.of(plannedRun.targetCluster()));
   }
 
   @Override
-  public Optional<TemporarySnapshot> sourceSnapshotFile() {
+  public Optional<UnpackedSnapshot> sourceSnapshotFile() {
     return Optional.of(inputs.fromSnapshotFile());
   }
 
@@ -133,17 +132,17 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
   }
 
   @Override
-  public ReviewableRun excluding(FullPath path) throws IOException, InterruptedException {
-    UndoArguments narrowedArguments = arguments.excluding(path);
+  public ReviewableRun replanExcluding(FullPath path) throws IOException, InterruptedException {
+    UndoArguments narrowed = arguments.excluding(path);
     return new ReviewableUndo(
         inputs,
-        narrowedArguments,
-        plannedRun.replanWithSelection(narrowedArguments.toSelection(inputs.target().namespace())));
+        narrowed,
+        plannedRun.replanWithSelection(narrowed.toSelection(inputs.target().namespace())));
   }
 
   @Override
   public RunResult finalResult(RunResult writeResult) throws IOException, InterruptedException {
-    CommandContext context = inputs.access().context();
+    CommandContext context = inputs.connection().context();
     context.print(
         TextKind.PROGRESS, "Comparing the cluster with the FROM snapshot to verify the result.");
     return plannedRun.finalResult(writeResult);

@@ -8,10 +8,10 @@ import java.util.Optional;
  * The details that a plan shows for a change that concerns access: who is affected, as far as that
  * is known.
  *
- * @param attachments what the changed policy is attached to; empty if the item isn't a policy
+ * @param holderCounts what the changed policy is attached to; empty if the item isn't a policy
  * @param secretIds the AppRole secret IDs that become valid again
  */
-public record AccessChange(Optional<Attachments> attachments, List<SecretId> secretIds) {
+public record AccessChange(Optional<HolderCounts> holderCounts, List<SecretId> secretIds) {
   public static final AccessChange WITHOUT_DETAILS = new AccessChange(Optional.empty(), List.of());
 
   /**
@@ -21,7 +21,7 @@ public record AccessChange(Optional<Attachments> attachments, List<SecretId> sec
    *     such as {@code role}
    * @param gap the reason why the counts are incomplete; empty if they are complete
    */
-  public record Attachments(Map<String, Integer> counts, Optional<IncompleteReason> gap) {}
+  public record HolderCounts(Map<String, Integer> counts, Optional<IncompleteReason> gap) {}
 
   public enum IncompleteReason {
     /** The policy is {@code default}, which Vault attaches to tokens automatically. */

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.snapshot.mounts.AuthMethodKind;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 /**
  * Counts the users, roles, entities and groups that have each policy by reading them through
@@ -21,26 +21,26 @@ public final class LivePolicyHolders {
   /** Each user, role, entity and group costs one request while the user waits for the plan. */
   private static final int MAX_HOLDERS = 1_000;
 
-  private final DataApi api;
+  private final LogicalApi api;
   private final PolicyHolders holders = new PolicyHolders();
 
   /** Maps the API path of each item that can attach policies to its path relative to its mount. */
-  private final Map<String, String> holderNamesByPath = new TreeMap<>();
+  private final Map<String, String> relativePaths = new TreeMap<>();
 
-  private LivePolicyHolders(DataApi api) {
+  private LivePolicyHolders(LogicalApi api) {
     this.api = api;
   }
 
   /** Counts in the namespace of {@code api}. A denied read only marks the counts incomplete. */
-  public static PolicyHolders read(DataApi api) throws IOException, InterruptedException {
+  public static PolicyHolders read(LogicalApi api) throws IOException, InterruptedException {
     LivePolicyHolders counter = new LivePolicyHolders(api);
-    counter.collectAllHolders();
-    if (counter.holderNamesByPath.size() > MAX_HOLDERS) {
+    counter.listAllPaths();
+    if (counter.relativePaths.size() > MAX_HOLDERS) {
       counter.holders.markIncomplete(AccessChange.IncompleteReason.NEEDS_SNAPSHOT);
       return counter.holders;
     }
     ParallelCalls.run(calls -> {
-      for (Map.Entry<String, String> holder : counter.holderNamesByPath.entrySet()) {
+      for (Map.Entry<String, String> holder : counter.relativePaths.entrySet()) {
         calls.add(() ->
             counter.holders.add(holder.getValue(), counter.readOrMarkIncomplete(holder.getKey())));
       }
@@ -48,7 +48,7 @@ public final class LivePolicyHolders {
     return counter.holders;
   }
 
-  private void collectAllHolders() throws IOException, InterruptedException {
+  private void listAllPaths() throws IOException, InterruptedException {
     JsonObject authMethods = readOrMarkIncomplete("sys/auth");
     for (String path : authMethods.keySet()) {
       String type = Json.text(Json.objectOrEmpty(authMethods, path), "type").orElse("");
@@ -58,18 +58,18 @@ public final class LivePolicyHolders {
         continue;
       }
       String mount = "auth/" + path;
-      collectHolders(mount, kind.get().loginItemPrefixes());
-      collectHolders(mount, kind.get().mappingPrefixes());
-      kind.get().configPaths().forEach(config -> holderNamesByPath.put(mount + config, config));
+      listPaths(mount, kind.get().roleOrUserPrefixes());
+      listPaths(mount, kind.get().policyMapPrefixes());
+      kind.get().configPaths().forEach(config -> relativePaths.put(mount + config, config));
     }
-    collectHolders("identity/", List.of("entity/id/", "group/id/"));
+    listPaths("identity/", List.of("entity/id/", "group/id/"));
   }
 
-  private void collectHolders(String mount, List<String> prefixes)
+  private void listPaths(String mount, List<String> prefixes)
       throws IOException, InterruptedException {
     for (String prefix : prefixes) {
       runOrMarkIncomplete(() -> api.list(mount + prefix), List.of())
-          .forEach(name -> holderNamesByPath.put(mount + prefix + name, prefix + name));
+          .forEach(name -> relativePaths.put(mount + prefix + name, prefix + name));
     }
   }
 
@@ -77,7 +77,7 @@ public final class LivePolicyHolders {
     try {
       return runOrMarkIncomplete(() -> api.read(path).orElse(Json.of()), Json.of());
     } catch (VaultException failure) {
-      if (api.readRaw(path).status() != 500) {
+      if (api.readResponse(path).status() != 500) {
         throw failure;
       }
       // Vault responds with 500 for a role whose storage record is damaged. That must not stop the
@@ -87,9 +87,9 @@ public final class LivePolicyHolders {
     }
   }
 
-  private <T> T runOrMarkIncomplete(Task<T> request, T fallback)
+  private <T> T runOrMarkIncomplete(IoSupplier<T> request, T fallback)
       throws IOException, InterruptedException {
-    Optional<T> response = Task.runOrEmptyOnPermanentFailure(request);
+    Optional<T> response = IoSupplier.emptyOnPermanentFailure(request);
     if (response.isEmpty()) {
       holders.markIncomplete(AccessChange.IncompleteReason.PERMISSION_DENIED);
     }

@@ -46,13 +46,13 @@ public final class PolicyHolders {
                 currentMounts.storagePrefixOf(currentMounts.systemMount(namespace))
                     + "token/roles/"));
     for (NamespacedMount mount : currentMounts.all()) {
-      if (mount.namespace().equals(namespace) && mount.entry().isAuthMethod()) {
+      if (mount.namespace().equals(namespace) && mount.tableEntry().isAuthMethod()) {
         prefixes.add(currentMounts.storagePrefixOf(mount));
       } else if (mount.namespace().equals(namespace)
-          && mount.entry().typeWithoutNsPrefix().equals("identity")) {
+          && mount.tableEntry().baseType().equals("identity")) {
         IdentityStore.read(currentMounts.snapshot(), currentMounts.storagePrefixOf(mount))
             .all()
-            .forEach(identity -> holders.add(identity.path(), identity.settings()));
+            .forEach(identity -> holders.add(identity.namePath(), identity.settings()));
       }
     }
     StorageKeyParser keyParser = new StorageKeyParser(currentMounts.snapshot());
@@ -62,10 +62,10 @@ public final class PolicyHolders {
             prefixes,
             (key, content) -> {
               ParsedStorageKey parsedKey = keyParser.parse(key);
-              if (parsedKey.type().form().isJson()
-                  || parsedKey.type().form() == RecordType.RecordFormat.UNKNOWN) {
+              if (parsedKey.type().format().isPlainJson()
+                  || parsedKey.type().format() == RecordType.RecordFormat.UNKNOWN) {
                 Json.parseObject(new String(content.read(), UTF_8))
-                    .ifPresent(fields -> holders.add(parsedKey.itemName(), fields));
+                    .ifPresent(fields -> holders.add(parsedKey.relativePath(), fields));
               }
             });
     return holders;
@@ -77,7 +77,7 @@ public final class PolicyHolders {
         .flatMap(field ->
             fields.get(field) instanceof JsonPrimitive commaSeparatedNames
                 ? Stream.of(commaSeparatedNames.getAsString().split(",", -1))
-                : Json.texts(fields, field).stream())
+                : Json.textList(fields, field).stream())
         .map(PolicyName::new)
         .distinct()
         .forEach(policy ->
@@ -101,8 +101,8 @@ public final class PolicyHolders {
     incompleteReason = Optional.of(reason);
   }
 
-  synchronized AccessChange.Attachments attachmentsOf(String policy) {
-    return new AccessChange.Attachments(
+  synchronized AccessChange.HolderCounts attachmentsOf(String policy) {
+    return new AccessChange.HolderCounts(
         countsByPolicy.getOrDefault(new PolicyName(policy), Map.of()),
         policy.equals("default")
             ? Optional.of(AccessChange.IncompleteReason.DEFAULT_POLICY)

@@ -13,10 +13,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.items.ItemRecord;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
-import vaultsnapshot.recovery.snapshot.items.RecordReader;
+import vaultsnapshot.recovery.snapshot.items.RecordParser;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 
@@ -34,24 +34,24 @@ public record SecretId(String role, String accessor, String metadata, String cre
    * @param isWanted selects secret IDs by their storage keys
    */
   public static List<SecretId> readAll(
-      OpenSnapshot snapshot, List<String> prefixes, Predicate<String> isWanted, Instant now)
+      UnsealedSnapshot snapshot, List<String> prefixes, Predicate<String> isWanted, Instant now)
       throws IOException {
     if (prefixes.isEmpty()) {
       return List.of();
     }
     StorageKeyParser keyParser = new StorageKeyParser(snapshot);
     Map<String, String> rolePathsByPrefix = new HashMap<>();
-    List<ItemPart> stored = new ArrayList<>();
+    List<ItemRecord> stored = new ArrayList<>();
     snapshot.scan(
         prefixes,
         (key, content) -> {
           ParsedStorageKey parsedKey = keyParser.parse(key);
-          if (parsedKey.type().form() == RecordType.RecordFormat.APP_ROLE) {
-            ItemPart role = RecordReader.read(parsedKey, content.read(), now).getFirst();
+          if (parsedKey.type().format() == RecordType.RecordFormat.APP_ROLE) {
+            ItemRecord role = RecordParser.parse(parsedKey, content.read(), now).getFirst();
             role.secretIdPrefix().ifPresent(prefix -> rolePathsByPrefix.put(prefix, role.path()));
-          } else if (parsedKey.type().form() == RecordType.RecordFormat.SECRET_ID
+          } else if (parsedKey.type().format() == RecordType.RecordFormat.SECRET_ID
               && isWanted.test(key)) {
-            stored.add(RecordReader.read(parsedKey, content.read(), now).getFirst());
+            stored.add(RecordParser.parse(parsedKey, content.read(), now).getFirst());
           }
         });
     return stored.stream()
@@ -78,7 +78,7 @@ public record SecretId(String role, String accessor, String metadata, String cre
   }
 
   /** For a secret ID that never expires, Vault stores Go's zero time, which is in the year 1. */
-  public static boolean hasExpired(ItemPart secretId, Instant now) {
+  public static boolean hasExpired(ItemRecord secretId, Instant now) {
     return Json.text(secretId.fields(), "expiration_time")
         .map(Instant::parse)
         .filter(expiry -> expiry.isAfter(Instant.EPOCH) && expiry.isBefore(now))

@@ -1,6 +1,6 @@
 /**
  * Finds the changes of {@code recover}, {@code undo} and {@code restore} that concern access, and
- * who is affected by them. Start reading at {@link vaultsnapshot.recovery.access.AccessRule}.
+ * who is affected by them. Start reading at {@link vaultsnapshot.recovery.access.AccessPaths}.
  */
 @NullMarked
 package vaultsnapshot.recovery.access;

@@ -20,9 +20,9 @@ public record AccessGain(Set<String> attachedNames, Set<String> widenedNames) {
   public static final AccessGain NONE = new AccessGain(Set.of(), Set.of());
 
   /** A write could attach any policy if it enables an entity or adds an alias, for example. */
-  public static final AccessGain ANY_POLICY = ofAttached(Set.of(ANY));
+  public static final AccessGain ANY_POLICY = ofAttaching(Set.of(ANY));
 
-  public static AccessGain ofAttached(Set<String> policies) {
+  public static AccessGain ofAttaching(Set<String> policies) {
     return new AccessGain(policies, Set.of());
   }
 

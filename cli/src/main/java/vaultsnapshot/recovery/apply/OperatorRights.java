@@ -11,5 +11,5 @@ public interface OperatorRights {
    */
   List<WriteStep> markDeniedSteps(List<WriteStep> steps) throws IOException, InterruptedException;
 
-  PolicySources readPolicySources() throws IOException, InterruptedException;
+  TokenPolicies readPolicySources() throws IOException, InterruptedException;
 }

@@ -19,9 +19,9 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 /**
  * Tracks the result for each item path. It is thread-safe, because a step can write in parallel.
  *
- * <p>Each write begins with {@link #markSending}. Then {@link #markVerified} and {@link
+ * <p>Each write begins with {@link #markSending}. Then {@link #markSettled} and {@link
  * #markRefused} may each follow once, independently. A path counts as failed until {@link
- * #markStepSucceeded} was called for all of its steps, so {@link #markFailed} only adds a reason.
+ * #markSucceeded} was called for all of its steps, so {@link #markFailed} only adds a reason.
  */
 final class PathOutcomes {
   private final IntConsumer progress;
@@ -29,22 +29,22 @@ final class PathOutcomes {
   /** For each unfinished path, the number of its steps that still have to succeed. */
   private final Map<FullPath, Integer> remainingStepCounts = new HashMap<>();
 
-  private final List<FullPath> writtenPaths = new ArrayList<>();
+  private final List<FullPath> completedPaths = new ArrayList<>();
   private final Map<FullPath, Note> failures = new HashMap<>();
   private final Map<FullPath, ItemProblem> explanations = new HashMap<>();
   private final Map<FullPath, Advice> adviceByPath = new HashMap<>();
 
   /** The paths at which a write is known to have had an effect. */
-  private final Set<FullPath> touchedPaths = new HashSet<>();
+  private final Set<FullPath> changedPaths = new HashSet<>();
 
   /** For each path, the number of sent requests whose effect hasn't been confirmed by a read. */
-  private final Map<FullPath, Integer> unverifiedWriteCounts = new HashMap<>();
+  private final Map<FullPath, Integer> unsettledCounts = new HashMap<>();
 
   private final List<Skip> skips = new ArrayList<>();
   private boolean hasSentWrite;
 
   /** For each path, the number of sent writes that Vault hasn't refused. */
-  private final Map<FullPath, Integer> possiblyAppliedWriteCounts = new HashMap<>();
+  private final Map<FullPath, Integer> possibleWriteCounts = new HashMap<>();
 
   /** How to repair an item, which the result shows if its path stays unfinished. */
   record Advice(Note note, boolean appliesIfUntouched) {}
@@ -61,31 +61,31 @@ final class PathOutcomes {
 
   synchronized void markSending(List<FullPath> paths) {
     hasSentWrite = true;
-    paths.forEach(path -> unverifiedWriteCounts.merge(path, 1, Integer::sum));
-    paths.forEach(path -> possiblyAppliedWriteCounts.merge(path, 1, Integer::sum));
+    paths.forEach(path -> unsettledCounts.merge(path, 1, Integer::sum));
+    paths.forEach(path -> possibleWriteCounts.merge(path, 1, Integer::sum));
   }
 
   synchronized void markRefused(List<FullPath> paths) {
-    paths.forEach(path -> countDown(possiblyAppliedWriteCounts, path));
+    paths.forEach(path -> countDown(possibleWriteCounts, path));
   }
 
   synchronized Set<FullPath> possiblyWrittenPaths() {
-    return Set.copyOf(possiblyAppliedWriteCounts.keySet());
+    return Set.copyOf(possibleWriteCounts.keySet());
   }
 
-  synchronized void markVerified(List<FullPath> paths, boolean hasEffect) {
-    paths.forEach(path -> countDown(unverifiedWriteCounts, path));
+  synchronized void markSettled(List<FullPath> paths, boolean hasEffect) {
+    paths.forEach(path -> countDown(unsettledCounts, path));
     if (hasEffect) {
-      touchedPaths.addAll(paths);
+      changedPaths.addAll(paths);
     }
   }
 
-  synchronized void markStepSucceeded(List<FullPath> paths) {
+  synchronized void markSucceeded(List<FullPath> paths) {
     for (FullPath path : paths) {
       countDown(remainingStepCounts, path);
       if (!remainingStepCounts.containsKey(path)) {
-        writtenPaths.add(path);
-        progress.accept(writtenPaths.size());
+        completedPaths.add(path);
+        progress.accept(completedPaths.size());
       }
     }
   }
@@ -130,14 +130,14 @@ final class PathOutcomes {
     for (FullPath path : remainingStepCounts.keySet()) {
       allSkips.add(new Skip(path, Skip.Category.FAILED, reasonsOf(path)));
     }
-    return RunResult.of(writtenPaths, allSkips, /* notices= */ List.of());
+    return RunResult.of(completedPaths, allSkips, /* notices= */ List.of());
   }
 
   private ItemProblem stateOf(FullPath path) {
-    if (unverifiedWriteCounts.containsKey(path)) {
+    if (unsettledCounts.containsKey(path)) {
       return ItemProblem.STATE_UNKNOWN;
     }
-    return touchedPaths.contains(path) ? ItemProblem.PARTLY_WRITTEN : ItemProblem.UNTOUCHED;
+    return changedPaths.contains(path) ? ItemProblem.PARTLY_WRITTEN : ItemProblem.UNTOUCHED;
   }
 
   private List<Note> reasonsOf(FullPath path) {

@@ -14,7 +14,7 @@ public enum Phase {
   /** Writes storage records while clients are paused. They change atomically, in no order. */
   PAUSE,
   /** Only checks that the items whose access will change haven't drifted since planning. */
-  CHECK_UNCHANGED,
+  PRECHECK,
   /**
    * Takes access away: disables entities, removes group members and aliases, and detaches policies
    * whose text will change.
@@ -24,7 +24,7 @@ public enum Phase {
    * Writes the roles in which only the list of policies changes. A role that gains a policy whose
    * text changes too waits for {@link #ROLES}.
    */
-  ROLE_POLICIES,
+  ROLE_POLICY_LISTS,
   /**
    * Writes mounts, settings, secrets, keys and CAs, and sends repair requests. A mount that the
    * plan moves is still at its current path in this phase.
@@ -39,20 +39,20 @@ public enum Phase {
    * Writes quotas and other settings in {@code sys/}. This follows the mount moves, because a quota
    * refers to its mount by the path that it is moved back to.
    */
-  SYSTEM,
+  SYS_SETTINGS,
   /** Writes policy texts, unless {@link WriteOrder} moves them to a later phase. */
-  POLICIES,
+  POLICY_TEXTS,
   /**
    * Attaches the policies that the operator's own entity and groups gain, so that the operator has
    * them for the later phases. Usually the same request also detaches the policies that they lose.
    */
-  OPERATOR_POLICIES,
-  /** Writes the text of the policies that {@link #OPERATOR_POLICIES} has detached. */
-  DETACHED_POLICIES,
+  OPERATOR_ATTACH,
+  /** Writes the text of the policies that {@link #OPERATOR_ATTACH} has detached. */
+  DETACHED_TEXTS,
   /** Runs the checks and data writes that were denied at first, if any of them changes access. */
   DEFERRED_ACCESS,
   /** Writes the policy texts that were denied at first, or must follow the previous phase. */
-  DEFERRED_POLICIES,
+  DEFERRED_TEXTS,
   /**
    * Adds the operator to groups early, unless {@code IDENTITIES} has yet to create one of those
    * groups or to remove a policy from it.
@@ -85,14 +85,14 @@ public enum Phase {
    */
   boolean canBeBlocked() {
     return switch (this) {
-      case PAUSE, CHECK_UNCHANGED, DATA, MOUNT_MOVES, SYSTEM, DEFERRED_ACCESS, DEFERRED_DATA ->
+      case PAUSE, PRECHECK, DATA, MOUNT_MOVES, SYS_SETTINGS, DEFERRED_ACCESS, DEFERRED_DATA ->
           false;
       case REVOKE_ACCESS,
-          ROLE_POLICIES,
-          POLICIES,
-          OPERATOR_POLICIES,
-          DETACHED_POLICIES,
-          DEFERRED_POLICIES,
+          ROLE_POLICY_LISTS,
+          POLICY_TEXTS,
+          OPERATOR_ATTACH,
+          DETACHED_TEXTS,
+          DEFERRED_TEXTS,
           OPERATOR_MEMBERSHIPS,
           IDENTITIES,
           MEMBERSHIPS,

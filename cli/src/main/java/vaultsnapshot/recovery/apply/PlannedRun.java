@@ -5,7 +5,7 @@ import java.util.Optional;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.saved.Replannable;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 
 /**
  * A planned {@code recover} or {@code undo}. To apply it, run {@code writePlan()} with a {@link
@@ -15,10 +15,10 @@ public interface PlannedRun<R> extends Replannable<R> {
   WritePlan writePlan();
 
   /** Returns the pause's plan, if one is needed. The first call runs its preflight checks. */
-  Optional<PausePlan> planPauseOnce() throws IOException, InterruptedException;
+  Optional<PausePlan> preparePause() throws IOException, InterruptedException;
 
   /** Returns the older snapshot, unless the data is recovered from the cluster itself. */
-  Optional<OpenSnapshot> findSourceSnapshot();
+  Optional<UnsealedSnapshot> findSourceSnapshot();
 
   /**
    * Deletes the local copy of the running cluster's snapshot, to free disk space for the snapshots

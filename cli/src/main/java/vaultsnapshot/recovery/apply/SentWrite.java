@@ -21,18 +21,18 @@ record SentWrite(Optional<ExplainedException> error, WriteTracker tracker) {
   }
 
   /** Returns whether a request may take effect although it failed, as after a timeout. */
-  boolean mayTakeEffectLater() {
+  boolean mayWorkDespiteError() {
     return tracker.hasUnknownOutcome() || error.filter(ExplainedException::canRetry).isPresent();
   }
 
   /** Returns whether the item's state settles what this write did to it. */
   boolean isEffectKnown(WriteProbe.ItemState stateAfter) {
     return switch (stateAfter) {
-      case WriteProbe.Done _ -> true;
+      case WriteProbe.AsWanted _ -> true;
       // The old state can come from a lagging standby, or precede a write that is on its way.
-      case WriteProbe.Pending _ -> !wasAnyRequestAccepted() && !tracker.mayHaveWriteInFlight();
+      case WriteProbe.AsBefore _ -> !wasAnyRequestAccepted() && !tracker.mayHaveWriteInFlight();
       // If a proxy sent the write twice, check-and-set may have refused only the second one.
-      case WriteProbe.Changed _ -> wasAnyRequestAccepted() || !tracker.hasCasConflict();
+      case WriteProbe.Drifted _ -> wasAnyRequestAccepted() || !tracker.hasCasConflict();
     };
   }
 
@@ -44,19 +44,19 @@ record SentWrite(Optional<ExplainedException> error, WriteTracker tracker) {
     if (wasAnyRequestAccepted()) {
       return false;
     }
-    if (!mayTakeEffectLater()) {
+    if (!mayWorkDespiteError()) {
       return true;
     }
     // A gateway may have blocked only Vault's response, so the item must still have its old state.
-    return tracker.wasRefusedByGateway() && stateAfter instanceof WriteProbe.Pending;
+    return tracker.wasRefusedByGateway() && stateAfter instanceof WriteProbe.AsBefore;
   }
 
   /** Returns what the user should know about this failed write, besides its error. */
-  Optional<ItemProblem> findExtraProblem(WriteProbe.ItemState stateAfter) {
+  Optional<ItemProblem> findExplanation(WriteProbe.ItemState stateAfter) {
     if (tracker.mayHaveWriteInFlight()) {
       return Optional.of(ItemProblem.MAY_STILL_ARRIVE);
     }
-    if (tracker.hasCasConflict() && stateAfter instanceof WriteProbe.Changed) {
+    if (tracker.hasCasConflict() && stateAfter instanceof WriteProbe.Drifted) {
       return Optional.of(ItemProblem.WRITTEN_MEANWHILE);
     }
     return Optional.empty();

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.IoRunnable;
-import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.cluster.PollingClock;
+import vaultsnapshot.core.text.TerminalText;
+import vaultsnapshot.recovery.cluster.Poller;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Skip;
@@ -37,14 +37,14 @@ public final class StepWriter {
   private final Set<FullPath> succeededPaths = ConcurrentHashMap.newKeySet();
   private final PathOutcomes outcomes;
   private final IoRunnable ping;
-  private final PollingClock pollingClock;
+  private final Poller poller;
 
-  StepWriter(WriteStep step, PathOutcomes outcomes, IoRunnable ping, PollingClock pollingClock) {
+  StepWriter(WriteStep step, PathOutcomes outcomes, IoRunnable ping, Poller poller) {
     this.paths = step.paths();
     this.allowedPaths = new HashSet<>(paths);
     this.outcomes = outcomes;
     this.ping = ping;
-    this.pollingClock = pollingClock;
+    this.poller = poller;
   }
 
   /** Performs one write that covers all of the step's changes, and returns whether it worked. */
@@ -68,12 +68,12 @@ public final class StepWriter {
       throws IOException, InterruptedException {
     try {
       switch (probe.read()) {
-        case WriteProbe.Pending(IoRunnable write) -> writeAndReadBack(itemPaths, write, probe);
-        case WriteProbe.Changed _ -> throw new ChangedSincePlan();
-        case WriteProbe.Done _ -> {}
+        case WriteProbe.AsBefore(IoRunnable write) -> writeAndReadBack(itemPaths, write, probe);
+        case WriteProbe.Drifted _ -> throw new ChangedSincePlan();
+        case WriteProbe.AsWanted _ -> {}
       }
       succeededPaths.addAll(itemPaths);
-      outcomes.markStepSucceeded(itemPaths);
+      outcomes.markSucceeded(itemPaths);
       return true;
     } catch (ExplainedException failure) {
       recordFailureAndCheckForOutage(itemPaths, failure);
@@ -109,24 +109,23 @@ public final class StepWriter {
    */
   private void writeAndReadBack(List<FullPath> itemPaths, IoRunnable write, WriteProbe probe)
       throws IOException, InterruptedException {
-    SentWrite sentWrite = send(itemPaths, write);
-    WriteProbe.ItemState stateAfter = readBack(sentWrite, probe);
+    SentWrite sent = send(itemPaths, write);
+    WriteProbe.ItemState stateAfter = readBack(sent, probe);
 
-    if (sentWrite.isEffectKnown(stateAfter)) {
-      boolean hasLeftOldState = !(stateAfter instanceof WriteProbe.Pending);
-      outcomes.markVerified(itemPaths, hasLeftOldState);
+    if (sent.isEffectKnown(stateAfter)) {
+      boolean hasLeftOldState = !(stateAfter instanceof WriteProbe.AsBefore);
+      outcomes.markSettled(itemPaths, hasLeftOldState);
     }
-    if (stateAfter instanceof WriteProbe.Done) {
+    if (stateAfter instanceof WriteProbe.AsWanted) {
       return;
     }
 
-    sentWrite
-        .findExtraProblem(stateAfter)
+    sent.findExplanation(stateAfter)
         .ifPresent(problem -> outcomes.addExplanation(itemPaths, problem));
-    if (sentWrite.wasRefused(stateAfter)) {
+    if (sent.wasRefused(stateAfter)) {
       outcomes.markRefused(itemPaths);
     }
-    throw sentWrite.error().orElseGet(() -> stillDiffersError(stateAfter));
+    throw sent.error().orElseGet(() -> stillDiffersError(stateAfter));
   }
 
   private SentWrite send(List<FullPath> itemPaths, IoRunnable write)
@@ -145,25 +144,23 @@ public final class StepWriter {
   }
 
   /** Reads the item's state, after giving a standby time to show what the write may have done. */
-  private WriteProbe.ItemState readBack(SentWrite sentWrite, WriteProbe probe)
+  private WriteProbe.ItemState readBack(SentWrite sent, WriteProbe probe)
       throws IOException, InterruptedException {
     boolean waitsAfterError = outcomes.failureCount() < MAX_FAILURES_TO_WAIT_FOR;
     try {
-      if (sentWrite.error().isEmpty() || (waitsAfterError && sentWrite.mayTakeEffectLater())) {
+      if (sent.error().isEmpty() || (waitsAfterError && sent.mayWorkDespiteError())) {
         // The whole write may have worked, so wait for the wanted state.
-        if (pollingClock.pollUntil(
-            MAX_STANDBY_LAG, () -> probe.read() instanceof WriteProbe.Done)) {
-          return WriteProbe.DONE;
+        if (poller.pollUntil(MAX_STANDBY_LAG, () -> probe.read() instanceof WriteProbe.AsWanted)) {
+          return WriteProbe.AS_WANTED;
         }
-      } else if (waitsAfterError && sentWrite.wasAnyRequestAccepted()) {
+      } else if (waitsAfterError && sent.wasAnyRequestAccepted()) {
         // Only the first requests have worked, so wait for any change.
-        pollingClock.pollUntil(
-            MAX_STANDBY_LAG, () -> !(probe.read() instanceof WriteProbe.Pending));
+        poller.pollUntil(MAX_STANDBY_LAG, () -> !(probe.read() instanceof WriteProbe.AsBefore));
       }
       // Polling ignores errors, so read once more to report a failing read.
       return probe.read();
     } catch (ExplainedException readFailure) {
-      throw sentWrite.error().orElseGet(() -> readBackError(readFailure));
+      throw sent.error().orElseGet(() -> readBackError(readFailure));
     }
   }
 
@@ -176,7 +173,7 @@ public final class StepWriter {
 
   private static ExplainedException stillDiffersError(WriteProbe.ItemState stateAfter) {
     return new ExplainedException(
-        stateAfter instanceof WriteProbe.Changed(String explanation)
+        stateAfter instanceof WriteProbe.Drifted(String explanation)
             ? ("Vault accepted the write, but the item still differs from the snapshot. Check whether another client is changing the item, then run the command again. "
                     + explanation)
                 .strip()
@@ -184,12 +181,12 @@ public final class StepWriter {
   }
 
   /** A step that was split should write only some of its original paths. */
-  public boolean includes(FullPath path) {
+  public boolean isInStep(FullPath path) {
     return allowedPaths.contains(path);
   }
 
   /** Returns whether the prerequisite has failed, and if so fails the step's remaining items. */
-  public boolean failRestIfBlockedBy(FullPath prerequisite) {
+  public boolean failRestIfFailed(FullPath prerequisite) {
     boolean hasFailed = outcomes.hasFailed(prerequisite);
     if (hasFailed) {
       failRest(ItemProblem.BLOCKED.noteAbout(prerequisite));
@@ -220,7 +217,7 @@ public final class StepWriter {
   }
 
   /** Reports unrecovered parts of a written item that only showed when it was read back. */
-  public void reportOmissions(FullPath path, List<Note> notes) {
+  public void reportNotes(FullPath path, List<Note> notes) {
     if (!notes.isEmpty()) {
       outcomes.addSkip(new Skip(requireListed(path), Skip.Category.OMITTED, notes));
     }
@@ -234,7 +231,7 @@ public final class StepWriter {
   private FullPath requireListed(FullPath path) {
     if (!allowedPaths.contains(path)) {
       throw new IllegalArgumentException(
-          "This step doesn't list " + Printable.escapeLine(path.text()));
+          "This step doesn't list " + TerminalText.escapeLine(path.text()));
     }
     return path;
   }

@@ -14,83 +14,82 @@ import java.util.Set;
  * example, a policy must be detached from the operator's group before its text grants more.
  *
  * <p>A step that the token is denied at first follows the steps that could restore its permissions,
- * except in REVOKE_ACCESS, ROLE_POLICIES and MOUNT_MOVES, because every grant depends on those.
+ * except in REVOKE_ACCESS, ROLE_POLICY_LISTS and MOUNT_MOVES, because every grant depends on those.
  */
 final class WriteOrder {
   private static final Comparator<WriteStep> BY_PHASE_THEN_LOCKOUT_RISK =
       Comparator.comparing(WriteStep::phase).thenComparing(step -> step.lockoutRisk().isPresent());
 
-  private final List<WriteStep> operatorGroupSteps;
-  private final boolean defersAccess;
+  private final List<WriteStep> attachSteps;
+  private final boolean hasDeniedAccess;
 
   private WriteOrder(List<WriteStep> steps) {
-    operatorGroupSteps =
-        steps.stream().filter(step -> step.phase() == Phase.OPERATOR_POLICIES).toList();
-    defersAccess =
+    attachSteps = steps.stream().filter(step -> step.phase() == Phase.OPERATOR_ATTACH).toList();
+    hasDeniedAccess =
         steps.stream()
             .filter(step -> step.isDeniedAtStart() && step.changesAccess())
             .map(WriteStep::phase)
-            .anyMatch(Set.of(Phase.CHECK_UNCHANGED, Phase.DATA, Phase.SYSTEM)::contains);
+            .anyMatch(Set.of(Phase.PRECHECK, Phase.DATA, Phase.SYS_SETTINGS)::contains);
   }
 
-  static List<WriteStep> sort(List<WriteStep> steps, PolicySources sources) {
+  static List<WriteStep> sort(List<WriteStep> steps, TokenPolicies sources) {
     WriteOrder order = new WriteOrder(steps);
-    List<WriteStep> sortedSteps = new ArrayList<>(steps);
+    List<WriteStep> sorted = new ArrayList<>(steps);
     // Sort once before steps are moved to later phases, so that steps that end up in the same phase
     // keep the order of their original phases.
-    sortedSteps.sort(BY_PHASE_THEN_LOCKOUT_RISK);
-    sortedSteps.replaceAll(step -> step.withPhase(order.earliestPhase(step)));
-    sortedSteps.sort(BY_PHASE_THEN_LOCKOUT_RISK);
+    sorted.sort(BY_PHASE_THEN_LOCKOUT_RISK);
+    sorted.replaceAll(step -> step.withPhase(order.deferredPhase(step)));
+    sorted.sort(BY_PHASE_THEN_LOCKOUT_RISK);
     // Delay the steps that could lock the operator out, starting with the last. Each moves to just
     // before the first grant that depends on it, and that grant may itself have been delayed.
-    for (int i = sortedSteps.size() - 1; i >= 0; i--) {
-      if (sortedSteps.get(i).lockoutRisk().isPresent()) {
-        sortedSteps.set(i, delayRiskyStep(sortedSteps.get(i), sortedSteps));
+    for (int i = sorted.size() - 1; i >= 0; i--) {
+      if (sorted.get(i).lockoutRisk().isPresent()) {
+        sorted.set(i, delayRiskyStep(sorted.get(i), sorted));
       }
     }
-    sortedSteps.sort(BY_PHASE_THEN_LOCKOUT_RISK);
+    sorted.sort(BY_PHASE_THEN_LOCKOUT_RISK);
     // If a step takes the token's last policy away, make it the very last write. That is only safe
     // for a step in the last phase, because nothing depends on those.
-    Optional<WriteStep> lockoutStep = sources.findLockoutStep(sortedSteps);
+    Optional<WriteStep> lockoutStep = sources.findLockoutStep(sorted);
     if (lockoutStep.isPresent() && lockoutStep.get().phase() == Phase.OPERATOR_ACCESS_LOSS) {
-      sortedSteps.remove(lockoutStep.get());
-      sortedSteps.add(lockoutStep.get());
+      sorted.remove(lockoutStep.get());
+      sorted.add(lockoutStep.get());
     }
-    return List.copyOf(sortedSteps);
+    return List.copyOf(sorted);
   }
 
-  private Phase earliestPhase(WriteStep step) {
-    if (step.phase() == Phase.POLICIES) {
+  private Phase deferredPhase(WriteStep step) {
+    if (step.phase() == Phase.POLICY_TEXTS) {
       return phaseOfPolicy(step);
     }
     if (!step.isDeniedAtStart()) {
       return step.phase();
     }
     return switch (step.phase()) {
-      case CHECK_UNCHANGED -> step.changesAccess() ? Phase.DEFERRED_ACCESS : Phase.CHECK_UNCHANGED;
-      case DATA, SYSTEM -> defersAccess ? Phase.DEFERRED_ACCESS : Phase.DEFERRED_DATA;
+      case PRECHECK -> step.changesAccess() ? Phase.DEFERRED_ACCESS : Phase.PRECHECK;
+      case DATA, SYS_SETTINGS -> hasDeniedAccess ? Phase.DEFERRED_ACCESS : Phase.DEFERRED_DATA;
       case OPERATOR_MEMBERSHIPS -> Phase.MEMBERSHIPS;
       default -> step.phase();
     };
   }
 
   private Phase phaseOfPolicy(WriteStep policyStep) {
-    AccessGain attachment = AccessGain.ofAttached(policyStep.accessGain().widenedNames());
+    AccessGain attachment = AccessGain.ofAttaching(policyStep.accessGain().widenedNames());
     boolean getsAttachedToOperator =
-        operatorGroupSteps.stream()
+        attachSteps.stream()
             .filter(step -> step.namespace().equals(policyStep.namespace()))
             .anyMatch(step -> step.accessGain().overlaps(attachment));
     if (getsAttachedToOperator) {
       // The text must be correct when the next phase attaches the policy.
-      return Phase.POLICIES;
+      return Phase.POLICY_TEXTS;
     }
     // Policies follow the deferred access changes, unless the operator may need them for those.
-    if (policyStep.isDeniedAtStart() || (defersAccess && !policyStep.mayRestoreOperatorAccess())) {
-      return Phase.DEFERRED_POLICIES;
+    if (policyStep.isDeniedAtStart() || (hasDeniedAccess && !policyStep.couldRegainAccess())) {
+      return Phase.DEFERRED_TEXTS;
     }
-    return operatorGroupSteps.stream().anyMatch(policyStep::dependsOn)
-        ? Phase.DETACHED_POLICIES
-        : Phase.POLICIES;
+    return attachSteps.stream().anyMatch(policyStep::mustFollow)
+        ? Phase.DETACHED_TEXTS
+        : Phase.POLICY_TEXTS;
   }
 
   private static WriteStep delayRiskyStep(WriteStep riskyStep, List<WriteStep> allSteps) {
@@ -98,8 +97,8 @@ final class WriteOrder {
         allSteps.stream()
             .filter(step -> step.phase().compareTo(riskyStep.phase()) > 0)
             .filter(step ->
-                step.dependsOn(riskyStep)
-                    || (step.isDeniedAtStart() && riskyStep.mayRestoreOperatorAccess()))
+                step.mustFollow(riskyStep)
+                    || (step.isDeniedAtStart() && riskyStep.couldRegainAccess()))
             .map(WriteStep::phase)
             .min(Comparator.naturalOrder());
     return riskyStep.withPhase(

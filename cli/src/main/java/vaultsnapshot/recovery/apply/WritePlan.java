@@ -26,7 +26,7 @@ public final class WritePlan {
   private final List<WriteStep> steps;
   private final PauseContent pauseContent;
   private final IoRunnable ping;
-  private final Plan plan;
+  private final Plan reviewPlan;
 
   /**
    * Creates a plan, and sorts its steps by phase.
@@ -42,11 +42,11 @@ public final class WritePlan {
       int unchangedCount,
       IoRunnable ping) {
     this(
-        WriteOrder.sort(steps, PolicySources.UNKNOWN),
+        WriteOrder.sort(steps, TokenPolicies.UNKNOWN),
         pauseContent,
         ping,
         Plan.of(changesOf(steps), skips, notices, unchangedCount)
-            .withNotices(lockoutNotices(steps)),
+            .plusNotices(lockoutNotices(steps)),
         steps);
   }
 
@@ -54,12 +54,12 @@ public final class WritePlan {
       List<WriteStep> steps,
       PauseContent pauseContent,
       IoRunnable ping,
-      Plan plan,
+      Plan reviewPlan,
       List<WriteStep> unorderedSteps) {
     this.steps = steps;
     this.pauseContent = pauseContent;
     this.ping = ping;
-    this.plan = plan;
+    this.reviewPlan = reviewPlan;
     this.unorderedSteps = unorderedSteps;
   }
 
@@ -68,20 +68,20 @@ public final class WritePlan {
    * is certain to be locked out in any case, the returned plan has a blocker that prevents applying
    * it. The cluster is only queried if a step changes that token's permissions.
    */
-  public WritePlan orderedFor(OperatorRights rights) throws IOException, InterruptedException {
-    boolean mayGainAccess = unorderedSteps.stream().anyMatch(WriteStep::mayRestoreOperatorAccess);
+  public WritePlan avoidingLockout(OperatorRights rights) throws IOException, InterruptedException {
+    boolean mayGainAccess = unorderedSteps.stream().anyMatch(WriteStep::couldRegainAccess);
     boolean mayLoseAccess =
         unorderedSteps.stream()
-            .flatMap(step -> step.operatorChanges().stream())
+            .flatMap(step -> step.tokenChanges().stream())
             .anyMatch(change -> !change.isGain());
     if (!mayGainAccess && !mayLoseAccess) {
       return this;
     }
-    PolicySources sources = mayLoseAccess ? rights.readPolicySources() : PolicySources.UNKNOWN;
+    TokenPolicies sources = mayLoseAccess ? rights.readPolicySources() : TokenPolicies.UNKNOWN;
     List<WriteStep> orderedSteps =
         WriteOrder.sort(
             mayGainAccess ? rights.markDeniedSteps(unorderedSteps) : unorderedSteps, sources);
-    List<Skip> skips = new ArrayList<>(plan.skipped());
+    List<Skip> skips = new ArrayList<>(reviewPlan.skipped());
     Optional<WriteStep> lockoutStep = sources.findLockoutStep(orderedSteps);
     if (lockoutStep.isPresent()) {
       skips.add(
@@ -96,7 +96,11 @@ public final class WritePlan {
         orderedSteps,
         pauseContent,
         ping,
-        new Plan(plan.changes(), Skip.sortAndMerge(skips), plan.notices(), plan.unchangedCount()),
+        new Plan(
+            reviewPlan.changes(),
+            Skip.sortAndMerge(skips),
+            reviewPlan.notices(),
+            reviewPlan.unchangedCount()),
         unorderedSteps);
   }
 
@@ -120,8 +124,8 @@ public final class WritePlan {
     return paths.isEmpty() ? List.of() : List.of(PlanNotice.AFFECTS_OWN_TOKEN.noteAbout(paths));
   }
 
-  public Plan plan() {
-    return plan;
+  public Plan reviewPlan() {
+    return reviewPlan;
   }
 
   public PauseContent pauseContent() {

@@ -12,15 +12,15 @@ import vaultsnapshot.core.tasks.IoRunnable;
  */
 @FunctionalInterface
 public interface WriteProbe {
-  ItemState DONE = new Done();
-  ItemState CHANGED = new Changed("");
+  ItemState AS_WANTED = new AsWanted();
+  ItemState DRIFTED = new Drifted("");
 
   ItemState read() throws IOException, InterruptedException;
 
   sealed interface ItemState {}
 
   /** The item already has the state that the plan wants it to have. */
-  record Done() implements ItemState {}
+  record AsWanted() implements ItemState {}
 
   /**
    * The item is still as it was when the plan was made, so it needs to be written.
@@ -28,7 +28,7 @@ public interface WriteProbe {
    * @param write the action that writes the item. Where Vault supports check-and-set, it uses the
    *     version from this read
    */
-  record Pending(IoRunnable write) implements ItemState {}
+  record AsBefore(IoRunnable write) implements ItemState {}
 
   /**
    * The item matches neither the state that the plan saw nor the wanted state.
@@ -36,15 +36,15 @@ public interface WriteProbe {
    * @param explanation sentences for the user on how the item differs from the wanted state; may be
    *     empty
    */
-  record Changed(String explanation) implements ItemState {}
+  record Drifted(String explanation) implements ItemState {}
 
   /** Wraps a probe so that the item is read back only if its write returned an error. */
-  static WriteProbe withoutReadBack(WriteProbe probe) {
+  static WriteProbe readBackOnError(WriteProbe probe) {
     AtomicBoolean isAccepted = new AtomicBoolean();
     return () -> {
-      ItemState itemState = isAccepted.get() ? DONE : probe.read();
-      if (itemState instanceof Pending(IoRunnable write)) {
-        return new Pending(() -> {
+      ItemState itemState = isAccepted.get() ? AS_WANTED : probe.read();
+      if (itemState instanceof AsBefore(IoRunnable write)) {
+        return new AsBefore(() -> {
           write.run();
           isAccepted.set(true);
         });
@@ -58,12 +58,12 @@ public interface WriteProbe {
    * always sent, and counts as done if Vault accepts it. After an error, its effect is unknown.
    */
   static WriteProbe ofUnverifiableRequest(IoRunnable request) {
-    AtomicBoolean isSent = new AtomicBoolean();
-    return withoutReadBack(() -> {
-      if (isSent.getAndSet(true)) {
+    AtomicBoolean wasRead = new AtomicBoolean();
+    return readBackOnError(() -> {
+      if (wasRead.getAndSet(true)) {
         throw new ExplainedException("Vault's API doesn't show whether the request took effect.");
       }
-      return new Pending(request);
+      return new AsBefore(request);
     });
   }
 }

@@ -28,15 +28,15 @@ public final class ActiveNodeRoute {
    */
   public static VaultSession pinForRestore(VaultSession session, TargetCluster target)
       throws IOException, InterruptedException {
-    Optional<VaultSession> pinnedSession = tryPin(session, target);
-    if (pinnedSession.isEmpty() && target.isOpenBao()) {
+    Optional<VaultSession> pinned = tryPin(session, target);
+    if (pinned.isEmpty() && target.isOpenBao()) {
       throw unsafeAddressError(
           "Restoring through %s is unsafe: that address also routes requests to standbys, and a standby that receives a snapshot seals itself."
               .formatted(session.node().address()),
           session,
           target);
     }
-    return pinnedSession.orElse(session);
+    return pinned.orElse(session);
   }
 
   private static Optional<VaultSession> tryPin(VaultSession session, TargetCluster target)
@@ -44,7 +44,7 @@ public final class ActiveNodeRoute {
     if (SessionPinning.isPinned(session) || target.standbyAddresses().isEmpty()) {
       return Optional.of(session);
     }
-    return session.vault().isBalancedPerRequest(session.node())
+    return session.client().probeRequestBalancer(session.node())
         ? Optional.empty()
         : Optional.of(SessionPinning.pinned(session));
   }

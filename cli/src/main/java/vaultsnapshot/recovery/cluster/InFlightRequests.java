@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.vault.StatusApi;
@@ -22,7 +22,7 @@ import vaultsnapshot.vault.StatusApi;
  * snapshot, so it acknowledges their writes and then erases them. A streaming request, such as
  * {@code sys/monitor}, stalls the restore and with it all clients.
  */
-public record InFlightRequests(VaultSession cluster, PollingClock pollingClock) {
+public record InFlightRequests(VaultSession session, Poller poller) {
   /** Vault itself ends ordinary requests after 90 s. */
   public static final Duration MAX_WAIT = Duration.ofSeconds(100);
 
@@ -40,7 +40,7 @@ public record InFlightRequests(VaultSession cluster, PollingClock pollingClock) 
       Pattern.compile(
           "GET sys/(in-flight-req|metrics)|POST sys/storage/raft/snapshot|(GET|HEAD) sys/(health|leader|seal-status)");
 
-  public boolean probeCanList() throws VaultException, InterruptedException {
+  public boolean canList() throws VaultException, InterruptedException {
     return listExceptHarmless().isPresent();
   }
 
@@ -53,44 +53,39 @@ public record InFlightRequests(VaultSession cluster, PollingClock pollingClock) 
       throws IOException, InterruptedException {
     Optional<Map<String, String>> firstListing = listExceptHarmless();
     if (firstListing.isEmpty()) {
-      pollingClock.sleeper().sleep(TYPICAL_REQUEST_TIME);
+      poller.sleeper().sleep(TYPICAL_REQUEST_TIME);
       return;
     }
-    Map<String, String> runningRequests = firstListing.get();
-    if (pollingClock.pollUntil(
-        TYPICAL_REQUEST_TIME, () -> retainStillRunning(runningRequests).isEmpty())) {
+    Map<String, String> running = firstListing.get();
+    if (poller.pollUntil(TYPICAL_REQUEST_TIME, () -> retainStillRunning(running).isEmpty())) {
       return;
     }
-    onWait.accept(printableRequests(runningRequests));
+    onWait.accept(printableRequests(running));
     // Don't use pollUntil, which ignores errors. An error shows that the node has failed.
-    Instant deadline = pollingClock.clock().instant().plus(MAX_WAIT);
-    while (!retainStillRunning(runningRequests).isEmpty()) {
-      if (pollingClock.clock().instant().isAfter(deadline)) {
+    Instant deadline = poller.clock().instant().plus(MAX_WAIT);
+    while (!retainStillRunning(running).isEmpty()) {
+      if (poller.clock().instant().isAfter(deadline)) {
         throw new ExplainedException(
             ("These in-flight requests didn't finish within %d s and would block the"
                     + " restore: %s. Stop them (for example, any 'vault monitor' or 'vault debug'),"
                     + " and run the command again.")
-                .formatted(
-                    MAX_WAIT.toSeconds(), String.join(", ", printableRequests(runningRequests))));
+                .formatted(MAX_WAIT.toSeconds(), String.join(", ", printableRequests(running))));
       }
-      pollingClock.sleeper().sleep(Duration.ofMillis(200));
+      poller.sleeper().sleep(Duration.ofMillis(200));
     }
   }
 
   /** Lists twice, to filter out the requests that the pause rejects, which appear briefly. */
   public List<String> listStillInFlight() throws VaultException, InterruptedException {
-    Map<String, String> runningRequests = listExceptHarmless().orElseGet(HashMap::new);
-    return runningRequests.isEmpty()
-        ? List.of()
-        : printableRequests(retainStillRunning(runningRequests));
+    Map<String, String> running = listExceptHarmless().orElseGet(HashMap::new);
+    return running.isEmpty() ? List.of() : printableRequests(retainStillRunning(running));
   }
 
   /** Removes the requests that are no longer in flight from the given map, and returns that map. */
   private Map<String, String> retainStillRunning(Map<String, String> requests)
       throws VaultException, InterruptedException {
     if (!requests.isEmpty()) {
-      listExceptHarmless()
-          .ifPresent(currentRequests -> requests.keySet().retainAll(currentRequests.keySet()));
+      listExceptHarmless().ifPresent(current -> requests.keySet().retainAll(current.keySet()));
     }
     return requests;
   }
@@ -99,12 +94,12 @@ public record InFlightRequests(VaultSession cluster, PollingClock pollingClock) 
   private Optional<Map<String, String>> listExceptHarmless()
       throws VaultException, InterruptedException {
     Optional<Map<String, String>> listing =
-        new StatusApi(cluster.withTimeout(RESPONSE_TIMEOUT)).listInFlightRequests();
+        new StatusApi(session.withTimeout(RESPONSE_TIMEOUT)).listInFlightRequests();
     listing.ifPresent(requests -> requests.values().removeIf(HARMLESS_REQUEST.asMatchPredicate()));
     return listing;
   }
 
   private static List<String> printableRequests(Map<String, String> requests) {
-    return requests.values().stream().map(Printable::escapeLine).distinct().sorted().toList();
+    return requests.values().stream().map(TerminalText::escapeLine).distinct().sorted().toList();
   }
 }

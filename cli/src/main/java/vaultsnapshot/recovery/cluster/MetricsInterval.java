@@ -32,7 +32,7 @@ public record MetricsInterval(Instant start, Map<String, Long> counts) {
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss '+0000 UTC'", Locale.ROOT);
 
   /** Matches the metrics that can show a write, whatever their configurable prefix is. */
-  private static final Pattern RELEVANT_METRIC_NAME =
+  private static final Pattern WRITE_METRIC_NAME =
       Pattern.compile("(?s)(?:^|[.])(route[.].+|(?:token|expire|database)[.][^.]+)$");
 
   /** Returns empty if the response has an unexpected format, or comes from a standby. */
@@ -51,7 +51,7 @@ public record MetricsInterval(Instant start, Map<String, Long> counts) {
       if (name.isEmpty() || count.isEmpty()) {
         return Optional.empty();
       }
-      Matcher nameMatcher = RELEVANT_METRIC_NAME.matcher(name.get());
+      Matcher nameMatcher = WRITE_METRIC_NAME.matcher(name.get());
       if (nameMatcher.find()) {
         counts.merge(nameMatcher.group(1), count.get(), Long::sum);
       }

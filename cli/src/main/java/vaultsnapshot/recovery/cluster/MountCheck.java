@@ -12,7 +12,7 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 /**
  * The result of checking that a cluster's mounts respond. A mount whose plugin is missing is still
@@ -23,7 +23,7 @@ import vaultsnapshot.vault.DataApi;
  *     is the empty string
  */
 public record MountCheck(Map<String, String> errorsByMount, List<String> uncheckedNamespaces) {
-  public static final MountCheck NOT_POSSIBLE = new MountCheck(Map.of(), List.of(""));
+  public static final MountCheck UNCHECKED = new MountCheck(Map.of(), List.of(""));
 
   static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
 
@@ -31,20 +31,19 @@ public record MountCheck(Map<String, String> errorsByMount, List<String> uncheck
       throws IOException, InterruptedException {
     // Wait and retry when rate limited. Checking all mounts at once can exceed a quota that the
     // restored snapshot has brought back.
-    VaultSession retryingSession = session.withRateLimitWait(RateLimitWait.upTo(RESPONSE_TIMEOUT));
+    VaultSession retrying = session.withRateLimitWait(RateLimitWait.upTo(RESPONSE_TIMEOUT));
     List<String> namespaces;
     try {
-      namespaces = listNamespaces(retryingSession, isOpenBao);
+      namespaces = listNamespaces(retrying, isOpenBao);
     } catch (VaultException listFailure) {
-      return NOT_POSSIBLE;
+      return UNCHECKED;
     }
     Map<String, String> errorsByMount = new ConcurrentSkipListMap<>();
     List<String> uncheckedNamespaces = new ArrayList<>();
     ParallelCalls.run(calls -> {
       for (String namespace : namespaces) {
-        DataApi api =
-            DataApi.of(retryingSession, namespace.replaceFirst("/$", ""))
-                .withTimeout(RESPONSE_TIMEOUT);
+        LogicalApi api =
+            LogicalApi.of(retrying, namespace.replaceFirst("/$", "")).withTimeout(RESPONSE_TIMEOUT);
         try {
           for (String path : listMountPaths(api)) {
             calls.add(() ->
@@ -60,11 +59,11 @@ public record MountCheck(Map<String, String> errorsByMount, List<String> uncheck
   }
 
   /** Returns "" for the root, and the path of each OpenBao namespace with a trailing slash. */
-  static List<String> listNamespaces(VaultSession retryingSession, boolean isOpenBao)
+  static List<String> listNamespaces(VaultSession retrying, boolean isOpenBao)
       throws VaultException, InterruptedException {
     List<String> namespaces = new ArrayList<>(List.of(""));
     if (isOpenBao) {
-      namespaces.addAll(DataApi.of(retryingSession, "").listNamespaces());
+      namespaces.addAll(LogicalApi.of(retrying, "").listNamespaces());
     }
     return namespaces;
   }
@@ -75,7 +74,7 @@ public record MountCheck(Map<String, String> errorsByMount, List<String> uncheck
   }
 
   /** Returns whether a mount fails without being tainted. The usual cause is its plugin. */
-  public boolean hasOtherMountError() {
+  public boolean hasUntaintedError() {
     return !errorsByMount.values().stream().allMatch(MountCheck::isTainted);
   }
 
@@ -85,7 +84,7 @@ public record MountCheck(Map<String, String> errorsByMount, List<String> uncheck
   }
 
   /** Sends a help request. It reaches the backend, changes nothing, and any token may send it. */
-  public static Optional<String> probeForError(DataApi api, String path)
+  public static Optional<String> probeForError(LogicalApi api, String path)
       throws InterruptedException {
     try {
       api.requireMountResponds(path);
@@ -95,7 +94,7 @@ public record MountCheck(Map<String, String> errorsByMount, List<String> uncheck
     }
   }
 
-  private static List<String> listMountPaths(DataApi api)
+  private static List<String> listMountPaths(LogicalApi api)
       throws VaultException, InterruptedException {
     List<String> paths = new ArrayList<>(api.read("sys/mounts").orElse(Json.of()).keySet());
     api.read("sys/auth").orElse(Json.of()).keySet().forEach(path -> paths.add("auth/" + path));

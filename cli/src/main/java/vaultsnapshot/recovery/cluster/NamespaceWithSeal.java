@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 /**
  * An unsealed OpenBao namespace that has its own unseal keys. After a restore, the namespaces below
@@ -19,15 +19,15 @@ import vaultsnapshot.vault.DataApi;
  */
 public record NamespaceWithSeal(String path, List<String> descendantPaths) {
   /** Lists only those that have child namespaces, and that the token may see. */
-  public static List<NamespaceWithSeal> listAll(VaultSession cluster, TargetCluster target)
+  public static List<NamespaceWithSeal> listWithChildren(VaultSession session, TargetCluster target)
       throws IOException, InterruptedException {
     if (!target.isOpenBao()) {
       return List.of();
     }
     List<String> allPaths =
-        Task.runOrEmptyOnPermanentFailure(() -> DataApi.of(cluster, "").listNamespaces())
+        IoSupplier.emptyOnPermanentFailure(() -> LogicalApi.of(session, "").listNamespaces())
             .orElse(List.of());
-    List<NamespaceWithSeal> selfSealedNamespaces = new ArrayList<>();
+    List<NamespaceWithSeal> found = new ArrayList<>();
     for (String path : allPaths.stream().sorted().toList()) {
       List<String> descendants =
           allPaths.stream()
@@ -35,11 +35,11 @@ public record NamespaceWithSeal(String path, List<String> descendantPaths) {
               .sorted()
               .toList();
       NamespaceWithSeal namespace = new NamespaceWithSeal(path, descendants);
-      if (!descendants.isEmpty() && namespace.probeIsUnsealedWithSeal(cluster)) {
-        selfSealedNamespaces.add(namespace);
+      if (!descendants.isEmpty() && namespace.probeUnsealed(session)) {
+        found.add(namespace);
       }
     }
-    return List.copyOf(selfSealedNamespaces);
+    return List.copyOf(found);
   }
 
   /** Returns the path of the parent namespace, without a trailing slash. */
@@ -52,11 +52,11 @@ public record NamespaceWithSeal(String path, List<String> descendantPaths) {
   }
 
   /** False for a namespace without its own seal, for which OpenBao rejects the request. */
-  private boolean probeIsUnsealedWithSeal(VaultSession cluster) throws InterruptedException {
+  private boolean probeUnsealed(VaultSession session) throws InterruptedException {
     try {
-      return DataApi.of(cluster, parentPath())
+      return LogicalApi.of(session, parentPath())
           .read("sys/namespaces/" + name() + "/seal-status")
-          .flatMap(status -> Json.flag(status, "sealed"))
+          .flatMap(status -> Json.bool(status, "sealed"))
           .equals(Optional.of(false));
     } catch (VaultException noSeparateSeal) {
       return false;

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.vault.SystemApi;
+import vaultsnapshot.vault.NodeApi;
 
 /**
  * The measured latency and upload speed of the network between this machine and the cluster.
@@ -34,9 +34,9 @@ public record NetworkSpeed(Duration roundTrip, long snapshotBytes, Optional<Dura
   private static final long MAX_BUFFERED_BYTES = 4 << 20;
 
   /** Measures the network by timing test requests, which need no token and change nothing. */
-  public static NetworkSpeed measure(VaultSession cluster, long snapshotBytes, InstantSource clock)
+  public static NetworkSpeed measure(VaultSession session, long snapshotBytes, InstantSource clock)
       throws InterruptedException {
-    VaultSession probeSession = cluster.withTimeout(PROBE_TIMEOUT);
+    VaultSession probeSession = session.withTimeout(PROBE_TIMEOUT);
     Duration roundTrip = Duration.ZERO;
     try {
       roundTrip = measureFastestProbe(probeSession, 0, LATENCY_PROBE_COUNT, clock);
@@ -61,12 +61,12 @@ public record NetworkSpeed(Duration roundTrip, long snapshotBytes, Optional<Dura
 
   /** The fastest is the best estimate: a handshake, a busy server or a quota only adds time. */
   private static Duration measureFastestProbe(
-      VaultSession cluster, int bodyBytes, int probeCount, InstantSource clock)
+      VaultSession session, int bodyBytes, int probeCount, InstantSource clock)
       throws VaultException, InterruptedException {
     List<Duration> times = new ArrayList<>();
     for (int i = 0; i < probeCount; i++) {
       Instant start = clock.instant();
-      SystemApi.of(cluster.vault()).sendSpeedProbe(cluster.node().address(), bodyBytes);
+      NodeApi.of(session.client()).sendSpeedProbe(session.node().address(), bodyBytes);
       times.add(Duration.between(start, clock.instant()));
     }
     return Collections.min(times);
@@ -80,12 +80,12 @@ public record NetworkSpeed(Duration roundTrip, long snapshotBytes, Optional<Dura
    * Estimates how long the upload's last bytes take to reach the server after they were written,
    * because they wait in network buffers.
    *
-   * @param writingTime how long it took to hand the upload to the operating system
+   * @param sendTime how long it took to hand the upload to the operating system
    */
-  public Duration bufferDrainTime(Duration writingTime) {
+  public Duration bufferDrainTime(Duration sendTime) {
     long upload = uploadTime.orElse(Duration.ZERO).toMillis();
     long fullBufferMillis =
         upload * MAX_BUFFERED_BYTES / Math.max(MAX_BUFFERED_BYTES, snapshotBytes);
-    return Duration.ofMillis(Math.clamp(upload - writingTime.toMillis(), 0, fullBufferMillis));
+    return Duration.ofMillis(Math.clamp(upload - sendTime.toMillis(), 0, fullBufferMillis));
   }
 }

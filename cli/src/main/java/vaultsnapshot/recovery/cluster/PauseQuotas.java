@@ -46,38 +46,38 @@ final class PauseQuotas {
    * paths. Vault allows only one quota per path, so an existing quota on such an endpoint is raised
    * instead of adding one.
    */
-  static Map<String, JsonObject> raisedQuotas(RateLimits original) {
+  static Map<String, JsonObject> quotasToRaise(RateLimits original) {
     Map<String, JsonObject> quotas = original.quotasByPath();
-    Map<String, JsonObject> raisedQuotas = new TreeMap<>();
+    Map<String, JsonObject> raised = new TreeMap<>();
     UNPAUSE_ENDPOINTS.forEach((quotaPath, path) -> {
       if (quotas.values().stream().noneMatch(quota -> limitedPathOf(quota).equals(path))) {
-        raisedQuotas.put(quotaPath, withHighestRate(Json.of("path", path)));
+        raised.put(quotaPath, withHighestRate(Json.of("path", path)));
       }
     });
     quotas.forEach((quotaPath, quota) -> {
       if (coversUnpauseEndpoint(quota)) {
-        raisedQuotas.put(quotaPath, withHighestRate(quota));
+        raised.put(quotaPath, withHighestRate(quota));
       }
     });
-    return raisedQuotas;
+    return raised;
   }
 
   /**
    * Returns the quotas that block clients during a pause, by their API paths: the cluster's quotas
    * at the lowest rate, and a global quota if it has none.
    */
-  static Map<String, JsonObject> loweredQuotas(RateLimits original) {
+  static Map<String, JsonObject> quotasToLower(RateLimits original) {
     Map<String, JsonObject> quotas = original.quotasByPath();
-    Map<String, JsonObject> loweredQuotas = new TreeMap<>();
+    Map<String, JsonObject> lowered = new TreeMap<>();
     quotas.forEach((quotaPath, quota) -> {
       if (!coversUnpauseEndpoint(quota)) {
-        loweredQuotas.put(quotaPath, withLowestRate(quota));
+        lowered.put(quotaPath, withLowestRate(quota));
       }
     });
     if (quotas.values().stream().noneMatch(quota -> limitedPathOf(quota).isEmpty())) {
-      loweredQuotas.put(GLOBAL_QUOTA_PATH, withLowestRate(Json.of()));
+      lowered.put(GLOBAL_QUOTA_PATH, withLowestRate(Json.of()));
     }
-    return loweredQuotas;
+    return lowered;
   }
 
   static JsonObject withHighestRate(JsonObject original) {

@@ -21,7 +21,7 @@ public final class PluginCatalog implements Plugin.Catalog {
   private final Optional<JsonObject> catalog;
 
   public PluginCatalog(VaultSession cluster) throws VaultException, InterruptedException {
-    catalog = new StatusApi(cluster).read(VaultOperation.PLUGINS);
+    catalog = new StatusApi(cluster).readIfAllowed(VaultOperation.PLUGINS);
   }
 
   public boolean isReadable() {
@@ -31,7 +31,7 @@ public final class PluginCatalog implements Plugin.Catalog {
   /** Returns true if the catalog is unreadable, so that no mount's data is left out. */
   @Override
   public boolean has(Plugin plugin) {
-    return catalog.isEmpty() || versions(plugin.name()).contains(plugin.version());
+    return catalog.isEmpty() || versions(plugin.catalogPath()).contains(plugin.version());
   }
 
   /** The name has the form TYPE/NAME. */
@@ -43,12 +43,12 @@ public final class PluginCatalog implements Plugin.Catalog {
     // Vault 1.12 added plugin versions. A versioned plugin appears only in the "detailed" list.
     if (catalog.get().has("detailed")) {
       return detailedEntries(catalog.get())
-          .filter(plugin -> plugin.name().equals(name))
+          .filter(plugin -> plugin.catalogPath().equals(name))
           .map(Plugin::version)
           .collect(Collectors.toSet());
     }
     String[] kindAndName = name.split("/", 2);
-    return Json.texts(catalog.get(), kindAndName[0]).contains(kindAndName[1])
+    return Json.textList(catalog.get(), kindAndName[0]).contains(kindAndName[1])
         ? Set.of("")
         : Set.of();
   }

@@ -12,7 +12,7 @@ import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.snapshot.names.PolicyName;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 /**
  * The result of checking that a cluster can parse its policies. Vault parses a policy on first use,
@@ -23,30 +23,30 @@ import vaultsnapshot.vault.DataApi;
  * @param isComplete whether the token may read all policies
  */
 public record PolicyCheck(Map<String, String> errorsByPolicy, boolean isComplete) {
-  public static final PolicyCheck NOT_POSSIBLE = new PolicyCheck(Map.of(), /* isComplete= */ false);
+  public static final PolicyCheck UNCHECKED = new PolicyCheck(Map.of(), /* isComplete= */ false);
 
   public static PolicyCheck checkAll(VaultSession session, boolean isOpenBao)
       throws IOException, InterruptedException {
     // Wait and retry when rate limited. Checking all policies at once can exceed a quota that the
     // restored snapshot has brought back.
-    VaultSession retryingSession =
+    VaultSession retrying =
         session.withRateLimitWait(RateLimitWait.upTo(MountCheck.RESPONSE_TIMEOUT));
-    DataApi api = DataApi.of(retryingSession, "").withTimeout(MountCheck.RESPONSE_TIMEOUT);
+    LogicalApi api = LogicalApi.of(retrying, "").withTimeout(MountCheck.RESPONSE_TIMEOUT);
     List<String> namespaces;
     try {
-      namespaces = MountCheck.listNamespaces(retryingSession, isOpenBao);
+      namespaces = MountCheck.listNamespaces(retrying, isOpenBao);
     } catch (VaultException listFailure) {
-      return NOT_POSSIBLE;
+      return UNCHECKED;
     }
     Map<String, String> errorsByPolicy = new ConcurrentSkipListMap<>();
     AtomicBoolean isComplete = new AtomicBoolean(true);
     ParallelCalls.run(calls -> {
       for (String namespace : namespaces) {
         try {
-          for (String name : api.list(namespace + PolicyName.API_PREFIX)) {
+          for (String name : api.list(namespace + PolicyName.SYS_ACL_PREFIX)) {
             calls.add(() ->
                 checkPolicy(
-                    api, namespace + PolicyName.API_PREFIX + name, errorsByPolicy, isComplete));
+                    api, namespace + PolicyName.SYS_ACL_PREFIX + name, errorsByPolicy, isComplete));
           }
         } catch (VaultException listFailure) {
           isComplete.set(false);
@@ -63,11 +63,11 @@ public record PolicyCheck(Map<String, String> errorsByPolicy, boolean isComplete
   }
 
   private static void checkPolicy(
-      DataApi api, String path, Map<String, String> errorsByPolicy, AtomicBoolean isComplete)
+      LogicalApi api, String path, Map<String, String> errorsByPolicy, AtomicBoolean isComplete)
       throws InterruptedException {
     try {
       // Vault parses a policy when it is read, so reading an invalid one fails.
-      if (!api.canRead(path)) {
+      if (!api.tryRead(path)) {
         isComplete.set(false);
       }
     } catch (VaultException failure) {

@@ -19,7 +19,7 @@ public enum RequiredCapabilities {
 
   /** Pausing clients and writing storage records, as in {@code recover} of a role or user. */
   PAUSE(
-      RequiredCapabilities.SHARED_RESTORE_RULES
+      RequiredCapabilities.SNAPSHOT_RULES
           + """
           sys/in-flight-req: read
           sys/metrics: read
@@ -45,7 +45,7 @@ public enum RequiredCapabilities {
           """),
 
   RESTORE(
-      RequiredCapabilities.SHARED_RESTORE_RULES
+      RequiredCapabilities.SNAPSHOT_RULES
           + """
           sys/plugins/catalog/*: read sudo
           sys/audit: read sudo
@@ -61,7 +61,7 @@ public enum RequiredCapabilities {
    * an exact rule, because for a list request Vault would prefer {@code sys/*} to the glob below
    * it.
    */
-  private static final String SHARED_RESTORE_RULES =
+  private static final String SNAPSHOT_RULES =
       """
       sys/storage/raft/snapshot: read update
       sys/storage/raft/configuration: read

@@ -15,33 +15,33 @@ public final class ServerClock {
   private ServerClock() {}
 
   /** Sends one request. The node reports whole seconds, so this can be half a second off. */
-  public static PollingClock estimate(VaultSession cluster, PollingClock localClock)
+  public static Poller estimate(VaultSession session, Poller local)
       throws VaultException, InterruptedException {
-    return clockSetTo(localClock, readServerTime(cluster, localClock).plusMillis(500));
+    return clockSetTo(local, readServerTime(session, local).plusMillis(500));
   }
 
   /** Measures the server's clock more precisely, by polling until the reported second changes. */
-  public static PollingClock measure(VaultSession cluster, PollingClock localClock)
+  public static Poller measure(VaultSession session, Poller local)
       throws VaultException, InterruptedException {
-    Instant firstServerTime = readServerTime(cluster, localClock);
-    Instant deadline = localClock.clock().instant().plusSeconds(2);
+    Instant firstServerTime = readServerTime(session, local);
+    Instant deadline = local.clock().instant().plusSeconds(2);
     Instant serverTime = firstServerTime;
-    while (serverTime.equals(firstServerTime) && localClock.clock().instant().isBefore(deadline)) {
-      localClock.sleeper().sleep(POLL_INTERVAL);
-      serverTime = readServerTime(cluster, localClock);
+    while (serverTime.equals(firstServerTime) && local.clock().instant().isBefore(deadline)) {
+      local.sleeper().sleep(POLL_INTERVAL);
+      serverTime = readServerTime(session, local);
     }
-    return clockSetTo(localClock, serverTime);
+    return clockSetTo(local, serverTime);
   }
 
-  private static Instant readServerTime(VaultSession cluster, PollingClock localClock)
+  private static Instant readServerTime(VaultSession session, Poller local)
       throws VaultException, InterruptedException {
-    return new StatusApi(cluster.withTimeout(RESPONSE_TIMEOUT))
+    return new StatusApi(session.withTimeout(RESPONSE_TIMEOUT))
         .readServerTime()
-        .orElseGet(localClock.clock()::instant);
+        .orElseGet(local.clock()::instant);
   }
 
-  private static PollingClock clockSetTo(PollingClock localClock, Instant serverTime) {
-    Duration offset = Duration.between(localClock.clock().instant(), serverTime);
-    return new PollingClock(InstantSource.offset(localClock.clock(), offset), localClock.sleeper());
+  private static Poller clockSetTo(Poller local, Instant serverTime) {
+    Duration offset = Duration.between(local.clock().instant(), serverTime);
+    return new Poller(InstantSource.offset(local.clock(), offset), local.sleeper());
   }
 }

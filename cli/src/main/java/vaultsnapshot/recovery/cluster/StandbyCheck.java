@@ -13,14 +13,14 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
-import vaultsnapshot.vault.DataApi;
-import vaultsnapshot.vault.SystemApi;
+import vaultsnapshot.vault.LogicalApi;
+import vaultsnapshot.vault.NodeApi;
 
 /**
  * Checks the standby nodes. OpenBao standbys serve reads themselves, and keep stale quotas and
  * mounts if they miss a change while they are down.
  */
-public record StandbyCheck(VaultSession cluster, TargetCluster target, PollingClock pollingClock) {
+public record StandbyCheck(VaultSession session, TargetCluster target, Poller poller) {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
 
   /** How long a standby is given to catch up with a restore before it is reported. */
@@ -29,19 +29,19 @@ public record StandbyCheck(VaultSession cluster, TargetCluster target, PollingCl
   /**
    * A standby that needs the user's attention.
    *
-   * @param node the node's ID and address
+   * @param label the node's ID and address
    * @param isResponding true if the node responds, but is still paused or has stale data; false if
    *     it is sealed or can't be reached
    */
-  public record StandbyProblem(String node, boolean isResponding) {}
+  public record StandbyProblem(String label, boolean isResponding) {}
 
   /** A standby has caught up if it serves {@code path}, and {@code field} matches or is absent. */
   public record ExpectedValue(String namespace, String path, String field, String fieldValue) {
     /** Expects the mount's UUID, because a stale standby can have another mount at its path. */
-    public static ExpectedValue of(NamespacedMount mount) {
+    public static ExpectedValue ofMountUuid(NamespacedMount mount) {
       return new ExpectedValue(
           mount.namespace(),
-          "sys/internal/ui/mounts/" + mount.entry().path(),
+          "sys/internal/ui/mounts/" + mount.tableEntry().path(),
           "uuid",
           mount.uuid());
     }
@@ -62,23 +62,22 @@ public record StandbyCheck(VaultSession cluster, TargetCluster target, PollingCl
       // address is a load balancer's, or was guessed.
       boolean hasUniqueAddress = Collections.frequency(target.addresses(), address) == 1;
       String name = standby.getKey() + (hasUniqueAddress ? " (" + address + ")" : "");
-      DataApi api =
-          DataApi.of(cluster.withNode(cluster.node().withAddress(address)), "")
+      LogicalApi api =
+          LogicalApi.of(session.withNode(session.node().withAddress(address)), "")
               .withTimeout(RESPONSE_TIMEOUT);
-      if (!hasUniqueAddress || !probeIsUnsealed(address)) {
+      if (!hasUniqueAddress || !probeUsable(address)) {
         problems.add(new StandbyProblem(name, /* isResponding= */ false));
-      } else if (!pollingClock.pollUntil(
-          CATCH_UP_TIMEOUT, () -> servesExpectedValues(api, expected))) {
+      } else if (!poller.pollUntil(CATCH_UP_TIMEOUT, () -> servesExpectedValues(api, expected))) {
         problems.add(new StandbyProblem(name, /* isResponding= */ true));
       }
     }
     return problems;
   }
 
-  private boolean probeIsUnsealed(URI node) throws InterruptedException {
+  private boolean probeUsable(URI node) throws InterruptedException {
     try {
-      return cluster.vault().isTrusted(node)
-          && !SystemApi.of(cluster.withTimeout(RESPONSE_TIMEOUT).vault())
+      return session.client().isTrusted(node)
+          && !NodeApi.of(session.withTimeout(RESPONSE_TIMEOUT).client())
               .readSealStatus(node)
               .sealed();
     } catch (VaultException nodeUnavailable) {
@@ -86,7 +85,7 @@ public record StandbyCheck(VaultSession cluster, TargetCluster target, PollingCl
     }
   }
 
-  private static boolean servesExpectedValues(DataApi api, List<ExpectedValue> expectedValues)
+  private static boolean servesExpectedValues(LogicalApi api, List<ExpectedValue> expectedValues)
       throws VaultException, InterruptedException {
     for (ExpectedValue expected : expectedValues) {
       // Send each read twice to detect a standby that is still paused, because a pause lets one

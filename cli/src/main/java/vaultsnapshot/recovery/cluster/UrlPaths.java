@@ -17,12 +17,12 @@ public final class UrlPaths {
 
   private UrlPaths() {}
 
-  public static boolean worksInRequest(String path) {
+  public static boolean worksInUrl(String path) {
     return !UNUSABLE_PATH_PART.matcher(path).find();
   }
 
   /** The {@code vault} CLI trims trailing slashes and spaces, and would act on another item. */
-  public static boolean worksInCommand(String path) {
-    return worksInRequest(path) && !path.endsWith("/") && !path.endsWith(" ");
+  public static boolean worksInVaultCli(String path) {
+    return worksInUrl(path) && !path.endsWith("/") && !path.endsWith(" ");
   }
 }

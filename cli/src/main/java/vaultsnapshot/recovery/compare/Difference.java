@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.recovery.access.AccessChange;
-import vaultsnapshot.recovery.plan.EarlierKvVersion;
 import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.KeptKvVersion;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.OmissionReason;
@@ -38,7 +38,7 @@ public record Difference(
     List<Note> remarks,
     List<Note> omissions,
     List<Note> problems,
-    Set<Mark> marks,
+    Set<WriteFlag> flags,
     PlanDetails details) {
 
   public static final Difference MISSING = of(State.MISSING, List.of());
@@ -46,7 +46,7 @@ public record Difference(
 
   /** See {@link PlannedChange}. Empty {@code writtenPaths} stand for the change's own path. */
   record PlanDetails(
-      Optional<EarlierKvVersion> formerVersion,
+      Optional<KeptKvVersion> formerVersion,
       List<FullPath> writtenPaths,
       Optional<List<FieldDiff>> diffFromReplacedItem) {
     static final PlanDetails NONE = new PlanDetails(Optional.empty(), List.of(), Optional.empty());
@@ -61,7 +61,7 @@ public record Difference(
      */
     DIFFERENT,
     /** The item differs, and the write would destroy its current value. */
-    WOULD_DESTROY_VALUE,
+    WOULD_OVERWRITE,
     /** A write would change nothing. If the value will change by itself, a remark says so. */
     SAME,
     /** The item differs, but a write is impossible or unnecessary. The remarks say why. */
@@ -69,7 +69,7 @@ public record Difference(
   }
 
   /** Flags that affect how {@code recover} and {@code undo} plan the item's write. */
-  public enum Mark {
+  public enum WriteFlag {
     /** The cluster has a different item of this name, usually one that somebody recreated. */
     RECREATED,
     /** The write deletes the current entity or group, to make room for the snapshot's. */
@@ -100,15 +100,15 @@ public record Difference(
   }
 
   public static Difference ofFields(State stateIfDifferent, List<FieldDiff> fieldDiffs) {
-    return SAME.withFields(stateIfDifferent, fieldDiffs);
+    return SAME.withFieldDiffs(stateIfDifferent, fieldDiffs);
   }
 
-  public static Difference notWrittenBecause(Note reason) {
+  public static Difference wontWrite(Note reason) {
     return of(State.WONT_WRITE, List.of(reason));
   }
 
   /** Adds diffs, if any. A {@code SAME} state then becomes {@code stateIfDifferent}. */
-  public Difference withFields(State stateIfDifferent, List<FieldDiff> extraDiffs) {
+  public Difference withFieldDiffs(State stateIfDifferent, List<FieldDiff> extraDiffs) {
     return extraDiffs.isEmpty()
         ? this
         : withComparison(
@@ -137,7 +137,7 @@ public record Difference(
         newState, liveValuesHash, fieldDiffs, concatDistinct(remarks, extraRemarks));
   }
 
-  public Difference withWrittenPaths(List<FullPath> paths) {
+  public Difference withAffectedPaths(List<FullPath> paths) {
     if (state == State.SAME) {
       return this;
     }
@@ -145,7 +145,7 @@ public record Difference(
     return with(new PlanDetails(details.formerVersion, allPaths, details.diffFromReplacedItem));
   }
 
-  public Difference withFormerVersion(Optional<EarlierKvVersion> version) {
+  public Difference withFormerVersion(Optional<KeptKvVersion> version) {
     return with(new PlanDetails(version, details.writtenPaths, details.diffFromReplacedItem));
   }
 
@@ -155,18 +155,18 @@ public record Difference(
         : with(new PlanDetails(details.formerVersion, details.writtenPaths, diff));
   }
 
-  public Difference withMark(Mark mark) {
-    Set<Mark> newMarks = EnumSet.of(mark);
-    newMarks.addAll(marks);
+  public Difference withFlag(WriteFlag flag) {
+    Set<WriteFlag> newFlags = EnumSet.of(flag);
+    newFlags.addAll(flags);
     return new Difference(
-        state, liveValuesHash, fieldDiffs, remarks, omissions, problems, newMarks, details);
+        state, liveValuesHash, fieldDiffs, remarks, omissions, problems, newFlags, details);
   }
 
   /** Marks what the write does to the versions of an existing KV v2 secret. */
-  public Difference withEffectOnHistory(boolean keepsHistory) {
+  public Difference withHistoryKept(boolean keepsHistory) {
     return state == State.SAME
         ? this
-        : withMark(keepsHistory ? Mark.KEEPS_HISTORY : Mark.REPLACES_HISTORY);
+        : withFlag(keepsHistory ? WriteFlag.KEEPS_HISTORY : WriteFlag.REPLACES_HISTORY);
   }
 
   /**
@@ -176,18 +176,18 @@ public record Difference(
    */
   public Difference asRecreated() {
     if (state == State.SAME) {
-      return withMark(Mark.RECREATED);
+      return withFlag(WriteFlag.RECREATED);
     }
     return withComparison(
             state,
             liveValuesHash,
             fieldDiffs,
             concatDistinct(List.of(SideEffect.RECREATED.note()), remarks))
-        .withMark(Mark.RECREATED);
+        .withFlag(WriteFlag.RECREATED);
   }
 
   /** Adds values to the hash. Unlike the remarks, it reveals a later edit of the same fields. */
-  public Difference withLiveValuesHashed(Object... liveValues) {
+  public Difference withLiveStateHash(Object... liveValues) {
     if (state == State.SAME) {
       return this;
     }
@@ -200,14 +200,14 @@ public record Difference(
   }
 
   /** A newly computed difference matches if the item hasn't changed since planning. */
-  public boolean matchesPlanned(Difference plannedDifference) {
-    return state == plannedDifference.state
-        && liveValuesHash == plannedDifference.liveValuesHash
-        && fieldDiffs.equals(plannedDifference.fieldDiffs)
-        && remarks.equals(plannedDifference.remarks);
+  public boolean matchesPlanned(Difference planned) {
+    return state == planned.state
+        && liveValuesHash == planned.liveValuesHash
+        && fieldDiffs.equals(planned.fieldDiffs)
+        && remarks.equals(planned.remarks);
   }
 
-  public List<FullPath> writtenPaths() {
+  public List<FullPath> affectedPaths() {
     return details.writtenPaths;
   }
 
@@ -218,8 +218,9 @@ public record Difference(
   public PlannedChange toPlannedChange(
       FullPath path, Optional<AccessChange> accessChange, boolean needsPause) {
     boolean replacesData =
-        marks.contains(Mark.REPLACES_HISTORY)
-            || (!marks.contains(Mark.KEEPS_HISTORY) && action() != PlannedChange.Action.CREATE);
+        flags.contains(WriteFlag.REPLACES_HISTORY)
+            || (!flags.contains(WriteFlag.KEEPS_HISTORY)
+                && action() != PlannedChange.Action.CREATE);
     return new PlannedChange(
         path,
         action(),
@@ -242,7 +243,7 @@ public record Difference(
     if (hasRemark(SideEffect.MOVES_MOUNT)) {
       return PlannedChange.Action.MOVE;
     }
-    if (marks.contains(Mark.DELETES_CURRENT)) {
+    if (flags.contains(WriteFlag.DELETES_CURRENT)) {
       return PlannedChange.Action.DELETE;
     }
     boolean isOtherItem = hasRemark(SideEffect.RECREATED) || hasRemark(SideEffect.RENAMES_KEY);
@@ -261,17 +262,17 @@ public record Difference(
   private Difference withComparison(
       State state, long newLiveValuesHash, List<FieldDiff> fieldDiffs, List<Note> remarks) {
     return new Difference(
-        state, newLiveValuesHash, fieldDiffs, remarks, omissions, problems, marks, details);
+        state, newLiveValuesHash, fieldDiffs, remarks, omissions, problems, flags, details);
   }
 
   private Difference withOmissionsAndProblems(List<Note> newOmissions, List<Note> problems) {
     return new Difference(
-        state, liveValuesHash, fieldDiffs, remarks, newOmissions, problems, marks, details);
+        state, liveValuesHash, fieldDiffs, remarks, newOmissions, problems, flags, details);
   }
 
   private Difference with(PlanDetails details) {
     return new Difference(
-        state, liveValuesHash, fieldDiffs, remarks, omissions, problems, marks, details);
+        state, liveValuesHash, fieldDiffs, remarks, omissions, problems, flags, details);
   }
 
   private static <T> List<T> concatDistinct(List<T> first, List<T> second) {

@@ -5,7 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
@@ -15,13 +15,13 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
  */
 public final class IdIndexes {
   private final SnapshotMounts olderMounts;
-  private final Task<SnapshotMounts> freshMounts;
+  private final IoSupplier<SnapshotMounts> currentMounts;
   private @Nullable ReferenceIndex olderIndex;
   private @Nullable ReferenceIndex currentIndex;
 
-  public IdIndexes(SnapshotMounts olderMounts, Task<SnapshotMounts> freshMounts) {
+  public IdIndexes(SnapshotMounts olderMounts, IoSupplier<SnapshotMounts> currentMounts) {
     this.olderMounts = olderMounts;
-    this.freshMounts = freshMounts;
+    this.currentMounts = currentMounts;
   }
 
   ReferenceIndex olderIndex() throws IOException {
@@ -33,7 +33,7 @@ public final class IdIndexes {
 
   ReferenceIndex currentIndex() throws IOException, InterruptedException {
     if (currentIndex == null) {
-      currentIndex = new ReferenceIndex(freshMounts.run());
+      currentIndex = new ReferenceIndex(currentMounts.get());
     }
     return currentIndex;
   }
@@ -43,13 +43,13 @@ public final class IdIndexes {
    *
    * @param replacedMounts the empty mounts in the running cluster that the recovered mount replaces
    */
-  public ReferenceChange changeOfWholeMount(
+  public IdChanges idChangesForMount(
       NamespacedMount originalMount, List<NamespacedMount> replacedMounts)
       throws IOException, InterruptedException {
     Set<String> removedIds = new HashSet<>();
     for (NamespacedMount mount : replacedMounts) {
       removedIds.addAll(currentIndex().idsIn(mount));
     }
-    return ReferenceChange.NONE.withItemIds(removedIds, olderIndex().idsIn(originalMount));
+    return IdChanges.NONE.withIdsBeforeAndAfter(removedIds, olderIndex().idsIn(originalMount));
   }
 }

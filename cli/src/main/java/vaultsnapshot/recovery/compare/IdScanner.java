@@ -8,7 +8,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Pattern;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
-import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.ItemRecord;
 
 /**
  * Finds the values in an item that look like the ID of another item: a UUID, the accessor of an
@@ -19,19 +19,20 @@ public final class IdScanner {
   private static final String ACCESSOR_REGEX = "auth_[\\w-]+_[0-9a-f]{8}";
   private static final Pattern UUID_OR_ACCESSOR =
       Pattern.compile("[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|" + ACCESSOR_REGEX);
-  private static final Pattern ALIAS = Pattern.compile(ACCESSOR_REGEX + "/.+", Pattern.DOTALL);
+  private static final Pattern ACCESSOR_AND_NAME =
+      Pattern.compile(ACCESSOR_REGEX + "/.+", Pattern.DOTALL);
 
   private IdScanner() {}
 
   /** Also finds the IDs that are embedded in texts, such as policies and templates. */
-  public static Set<String> referencedBy(JsonElement value) {
+  public static Set<String> idsIn(JsonElement value) {
     Set<String> ids = new HashSet<>();
     collectIds(value, ids);
     return ids;
   }
 
   /** Skips the item's credentials, and the ignored fields, which include its own ID. */
-  public static Set<String> referencedBy(ItemPart item) {
+  public static Set<String> idsIn(ItemRecord item) {
     FieldRules rules = item.type().fieldRules();
     Set<String> ids = new HashSet<>();
     for (String field : item.fields().keySet()) {
@@ -48,7 +49,7 @@ public final class IdScanner {
       case JsonArray array -> array.forEach(member -> collectIds(member, ids));
       case JsonPrimitive text when text.isString() -> {
         UUID_OR_ACCESSOR.matcher(text.getAsString()).results().forEach(id -> ids.add(id.group()));
-        if (ALIAS.matcher(text.getAsString()).matches()) {
+        if (ACCESSOR_AND_NAME.matcher(text.getAsString()).matches()) {
           ids.add(text.getAsString());
         }
       }

@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.items.ItemRecord;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
@@ -22,7 +22,7 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
  * that they exist. A dependency's ID consists of its mount and its name.
  */
 public final class ItemDependencies {
-  private static final String KMS_CONFIGS_PREFIX = "sys/external-keys/configs/";
+  private static final String KEY_CONFIGS_PREFIX = "sys/external-keys/configs/";
 
   /** Matches the storage keys, relative to their mount, of items that others can depend on. */
   private static final Pattern DEPENDENCY_STORAGE_KEY =
@@ -32,38 +32,38 @@ public final class ItemDependencies {
   private ItemDependencies() {}
 
   /** Returns the item's dependency ID, or empty if nothing can depend on its kind of item. */
-  static Optional<String> idOf(ItemPart item, NamespacedMount mount) {
+  static Optional<String> idOf(ItemRecord item, NamespacedMount mount) {
     boolean canBeDependency =
-        mount.entry().typeWithoutNsPrefix().matches("identity|database|system")
+        mount.tableEntry().baseType().matches("identity|database|system")
             && DEPENDENCY_STORAGE_KEY.matcher(item.parsedKey().relativeKey()).matches();
     return canBeDependency
-        ? Optional.of(dependencyId(mount, item.parsedKey().itemName()))
+        ? Optional.of(dependencyId(mount, item.parsedKey().relativePath()))
         : Optional.empty();
   }
 
   /** Only a built-in mount is identified by its path, because any other can be moved. */
   private static String dependencyId(NamespacedMount mount, String name) {
-    return (mount.entry().isDefaultMount() ? mount.pathText() : mount.uuid() + "/") + name;
+    return (mount.tableEntry().isBuiltIn() ? mount.fullPathText() : mount.uuid() + "/") + name;
   }
 
   /** Returns the dependency IDs of the items that the given item doesn't work without. */
-  public static Set<String> idsNeededBy(ItemPart item, NamespacedMount mount) {
+  public static Set<String> idsNeededBy(ItemRecord item, NamespacedMount mount) {
     JsonObject fields = item.fields();
     if (item.type().holdsKeyMaterial()) {
       return externalKeyPathsOf(mount, fields);
     }
     List<String> names = new ArrayList<>();
-    switch (mount.entry().typeWithoutNsPrefix()) {
+    switch (mount.tableEntry().baseType()) {
       case "identity" -> {
         Json.text(fields, "key").ifPresent(name -> names.add("oidc/key/" + name));
-        Json.texts(fields, "assignments").forEach(name -> names.add("oidc/assignment/" + name));
-        Json.texts(fields, "scopes_supported").forEach(name -> names.add("oidc/scope/" + name));
+        Json.textList(fields, "assignments").forEach(name -> names.add("oidc/assignment/" + name));
+        Json.textList(fields, "scopes_supported").forEach(name -> names.add("oidc/scope/" + name));
       }
       case "database" ->
           Json.text(fields, "db_name").ifPresent(name -> names.add("config/" + name));
       case "system" -> {
         if (item.parsedKey().relativeKey().startsWith("external-keys/keys/")) {
-          names.add(item.parsedKey().itemName().replaceFirst("/keys/[^/]+$", ""));
+          names.add(item.parsedKey().relativePath().replaceFirst("/keys/[^/]+$", ""));
         }
       }
       default -> {}
@@ -83,15 +83,15 @@ public final class ItemDependencies {
         .map(keyOrVersion -> Json.text(keyOrVersion, "external_key_ref").orElse("").strip())
         .filter(reference -> !reference.isEmpty())
         .map(reference ->
-            mount.namespacePrefix() + KMS_CONFIGS_PREFIX + reference.replace(":", "/keys/"))
+            mount.namespacePrefix() + KEY_CONFIGS_PREFIX + reference.replace(":", "/keys/"))
         .collect(Collectors.toSet());
   }
 
   /** Returns the Vault paths of the keys that OpenBao deletes with an external KMS config. */
-  public static Set<String> externalKeysDeletedWith(ParsedStorageKey item, OpenSnapshot snapshot)
-      throws IOException {
+  public static Set<String> externalKeysDeletedWith(
+      ParsedStorageKey item, UnsealedSnapshot snapshot) throws IOException {
     Set<String> externalKeyPaths = new HashSet<>();
-    if (item.storageKey().matches("(namespaces/[^/]+/)?" + KMS_CONFIGS_PREFIX + ".+")) {
+    if (item.storageKey().matches("(namespaces/[^/]+/)?" + KEY_CONFIGS_PREFIX + ".+")) {
       String prefix = item.storageKey().replaceFirst("/configs/", "/keys/") + "/";
       snapshot.scan(
           List.of(prefix),

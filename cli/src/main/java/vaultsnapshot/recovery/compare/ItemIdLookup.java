@@ -3,7 +3,7 @@ package vaultsnapshot.recovery.compare;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.ItemRecord;
 
 /**
  * Looks up the IDs by which items refer to each other, such as entity IDs and auth method
@@ -16,7 +16,7 @@ public interface ItemIdLookup {
    *
    * @param oldOwner the item that had the ID in the snapshot being recovered from, if there was one
    */
-  Optional<Boolean> has(String id, Optional<IdOwner> oldOwner)
+  Optional<Boolean> checkExists(String id, Optional<IdentifiedItem> oldOwner)
       throws IOException, InterruptedException;
 
   List<Referrer> referrersOf(String id);
@@ -24,7 +24,7 @@ public interface ItemIdLookup {
   /**
    * An item that refers to another item's ID.
    *
-   * @param id the referring item's own {@link ItemPart#id}
+   * @param id the referring item's own {@link ItemRecord#id}
    * @param path the referring item's Vault path, including its namespace
    */
   record Referrer(String id, String path) {}

@@ -26,7 +26,7 @@ import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.ItemComparison;
-import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.ItemRecord;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
@@ -39,15 +39,15 @@ final class ItemOverwrite {
   private final StoredItem oldItem;
   private final StoredItem currentItem;
   private final boolean revertsCredentials;
-  private final ItemPart currentPart;
+  private final ItemRecord currentPart;
   private final ItemComparison comparison;
 
   ItemOverwrite(StoredItem oldItem, StoredItem currentItem, boolean revertsCredentials) {
     this.oldItem = oldItem;
     this.currentItem = currentItem;
     this.revertsCredentials = revertsCredentials;
-    this.currentPart = currentItem.mainPart().orElseThrow();
-    this.comparison = ItemComparison.laterToEarlier(oldItem.mainPart().orElseThrow(), currentPart);
+    this.currentPart = currentItem.mainRecord().orElseThrow();
+    this.comparison = ItemComparison.backward(oldItem.mainRecord().orElseThrow(), currentPart);
   }
 
   Write plan() throws IOException {
@@ -55,11 +55,11 @@ final class ItemOverwrite {
     List<String> boundFields = revertsCredentials ? List.of() : fieldsBoundToPassword();
     List<FieldDiff> settingDiffs = changedSettingsExcept(boundFields);
     if (revertsCredentials
-        && ItemComparison.isTransitKeyRolledBack(oldItem.mainPart().orElseThrow(), currentPart)) {
+        && ItemComparison.isTransitKeyRolledBack(oldItem.mainRecord().orElseThrow(), currentPart)) {
       // The current key has only some of the old key's versions, so the write adds the others.
       Difference difference =
           overwriteDifference(settingDiffs, List.of(SideEffect.ADDS_KEY_VERSIONS.note()));
-      return new Write(difference.withMark(Difference.Mark.RECREATED), oldRecords());
+      return new Write(difference.withFlag(Difference.WriteFlag.RECREATED), recordsToWrite());
     }
 
     boolean hasCredentials = !currentPart.type().fieldRules().credentialFields().isEmpty();
@@ -96,7 +96,7 @@ final class ItemOverwrite {
   }
 
   private Write planOldRecords(List<FieldDiff> settingDiffs, List<String> lostCredentials) {
-    Map<String, byte[]> records = oldRecords();
+    Map<String, byte[]> records = recordsToWrite();
     List<Note> remarks = new ArrayList<>(oldCredentialRemarks(lostCredentials));
     if (!oldItem.id().equals(currentItem.id())) {
       remarks.add(SideEffect.ORIGINAL_ID.note());
@@ -115,8 +115,8 @@ final class ItemOverwrite {
     JsonObject mainRecord = recordWithCurrentCredentials(boundFields);
     FieldRules rules = currentPart.type().fieldRules();
     List<String> refilledPasswords =
-        rules.erasedPasswordFields(oldItem.fields(), currentItem.fields()).stream()
-            .map(FieldRules::planFieldName)
+        rules.emptiedPasswordFields(oldItem.fields(), currentItem.fields()).stream()
+            .map(FieldRules::displayName)
             .toList();
     List<Note> remarks =
         refilledPasswords.isEmpty()
@@ -125,7 +125,7 @@ final class ItemOverwrite {
     // This also changes the record, so it comes before the record is serialized.
     List<Note> problems =
         currentItem.parsedKey().isTransitKey()
-            ? TransitRecords.copyVersionsFromArchive(mainRecord, currentItem)
+            ? TransitRecords.addArchivedKeyVersions(mainRecord, currentItem)
             : List.of();
     Map<String, byte[]> records = new TreeMap<>(currentItem.records());
     records.put(oldItem.parsedKey().storageKey(), RecordComparison.toBytes(mainRecord));
@@ -146,12 +146,12 @@ final class ItemOverwrite {
     }
     return new Write(
         difference.withOmissions(
-            MergeSkipReason.KEPT_CREDENTIALS.noteListIfAny(unrecoveredCredentials)),
+            MergeSkipReason.KEPT_CREDENTIALS.noteIfAny(unrecoveredCredentials)),
         records);
   }
 
   private static List<String> namesInPlan(List<String> fields) {
-    return fields.stream().map(FieldRules::planFieldName).toList();
+    return fields.stream().map(FieldRules::displayName).toList();
   }
 
   /**
@@ -162,10 +162,9 @@ final class ItemOverwrite {
     FieldRules rules = oldItem.fieldRules();
     JsonObject old = oldItem.fields();
     JsonObject current = currentItem.fields();
-    return rules.accounts().stream()
+    return rules.credentialGroups().stream()
         .filter(account -> !rules.differingFields(account.passwordFields(), old, current).isEmpty())
-        .flatMap(account ->
-            rules.differingFields(account.fieldsBoundToPassword(), old, current).stream())
+        .flatMap(account -> rules.differingFields(account.boundFields(), old, current).stream())
         .distinct()
         .toList();
   }
@@ -183,10 +182,10 @@ final class ItemOverwrite {
    * Returns the item's old storage records, together with the newer records that still belong to
    * the item, such as secret IDs issued since the snapshot.
    */
-  private Map<String, byte[]> oldRecords() {
+  private Map<String, byte[]> recordsToWrite() {
     Map<String, byte[]> records = new TreeMap<>(oldItem.records());
     // Don't bring back secret IDs that may have expired or been used up.
-    records.keySet().removeAll(oldItem.secretIdKeysPossiblySpentBy(currentItem));
+    records.keySet().removeAll(oldItem.possiblySpentSecretIdKeys(currentItem));
     // Extra records, such as an OIDC key's public keys, belong to the credentials.
     if (!revertsCredentials) {
       records.keySet().removeAll(oldItem.extraStorageKeys());
@@ -194,7 +193,7 @@ final class ItemOverwrite {
 
     Set<String> keptKeys = new HashSet<>();
     if (oldItem.secretIdPrefix().equals(currentItem.secretIdPrefix())) {
-      keptKeys.addAll(currentItem.secretIdKeys(_ -> true));
+      keptKeys.addAll(currentItem.secretIdStorageKeys(_ -> true));
     }
     if (oldItem.id().equals(currentItem.id())) {
       currentItem.extraStorageKeys().stream()
@@ -232,14 +231,14 @@ final class ItemOverwrite {
       FieldRules.copyFields(names, currentItem.fields().deepCopy(), fields);
     }
     FieldRules.copyFields(
-        rules.erasedPasswordFields(oldItem.fields(), currentItem.fields()),
+        rules.emptiedPasswordFields(oldItem.fields(), currentItem.fields()),
         oldItem.fields(),
         fields);
     return rules.unflatten(fields);
   }
 
   private static boolean isOverdueOidcKey(StoredItem item, Instant now) {
-    return item.parsedKey().type().form() == RecordType.RecordFormat.OIDC_KEY
+    return item.parsedKey().type().format() == RecordType.RecordFormat.OIDC_KEY
         && Json.text(item.fields(), "next_rotation")
             .map(Instant::parse)
             .filter(now::isAfter)
@@ -249,7 +248,7 @@ final class ItemOverwrite {
   private static boolean holdsKeyMaterial(StoredItem item) {
     RecordType type = item.parsedKey().type();
     return type.holdsKeyMaterial()
-        || type.form() == RecordType.RecordFormat.OIDC_KEY
+        || type.format() == RecordType.RecordFormat.OIDC_KEY
         || item.parsedKey().relativeKey().equals("config/ca_private_key");
   }
 }

@@ -24,7 +24,7 @@ import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
-import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.ItemRecord;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
@@ -42,7 +42,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  */
 public final class RecordComparison {
   private final Optional<StoredItem> oldItem;
-  private final Optional<StoredItem> liveItem;
+  private final Optional<StoredItem> currentItem;
   private final boolean revertsCredentials;
   private final Write write;
 
@@ -59,26 +59,26 @@ public final class RecordComparison {
    *
    * @param oldItem the item in the older snapshot; empty for settings that weren't stored there,
    *     and so had their defaults
-   * @param liveItem what the running cluster has in its place: the same item, one that was created
-   *     again under its name, or the records that its deletion left behind
+   * @param currentItem what the running cluster has in its place: the same item, one that was
+   *     created again under its name, or the records that its deletion left behind
    * @param wantsOldCredentials whether the item's credentials are reverted too
    */
   public RecordComparison(
-      Optional<StoredItem> oldItem, Optional<StoredItem> liveItem, boolean wantsOldCredentials)
+      Optional<StoredItem> oldItem, Optional<StoredItem> currentItem, boolean wantsOldCredentials)
       throws IOException {
     this.oldItem = oldItem;
-    this.liveItem = liveItem;
+    this.currentItem = currentItem;
     // Use the old credentials even without being asked if the item is missing, or if the current
     // item has another ID. The current credentials can't be kept under the old ID.
     this.revertsCredentials =
         wantsOldCredentials
             || !existsInCluster()
-            || (oldItem.isPresent() && !oldItem.get().id().equals(liveItem.get().id()));
+            || (oldItem.isPresent() && !oldItem.get().id().equals(currentItem.get().id()));
     if (oldItem.isEmpty()) {
-      this.write = planResetToDefaults(liveItem.orElseThrow());
+      this.write = planResetToDefaults(currentItem.orElseThrow());
     } else if (existsInCluster()) {
       this.write =
-          new ItemOverwrite(oldItem.get(), liveItem.orElseThrow(), revertsCredentials).plan();
+          new ItemOverwrite(oldItem.get(), currentItem.orElseThrow(), revertsCredentials).plan();
     } else {
       this.write = planRecreation(oldItem.get());
     }
@@ -86,32 +86,30 @@ public final class RecordComparison {
 
   private RecordComparison(RecordComparison original, Write write) {
     this.oldItem = original.oldItem;
-    this.liveItem = original.liveItem;
+    this.currentItem = original.currentItem;
     this.revertsCredentials = original.revertsCredentials;
     this.write = write;
   }
 
   private static Write planResetToDefaults(StoredItem current) {
-    List<FieldDiff> fieldDiffs =
-        FieldDiffs.between(current.fieldRules(), current.fields(), Json.of());
+    List<FieldDiff> diffs = FieldDiffs.between(current.fieldRules(), current.fields(), Json.of());
     return new Write(
-        overwriteDifference(fieldDiffs, List.of(SideEffect.RESETS_TO_DEFAULTS.note())), Map.of());
+        overwriteDifference(diffs, List.of(SideEffect.RESETS_TO_DEFAULTS.note())), Map.of());
   }
 
   private static Write planRecreation(StoredItem oldItem) {
     Map<String, byte[]> records = new TreeMap<>(oldItem.records());
     if (oldItem.isSettings()) {
-      List<FieldDiff> fieldDiffs =
-          FieldDiffs.between(oldItem.fieldRules(), Json.of(), oldItem.fields());
+      List<FieldDiff> diffs = FieldDiffs.between(oldItem.fieldRules(), Json.of(), oldItem.fields());
       return new Write(
-          overwriteDifference(fieldDiffs, List.of(SideEffect.REPLACES_DEFAULTS.note())), records);
+          overwriteDifference(diffs, List.of(SideEffect.REPLACES_DEFAULTS.note())), records);
     }
     return new Write(differenceOfMissingItem(oldItem), records);
   }
 
   /** Returns whether the running cluster has an item, and not only records that one left behind. */
   private boolean existsInCluster() {
-    return liveItem.flatMap(StoredItem::mainPart).isPresent();
+    return currentItem.flatMap(StoredItem::mainRecord).isPresent();
   }
 
   public Difference difference() {
@@ -120,7 +118,7 @@ public final class RecordComparison {
     }
     // Hash the current fields, but leave out credentials that the write keeps, so that rotating
     // them doesn't outdate the plan.
-    StoredItem current = liveItem.orElseThrow();
+    StoredItem current = currentItem.orElseThrow();
     FieldRules rules = current.fieldRules();
     Set<String> keptFields = new HashSet<>(rules.ignoredFields());
     if (revertsCredentials) {
@@ -130,12 +128,12 @@ public final class RecordComparison {
     }
     Map<String, JsonElement> replacedFields = new TreeMap<>(current.fields().asMap());
     replacedFields.keySet().removeAll(keptFields);
-    return write.difference().withLiveValuesHashed(current.id(), replacedFields);
+    return write.difference().withLiveStateHash(current.id(), replacedFields);
   }
 
   /** Returns the path of the item that the running cluster has, which may have been renamed. */
   public Optional<String> currentPath() {
-    return liveItem.flatMap(StoredItem::mainPart).map(ItemPart::path);
+    return currentItem.flatMap(StoredItem::mainRecord).map(ItemRecord::path);
   }
 
   public boolean revertsCredentials() {
@@ -143,8 +141,8 @@ public final class RecordComparison {
   }
 
   /** Renames the current item instead of overwriting it, so it stays next to the recovered one. */
-  public RecordComparison withCurrentRenamedTo(String name, FullPath newPath) throws IOException {
-    StoredItem current = liveItem.orElseThrow();
+  public RecordComparison withCurrentKeyRenamed(String name, FullPath newPath) throws IOException {
+    StoredItem current = currentItem.orElseThrow();
     String oldName = current.path().substring(current.path().lastIndexOf('/') + 1);
     Map<String, byte[]> records = new TreeMap<>(write.records());
     for (Map.Entry<String, byte[]> record : current.records().entrySet()) {
@@ -157,28 +155,25 @@ public final class RecordComparison {
         json.addProperty("name", name);
         content = toBytes(json);
       }
-      boolean hasNameInKey = !current.parsedKey().type().form().isStoredById();
+      boolean hasNameInKey = !current.parsedKey().type().format().isStoredById();
       records.put(
           hasNameInKey ? key.substring(0, key.length() - oldName.length()) + name : key, content);
     }
 
     // A rename has the state of an overwrite, because another key takes over the path.
-    Difference renameDifference =
-        Difference.of(
-            State.WOULD_DESTROY_VALUE, List.of(SideEffect.RENAMES_KEY.noteAbout(newPath)));
+    Difference rename =
+        Difference.of(State.WOULD_OVERWRITE, List.of(SideEffect.RENAMES_KEY.noteAbout(newPath)));
     // Both cases get the mark, but only a key that really was recreated gets the printed remark. A
     // key that was only rotated is renamed too, if its old versions are requested.
     boolean wasRecreated = write.difference().hasRemark(SideEffect.RECREATED);
     Difference difference =
-        wasRecreated
-            ? renameDifference.asRecreated()
-            : renameDifference.withMark(Difference.Mark.RECREATED);
+        wasRecreated ? rename.asRecreated() : rename.withFlag(Difference.WriteFlag.RECREATED);
     return new RecordComparison(this, new Write(difference, records));
   }
 
   /** A deleted item's leftovers are always rewritten: the server can delete them at any time. */
   public List<RecordChange> recordChanges(String path, String mountId) {
-    Map<String, byte[]> own = liveItem.map(StoredItem::records).orElse(Map.of());
+    Map<String, byte[]> own = currentItem.map(StoredItem::records).orElse(Map.of());
     Set<String> keys = new TreeSet<>(write.records().keySet());
     keys.addAll(own.keySet());
     return keys.stream()
@@ -193,31 +188,32 @@ public final class RecordComparison {
         .toList();
   }
 
-  public ReferenceChange referenceChange(NamespacedMount mount) {
-    Optional<ItemPart> current = liveItem.flatMap(StoredItem::mainPart);
-    Optional<ItemPart> writtenPart = oldItem.flatMap(StoredItem::mainPart);
+  public IdChanges referenceChange(NamespacedMount mount) {
+    Optional<ItemRecord> current = currentItem.flatMap(StoredItem::mainRecord);
+    Optional<ItemRecord> written = oldItem.flatMap(StoredItem::mainRecord);
     Set<String> idsBefore = idsOf(current, mount);
-    Set<String> idsAfter =
-        new HashSet<>(revertsCredentials ? idsOf(writtenPart, mount) : idsBefore);
+    Set<String> idsAfter = new HashSet<>(revertsCredentials ? idsOf(written, mount) : idsBefore);
     // An item that is stored by ID keeps that ID if its record stays, as it does in a rename.
     boolean keepsCurrentItem =
         current.isPresent()
-            && current.get().type().form().isStoredById()
+            && current.get().type().format().isStoredById()
             && write.records().containsKey(current.get().parsedKey().storageKey());
     if (keepsCurrentItem) {
       idsAfter.addAll(idsBefore);
     }
-    return ReferenceChange.between(
-            current.map(IdScanner::referencedBy).orElse(Set.of()),
-            writtenPart.map(IdScanner::referencedBy).orElse(Set.of()))
-        .withItemIds(idsBefore, idsAfter)
-        .withDependencies(
-            writtenPart.map(part -> ItemDependencies.idsNeededBy(part, mount)).orElse(Set.of()))
-        .withReplacedItems(current.map(part -> Set.of(part.id())).orElse(Set.of()));
+    return IdChanges.between(
+            current.map(IdScanner::idsIn).orElse(Set.of()),
+            written.map(IdScanner::idsIn).orElse(Set.of()))
+        .withIdsBeforeAndAfter(idsBefore, idsAfter)
+        .plusDependencies(
+            written.map(record -> ItemDependencies.idsNeededBy(record, mount)).orElse(Set.of()))
+        .withOverwrittenIds(current.map(record -> Set.of(record.id())).orElse(Set.of()));
   }
 
-  private static Set<String> idsOf(Optional<ItemPart> item, NamespacedMount mount) {
-    return item.flatMap(part -> ReferenceIndex.idOf(part, mount)).map(Set::of).orElse(Set.of());
+  private static Set<String> idsOf(Optional<ItemRecord> item, NamespacedMount mount) {
+    return item.flatMap(record -> ReferenceIndex.vaultIdOf(record, mount))
+        .map(Set::of)
+        .orElse(Set.of());
   }
 
   /**
@@ -227,7 +223,7 @@ public final class RecordComparison {
    * @param current the running cluster's records at this item's storage keys
    */
   public boolean overwritesAnotherItemsRecord(Map<String, byte[]> current) {
-    Set<String> own = liveItem.map(item -> item.records().keySet()).orElse(Set.of());
+    Set<String> own = currentItem.map(item -> item.records().keySet()).orElse(Set.of());
     return write.records().keySet().stream()
         .filter(key -> current.containsKey(key) && !own.contains(key))
         .anyMatch(key -> !Arrays.equals(current.get(key), write.records().get(key)));
@@ -236,9 +232,9 @@ public final class RecordComparison {
   /** Returns a user's name or an AppRole's role ID after the write. Vault tracks lockouts by it. */
   public Optional<Secret> userLockoutName(Mount mount) {
     StoredItem item =
-        revertsCredentials && oldItem.isPresent() ? oldItem.get() : liveItem.orElseThrow();
+        revertsCredentials && oldItem.isPresent() ? oldItem.get() : currentItem.orElseThrow();
     String name = item.parsedKey().relativeKey();
-    if (item.parsedKey().type().form() == RecordType.RecordFormat.APP_ROLE) {
+    if (item.parsedKey().type().format() == RecordType.RecordFormat.APP_ROLE) {
       return Json.text(item.fields(), "role_id").map(Secret::new);
     }
     return mount.isAuthMethod() && name.startsWith("user/")
@@ -254,29 +250,29 @@ public final class RecordComparison {
     return item.parsedKey().relativeKey().startsWith("static-role/");
   }
 
-  static Difference overwriteDifference(List<FieldDiff> fieldDiffs, List<Note> remarks) {
-    return Difference.ofFields(State.WOULD_DESTROY_VALUE, fieldDiffs)
-        .withRemarks(State.WOULD_DESTROY_VALUE, remarks);
+  static Difference overwriteDifference(List<FieldDiff> diffs, List<Note> remarks) {
+    return Difference.ofFields(State.WOULD_OVERWRITE, diffs)
+        .withRemarks(State.WOULD_OVERWRITE, remarks);
   }
 
   /** Adds remarks on credentials, which may have changed between the snapshot and the deletion. */
   private static Difference differenceOfMissingItem(StoredItem item) {
     RecordType type = item.parsedKey().type();
     List<Note> remarks = new ArrayList<>();
-    if (type.form() == RecordType.RecordFormat.UNKNOWN) {
+    if (type.format() == RecordType.RecordFormat.UNKNOWN) {
       remarks.add(SideEffect.UNRECOGNIZED_RECORD.note());
     } else if (item.secretIdCount() > 0) {
       remarks.add(SideEffect.WITH_SECRET_IDS.note(item.secretIdCount()));
     } else if (isStaticRole(item)) {
       remarks.add(SideEffect.ROTATES_PASSWORD.note());
     } else if (!type.fieldRules().credentialFields().isEmpty()
-        && type.form() != RecordType.RecordFormat.APP_ROLE
+        && type.format() != RecordType.RecordFormat.APP_ROLE
         && !type.holdsKeyMaterial()) {
       remarks.add(SideEffect.WITH_CREDENTIALS.note());
     }
     Difference difference =
         Difference.of(State.MISSING, remarks)
-            .withFields(
+            .withFieldDiffs(
                 State.MISSING, FieldDiffs.forRecreatedItem(type.fieldRules(), item.fields()));
     return item.parsedKey().isTransitKey()
         ? difference.withOmissions(List.of(OmissionReason.NEWER_KEY_VERSIONS.note()))

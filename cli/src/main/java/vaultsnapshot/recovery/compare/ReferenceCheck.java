@@ -28,16 +28,16 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * references, and the {@link ItemDependencies} that stay missing.
  */
 public final class ReferenceCheck {
-  private final Function<String, Optional<IdOwner>> oldOwnerLookup;
-  private final ItemIdLookup clusterIds;
+  private final Function<String, Optional<IdentifiedItem>> findOldOwner;
+  private final ItemIdLookup currentIds;
 
   private final Set<String> createdIds = new HashSet<>();
   private final Set<String> removedIds = new HashSet<>();
-  private final Map<String, List<ReferenceChange>> changesByPathOrItemId = new HashMap<>();
+  private final Map<String, List<IdChanges>> changesByItem = new HashMap<>();
 
   private final Map<String, List<Note>> refusals = new TreeMap<>();
-  private final Map<String, List<Note>> deadReferences = new TreeMap<>();
-  private final Map<String, List<Note>> uncheckedReferences = new TreeMap<>();
+  private final Map<String, List<Note>> dangling = new TreeMap<>();
+  private final Map<String, List<Note>> unchecked = new TreeMap<>();
 
   /**
    * The findings of the check, each by the Vault path of the affected item. Refusing an item can
@@ -45,22 +45,21 @@ public final class ReferenceCheck {
    */
   public record Result(
       Map<String, List<Note>> refusals,
-      Map<String, List<Note>> deadReferences,
+      Map<String, List<Note>> danglingReferences,
       Map<String, List<Note>> uncheckedReferences) {}
 
   private ReferenceCheck(
-      Map<String, ReferenceChange> changes,
-      Function<String, Optional<IdOwner>> oldOwnerLookup,
-      ItemIdLookup clusterIds) {
-    this.oldOwnerLookup = oldOwnerLookup;
-    this.clusterIds = clusterIds;
+      Map<String, IdChanges> changes,
+      Function<String, Optional<IdentifiedItem>> findOldOwner,
+      ItemIdLookup currentIds) {
+    this.findOldOwner = findOldOwner;
+    this.currentIds = currentIds;
 
     changes.forEach((path, change) -> {
       createdIds.addAll(change.createdIds);
       removedIds.addAll(change.removedIds);
-      Stream.concat(Stream.of(path), change.replacedItemIds.stream())
-          .forEach(item ->
-              changesByPathOrItemId.computeIfAbsent(item, _ -> new ArrayList<>()).add(change));
+      Stream.concat(Stream.of(path), change.overwrittenIds.stream())
+          .forEach(item -> changesByItem.computeIfAbsent(item, _ -> new ArrayList<>()).add(change));
     });
   }
 
@@ -72,7 +71,7 @@ public final class ReferenceCheck {
    *     them up in a fresh snapshot instead
    */
   public static Result run(
-      Map<String, ReferenceChange> changes, IdIndexes indexes, Optional<ItemIdLookup> apiLookup)
+      Map<String, IdChanges> changes, IdIndexes indexes, Optional<ItemIdLookup> apiLookup)
       throws IOException, InterruptedException {
     if (changes.isEmpty()) {
       return new Result(Map.of(), Map.of(), Map.of());
@@ -83,94 +82,93 @@ public final class ReferenceCheck {
   }
 
   static Result run(
-      Map<String, ReferenceChange> changes,
-      Function<String, Optional<IdOwner>> oldOwnerLookup,
-      ItemIdLookup clusterIds)
+      Map<String, IdChanges> changes,
+      Function<String, Optional<IdentifiedItem>> findOldOwner,
+      ItemIdLookup currentIds)
       throws IOException, InterruptedException {
-    ReferenceCheck check = new ReferenceCheck(changes, oldOwnerLookup, clusterIds);
-    for (Map.Entry<String, ReferenceChange> change : changes.entrySet()) {
+    ReferenceCheck check = new ReferenceCheck(changes, findOldOwner, currentIds);
+    for (Map.Entry<String, IdChanges> change : changes.entrySet()) {
       check.checkGainedReferences(change.getKey(), change.getValue());
       check.checkRemovedIds(change.getKey(), change.getValue());
       check.checkDependencies(change.getKey(), change.getValue());
     }
-    return new Result(check.refusals, check.deadReferences, check.uncheckedReferences);
+    return new Result(check.refusals, check.dangling, check.unchecked);
   }
 
-  private void checkGainedReferences(String path, ReferenceChange change)
+  private void checkGainedReferences(String path, IdChanges change)
       throws IOException, InterruptedException {
-    Map<FullPath, IdOwner> missingTargets = new TreeMap<>();
+    Map<FullPath, IdentifiedItem> missing = new TreeMap<>();
     for (String id : change.gainedReferences) {
       // Skip a reference that has no target in the older snapshot, because it was already broken
       // then. Also skip one whose target this plan creates.
-      Optional<IdOwner> owner = oldOwnerLookup.apply(id);
+      Optional<IdentifiedItem> owner = findOldOwner.apply(id);
       if (owner.isEmpty() || createdIds.contains(id)) {
         continue;
       }
       FullPath target = new FullPath(owner.get().path());
       Optional<Boolean> targetExists =
-          removedIds.contains(id) ? Optional.of(false) : clusterIds.has(id, owner);
+          removedIds.contains(id) ? Optional.of(false) : currentIds.checkExists(id, owner);
       if (targetExists.isEmpty()) {
-        addNote(uncheckedReferences, path, OmissionReason.UNCHECKED_REFERENCE.noteAbout(target));
+        addNote(unchecked, path, OmissionReason.UNCHECKED_REFERENCE.noteAbout(target));
       } else if (!targetExists.get()) {
-        missingTargets.put(target, owner.get());
+        missing.put(target, owner.get());
       }
     }
-    if (!missingTargets.isEmpty() && dropsWorkingReference(change)) {
-      missingTargets.forEach((target, owner) ->
+    if (!missing.isEmpty() && dropsWorkingReference(change)) {
+      missing.forEach((target, owner) ->
           addNote(refusals, path, ItemProblem.BREAKS_REFERENCE.noteAbout(target, owner.kind())));
       return;
     }
-    missingTargets.forEach((target, owner) ->
-        addNote(deadReferences, path, ItemProblem.DEAD_REFERENCE.noteAbout(target, owner.kind())));
+    missing.forEach((target, owner) ->
+        addNote(dangling, path, ItemProblem.DEAD_REFERENCE.noteAbout(target, owner.kind())));
   }
 
-  private void checkDependencies(String path, ReferenceChange change)
+  private void checkDependencies(String path, IdChanges change)
       throws IOException, InterruptedException {
     for (String id : new TreeSet<>(change.dependencyIds)) {
-      Optional<IdOwner> owner = oldOwnerLookup.apply(id);
+      Optional<IdentifiedItem> owner = findOldOwner.apply(id);
       if (owner.isEmpty() || createdIds.contains(id)) {
         continue;
       }
       FullPath target = new FullPath(owner.get().path());
-      Optional<Boolean> targetExists = clusterIds.has(id, owner);
+      Optional<Boolean> targetExists = currentIds.checkExists(id, owner);
       if (targetExists.isEmpty()) {
-        addNote(uncheckedReferences, path, OmissionReason.UNCHECKED_REFERENCE.noteAbout(target));
+        addNote(unchecked, path, OmissionReason.UNCHECKED_REFERENCE.noteAbout(target));
       } else if (!targetExists.get()) {
-        addNote(deadReferences, path, ItemProblem.DEPENDENCY_MISSING.noteAbout(target));
+        addNote(dangling, path, ItemProblem.DEPENDENCY_MISSING.noteAbout(target));
       }
     }
   }
 
-  private boolean dropsWorkingReference(ReferenceChange change)
-      throws IOException, InterruptedException {
+  private boolean dropsWorkingReference(IdChanges change) throws IOException, InterruptedException {
     for (String id : change.droppedReferences) {
       // A reference that can't be checked counts as working.
-      if (clusterIds.has(id, oldOwnerLookup.apply(id)).orElse(true)) {
+      if (currentIds.checkExists(id, findOldOwner.apply(id)).orElse(true)) {
         return true;
       }
     }
     return false;
   }
 
-  private void checkRemovedIds(String path, ReferenceChange change) {
-    Set<FullPath> remainingReferrers = new TreeSet<>();
+  private void checkRemovedIds(String path, IdChanges change) {
+    Set<FullPath> referrers = new TreeSet<>();
     for (String id : change.removedIds) {
-      for (ItemIdLookup.Referrer item : clusterIds.referrersOf(id)) {
+      for (ItemIdLookup.Referrer item : currentIds.referrersOf(id)) {
         if (!createdIds.contains(id)
-            && !isDroppedBy(item.id(), id)
-            && !isDroppedBy(item.path(), id)) {
-          remainingReferrers.add(new FullPath(item.path()));
+            && !dropsReference(item.id(), id)
+            && !dropsReference(item.path(), id)) {
+          referrers.add(new FullPath(item.path()));
         }
       }
     }
-    if (!remainingReferrers.isEmpty()) {
+    if (!referrers.isEmpty()) {
       // This replaces any refusal for the item's gained references.
-      refusals.put(path, List.of(ItemProblem.ID_IN_USE.noteAbout(remainingReferrers)));
+      refusals.put(path, List.of(ItemProblem.ID_IN_USE.noteAbout(referrers)));
     }
   }
 
-  private boolean isDroppedBy(String pathOrItemId, String id) {
-    return changesByPathOrItemId.getOrDefault(pathOrItemId, List.of()).stream()
+  private boolean dropsReference(String pathOrItemId, String id) {
+    return changesByItem.getOrDefault(pathOrItemId, List.of()).stream()
         .anyMatch(change -> change.droppedReferences.contains(id));
   }
 

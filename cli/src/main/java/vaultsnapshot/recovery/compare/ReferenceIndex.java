@@ -11,11 +11,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
-import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.items.ItemRecord;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
-import vaultsnapshot.recovery.snapshot.items.RecordReader;
+import vaultsnapshot.recovery.snapshot.items.RecordParser;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
@@ -33,89 +33,96 @@ public final class ReferenceIndex implements ItemIdLookup {
   private static final List<String> SYSTEM_PREFIXES =
       List.of("policy/", "login-mfa/", "token/roles/", "external-keys/");
 
-  private final Map<String, IdOwner> ownersById = new HashMap<>();
+  private final Map<String, IdentifiedItem> ownersById = new HashMap<>();
   private final Map<String, List<Referrer>> referrersById = new HashMap<>();
   private final Set<String> loginCreatedIds = new HashSet<>();
 
   public ReferenceIndex(SnapshotMounts mounts) throws IOException {
     Map<String, NamespacedMount> mountsByPrefix = new HashMap<>();
-    List<String> searchedPrefixes = new ArrayList<>(mounts.workflowPrefixes());
+    List<String> prefixes = new ArrayList<>(mounts.workflowPrefixes());
     for (NamespacedMount mount : mounts.all()) {
       String prefix = mounts.storagePrefixOf(mount);
       mountsByPrefix.put(prefix, mount);
-      if (mount.entry().isAuthMethod() && !mount.entry().isTainted()) {
+      if (mount.tableEntry().isAuthMethod() && !mount.tableEntry().isTainted()) {
         ownersById.put(
             mount.accessor(),
-            new IdOwner(IdOwner.Kind.LOGIN_METHOD, mount.pathText(), mount, /* apiPath= */ ""));
+            new IdentifiedItem(
+                IdentifiedItem.Kind.LOGIN_METHOD, mount.fullPathText(), mount, /* apiPath= */ ""));
       }
-      switch (mount.entry().typeWithoutNsPrefix()) {
+      switch (mount.tableEntry().baseType()) {
         case "kv", "generic", "cubbyhole" -> {}
-        case "system" -> SYSTEM_PREFIXES.forEach(name -> searchedPrefixes.add(prefix + name));
-        default -> searchedPrefixes.add(prefix);
+        case "system" -> SYSTEM_PREFIXES.forEach(name -> prefixes.add(prefix + name));
+        default -> prefixes.add(prefix);
       }
     }
 
-    OpenSnapshot snapshot = mounts.snapshot();
+    UnsealedSnapshot snapshot = mounts.snapshot();
     StorageKeyParser keyParser = new StorageKeyParser(snapshot);
     Instant takenAt = snapshot.takenAt();
     snapshot.scan(
-        searchedPrefixes,
+        prefixes,
         (key, content) -> {
           ParsedStorageKey parsedKey = keyParser.parse(key);
           NamespacedMount mount = mountsByPrefix.get(parsedKey.mountStoragePrefix());
-          if (mount != null && isConfiguration(parsedKey.type().form())) {
-            RecordReader.read(parsedKey, content.read(), takenAt).forEach(item -> add(item, mount));
+          if (mount != null && isIndexed(parsedKey.type().format())) {
+            RecordParser.parse(parsedKey, content.read(), takenAt)
+                .forEach(item -> add(item, mount));
           }
         });
   }
 
-  /** Selects the formats that can refer to an ID, or have one (see {@link #idOf}). */
-  private static boolean isConfiguration(RecordType.RecordFormat form) {
+  /** Selects the formats that can refer to an ID, or have one (see {@link #vaultIdOf}). */
+  private static boolean isIndexed(RecordType.RecordFormat form) {
     return switch (form) {
       case JSON, SETTINGS, OIDC_KEY, APP_ROLE -> true;
       default -> form.isStoredById();
     };
   }
 
-  private void add(ItemPart item, NamespacedMount mount) {
-    for (String id : IdScanner.referencedBy(item)) {
+  private void add(ItemRecord item, NamespacedMount mount) {
+    for (String id : IdScanner.idsIn(item)) {
       referrersById
           .computeIfAbsent(id, _ -> new ArrayList<>())
           .add(new Referrer(item.id(), item.path()));
     }
-    if (item.isCreatedByServer()) {
+    if (item.isAutoCreated()) {
       loginCreatedIds.add(item.id());
     }
-    idOf(item, mount).ifPresent(id -> ownersById.put(id, toOwner(id, item, mount)));
+    vaultIdOf(item, mount).ifPresent(id -> ownersById.put(id, toOwner(id, item, mount)));
   }
 
-  /** Returns the ID by which Vault refers to an item, which can differ from {@link ItemPart#id}. */
-  public static Optional<String> idOf(ItemPart item, NamespacedMount mount) {
+  /**
+   * Returns the ID by which Vault refers to an item, which can differ from {@link ItemRecord#id}.
+   */
+  public static Optional<String> vaultIdOf(ItemRecord item, NamespacedMount mount) {
     String name = item.parsedKey().relativeKey();
-    return switch (item.type().form()) {
+    return switch (item.type().format()) {
       case IDENTITIES -> Optional.of(item.id());
-      case NAMED_JSON, MFA_METHOD -> Optional.of(name.substring(name.lastIndexOf('/') + 1));
+      case JSON_BY_ID, MFA_METHOD -> Optional.of(name.substring(name.lastIndexOf('/') + 1));
       case APP_ROLE -> Json.text(item.fields(), "role_id").map(id -> mount.accessor() + "/" + id);
       case JSON, OIDC_KEY -> ItemDependencies.idOf(item, mount);
       default -> Optional.empty();
     };
   }
 
-  private static IdOwner toOwner(String id, ItemPart item, NamespacedMount mount) {
+  private static IdentifiedItem toOwner(String id, ItemRecord item, NamespacedMount mount) {
     ParsedStorageKey parsedKey = item.parsedKey();
-    return switch (item.type().form()) {
+    return switch (item.type().format()) {
       case IDENTITIES -> {
         String prefix =
             parsedKey.relativeKey().startsWith("packer/group/") ? "group/id/" : "entity/id/";
-        yield new IdOwner(IdOwner.Kind.IDENTITY, item.path(), mount, prefix + id);
+        yield new IdentifiedItem(IdentifiedItem.Kind.IDENTITY, item.path(), mount, prefix + id);
       }
       case APP_ROLE ->
-          new IdOwner(IdOwner.Kind.ROLE, item.path(), mount, parsedKey.itemName() + "/role-id");
-      default -> new IdOwner(IdOwner.Kind.OTHER, item.path(), mount, parsedKey.itemName());
+          new IdentifiedItem(
+              IdentifiedItem.Kind.ROLE, item.path(), mount, parsedKey.relativePath() + "/role-id");
+      default ->
+          new IdentifiedItem(
+              IdentifiedItem.Kind.OTHER, item.path(), mount, parsedKey.relativePath());
     };
   }
 
-  Optional<IdOwner> ownerOf(String id) {
+  Optional<IdentifiedItem> ownerOf(String id) {
     return Optional.ofNullable(ownersById.get(id));
   }
 
@@ -129,7 +136,7 @@ public final class ReferenceIndex implements ItemIdLookup {
 
   /** Always knows the answer, and needs no owner, because the index has all IDs. */
   @Override
-  public Optional<Boolean> has(String id, Optional<IdOwner> owner) {
+  public Optional<Boolean> checkExists(String id, Optional<IdentifiedItem> owner) {
     return Optional.of(ownersById.containsKey(id));
   }
 

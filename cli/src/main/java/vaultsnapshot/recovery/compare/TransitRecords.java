@@ -24,11 +24,11 @@ final class TransitRecords {
    * @param mainRecord the main record with the reverted settings, which is modified in place
    * @return a problem if some of the allowed versions have been trimmed, and so no longer exist
    */
-  static List<Note> copyVersionsFromArchive(JsonObject mainRecord, StoredItem currentItem)
+  static List<Note> addArchivedKeyVersions(JsonObject mainRecord, StoredItem currentItem)
       throws IOException {
-    long minAvailableVersion = Json.wholeNumber(mainRecord, "min_available_version").orElse(0L);
+    long minAvailable = Json.wholeNumber(mainRecord, "min_available_version").orElse(0L);
     long wantedMinVersion = Json.wholeNumber(mainRecord, MIN_DECRYPTION_FIELD).orElse(1L);
-    long minVersion = Math.max(wantedMinVersion, minAvailableVersion);
+    long minVersion = Math.max(wantedMinVersion, minAvailable);
     mainRecord.addProperty(MIN_DECRYPTION_FIELD, minVersion);
 
     ParsedStorageKey parsedKey = currentItem.parsedKey();
@@ -37,12 +37,12 @@ final class TransitRecords {
             + parsedKey.relativeKey().replaceFirst("^policy/", "archive/");
     byte[] archive =
         currentItem.records().getOrDefault(archiveKey, RecordComparison.toBytes(Json.of()));
-    List<JsonObject> archivedVersions = Json.objects(StoredJson.parse(archiveKey, archive), "keys");
+    List<JsonObject> archived = Json.objects(StoredJson.parse(archiveKey, archive), "keys");
     JsonObject versions = Json.objectOrEmpty(mainRecord, "keys");
     // The archive starts at the oldest version that hasn't been trimmed.
-    for (long i = minVersion - minAvailableVersion; i < archivedVersions.size(); i++) {
-      String version = Long.toString(minAvailableVersion + i);
-      versions.asMap().putIfAbsent(version, archivedVersions.get((int) i));
+    for (long i = minVersion - minAvailable; i < archived.size(); i++) {
+      String version = Long.toString(minAvailable + i);
+      versions.asMap().putIfAbsent(version, archived.get((int) i));
     }
     return minVersion == wantedMinVersion
         ? List.of()

@@ -11,7 +11,7 @@ import vaultsnapshot.core.archive.OuterGzip;
  */
 enum FileFormat {
   // gzip's magic number after optional text, and a CR before every LF.
-  TERMINAL_MANGLED(
+  CRLF_CONVERTED(
       "(?=" + FileFormat.TEXT_CHAR_REGEX + "*+\\x1f\\x8b\\x08)(?=.*\\r\\n)(?!.*(?<!\\r)\\n)",
       "terminal output with altered line endings, such as from 'ssh -t' or 'kubectl exec" + " -t'",
       Kind.PACKED),
@@ -103,17 +103,17 @@ enum FileFormat {
       FileFormat.OPTIONAL_BOM + "\\s*[{\\[][\\s\\x00]*[\"{]",
       "JSON, such as an error response saved by curl, or an export of secrets",
       Kind.UNRELATED,
-      FileFormat.OPEN_FILE_ADVICE),
+      FileFormat.INSPECT_ADVICE),
   HTML(
       FileFormat.OPTIONAL_BOM + "\\s*<\\x00?[!?A-Za-z]",
       "HTML or XML, such as a login page or an S3 error response",
       Kind.UNRELATED,
-      FileFormat.OPEN_FILE_ADVICE),
+      FileFormat.INSPECT_ADVICE),
   PLAIN_TEXT(
       FileFormat.TEXT_CHAR_REGEX + "++\\z",
       "text, such as an error message",
       Kind.UNRELATED,
-      FileFormat.OPEN_FILE_ADVICE),
+      FileFormat.INSPECT_ADVICE),
   UNKNOWN(
       "",
       "data in an unknown format",
@@ -121,7 +121,7 @@ enum FileFormat {
       "If your backup script encrypted or compressed it, decrypt or decompress it first."
           + " Otherwise, it is damaged or isn't a snapshot.");
 
-  static final int START_BYTES = OuterGzip.FORMAT_PROBE_BYTES;
+  static final int PROBE_BYTES = OuterGzip.FORMAT_PROBE_BYTES;
 
   static final String WHOLE_SNAPSHOT_ADVICE =
       "Vault can only restore a whole snapshot: a tar.gz archive of meta.json, state.bin, SHA256SUMS and SHA256SUMS.sealed, in this order.";
@@ -130,7 +130,7 @@ enum FileFormat {
 
   private static final String OPTIONAL_BOM = "(\\xef\\xbb\\xbf|\\xff\\xfe)?";
 
-  private static final String OPEN_FILE_ADVICE = "Open the file to see what it contains.";
+  private static final String INSPECT_ADVICE = "Open the file to see what it contains.";
 
   /** Matches gunzipped bytes that are gzipped again, or a tar archive that isn't a snapshot. */
   private static final Pattern REPACKED_IN_GZIP =
@@ -142,7 +142,7 @@ enum FileFormat {
    */
   enum Kind {
     /** The file couldn't be unpacked. */
-    BROKEN,
+    UNPACK_FAILED,
     /** The file has nothing to do with a snapshot. */
     UNRELATED,
     /** The file is a backup or a part of one, but can't be turned into a snapshot. */
@@ -161,7 +161,7 @@ enum FileFormat {
 
   /**
    * The shell command that decodes this format from stdin to stdout. Empty if there is no such
-   * command, or if {@code LayerUnpacker} unpacks the format itself and builds the command.
+   * command, or if {@code NestedFormatProbe} unpacks the format itself and builds the command.
    */
   final String decodeCommand;
 
@@ -196,7 +196,7 @@ enum FileFormat {
   }
 
   /**
-   * A shortcut past {@link #TERMINAL_MANGLED} and {@link #CONSUL}, whose patterns take milliseconds
+   * A shortcut past {@link #CRLF_CONVERTED} and {@link #CONSUL}, whose patterns take milliseconds
    * for each of a history's thousands of snapshots. A bare LF rules out the first, and a lack of
    * LastIndex the second.
    */
@@ -218,7 +218,7 @@ enum FileFormat {
    * Returns whether a file's outermost format is a common way to repackage a snapshot, such as zip.
    * The CLI has a separate exit code for these formats, whatever is inside, and scripts rely on it.
    */
-  static boolean isRepacked(byte[] firstBytes) {
+  static boolean isCommonWrapper(byte[] firstBytes) {
     return switch (detect(firstBytes)) {
       case TAR, ZIP, XZ, ZSTD, BZIP2, GIT_LFS -> true;
       // "H4sI" is the start of a gzip file in Base64.
@@ -229,7 +229,7 @@ enum FileFormat {
   }
 
   /** Returns the number of bytes at the start of a file that match this format's signature. */
-  int signatureLengthIn(byte[] firstBytes) {
+  int matchLengthIn(byte[] firstBytes) {
     Matcher match = matcher(firstBytes);
     return match.lookingAt() ? match.end() : 0;
   }

@@ -4,21 +4,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.foreign.FileFormat.Kind;
 
 /**
  * The detected format of a file or an archive member, and how to extract its content.
  *
- * @param layerDescriptions a description of each nested format, such as "a gzip file", the
- *     outermost first
+ * @param layers a description of each nested format, such as "a gzip file", the outermost first
  * @param kind the category of the innermost format
  * @param pipeline the commands of a shell pipeline that extracts the content; empty if there is no
  *     such pipeline
  * @param advice what the user should do if there is no pipeline
  */
 record FormatDiagnosis(
-    List<String> layerDescriptions, Kind kind, Optional<List<String>> pipeline, String advice) {
+    List<String> layers, Kind kind, Optional<List<String>> pipeline, String advice) {
   static final FormatDiagnosis SNAPSHOT =
       new FormatDiagnosis(
           List.of(FileFormat.SNAPSHOT.description), Kind.SNAPSHOT, Optional.of(List.of()), "");
@@ -34,37 +33,32 @@ record FormatDiagnosis(
         format.advice);
   }
 
-  static FormatDiagnosis withoutCommand(String description, Kind kind, String advice) {
+  static FormatDiagnosis ofAdvice(String description, Kind kind, String advice) {
     return new FormatDiagnosis(List.of(description), kind, Optional.empty(), advice);
   }
 
-  /** Describes one more outer layer. Add its command with {@link #withLeadingCommands}. */
+  /** Describes one more outer layer. Add its command with {@link #prependCommands}. */
   FormatDiagnosis withOuterLayer(FileFormat layer) {
-    return new FormatDiagnosis(
-        join(List.of(layer.description), layerDescriptions), kind, pipeline, advice);
+    return new FormatDiagnosis(join(List.of(layer.description), layers), kind, pipeline, advice);
   }
 
-  FormatDiagnosis withLeadingCommands(String... leadingCommands) {
+  FormatDiagnosis prependCommands(String... commands) {
     return new FormatDiagnosis(
-        layerDescriptions,
-        kind,
-        pipeline.map(laterCommands -> join(List.of(leadingCommands), laterCommands)),
-        advice);
+        layers, kind, pipeline.map(rest -> join(List.of(commands), rest)), advice);
   }
 
   /** Drops the pipeline of an archive from which tar or unzip might extract the wrong content. */
   FormatDiagnosis withManualUnpacking() {
     return pipeline.isEmpty()
         ? this
-        : new FormatDiagnosis(layerDescriptions, kind, Optional.empty(), "Unpack the archive.");
+        : new FormatDiagnosis(layers, kind, Optional.empty(), "Unpack the archive.");
   }
 
   /** Adds the name that the diagnosed file has inside an archive. */
   FormatDiagnosis withDetail(String detail) {
-    List<String> newDescriptions = new ArrayList<>(layerDescriptions);
-    newDescriptions.set(
-        0, "%s (%s)".formatted(layerDescriptions.getFirst(), Printable.escapeLine(detail)));
-    return new FormatDiagnosis(newDescriptions, kind, pipeline, advice);
+    List<String> newLayers = new ArrayList<>(layers);
+    newLayers.set(0, "%s (%s)".formatted(layers.getFirst(), TerminalText.escapeLine(detail)));
+    return new FormatDiagnosis(newLayers, kind, pipeline, advice);
   }
 
   private static List<String> join(List<String> first, List<String> second) {

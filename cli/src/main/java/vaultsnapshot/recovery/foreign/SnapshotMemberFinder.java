@@ -14,12 +14,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.archive.Sha256;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.foreign.FileFormat.Kind;
 
 /** Finds the snapshot in an archive, either as one member or unpacked into its four files. */
 final class SnapshotMemberFinder {
-  private static final List<String> SNAPSHOT_MEMBERS =
+  private static final List<String> SNAPSHOT_FILES =
       List.of("meta.json", "state.bin", "SHA256SUMS", "SHA256SUMS.sealed");
 
   private static final int MAX_SUMS_BYTES = 8 << 10;
@@ -58,21 +58,20 @@ final class SnapshotMemberFinder {
   }
 
   void examineMember(String name, InputStream content) throws IOException {
-    int fileNameOffset = name.lastIndexOf('/') + 1;
-    if (SNAPSHOT_MEMBERS.contains(name.substring(fileNameOffset))) {
-      hashUnpackedFile(name.substring(0, fileNameOffset), name.substring(fileNameOffset), content);
+    int nameStart = name.lastIndexOf('/') + 1;
+    if (SNAPSHOT_FILES.contains(name.substring(nameStart))) {
+      hashUnpackedFile(name.substring(0, nameStart), name.substring(nameStart), content);
       return;
     }
     FormatDiagnosis diagnosis = examiner.examine(content);
     candidateCount += diagnosis.kind().compareTo(Kind.UNRELATED) > 0 ? 1 : 0;
-    int comparisonToBest =
+    int order =
         diagnosis.kind().compareTo(bestDiagnosis.map(FormatDiagnosis::kind).orElse(Kind.UNRELATED));
-    if (comparisonToBest > 0) {
+    if (order > 0) {
       bestDiagnosis = Optional.of(diagnosis);
       bestMemberName = name;
       isBestTied = false;
-    } else if (bestDiagnosis.isPresent()
-        && (comparisonToBest == 0 || name.equals(bestMemberName))) {
+    } else if (bestDiagnosis.isPresent() && (order == 0 || name.equals(bestMemberName))) {
       // A repeated name is a tie too, because extracting by name would print both members.
       isBestTied = true;
     }
@@ -100,24 +99,24 @@ final class SnapshotMemberFinder {
   /**
    * Returns the diagnosis of the archive member that is most likely the backup.
    *
-   * @param printMemberCommand the shell command that writes one member to stdout, to which the
-   *     member's name is appended
-   * @param unpackAllCommand the shell command that unpacks the whole archive, to which the target
+   * @param printCommand the shell command that writes one member to stdout, to which the member's
+   *     name is appended
+   * @param unpackCommand the shell command that unpacks the whole archive, to which the target
    *     directory is appended
    * @param newDirectory an unused name for that directory
    */
   FormatDiagnosis diagnoseBestMember(
-      String printMemberCommand, String unpackAllCommand, String newDirectory) {
+      String printCommand, String unpackCommand, String newDirectory) {
     if (hasIntactUnpackedSnapshot()) {
-      return diagnoseUnpackedSnapshot(unpackAllCommand, newDirectory);
+      return diagnoseUnpackedSnapshot(unpackCommand, newDirectory);
     }
     if (bestDiagnosis.isEmpty()) {
       return hashesByFileName.containsKey("state.bin")
-          ? FormatDiagnosis.withoutCommand(
+          ? FormatDiagnosis.ofAdvice(
               "an incomplete or modified snapshot: state.bin is there, but another file is missing or a checksum doesn't match",
               Kind.UNUSABLE,
               FileFormat.WHOLE_SNAPSHOT_ADVICE)
-          : FormatDiagnosis.withoutCommand(
+          : FormatDiagnosis.ofAdvice(
               "nothing that looks like a snapshot",
               Kind.UNRELATED,
               "Check that this is the right file.");
@@ -133,29 +132,26 @@ final class SnapshotMemberFinder {
             .withDetail(isAmbiguous ? bestMemberName + ", among others" : bestMemberName);
     return isAmbiguous || !SAFE_MEMBER_NAME.matcher(bestMemberName).matches()
         ? diagnosis.withManualUnpacking()
-        : diagnosis.withLeadingCommands(
-            printMemberCommand + " " + Printable.shellWord(bestMemberName));
+        : diagnosis.prependCommands(printCommand + " " + TerminalText.shellQuote(bestMemberName));
   }
 
-  private FormatDiagnosis diagnoseUnpackedSnapshot(String unpackAllCommand, String newDirectory) {
+  private FormatDiagnosis diagnoseUnpackedSnapshot(String unpackCommand, String newDirectory) {
     FormatDiagnosis diagnosis = FormatDiagnosis.SNAPSHOT.withDetail("as its four files");
     if (!SAFE_MEMBER_NAME.matcher(unpackedDirectory + "state.bin").matches()) {
-      String description = diagnosis.layerDescriptions().getFirst();
-      return FormatDiagnosis.withoutCommand(
-          description, Kind.SNAPSHOT, FileFormat.WHOLE_SNAPSHOT_ADVICE);
+      String description = diagnosis.layers().getFirst();
+      return FormatDiagnosis.ofAdvice(description, Kind.SNAPSHOT, FileFormat.WHOLE_SNAPSHOT_ADVICE);
     }
 
-    String directory = Printable.shellWord(newDirectory + "/" + unpackedDirectory);
+    String directory = TerminalText.shellQuote(newDirectory + "/" + unpackedDirectory);
     // Without COPYFILE_DISABLE, tar on macOS adds metadata files, which Vault rejects.
     String repackCommand =
         "(mkdir %1$s && %2$s %1$s && COPYFILE_DISABLE=1 tar -cf - -C %3$s %4$s)"
-            .formatted(
-                newDirectory, unpackAllCommand, directory, String.join(" ", SNAPSHOT_MEMBERS));
-    return diagnosis.withLeadingCommands(repackCommand, "gzip");
+            .formatted(newDirectory, unpackCommand, directory, String.join(" ", SNAPSHOT_FILES));
+    return diagnosis.prependCommands(repackCommand, "gzip");
   }
 
   private boolean hasIntactUnpackedSnapshot() {
-    return hashesByFileName.size() == SNAPSHOT_MEMBERS.size()
+    return hashesByFileName.size() == SNAPSHOT_FILES.size()
         && Set.copyOf(sha256SumsText.lines().toList())
             .equals(
                 Set.of(

@@ -29,8 +29,8 @@ final class TarInputStream extends BulkReadInputStream {
     Optional<String> longName = Optional.empty();
     while (true) {
       transferTo(OutputStream.nullOutputStream());
-      readFully((int) paddingBytes);
-      byte[] block = readFully(TarHeader.BLOCK_BYTES);
+      readRawBytes((int) paddingBytes);
+      byte[] block = readRawBytes(TarHeader.BLOCK_BYTES);
       if (TarHeader.isAllZeros(block)) {
         return Optional.empty();
       }
@@ -61,7 +61,7 @@ final class TarInputStream extends BulkReadInputStream {
     return count;
   }
 
-  private byte[] readFully(int length) throws IOException {
+  private byte[] readRawBytes(int length) throws IOException {
     byte[] bytes = archive.readNBytes(length);
     if (bytes.length < length) {
       throw new EOFException();

@@ -22,22 +22,22 @@ final class NumberedSeries {
   /** A year has four digits, and a whole date or a timestamp has more. */
   private static final BigInteger MIN_YEAR = BigInteger.valueOf(1000);
 
-  private final HistoryFile snapshot;
+  private final HistoryFile reference;
 
   /** Matches the names in the series, with a group for each number. */
   private final Pattern namePattern;
 
-  NumberedSeries(HistoryFile snapshot) {
-    this.snapshot = snapshot;
+  NumberedSeries(HistoryFile reference) {
+    this.reference = reference;
     this.namePattern =
         Pattern.compile(
-            Stream.of(snapshot.name().split("\\d+", -1))
+            Stream.of(reference.name().split("\\d+", -1))
                 .map(Pattern::quote)
                 .collect(Collectors.joining("(\\d++)", "", EXTRA_EXTENSIONS_REGEX)));
   }
 
   boolean hasHigherNumber(HistoryFile file) {
-    return compareNumbers(file, snapshot) > 0;
+    return compareNumbers(file, reference) > 0;
   }
 
   /**
@@ -46,16 +46,18 @@ final class NumberedSeries {
    * <p>From the year on, numbers are read from left to right, so {@code 2027-01-01} follows {@code
    * 2026-12-31}. A number before the year can be a day, a month or a node, so none may be lower.
    */
-  boolean clearlyContinuesWith(HistoryFile file) {
+  boolean isSurelyLater(HistoryFile file) {
     if (!hasHigherNumber(file)) {
       return false;
     }
-    BigInteger[] ours = numbersIn(snapshot);
+    BigInteger[] ours = numbersIn(reference);
     BigInteger[] theirs = numbersIn(file);
     int count = ours.length;
-    int year = (int) Stream.of(ours).takeWhile(number -> number.compareTo(MIN_YEAR) < 0).count();
-    return IntStream.range(0, year).allMatch(index -> theirs[index].compareTo(ours[index]) >= 0)
-        && Arrays.compare(theirs, year, count, ours, year, count) >= 0;
+    int yearIndex =
+        (int) Stream.of(ours).takeWhile(number -> number.compareTo(MIN_YEAR) < 0).count();
+    return IntStream.range(0, yearIndex)
+            .allMatch(index -> theirs[index].compareTo(ours[index]) >= 0)
+        && Arrays.compare(theirs, yearIndex, count, ours, yearIndex, count) >= 0;
   }
 
   /**
@@ -69,9 +71,9 @@ final class NumberedSeries {
             .sorted(this::compareNumbers)
             .toList();
     List<HistoryFile> filesByTime =
-        filesByNumber.stream().sorted(Comparator.comparing(HistoryFile::time)).toList();
+        filesByNumber.stream().sorted(Comparator.comparing(HistoryFile::takenAt)).toList();
     return filesByNumber.equals(filesByTime)
-        && filesByTime.stream().map(HistoryFile::time).distinct().count() > 1;
+        && filesByTime.stream().map(HistoryFile::takenAt).distinct().count() > 1;
   }
 
   /** Compares the names' numbers from left to right. A name outside the series comes first. */

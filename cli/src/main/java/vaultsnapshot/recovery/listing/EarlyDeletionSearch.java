@@ -7,18 +7,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import vaultsnapshot.core.catalog.EarlyDeletions;
+import vaultsnapshot.core.catalog.DeletionFinder;
 import vaultsnapshot.core.catalog.ObjectMetadata;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotListing;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.s3.DeletedObject;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
 
 /**
- * Finds {@link EarlyDeletions} for the CLI, which doesn't know the stack's retention settings.
+ * Finds {@link DeletionFinder} for the CLI, which doesn't know the stack's retention settings.
  *
  * <p>An attacker can set tags, and can upload snapshots with any metadata, even to the replica
  * bucket. But nobody can change the metadata of a stored object version. So tags are ignored, and
@@ -31,64 +31,58 @@ public record EarlyDeletionSearch(SnapshotCatalog catalog) {
 
   /** Returns the S3 keys of the snapshots that were deleted early, oldest first. */
   public List<String> find() throws IOException, InterruptedException {
-    Map<SnapshotName, DeletedObject> deletedSnapshots = new EarlyDeletions(catalog).listDeleted();
-    if (deletedSnapshots.isEmpty()) {
+    Map<SnapshotName, DeletedObject> deleted = new DeletionFinder(catalog).listDeleted();
+    if (deleted.isEmpty()) {
       return List.of();
     }
     SnapshotListing listing = catalog.readListing();
-    return EarlyDeletions.selectDeletedEarly(
-        deletedSnapshots, listing, readRetentionBySnapshot(deletedSnapshots, listing));
+    return DeletionFinder.selectDeletedEarly(deleted, listing, readRetentions(deleted, listing));
   }
 
   /** Like {@link #find}, but only for wanted snapshots that are still missing and not misdated. */
-  public List<String> findAbsent(Predicate<SnapshotName> isWanted)
+  public List<String> findStillMissing(Predicate<SnapshotName> isWanted)
       throws IOException, InterruptedException {
-    Map<SnapshotName, DeletedObject> deletedSnapshots =
-        new EarlyDeletions(catalog).listDeletedExceptMisdated();
-    Map<SnapshotName, DeletedObject> snapshotsToJudge = new HashMap<>(deletedSnapshots);
-    snapshotsToJudge.keySet().removeIf(isWanted.negate());
-    if (snapshotsToJudge.isEmpty()) {
+    Map<SnapshotName, DeletedObject> deleted =
+        new DeletionFinder(catalog).listDeletedExceptMisdated();
+    Map<SnapshotName, DeletedObject> missing = new HashMap<>(deleted);
+    missing.keySet().removeIf(isWanted.negate());
+    if (missing.isEmpty()) {
       return List.of();
     }
     SnapshotListing listing = catalog.readListing();
-    listing.snapshots().forEach(listed -> snapshotsToJudge.remove(listed.name()));
-    return EarlyDeletions.selectDeletedEarly(
-        deletedSnapshots, listing, readRetentionBySnapshot(snapshotsToJudge, listing));
+    listing.snapshots().forEach(listed -> missing.remove(listed.name()));
+    return DeletionFinder.selectDeletedEarly(deleted, listing, readRetentions(missing, listing));
   }
 
-  private Map<SnapshotName, RetentionDays> readRetentionBySnapshot(
-      Map<SnapshotName, DeletedObject> deletedSnapshots, SnapshotListing listing)
+  private Map<SnapshotName, RetentionDays> readRetentions(
+      Map<SnapshotName, DeletedObject> deleted, SnapshotListing listing)
       throws IOException, InterruptedException {
-    Map<SnapshotName, RetentionDays> retentionBySnapshot = new ConcurrentHashMap<>();
-    Optional<RetentionDays> configuredRetention = catalog.bucket().settings().retentionDays();
-    if (configuredRetention.isPresent()) {
-      for (SnapshotName name : deletedSnapshots.keySet()) {
-        retentionBySnapshot.put(name, configuredRetention.get());
+    Map<SnapshotName, RetentionDays> retentions = new ConcurrentHashMap<>();
+    Optional<RetentionDays> configured = catalog.bucket().settings().retentionDays();
+    if (configured.isPresent()) {
+      for (SnapshotName name : deleted.keySet()) {
+        retentions.put(name, configured.get());
       }
-      return retentionBySnapshot;
+      return retentions;
     }
-    Optional<RetentionDays> newestRetention =
-        new MetadataReader(catalog).readNewestRetentionDays(listing);
+    Optional<RetentionDays> newest = new MetadataReader(catalog).readNewestRetentionDays(listing);
     // Read the retention settings from each deleted snapshot's own metadata, because any other
     // snapshot could be forged. The newest snapshot's settings can only lengthen the periods.
     ParallelCalls.run(calls -> {
-      for (Map.Entry<SnapshotName, DeletedObject> each : deletedSnapshots.entrySet()) {
+      for (Map.Entry<SnapshotName, DeletedObject> each : deleted.entrySet()) {
         calls.add(() -> {
-          RetentionDays storedRetention =
-              readStoredRetention(each.getValue()).orElse(DEFAULT_RETENTION);
-          retentionBySnapshot.put(
-              each.getKey(),
-              newestRetention.map(storedRetention::maxPerTier).orElse(storedRetention));
+          RetentionDays stored = readStoredRetention(each.getValue()).orElse(DEFAULT_RETENTION);
+          retentions.put(each.getKey(), newest.map(stored::maxPerTier).orElse(stored));
         });
       }
     });
-    return retentionBySnapshot;
+    return retentions;
   }
 
   /** The request needs s3:GetObjectVersion, which read-only credentials can lack. */
   private Optional<RetentionDays> readStoredRetention(DeletedObject object)
       throws IOException, InterruptedException {
-    return Task.runOrEmptyOnPermanentFailure(
+    return IoSupplier.emptyOnPermanentFailure(
             () -> catalog.bucket().deletedVersions().headOriginal(object))
         .flatMap(found -> found)
         .flatMap(ObjectMetadata::retentionDays);

@@ -25,7 +25,7 @@ public record MetadataReader(SnapshotCatalog catalog) {
     return listing.snapshots().isEmpty()
         ? Optional.empty()
         : catalog
-            .find(listing.scheduledOrElseManual().getFirst().name())
+            .head(listing.scheduledOrAllIfNone().getFirst().name())
             .flatMap(ObjectMetadata::retentionDays);
   }
 
@@ -37,10 +37,10 @@ public record MetadataReader(SnapshotCatalog catalog) {
       throws BucketException, InterruptedException {
     List<ListedSnapshot> snapshots = new ArrayList<>();
     for (ListedSnapshot listed : allSnapshots) {
-      Instant timeInName = listed.name().scheduledAt();
+      Instant timeInName = listed.name().timestamp();
       // A snapshot is taken after the time in its name, and much later if its event was delayed.
-      boolean mayBeLate = !timeInName.plus(EventReader.MAX_EVENT_AGE).isBefore(time);
-      if (!timeInName.isBefore(time) || (mayBeLate && !wasTakenBefore(listed, time))) {
+      boolean mayBeSince = !timeInName.plus(EventReader.MAX_EVENT_AGE).isBefore(time);
+      if (!timeInName.isBefore(time) || (mayBeSince && !wasTakenBefore(listed, time))) {
         snapshots.add(listed);
       }
     }
@@ -66,7 +66,7 @@ public record MetadataReader(SnapshotCatalog catalog) {
       return Optional.empty();
     }
     return catalog
-        .find(listed.name())
-        .flatMap(bucketObject -> bucketObject.whyNotReadable(catalog.bucket().settings()));
+        .head(listed.name())
+        .flatMap(bucketObject -> bucketObject.archivedMessage(catalog.bucket().settings()));
   }
 }

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
 
 /**
  * A page of a cluster's snapshots, newest first.
@@ -18,7 +18,7 @@ import vaultsnapshot.core.text.RecordJson;
  * @param nextPageKey the S3 key of the next page's first snapshot; absent on the last page
  * @param earliestExpiryByKey when each snapshot can expire at the earliest, by S3 key, if the
  *     retention settings are known
- * @param failureOfNewest why the cluster's newest snapshot, or its newest scheduled one, can't be
+ * @param newestReadError why the cluster's newest snapshot, or its newest scheduled one, can't be
  *     read, even if it is on another page
  */
 public record SnapshotPage(
@@ -27,7 +27,7 @@ public record SnapshotPage(
     List<Entry> entries,
     Optional<String> nextPageKey,
     Map<String, Instant> earliestExpiryByKey,
-    Optional<ExplainedException> failureOfNewest) {
+    Optional<ExplainedException> newestReadError) {
 
   /**
    * One snapshot on the page.
@@ -65,12 +65,12 @@ public record SnapshotPage(
   public String toJson(Optional<List<String>> keysDeletedEarly) {
     JsonArray list = new JsonArray();
     for (Entry entry : entries) {
-      JsonObject json = RecordJson.toObject(entry);
+      JsonObject json = JsonMapper.toObject(entry);
       json.addProperty("tier", entry.retention().orElse("kept"));
       json.addProperty("verified", entry.verified());
       list.add(json);
     }
-    return RecordJson.format(
+    return JsonMapper.format(
         Json.of(
             "status",
             "listed",
@@ -82,7 +82,7 @@ public record SnapshotPage(
             nextPageKey,
             "deletedEarly",
             // A job that only checks for an empty list must fail if the snapshots are unreadable.
-            keysDeletedEarly.filter(keys -> !keys.isEmpty() || failureOfNewest.isEmpty()),
+            keysDeletedEarly.filter(keys -> !keys.isEmpty() || newestReadError.isEmpty()),
             "snapshots",
             list));
   }

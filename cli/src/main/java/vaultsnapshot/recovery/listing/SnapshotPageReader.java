@@ -24,17 +24,17 @@ import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
-import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.recovery.listing.SnapshotRowReader.Lookup;
+import vaultsnapshot.core.tasks.IoSupplier;
+import vaultsnapshot.recovery.listing.SnapshotRowReader.StoredFacts;
 
 /**
  * Lists snapshots page by page, with details from their receipts, S3 metadata and tags, and from
  * the last backup audit.
  *
- * @param noteSink receives warnings for the user about what couldn't be read
+ * @param warningSink receives warnings for the user about what couldn't be read
  */
 public record SnapshotPageReader(
-    SnapshotCatalog catalog, String cluster, Consumer<String> noteSink) {
+    SnapshotCatalog catalog, String cluster, Consumer<String> warningSink) {
 
   /**
    * Reads one page.
@@ -48,19 +48,17 @@ public record SnapshotPageReader(
       Optional<Instant> since, Optional<SnapshotName> pageStart, int pageSize)
       throws IOException, InterruptedException {
     SnapshotListing listing = catalog.readListing();
-    List<ListedSnapshot> allSnapshots =
+    List<ListedSnapshot> matching =
         since.isPresent()
             ? new MetadataReader(catalog).selectTakenSince(since.get(), listing.snapshots())
             : listing.snapshots();
-    List<ListedSnapshot> remainingSnapshots =
-        pageStart.isPresent() ? startingAt(pageStart.get(), allSnapshots) : allSnapshots;
-    List<ListedSnapshot> pageSnapshots =
-        remainingSnapshots.subList(0, Math.min(pageSize, remainingSnapshots.size()));
+    List<ListedSnapshot> remaining =
+        pageStart.isPresent() ? startingAt(pageStart.get(), matching) : matching;
+    List<ListedSnapshot> page = remaining.subList(0, Math.min(pageSize, remaining.size()));
     Optional<String> nextPageKey =
-        remainingSnapshots.stream().skip(pageSize).findFirst().map(each -> each.name().key());
+        remaining.stream().skip(pageSize).findFirst().map(each -> each.name().key());
 
-    RetentionSetting setting =
-        allSnapshots.isEmpty() ? RetentionSetting.NONE : readSetting(listing);
+    RetentionSetting setting = matching.isEmpty() ? RetentionSetting.NONE : readSetting(listing);
     SnapshotExpiry expiry =
         new SnapshotExpiry(catalog, listing, setting.days().orElse(RetentionDays.FOREVER));
     SnapshotRowReader rowReader =
@@ -68,26 +66,26 @@ public record SnapshotPageReader(
 
     List<SnapshotPage.Entry> entries = new ArrayList<>();
     Map<ListedSnapshot, ExplainedException> failures = new LinkedHashMap<>();
-    for (ListedSnapshot listed : pageSnapshots) {
-      Optional<Lookup> lookup = rowReader.lookUp(listed);
+    for (ListedSnapshot listed : page) {
+      Optional<StoredFacts> lookup = rowReader.lookUp(listed);
       if (lookup.isPresent()) {
-        entries.add(rowReader.readRow(listed, lookup.get()));
+        entries.add(rowReader.readEntry(listed, lookup.get()));
         lookup.get().failure().ifPresent(failure -> failures.put(listed, failure));
       }
     }
 
-    Optional<ExplainedException> failureOfNewest =
-        allSnapshots.isEmpty()
+    Optional<ExplainedException> newestError =
+        matching.isEmpty()
             ? Optional.empty()
-            : findFailureOfNewest(listing, rowReader, pageSnapshots, failures);
-    warnOfOtherFailures(failures.values(), failureOfNewest);
+            : findNewestReadError(listing, rowReader, page, failures);
+    warnOfOtherFailures(failures.values(), newestError);
     return new SnapshotPage(
         cluster,
-        allSnapshots.size(),
+        matching.size(),
         entries,
         nextPageKey,
-        earliestExpiry(listing, setting),
-        failureOfNewest);
+        earliestExpiries(listing, setting),
+        newestError);
   }
 
   /** Doesn't look for {@code pageStart} itself, which may have expired since the last page. */
@@ -101,7 +99,7 @@ public record SnapshotPageReader(
   /** The value of RetentionDays that the snapshots record, and what rows show without an expiry. */
   private record RetentionSetting(Optional<RetentionDays> days, String labelIfNoExpiry) {
     static final RetentionSetting NONE = of(Optional.empty());
-    static final RetentionSetting REFUSED =
+    static final RetentionSetting UNREADABLE =
         new RetentionSetting(Optional.empty(), SnapshotRowReader.UNKNOWN_RETENTION);
 
     static RetentionSetting of(Optional<RetentionDays> days) {
@@ -111,9 +109,9 @@ public record SnapshotPageReader(
 
   private RetentionSetting readSetting(SnapshotListing listing)
       throws IOException, InterruptedException {
-    Task<RetentionSetting> readTask =
+    IoSupplier<RetentionSetting> readTask =
         () -> RetentionSetting.of(new MetadataReader(catalog).readNewestRetentionDays(listing));
-    return Task.runOrEmptyOnPermanentFailure(readTask).orElse(RetentionSetting.REFUSED);
+    return IoSupplier.emptyOnPermanentFailure(readTask).orElse(RetentionSetting.UNREADABLE);
   }
 
   private Optional<LastAudit> readLastAudit(SnapshotListing listing)
@@ -121,7 +119,7 @@ public record SnapshotPageReader(
     try {
       return LastAudit.read(catalog, listing);
     } catch (ExplainedException unreadable) {
-      noteSink.accept(
+      warningSink.accept(
           "The result of the last backup audit can't be read, so a damaged snapshot may be shown as verified. "
               + unreadable.getMessage());
       return Optional.empty();
@@ -132,18 +130,18 @@ public record SnapshotPageReader(
    * Checks the newest snapshot, even if it isn't on this page, and the newest scheduled one: a
    * readable manual snapshot doesn't show that the scheduled ones can be read.
    */
-  private static Optional<ExplainedException> findFailureOfNewest(
+  private static Optional<ExplainedException> findNewestReadError(
       SnapshotListing listing,
       SnapshotRowReader rowReader,
-      List<ListedSnapshot> pageSnapshots,
-      Map<ListedSnapshot, ExplainedException> failuresOfShown)
+      List<ListedSnapshot> page,
+      Map<ListedSnapshot, ExplainedException> pageFailures)
       throws IOException, InterruptedException {
     for (ListedSnapshot newest :
-        List.of(listing.snapshots().getFirst(), listing.scheduledOrElseManual().getFirst())) {
+        List.of(listing.snapshots().getFirst(), listing.scheduledOrAllIfNone().getFirst())) {
       Optional<ExplainedException> failure =
-          pageSnapshots.contains(newest)
-              ? Optional.ofNullable(failuresOfShown.get(newest))
-              : rowReader.lookUp(newest).flatMap(Lookup::failure);
+          page.contains(newest)
+              ? Optional.ofNullable(pageFailures.get(newest))
+              : rowReader.lookUp(newest).flatMap(StoredFacts::failure);
       if (failure.isPresent()) {
         return failure;
       }
@@ -151,11 +149,11 @@ public record SnapshotPageReader(
     return Optional.empty();
   }
 
-  private static Map<String, Instant> earliestExpiry(
+  private static Map<String, Instant> earliestExpiries(
       SnapshotListing listing, RetentionSetting setting) {
     return setting.days().stream()
         .flatMap(days -> Retention.minimumPeriodsOf(listing.snapshots(), days).stream())
-        .collect(Collectors.toMap(period -> period.name().key(), RetentionPeriod::end));
+        .collect(Collectors.toMap(period -> period.snapshotName().key(), RetentionPeriod::end));
   }
 
   /**
@@ -168,7 +166,7 @@ public record SnapshotPageReader(
         new HashSet<>(newest.map(SnapshotRowReader::failureLabel).stream().toList());
     for (ExplainedException failure : failures) {
       if (explainedLabels.add(SnapshotRowReader.failureLabel(failure))) {
-        noteSink.accept(
+        warningSink.accept(
             "Warning: Not all snapshots can be read. " + Failures.messageAsSentence(failure));
       }
     }

@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.core.archive.Cores;
+import vaultsnapshot.core.archive.Threading;
 import vaultsnapshot.core.catalog.LastAudit;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.ObjectMetadata;
@@ -22,11 +22,11 @@ import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 
 /**
  * Reads a row of a {@link SnapshotPage}: call {@link #lookUp}, and pass its result to {@link
- * #readRow}.
+ * #readEntry}.
  *
  * @param lastAudit the last backup audit's result, if it could be read
  * @param labelIfNoExpiry the retention to show if no expiry can be calculated
@@ -45,13 +45,13 @@ record SnapshotRowReader(
    * @param problems the reasons why the snapshot doesn't count as verified
    * @param failure why S3 hasn't told everything
    */
-  record Lookup(
+  record StoredFacts(
       Optional<BucketObject> storedObject,
       Optional<Receipt> receipt,
       List<String> problems,
       Optional<ExplainedException> failure) {
-    static Lookup failed(Optional<BucketObject> storedObject, ExplainedException failure) {
-      return new Lookup(
+    static StoredFacts failed(Optional<BucketObject> storedObject, ExplainedException failure) {
+      return new StoredFacts(
           storedObject, Optional.empty(), List.of(failureLabel(failure)), Optional.of(failure));
     }
 
@@ -79,31 +79,31 @@ record SnapshotRowReader(
   }
 
   /** Returns nothing if the snapshot has been deleted since the listing. */
-  Optional<Lookup> lookUp(ListedSnapshot listed) throws IOException, InterruptedException {
+  Optional<StoredFacts> lookUp(ListedSnapshot listed) throws IOException, InterruptedException {
     SnapshotName name = listed.name();
     try {
-      Optional<BucketObject> storedObject = catalog.findWithChecksum(name);
+      Optional<BucketObject> storedObject = catalog.headWithChecksum(name);
       if (storedObject.isPresent()) {
         return Optional.of(checkStored(listed, storedObject.get()));
       }
-      if (!catalog.isListed(name)) {
+      if (!catalog.isStillListed(name)) {
         return Optional.empty();
       }
-      ExplainedException notServedError =
+      ExplainedException notFound =
           new ExplainedException(name.key() + ": " + SnapshotCatalog.LISTED_BUT_404_MESSAGE);
-      return Optional.of(Lookup.failed(Optional.empty(), notServedError));
+      return Optional.of(StoredFacts.failed(Optional.empty(), notFound));
     } catch (BucketException failure) {
       if (!failure.isPermanentDenial()) {
         throw failure;
       }
       // The checksum needs the KMS key, but the other metadata doesn't.
       Optional<BucketObject> metadata =
-          Task.runOrEmptyOnPermanentFailure(() -> catalog.find(name)).orElse(Optional.empty());
-      return Optional.of(Lookup.failed(metadata, failure));
+          IoSupplier.emptyOnPermanentFailure(() -> catalog.head(name)).orElse(Optional.empty());
+      return Optional.of(StoredFacts.failed(metadata, failure));
     }
   }
 
-  private Lookup checkStored(ListedSnapshot listed, BucketObject storedObject)
+  private StoredFacts checkStored(ListedSnapshot listed, BucketObject storedObject)
       throws IOException, InterruptedException {
     List<String> problems = new ArrayList<>();
     if (!storedObject.isReadable()) {
@@ -112,31 +112,30 @@ record SnapshotRowReader(
     Optional<Receipt> receipt = Optional.empty();
     if (!hasReceiptExpiredFirst(listed)) {
       StoredSnapshotCheck check =
-          new StoredSnapshotCheck(catalog, Cores.ONE, /* onBytes= */ _ -> {});
+          new StoredSnapshotCheck(catalog, Threading.SINGLE, /* onBytes= */ _ -> {});
       receipt = check.checkReceipt(listed.name(), storedObject, problems);
     }
-    return new Lookup(Optional.of(storedObject), receipt, problems, Optional.empty());
+    return new StoredFacts(Optional.of(storedObject), receipt, problems, Optional.empty());
   }
 
   /** S3 deletes an expired snapshot and its receipt separately, so either can go first. */
   private boolean hasReceiptExpiredFirst(ListedSnapshot listed) throws InterruptedException {
     return !listed.hasReceipt()
-        && expiry.mayBeTaggedToExpire(listed.name()) // Can save the request for the tag.
+        && expiry.mayHaveBeenTagged(listed.name()) // Can save the request for the tag.
         && expiry.isTaggedToExpire(listed.name());
   }
 
-  SnapshotPage.Entry readRow(ListedSnapshot listed, Lookup lookup)
+  SnapshotPage.Entry readEntry(ListedSnapshot listed, StoredFacts lookup)
       throws IOException, InterruptedException {
     SnapshotName name = listed.name();
     ShownRetention retention = readRetention(expiry.periodOf(name));
 
     Optional<BucketObject> storedObject = lookup.storedObject();
     Instant takenAt =
-        storedObject.map(object -> ObjectMetadata.takenAt(name, object)).orElse(name.scheduledAt());
+        storedObject.map(object -> ObjectMetadata.takenAt(name, object)).orElse(name.timestamp());
     long sizeBytes = storedObject.map(BucketObject::sizeBytes).orElse(listed.sizeBytes());
     Optional<String> clusterId = storedObject.flatMap(BucketObject::clusterId);
-    Optional<String> defect =
-        lastAudit.flatMap(auditResult -> auditResult.summarizeDefectOf(listed));
+    Optional<String> defect = lastAudit.flatMap(audit -> audit.findDefectOf(listed));
     Optional<String> unverifiedReason = defect.or(() -> lookup.problems().stream().findFirst());
 
     return new SnapshotPage.Entry(
@@ -155,7 +154,7 @@ record SnapshotRowReader(
   private ShownRetention readRetention(RetentionPeriod period)
       throws IOException, InterruptedException {
     Optional<Optional<String>> tagUnlessRefused =
-        Task.runOrEmptyOnPermanentFailure(() -> catalog.readRetentionTag(period.name()));
+        IoSupplier.emptyOnPermanentFailure(() -> catalog.readRetentionTag(period.snapshotName()));
     if (tagUnlessRefused.isEmpty()) {
       // Some S3-compatible stores don't support tags, and read-only credentials often can't read
       // them.
@@ -167,9 +166,9 @@ record SnapshotRowReader(
     // If the function has already tagged the snapshot to expire, the tag's lifecycle rule sets the
     // time. Otherwise, the time is when a later backup may tag it.
     Instant expiryTime =
-        period.isExpiredByTag(tag)
-            ? RetentionTag.expiryTimeOf(period.expiryTag(), storedAt, expiry.days())
-            : expiry.findExpiryTimeOrLongest(period, tag);
+        period.isDeletionTag(tag)
+            ? RetentionTag.expiryTimeOf(period.deletionTag(), storedAt, expiry.days())
+            : expiry.readTaggingTimeOrMax(period, tag);
     boolean expires =
         Duration.between(storedAt, expiryTime).toDays() < RetentionDays.FOREVER.longestDays();
     if (expires) {

@@ -32,7 +32,7 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 final class AliasMerge {
   private final IdentityDraft draft;
   private final UndoSelection selection;
-  private final ThreeStates states;
+  private final MergeInputs states;
   private final Set<String> recoveredMountUuids;
 
   private final Map<String, OwnedAlias> beforeById;
@@ -53,13 +53,13 @@ final class AliasMerge {
       return alias.id();
     }
 
-    String loginKey() {
-      return owner.aliasNameKey(alias);
+    String nameKey() {
+      return owner.loginKey(alias);
     }
 
     /** Equal keys conflict: an entity can have one alias per auth method, a group one in total. */
-    String ownerSlotKey() {
-      return owner.id() + (owner.isEntity() ? alias.accessor() : "");
+    String perOwnerKey() {
+      return owner.id() + (owner.isEntity() ? alias.mountAccessor() : "");
     }
 
     boolean isSame(@Nullable OwnedAlias other) {
@@ -71,10 +71,10 @@ final class AliasMerge {
   }
 
   /** The current aliases that the merge leaves where they are. */
-  private record RemainingAliases(Map<String, OwnedAlias> byLogin, Map<String, OwnedAlias> bySlot) {
+  private record RemainingAliases(Map<String, OwnedAlias> byName, Map<String, OwnedAlias> byOwner) {
     /** Returns those that can't exist beside this alias, because they have its login or slot. */
-    List<OwnedAlias> rivalsOf(OwnedAlias alias) {
-      return Stream.of(byLogin.get(alias.loginKey()), bySlot.get(alias.ownerSlotKey()))
+    List<OwnedAlias> conflictsWith(OwnedAlias alias) {
+      return Stream.of(byName.get(alias.nameKey()), byOwner.get(alias.perOwnerKey()))
           .filter(Objects::nonNull)
           .distinct()
           .toList();
@@ -85,7 +85,7 @@ final class AliasMerge {
   AliasMerge(
       IdentityDraft draft,
       UndoSelection selection,
-      ThreeStates states,
+      MergeInputs states,
       Set<String> recoveredMountUuids) {
     this.draft = draft;
     this.selection = selection;
@@ -96,7 +96,7 @@ final class AliasMerge {
     this.nowById = aliasesIn(draft.now);
     for (ClusterState state : List.of(states.before, states.after, states.now)) {
       state
-          .mountsNotBeingDisabled()
+          .activeMounts()
           .forEach(method -> authMethodsByAccessor.putIfAbsent(method.mount().accessor(), method));
     }
   }
@@ -105,7 +105,7 @@ final class AliasMerge {
     decide();
     dropBlockedReverts();
 
-    displaceRivals();
+    removeConflicting();
     detachFromCurrentOwners();
     for (OwnedAlias old : aliasesToRevert.values()) {
       draft.updateIfPresent(old.owner().id(), owner -> owner.withAlias(old.alias()));
@@ -127,29 +127,28 @@ final class AliasMerge {
   }
 
   /** Marks an alias that the incident added for removal, unless its owner is new too. */
-  private void decideOnAddition(OwnedAlias addedAlias) {
-    OwnedAlias current = nowById.get(addedAlias.id());
+  private void decideOnAddition(OwnedAlias added) {
+    OwnedAlias current = nowById.get(added.id());
     if (current == null
-        || draft.before.get(addedAlias.owner().id()).isEmpty()
-        || !isSelected(addedAlias)
-        || replacesAliasOfGoneMethod(addedAlias)) {
+        || draft.before.get(added.owner().id()).isEmpty()
+        || !isSelected(added)
+        || replacesUnusableAlias(added)) {
       return;
     }
-    if (isMethodExcluded(addedAlias)) {
-      reportMethodLeftOut(addedAlias);
-    } else if (addedAlias.isSame(current)) {
-      idsToRemove.add(addedAlias.id());
+    if (isMethodExcluded(added)) {
+      reportMethodLeftOut(added);
+    } else if (added.isSame(current)) {
+      idsToRemove.add(added.id());
     } else {
-      draft.reportUnreverted(
-          addedAlias.owner().id(), MergeSkipReason.EDITED_LATER, List.of("aliases"));
+      draft.addSkipNote(added.owner().id(), MergeSkipReason.EDITED_LATER, List.of("aliases"));
     }
   }
 
   /** An added alias stays if its owner's old one of that name has no auth method to log in with. */
-  private boolean replacesAliasOfGoneMethod(OwnedAlias addedAlias) {
-    Identity owner = draft.before.get(addedAlias.owner().id()).orElseThrow();
+  private boolean replacesUnusableAlias(OwnedAlias added) {
+    Identity owner = draft.before.get(added.owner().id()).orElseThrow();
     return owner.aliases().stream()
-        .filter(old -> old.name().equals(addedAlias.alias().name()))
+        .filter(old -> old.name().equals(added.alias().name()))
         .anyMatch(old -> !willHaveAuthMethod(new OwnedAlias(owner, old)));
   }
 
@@ -174,12 +173,12 @@ final class AliasMerge {
   private void decideOnChange(OwnedAlias old) {
     String ownerId = old.owner().id();
     OwnedAlias current = nowById.get(old.id());
-    if (draft.get(ownerId).isEmpty()) {
+    if (draft.merged(ownerId).isEmpty()) {
       removeFromNewOwnerOrReport(old);
     } else if (isMethodExcluded(old) || !willHaveAuthMethod(old)) {
       reportMethodLeftOut(old);
     } else if (wasChangedAfterIncident(old)) {
-      draft.reportUnreverted(ownerId, MergeSkipReason.EDITED_LATER, List.of("aliases"));
+      draft.addSkipNote(ownerId, MergeSkipReason.EDITED_LATER, List.of("aliases"));
     } else if (current == null) {
       aliasesToRevert.put(old.id(), old);
     } else {
@@ -191,7 +190,7 @@ final class AliasMerge {
     if (afterById.containsKey(old.id())) {
       return !stillHasIncidentsEdit(old);
     }
-    return nowById.containsKey(old.id()) || hasDeletedSuccessor(old);
+    return nowById.containsKey(old.id()) || wasReplacementDeleted(old);
   }
 
   /** Reverts an alias that still exists, if the merge may change its current owner. */
@@ -199,8 +198,8 @@ final class AliasMerge {
     String currentOwner = current.owner().id();
     if (!draft.options.overwritesExisting()) {
       reportConflict(old, current);
-    } else if (selection.excludes(draft.refOf(currentOwner))) {
-      draft.reportUnreverted(
+    } else if (selection.mustNotWrite(draft.itemRefOf(currentOwner))) {
+      draft.addSkipNote(
           old.owner().id(),
           MergeSkipReason.LINK_LEFT_OUT,
           List.of(draft.currentPathOf(currentOwner)));
@@ -216,24 +215,24 @@ final class AliasMerge {
    * old owner or created the new one, the alias stays where it is, and is reported as not reverted.
    */
   private void removeFromNewOwnerOrReport(OwnedAlias old) {
-    OwnedAlias movedAlias = afterById.get(old.id());
-    if (movedAlias == null || !stillHasIncidentsEdit(old) || !isSelected(movedAlias)) {
+    OwnedAlias moved = afterById.get(old.id());
+    if (moved == null || !stillHasIncidentsEdit(old) || !isSelected(moved)) {
       return; // The alias is gone with its owner, was edited later, or isn't selected.
     }
 
     String owner = old.owner().id();
-    if (draft.wasDeletedByIncident(owner) || draft.before.get(movedAlias.owner().id()).isEmpty()) {
-      draft.reportUnreverted(
-          movedAlias.owner().id(),
+    if (draft.wasDeletedByIncident(owner) || draft.before.get(moved.owner().id()).isEmpty()) {
+      draft.addSkipNote(
+          moved.owner().id(),
           MergeSkipReason.LINK_LEFT_OUT,
-          List.of(draft.refOf(owner).path().text()));
+          List.of(draft.itemRefOf(owner).path().text()));
     } else {
-      idsToRemove.add(movedAlias.id());
+      idsToRemove.add(moved.id());
     }
   }
 
   /** Returns whether the incident recreated this alias, and the new one has been deleted since. */
-  private boolean hasDeletedSuccessor(OwnedAlias old) {
+  private boolean wasReplacementDeleted(OwnedAlias old) {
     return draft.after.get(old.owner().id()).stream()
         .flatMap(owner -> owner.aliases().stream())
         .anyMatch(alias ->
@@ -245,20 +244,20 @@ final class AliasMerge {
   /** An alias that the incident moved is selected through either its old or its new owner. */
   private boolean isChangeSelected(OwnedAlias old, @Nullable OwnedAlias after) {
     if (!draft.options.overwritesExisting()) {
-      return isSelected(old) && isRecoverableWithoutOverwriting(old);
+      return isSelected(old) && isPlainlyRecoverable(old);
     }
     boolean isSelected =
         isSelected(old)
             || belongsToSelectedDeletedMethod(old)
             || (after != null && isSelected(after));
-    return isSelected && refsOf(old).noneMatch(selection::excludes);
+    return isSelected && refsOf(old).noneMatch(selection::mustNotWrite);
   }
 
   /** An alias is recovered with its deleted owner, or on its own if its auth method is local. */
-  private boolean isRecoverableWithoutOverwriting(OwnedAlias old) {
+  private boolean isPlainlyRecoverable(OwnedAlias old) {
     String owner = old.owner().id();
     if (draft.wasDeletedByIncident(owner)) {
-      return draft.get(owner).isPresent();
+      return draft.merged(owner).isPresent();
     }
     boolean wasDeleted = !afterById.containsKey(old.id());
     return old.alias().isLocal() && wasDeleted && selection.selects(refOfLocalAlias(old));
@@ -266,7 +265,7 @@ final class AliasMerge {
 
   private boolean belongsToSelectedDeletedMethod(OwnedAlias old) {
     return methodOf(old)
-        .filter(method -> states.after.mount(method.uuid()).isEmpty())
+        .filter(method -> states.after.activeMount(method.uuid()).isEmpty())
         .filter(method -> selection.selects(ItemRef.of(method.uuid(), method.path())))
         .isPresent();
   }
@@ -286,11 +285,11 @@ final class AliasMerge {
   private void dropBlockedReverts() {
     for (boolean hasChanged = true; hasChanged; ) {
       hasChanged = false;
-      RemainingAliases remainingAliases = findRemainingAliases();
+      RemainingAliases remaining = findRemainingAliases();
       for (OwnedAlias old : List.copyOf(aliasesToRevert.values())) {
         Optional<OwnedAlias> blocker =
-            remainingAliases.rivalsOf(old).stream()
-                .filter(rival -> !mayBeDisplaced(rival))
+            remaining.conflictsWith(old).stream()
+                .filter(conflicting -> !mayBeRemoved(conflicting))
                 .findFirst();
         if (blocker.isPresent()) {
           aliasesToRevert.remove(old.id());
@@ -303,7 +302,7 @@ final class AliasMerge {
 
   /** Leaves out the alias's name, which can be a secret AppRole role ID. */
   private void reportConflict(OwnedAlias old, OwnedAlias blocker) {
-    draft.reportUnreverted(
+    draft.addSkipNote(
         old.owner().id(),
         MergeSkipReason.ALIAS_TAKEN,
         List.of(draft.currentPathOf(blocker.owner().id()), methodPathOf(blocker)));
@@ -313,14 +312,14 @@ final class AliasMerge {
    * Removes the aliases that are in the way of reverted ones. {@link #dropBlockedReverts} has left
    * only rivals that may be displaced. An entity that a login created for the rival goes with it.
    */
-  private void displaceRivals() {
-    RemainingAliases remainingAliases = findRemainingAliases();
+  private void removeConflicting() {
+    RemainingAliases remaining = findRemainingAliases();
     for (OwnedAlias old : aliasesToRevert.values()) {
-      for (OwnedAlias rival : remainingAliases.rivalsOf(old)) {
-        if (isUntouchedAutoCreatedEntity(rival.owner())) {
-          draft.removeInFavorOf(rival.owner().id(), old.owner().id());
+      for (OwnedAlias conflicting : remaining.conflictsWith(old)) {
+        if (isUntouchedLoginEntity(conflicting.owner())) {
+          draft.removeReplacedBy(conflicting.owner().id(), old.owner().id());
         } else {
-          idsToRemove.add(rival.id());
+          idsToRemove.add(conflicting.id());
         }
       }
     }
@@ -336,10 +335,10 @@ final class AliasMerge {
         // The alias returns to its original entity, so take that entity off the current owner's
         // list of merged entities. Otherwise the server would treat it as part of the current
         // owner.
-        List<String> mergedEntityIds = new ArrayList<>(current.owner().mergedIds());
-        if (mergedEntityIds.remove(old.owner().id())) {
+        List<String> mergedIds = new ArrayList<>(current.owner().mergedEntityIds());
+        if (mergedIds.remove(old.owner().id())) {
           draft.updateIfPresent(
-              current.owner().id(), owner -> owner.withMergedIds(mergedEntityIds));
+              current.owner().id(), owner -> owner.withMergedEntityIds(mergedIds));
         }
       }
     }
@@ -350,31 +349,32 @@ final class AliasMerge {
   }
 
   private RemainingAliases findRemainingAliases() {
-    Map<String, OwnedAlias> byLogin = new HashMap<>();
-    Map<String, OwnedAlias> bySlot = new HashMap<>();
+    Map<String, OwnedAlias> byName = new HashMap<>();
+    Map<String, OwnedAlias> byOwner = new HashMap<>();
     for (OwnedAlias current : nowById.values()) {
-      if (!isRemovedOrReverted(current) && !draft.isRemoved(current.owner().id())) {
-        byLogin.put(current.loginKey(), current);
-        bySlot.put(current.ownerSlotKey(), current);
+      if (!isRemovedOrReverted(current) && !draft.willBeRemoved(current.owner().id())) {
+        byName.put(current.nameKey(), current);
+        byOwner.put(current.perOwnerKey(), current);
       }
     }
-    return new RemainingAliases(byLogin, bySlot);
+    return new RemainingAliases(byName, byOwner);
   }
 
   /**
    * Returns whether a conflicting alias may be removed: either with its entity, if a login created
    * that and nobody has touched it, or alone, if the incident added it and nobody has edited it.
    */
-  private boolean mayBeDisplaced(OwnedAlias rival) {
-    String owner = rival.owner().id();
-    if (selection.excludes(draft.refOf(owner))) {
+  private boolean mayBeRemoved(OwnedAlias conflicting) {
+    String owner = conflicting.owner().id();
+    if (selection.mustNotWrite(draft.itemRefOf(owner))) {
       return false;
     }
-    if (isUntouchedAutoCreatedEntity(rival.owner())) {
+    if (isUntouchedLoginEntity(conflicting.owner())) {
       return true;
     }
     boolean isUneditedAddition =
-        !beforeById.containsKey(rival.id()) && rival.isSame(afterById.get(rival.id()));
+        !beforeById.containsKey(conflicting.id())
+            && conflicting.isSame(afterById.get(conflicting.id()));
     if (!draft.options.overwritesExisting() || !isUneditedAddition) {
       return false;
     }
@@ -383,11 +383,11 @@ final class AliasMerge {
     }
     // The owner is new. If a login created it, somebody has changed it since, and may have
     // disabled it. Removing the alias would then let the user log in again.
-    return !Identity.isGeneratedName(rival.owner().name())
+    return !Identity.isGeneratedName(conflicting.owner().name())
         && !IdentityMerge.isEditedLater(draft, owner);
   }
 
-  private boolean isUntouchedAutoCreatedEntity(Identity entity) {
+  private boolean isUntouchedLoginEntity(Identity entity) {
     return entity.isAutoCreatedByLogin()
         && draft.before.get(entity.id()).isEmpty()
         && !entity.isDisabled()
@@ -396,49 +396,46 @@ final class AliasMerge {
         && draft.now.groupsReferencing(entity).isEmpty();
   }
 
-  private void reportMethodLeftOut(OwnedAlias ownedAlias) {
-    draft.reportUnreverted(
-        ownedAlias.owner().id(), MergeSkipReason.LINK_LEFT_OUT, List.of(methodPathOf(ownedAlias)));
+  private void reportMethodLeftOut(OwnedAlias owned) {
+    draft.addSkipNote(
+        owned.owner().id(), MergeSkipReason.LINK_LEFT_OUT, List.of(methodPathOf(owned)));
   }
 
-  private String methodPathOf(OwnedAlias ownedAlias) {
-    return methodOf(ownedAlias)
-        .map(found -> found.path().text())
-        .orElse(ownedAlias.alias().accessor());
+  private String methodPathOf(OwnedAlias owned) {
+    return methodOf(owned).map(found -> found.path().text()).orElse(owned.alias().mountAccessor());
   }
 
-  private boolean isMethodExcluded(OwnedAlias ownedAlias) {
-    return methodOf(ownedAlias)
-        .filter(method -> selection.excludes(ItemRef.of(method.uuid(), method.path())))
+  private boolean isMethodExcluded(OwnedAlias owned) {
+    return methodOf(owned)
+        .filter(method -> selection.mustNotWrite(ItemRef.of(method.uuid(), method.path())))
         .isPresent();
   }
 
-  private boolean willHaveAuthMethod(OwnedAlias ownedAlias) {
-    return methodOf(ownedAlias)
+  private boolean willHaveAuthMethod(OwnedAlias owned) {
+    return methodOf(owned)
         .map(MountState::uuid)
-        .filter(uuid -> recoveredMountUuids.contains(uuid) || states.now.mount(uuid).isPresent())
+        .filter(
+            uuid -> recoveredMountUuids.contains(uuid) || states.now.activeMount(uuid).isPresent())
         .isPresent();
   }
 
-  private Optional<MountState> methodOf(OwnedAlias ownedAlias) {
-    return Optional.ofNullable(authMethodsByAccessor.get(ownedAlias.alias().accessor()));
+  private Optional<MountState> methodOf(OwnedAlias owned) {
+    return Optional.ofNullable(authMethodsByAccessor.get(owned.alias().mountAccessor()));
   }
 
-  private boolean isSelected(OwnedAlias ownedAlias) {
-    return refsOf(ownedAlias).anyMatch(selection::selects)
-        && refsOf(ownedAlias).noneMatch(selection::excludes);
+  private boolean isSelected(OwnedAlias owned) {
+    return refsOf(owned).anyMatch(selection::selects)
+        && refsOf(owned).noneMatch(selection::mustNotWrite);
   }
 
   /** An alias is selected through its owner. {@code diff} lists a local alias as an item too. */
-  private Stream<ItemRef> refsOf(OwnedAlias ownedAlias) {
-    ItemRef owner = draft.refOf(ownedAlias.owner().id());
-    return ownedAlias.alias().isLocal()
-        ? Stream.of(owner, refOfLocalAlias(ownedAlias))
-        : Stream.of(owner);
+  private Stream<ItemRef> refsOf(OwnedAlias owned) {
+    ItemRef owner = draft.itemRefOf(owned.owner().id());
+    return owned.alias().isLocal() ? Stream.of(owner, refOfLocalAlias(owned)) : Stream.of(owner);
   }
 
-  private ItemRef refOfLocalAlias(OwnedAlias ownedAlias) {
-    return ItemRef.of(ownedAlias.id(), draft.pathOf(ownedAlias.alias().path()));
+  private ItemRef refOfLocalAlias(OwnedAlias owned) {
+    return ItemRef.of(owned.id(), draft.resolveInMount(owned.alias().path()));
   }
 
   private static Map<String, OwnedAlias> aliasesIn(IdentityStore store) {

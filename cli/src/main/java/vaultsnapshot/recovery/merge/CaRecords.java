@@ -17,7 +17,7 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
 /** The merge rules for PKI and SSH issuers and keys, whose storage records refer to each other. */
 public final class CaRecords {
-  private static final Pattern CA_RECORD_KEY_PATTERN =
+  private static final Pattern CA_RECORD_KEY =
       Pattern.compile("config/(issuers|keys|(issuer|key)/.+)");
 
   private final Map<String, StoredItem> oldItems;
@@ -25,7 +25,7 @@ public final class CaRecords {
 
   /**
    * Takes the items of the snapshot to recover from and of a later state, by item ID. Both must
-   * include every record that {@link #mustBeLoaded} selects, even if the user didn't select it.
+   * include every record that {@link #isCaRecord} selects, even if the user didn't select it.
    */
   public CaRecords(Map<String, StoredItem> oldItems, Map<String, StoredItem> laterItems) {
     this.oldItems = oldItems;
@@ -33,9 +33,9 @@ public final class CaRecords {
   }
 
   /** Selects all issuers and keys, and the settings that name the default issuer and key. */
-  public static boolean mustBeLoaded(ParsedStorageKey parsedKey) {
-    return (parsedKey.type().holdsKeyMaterial() || parsedKey.type().form().hasDefaults())
-        && CA_RECORD_KEY_PATTERN.matcher(parsedKey.relativeKey()).matches();
+  public static boolean isCaRecord(ParsedStorageKey parsedKey) {
+    return (parsedKey.type().holdsKeyMaterial() || parsedKey.type().format().isSettings())
+        && CA_RECORD_KEY.matcher(parsedKey.relativeKey()).matches();
   }
 
   public static boolean isIssuer(StoredItem item) {
@@ -44,9 +44,9 @@ public final class CaRecords {
   }
 
   /** Returns the mount plus the certificate or key, which a reimport with a new ID keeps. */
-  public static Optional<String> certificateOrKeyOf(StoredItem item) {
+  public static Optional<String> materialIdOf(StoredItem item) {
     if (!item.parsedKey().type().holdsKeyMaterial()
-        || !item.parsedKey().type().form().isStoredById()) {
+        || !item.parsedKey().type().format().isStoredById()) {
       return Optional.empty();
     }
     return Json.text(item.fields(), "certificate")
@@ -57,9 +57,8 @@ public final class CaRecords {
         .map(text -> item.parsedKey().mountStoragePrefix() + text.strip());
   }
 
-  public static boolean haveSameCertificateOrKey(StoredItem one, StoredItem other) {
-    return certificateOrKeyOf(one).isPresent()
-        && certificateOrKeyOf(one).equals(certificateOrKeyOf(other));
+  public static boolean haveSameKeyMaterial(StoredItem one, StoredItem other) {
+    return materialIdOf(one).isPresent() && materialIdOf(one).equals(materialIdOf(other));
   }
 
   /**
@@ -73,22 +72,22 @@ public final class CaRecords {
     }
     String prefix = issuer.parsedKey().mountStoragePrefix();
     String keyId = Json.text(issuer.fields(), "key_id").orElse("");
-    List<StoredItem> neededItems = new ArrayList<>();
+    List<StoredItem> needed = new ArrayList<>();
     StoredItem key = oldItems.get(prefix + "config/key/" + keyId);
     if (key != null && !laterItems.containsKey(key.id())) {
-      neededItems.add(key);
+      needed.add(key);
     }
     addSettingsIfDefaultLost(
-        prefix + "config/issuers", Json.text(issuer.fields(), "id").orElse(""), neededItems);
-    addSettingsIfDefaultLost(prefix + "config/keys", keyId, neededItems);
-    return neededItems;
+        prefix + "config/issuers", Json.text(issuer.fields(), "id").orElse(""), needed);
+    addSettingsIfDefaultLost(prefix + "config/keys", keyId, needed);
+    return needed;
   }
 
-  private void addSettingsIfDefaultLost(String settings, String id, List<StoredItem> neededItems) {
+  private void addSettingsIfDefaultLost(String settings, String id, List<StoredItem> needed) {
     if (!id.isEmpty()
         && defaultIdIn(oldItems, settings).equals(id)
         && defaultIdIn(laterItems, settings).isEmpty()) {
-      neededItems.add(oldItems.get(settings));
+      needed.add(oldItems.get(settings));
     }
   }
 
@@ -98,7 +97,7 @@ public final class CaRecords {
   }
 
   /** Returns empty unless the item is {@code config/issuers} or {@code config/keys}. */
-  public static Optional<String> storageKeyOfDefault(StoredItem settings) {
+  public static Optional<String> defaultIssuerOrKeyId(StoredItem settings) {
     if (!settings.parsedKey().relativeKey().matches("config/(issuers|keys)")) {
       return Optional.empty();
     }
@@ -108,10 +107,10 @@ public final class CaRecords {
   }
 
   /** Writing the old record of an issuer that has since been revoked would lift the revocation. */
-  public static boolean isRevokedSince(StoredItem old, StoredItem now) {
+  public static boolean wasRevokedBetween(StoredItem old, StoredItem now) {
     return isIssuer(old)
-        && FieldRules.isSet(now.fields().get("revoked"))
-        && !FieldRules.isSet(old.fields().get("revoked"));
+        && FieldRules.isNonZero(now.fields().get("revoked"))
+        && !FieldRules.isNonZero(old.fields().get("revoked"));
   }
 
   /**
@@ -119,7 +118,7 @@ public final class CaRecords {
    * included this deleted issuer. The server recomputes chains only when its API imports or deletes
    * an issuer, so it won't do so after a restore.
    */
-  public List<RecordChange> chainRepairsFor(StoredItem issuer, String path, String engineId)
+  public List<RecordChange> caChainUpdatesFor(StoredItem issuer, String path, String mountUuid)
       throws IOException {
     List<RecordChange> changes = new ArrayList<>();
     if (!isIssuer(issuer) || laterItems.containsKey(issuer.id())) {
@@ -131,14 +130,14 @@ public final class CaRecords {
       if (current != null
           && isIssuer(other)
           && other.parsedKey().mountStoragePrefix().equals(issuer.parsedKey().mountStoragePrefix())
-          && Json.texts(other.fields(), "ca_chain").contains(certificate)) {
+          && Json.textList(other.fields(), "ca_chain").contains(certificate)) {
         JsonObject record = current.json();
         record.add("ca_chain", other.fields().get("ca_chain"));
         String key = current.parsedKey().storageKey();
         changes.add(
             new RecordChange(
                 path,
-                engineId,
+                mountUuid,
                 key,
                 Optional.ofNullable(current.records().get(key)),
                 Optional.of(record.toString().getBytes(UTF_8))));

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
-import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.ItemRecord;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
@@ -14,36 +14,36 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * @param mounts the mounts, by UUID
  * @param namespaces the paths of all namespaces except the root, by storage prefix
  * @param items roles, users, keys, policies and the like, by item ID
- * @param specialItems the items with a special storage format, such as the autopilot settings and
- *     audit devices, by item ID
+ * @param customFormatItems the items with a special storage format, such as the autopilot settings
+ *     and audit devices, by item ID
  * @param secrets the KV secrets, by item ID
  * @param identities each namespace's entities and groups, by the storage prefix of its {@code
  *     identity/} mount
- * @param quotaPaths the path that each rate limit quota applies to, by the quota's own path. Only a
- *     running server reports this reliably, so the map is empty for past states
+ * @param quotaTargets the path that each rate limit quota applies to, by the quota's own path. Only
+ *     a running server reports this reliably, so the map is empty for past states
  */
 public record ClusterState(
     Map<String, MountState> mounts,
     Map<String, FullPath> namespaces,
     Map<String, StoredItem> items,
-    Map<String, ItemPart> specialItems,
+    Map<String, ItemRecord> customFormatItems,
     Map<String, SecretState> secrets,
     Map<String, IdentityStore> identities,
-    Map<String, FullPath> quotaPaths) {
+    Map<String, FullPath> quotaTargets) {
 
-  public ClusterState withSecrets(Map<String, SecretState> newSecrets) {
+  public ClusterState withSecrets(Map<String, SecretState> changed) {
     return new ClusterState(
-        mounts, namespaces, items, specialItems, newSecrets, identities, quotaPaths);
+        mounts, namespaces, items, customFormatItems, changed, identities, quotaTargets);
   }
 
   /** Returns empty for a tainted mount too, which the server has begun to disable. */
-  public Optional<MountState> mount(String uuid) {
+  public Optional<MountState> activeMount(String uuid) {
     return Optional.ofNullable(mounts.get(uuid))
-        .filter(found -> !found.mount().entry().isTainted());
+        .filter(found -> !found.mount().tableEntry().isTainted());
   }
 
-  List<MountState> mountsNotBeingDisabled() {
-    return mounts.keySet().stream().flatMap(uuid -> mount(uuid).stream()).toList();
+  List<MountState> activeMounts() {
+    return mounts.keySet().stream().flatMap(uuid -> activeMount(uuid).stream()).toList();
   }
 
   boolean hasNamespaceOf(MountState mount) {
@@ -55,16 +55,16 @@ public record ClusterState(
     return Optional.ofNullable(items.get(id));
   }
 
-  Optional<ItemPart> specialItem(String id) {
-    return Optional.ofNullable(specialItems.get(id));
+  Optional<ItemRecord> customFormatItem(String id) {
+    return Optional.ofNullable(customFormatItems.get(id));
   }
 
   Optional<SecretState> secret(String id) {
     return Optional.ofNullable(secrets.get(id));
   }
 
-  public IdentityStore identitiesIn(String prefix) {
-    return identities.getOrDefault(prefix, IdentityStore.of(List.of()));
+  public IdentityStore identitiesIn(String mountPrefix) {
+    return identities.getOrDefault(mountPrefix, IdentityStore.of(List.of()));
   }
 
   /** Returns a fixed text, to keep the cluster's data out of logs and error messages. */

@@ -21,7 +21,7 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
    * so there any difference in its field {@code keys} is a loss. That doesn't hold for other items:
    * a run does rotate a static role, whose old password no longer works.
    */
-  List<String> credentialsLostIn(StoredItem old, StoredItem later) {
+  List<String> lostBetween(StoredItem old, StoredItem later) {
     return mode.revertsEarlierRun()
             && isOidcKey(old)
             && differ(old.fieldRules().credentialFields(), old, later)
@@ -30,32 +30,29 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
   }
 
   /** Returns the names of the credentials that the incident removed, and that are still missing. */
-  List<String> credentialsStillLostIn(StoredItem old, StoredItem after, StoredItem now) {
-    return credentialsLostIn(old, now).stream()
-        .filter(credentialsLostIn(old, after)::contains)
-        .toList();
+  List<String> lostAndStillMissing(StoredItem old, StoredItem after, StoredItem now) {
+    return lostBetween(old, now).stream().filter(lostBetween(old, after)::contains).toList();
   }
 
   /** Returns whether reverting an edit also reverts the item's credentials. */
-  boolean revertsCredentialsWithEdit(
-      ItemRef item, StoredItem old, StoredItem after, StoredItem now) {
+  boolean alsoRevertsCredentials(ItemRef item, StoredItem old, StoredItem after, StoredItem now) {
     boolean wasAccountEdited =
-        old.fieldRules().accounts().stream()
-            .anyMatch(account -> differ(account.fieldsBoundToPassword(), old, after));
-    return revertsCredentials(item, withoutRedestroyedSecretIds(old, after, now), now)
-        && (wasAccountEdited || !credentialsLostIn(old, after).isEmpty());
+        old.fieldRules().credentialGroups().stream()
+            .anyMatch(account -> differ(account.boundFields(), old, after));
+    return revertsCredentials(item, withoutTemporarySecretIds(old, after, now), now)
+        && (wasAccountEdited || !lostBetween(old, after).isEmpty());
   }
 
   /**
    * Returns {@code after} without the secret IDs that only it has. Destroying those that a run made
    * valid again is part of reverting that run, so it doesn't count as later work.
    */
-  private static StoredItem withoutRedestroyedSecretIds(
+  private static StoredItem withoutTemporarySecretIds(
       StoredItem old, StoredItem after, StoredItem now) {
-    Set<String> destroyedSecretIdKeys = new HashSet<>(allSecretIdKeys(after));
-    destroyedSecretIdKeys.removeAll(old.records().keySet());
-    destroyedSecretIdKeys.removeAll(now.records().keySet());
-    return after.withoutSecretIds(destroyedSecretIdKeys);
+    Set<String> destroyedKeys = new HashSet<>(allSecretIdKeys(after));
+    destroyedKeys.removeAll(old.records().keySet());
+    destroyedKeys.removeAll(now.records().keySet());
+    return after.withoutSecretIds(destroyedKeys);
   }
 
   /** Returns whether an item gets its old credentials instead of its current ones. */
@@ -66,13 +63,13 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
 
   /** Returns whether a deleted item may replace the one that the incident created in its place. */
   boolean mayReplaceSuccessor(ItemRef item, StoredItem old, StoredItem successor, StoredItem now) {
-    if (!mode.revertsEarlierRun() || credentialsLostIn(old, now).isEmpty()) {
+    if (!mode.revertsEarlierRun() || lostBetween(old, now).isEmpty()) {
       return true;
     }
     // A key needs no --old-credentials, because the undo command that a run prints has none for a
     // key that it only renamed.
     return old.parsedKey().type().holdsKeyMaterial()
-        ? mode.mayReplaceCredentials(/* wouldLoseNewerCredentials= */ false)
+        ? mode.mayReplaceCredentials(/* wouldLoseNewer= */ false)
         : revertsCredentials(item, successor, now);
   }
 
@@ -80,10 +77,10 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
    * Returns whether a user or role still has a password or ID that the run changed. Vault's own
    * account, such as an LDAP bind password, doesn't count, because it lets nobody log in.
    */
-  boolean keepsCredentialOfRevertedRun(StoredItem old, StoredItem after, StoredItem now) {
+  boolean stillHasRunCredential(StoredItem old, StoredItem after, StoredItem now) {
     Set<String> fields = new HashSet<>(old.fieldRules().credentialFields());
     old.fieldRules()
-        .accounts()
+        .credentialGroups()
         .forEach(account -> account.passwordFields().forEach(fields::remove));
     return old.parsedKey().belongsToAuthMethod()
         && fields.stream()
@@ -91,7 +88,7 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
             .anyMatch(field -> differ(field, old, after) && !differ(field, after, now));
   }
 
-  MergeSkipReason reasonForKeeping(StoredItem item) {
+  MergeSkipReason keptCredentialsReason(StoredItem item) {
     if (!isOidcKey(item)) {
       return MergeSkipReason.KEPT_CREDENTIALS;
     }
@@ -103,10 +100,7 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
   /** Returns whether credentials changed after the incident. A key is renamed instead of lost. */
   private static boolean wouldLoseNewerCredentials(StoredItem after, StoredItem now) {
     Set<String> fields = new HashSet<>(after.fieldRules().credentialFields());
-    after
-        .fieldRules()
-        .accounts()
-        .forEach(account -> fields.addAll(account.fieldsBoundToPassword()));
+    after.fieldRules().credentialGroups().forEach(account -> fields.addAll(account.boundFields()));
     return !after.parsedKey().type().holdsKeyMaterial()
         && (differ(fields, after, now)
             || !after.credentialsLostIn(now).isEmpty()
@@ -114,7 +108,7 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
   }
 
   static Set<String> allSecretIdKeys(StoredItem item) {
-    return item.secretIdKeys(_ -> true);
+    return item.secretIdStorageKeys(_ -> true);
   }
 
   private static boolean differ(Collection<String> fields, StoredItem one, StoredItem other) {
@@ -122,6 +116,6 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
   }
 
   private static boolean isOidcKey(StoredItem item) {
-    return item.parsedKey().type().form() == RecordType.RecordFormat.OIDC_KEY;
+    return item.parsedKey().type().format() == RecordType.RecordFormat.OIDC_KEY;
   }
 }

@@ -14,33 +14,33 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
  * another item in its place, that is its <i>successor</i>.
  */
 final class DeletedItemMerge {
-  private final ThreeStates states;
+  private final MergeInputs states;
   private final UndoSelection selection;
   private final CredentialRules credentialRules;
-  private final SuccessorFinder successorsAfterIncident;
-  private final SuccessorFinder successorsNow;
+  private final SuccessorFinder afterFinder;
+  private final SuccessorFinder currentFinder;
 
-  DeletedItemMerge(ThreeStates states, UndoSelection selection) {
+  DeletedItemMerge(MergeInputs states, UndoSelection selection) {
     this.states = states;
     this.selection = selection;
     this.credentialRules = new CredentialRules(states.mode, selection);
-    this.successorsAfterIncident = new SuccessorFinder(states.before.items(), states.after.items());
-    this.successorsNow = new SuccessorFinder(states.before.items(), states.now.items());
+    this.afterFinder = new SuccessorFinder(states.before.items(), states.after.items());
+    this.currentFinder = new SuccessorFinder(states.before.items(), states.now.items());
   }
 
   MergeResult merge(ItemRef item, NamespacedMount mount, StoredItem old) {
-    Optional<StoredItem> successor = successorsAfterIncident.findSelfOrSuccessor(old);
-    Optional<StoredItem> now = successorsNow.findSelfOrSuccessor(old);
+    Optional<StoredItem> successor = afterFinder.findSelfOrSuccessor(old);
+    Optional<StoredItem> now = currentFinder.findSelfOrSuccessor(old);
     if (now.isEmpty()) {
       // If somebody has deleted the successor too, the item is no longer wanted.
       return successor.isPresent()
           ? MergeResult.ofUnreverted(item, MergeSkipReason.DELETED_LATER)
           : wholeItemWrite(item, mount, now, old);
     }
-    if (old.isSameItemAs(now.get())) {
+    if (old.isNotRecreatedIn(now.get())) {
       return mergeWithReappearedItem(item, mount, old, now.get());
     }
-    if (successor.isPresent() && successor.get().isSameItemAs(now.get())) {
+    if (successor.isPresent() && successor.get().isNotRecreatedIn(now.get())) {
       return mergeWithSuccessor(item, mount, old, successor.get(), now.get());
     }
     // The current item was created after the incident, so it is later work.
@@ -53,7 +53,7 @@ final class DeletedItemMerge {
     if (!isSameExceptCredentials(successor, now)) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.SUCCESSOR_EDITED);
     }
-    if (CaRecords.haveSameCertificateOrKey(old, now) && CaRecords.isRevokedSince(old, now)) {
+    if (CaRecords.haveSameKeyMaterial(old, now) && CaRecords.wasRevokedBetween(old, now)) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.REVOKED);
     }
     if (!credentialRules.mayReplaceSuccessor(item, old, successor, now)) {
@@ -64,18 +64,18 @@ final class DeletedItemMerge {
 
   /** Keeps the successor's settings too: the old ones could grant its credentials more access. */
   private MergeResult keepSuccessor(ItemRef item, StoredItem old, StoredItem now) {
-    List<String> differingSettings =
+    List<String> settings =
         new ArrayList<>(old.fieldRules().differingFields(old.fields(), now.fields()));
-    differingSettings.removeAll(old.fieldRules().credentialFields());
+    settings.removeAll(old.fieldRules().credentialFields());
     return MergeResult.NOTHING
-        .withUnrevertedIfAny(
-            item, MergeSkipReason.BOUND_TO_PASSWORD, MergeResult.planNames(differingSettings))
-        .withUnrevertedIfAny(
+        .withUnrevertedDetails(
+            item, MergeSkipReason.BOUND_TO_PASSWORD, MergeResult.displayNames(settings))
+        .withUnrevertedDetails(
             item,
-            credentialRules.reasonForKeeping(old),
+            credentialRules.keptCredentialsReason(old),
             old.parsedKey().type().holdsKeyMaterial()
                 ? List.of("key material")
-                : credentialRules.credentialsLostIn(old, now));
+                : credentialRules.lostBetween(old, now));
   }
 
   /**
@@ -91,15 +91,15 @@ final class DeletedItemMerge {
     if (!isSameExceptCredentials(old, now)) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.CREATED_AGAIN);
     }
-    List<String> lostCredentials = credentialRules.credentialsLostIn(old, now);
+    List<String> lostCredentials = credentialRules.lostBetween(old, now);
     boolean mayRevertCredentials =
         selection.wantsOldCredentials(item)
-            && states.mode.mayReplaceCredentials(/* wouldLoseNewerCredentials= */ true);
+            && states.mode.mayReplaceCredentials(/* wouldLoseNewer= */ true);
     if (mayRevertCredentials && !lostCredentials.isEmpty()) {
       return wholeItemWrite(item, mount, Optional.of(now), old);
     }
-    return MergeResult.NOTHING.withUnrevertedIfAny(
-        item, credentialRules.reasonForKeeping(old), lostCredentials);
+    return MergeResult.NOTHING.withUnrevertedDetails(
+        item, credentialRules.keptCredentialsReason(old), lostCredentials);
   }
 
   private static MergeResult wholeItemWrite(

@@ -21,35 +21,35 @@ import vaultsnapshot.recovery.snapshot.names.PolicyName;
  * item before the incident, {@code after} the item right after it, and {@code now} the current one.
  */
 final class EditedItemMerge {
-  private final ThreeStates states;
+  private final MergeInputs states;
   private final UndoSelection selection;
   private final CredentialRules credentialRules;
-  private final DenyingPolicies denyingPoliciesNow;
+  private final DenyPolicies denyPolicies;
 
-  EditedItemMerge(ThreeStates states, UndoSelection selection) {
+  EditedItemMerge(MergeInputs states, UndoSelection selection) {
     this.states = states;
     this.selection = selection;
     this.credentialRules = new CredentialRules(states.mode, selection);
     // Only the revert of an earlier run needs the current deny rules.
-    this.denyingPoliciesNow =
+    this.denyPolicies =
         states.mode.revertsEarlierRun()
-            ? DenyingPolicies.afterWrites(MergeResult.NOTHING, states.now)
-            : DenyingPolicies.NONE;
+            ? DenyPolicies.afterWrites(MergeResult.NOTHING, states.now)
+            : DenyPolicies.NONE;
   }
 
   boolean hasChangeToRevert(StoredItem old, StoredItem after) {
     return !isSameExceptCredentials(old, after)
-        || !credentialRules.credentialsLostIn(old, after).isEmpty();
+        || !credentialRules.lostBetween(old, after).isEmpty();
   }
 
   MergeResult merge(ItemRef item, NamespacedMount mount, StoredItem old, StoredItem after) {
     return old.parsedKey().isTransitKey()
         ? revertEditOfTransitKey(item, mount, old, after)
-        : revertEdit(item, mount, withoutSecretIdsLostLater(old, after), after);
+        : revertEdit(item, mount, withoutLaterRevokedIds(old, after), after);
   }
 
   /** Secret IDs that disappeared after the incident were revoked on purpose or used up. */
-  private StoredItem withoutSecretIdsLostLater(StoredItem old, StoredItem after) {
+  private StoredItem withoutLaterRevokedIds(StoredItem old, StoredItem after) {
     Set<String> lostCredentials = new HashSet<>(CredentialRules.allSecretIdKeys(after));
     states.now.item(old.id()).ifPresent(now -> lostCredentials.removeAll(now.records().keySet()));
     return old.withoutSecretIds(lostCredentials);
@@ -58,20 +58,19 @@ final class EditedItemMerge {
   /** Trimmed versions aren't recovered: nothing proves that they belong to the current key. */
   private MergeResult revertEditOfTransitKey(
       ItemRef item, NamespacedMount mount, StoredItem old, StoredItem after) {
-    Optional<StoredItem> now = states.now.item(old.id()).filter(old::isSameItemAs);
-    long oldestStoredVersion = now.map(TransitVersions::oldestStoredVersion).orElse(1L);
+    Optional<StoredItem> now = states.now.item(old.id()).filter(old::isNotRecreatedIn);
+    long oldestVersion = now.map(TransitVersions::oldestStoredVersion).orElse(1L);
     boolean isWholeKeyWanted =
-        selection.wantsOldCredentials(item)
-            && !credentialRules.credentialsLostIn(old, after).isEmpty();
+        selection.wantsOldCredentials(item) && !credentialRules.lostBetween(old, after).isEmpty();
     if (isWholeKeyWanted) {
       return revertEdit(item, mount, old, after);
     }
-    if (TransitVersions.hasLostAny(old, after, oldestStoredVersion)) {
+    if (TransitVersions.hasLostVersions(old, after, oldestVersion)) {
       // The note on trimmed versions replaces the general one on kept credentials.
-      StoredItem trimmed = TransitVersions.withMinVersionsAtLeast(oldestStoredVersion, old);
+      StoredItem trimmed = TransitVersions.withMinVersionsAtLeast(oldestVersion, old);
       return withoutKeptCredentialsNotes(revertEdit(item, mount, trimmed, after))
-          .withUnrevertedIfAny(
-              item, MergeSkipReason.TRIMMED, List.of(Long.toString(oldestStoredVersion)));
+          .withUnrevertedDetails(
+              item, MergeSkipReason.TRIMMED, List.of(Long.toString(oldestVersion)));
     }
     // Raising min_decryption_version takes versions out of the key's storage record, but lowering
     // it puts them back. So they aren't lost, and only a manual rotation is reported as kept
@@ -94,18 +93,18 @@ final class EditedItemMerge {
   private MergeResult revertEdit(
       ItemRef item, NamespacedMount mount, StoredItem old, StoredItem after) {
     Optional<StoredItem> now = states.now.item(old.id());
-    if (now.filter(old::isSameItemAs).isEmpty()) {
+    if (now.filter(old::isNotRecreatedIn).isEmpty()) {
       return isSameExceptCredentials(old, after)
           ? MergeResult.NOTHING
           : MergeResult.ofUnreverted(
               item, now.isEmpty() ? MergeSkipReason.DELETED_LATER : MergeSkipReason.CREATED_AGAIN);
     }
-    if (old.parsedKey().type().form() == RecordType.RecordFormat.UNKNOWN
+    if (old.parsedKey().type().format() == RecordType.RecordFormat.UNKNOWN
         && !selection.isNamedExplicitly(item)
         && !isSameExceptCredentials(old, now.get())) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.UNKNOWN_RECORD);
     }
-    if (CaRecords.isRevokedSince(old, after)) {
+    if (CaRecords.wasRevokedBetween(old, after)) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.REVOKED);
     }
     return mergeFieldsAndCredentials(item, mount, old, after, now.get());
@@ -114,7 +113,7 @@ final class EditedItemMerge {
   /** Merges the fields, and refuses a result that would reopen access. */
   private MergeResult mergeFieldsAndCredentials(
       ItemRef item, NamespacedMount mount, StoredItem old, StoredItem after, StoredItem now) {
-    boolean revertsCredentials = credentialRules.revertsCredentialsWithEdit(item, old, after, now);
+    boolean revertsCredentials = credentialRules.alsoRevertsCredentials(item, old, after, now);
     FieldMerge.Result merged =
         old.parsedKey().belongsToAuthMethod()
             ? FieldMerge.mergeAuthItem(
@@ -130,16 +129,16 @@ final class EditedItemMerge {
     // not give their holders more access than they have now. The item's other settings stay too,
     // because they say who may log in with these policies.
     if (states.mode.revertsEarlierRun() && mayGrantMore(mount, now.fields(), merged.fields())) {
-      List<String> revivedSecretIds = now.accessorsRevivedSince(old);
-      if (!revivedSecretIds.isEmpty()) {
-        return MergeResult.NOTHING.withUnrevertedIfAny(
-            item, MergeSkipReason.BOUND_TO_REVIVED_SECRET_IDS, revivedSecretIds);
+      List<String> revivedIds = now.accessorsRevivedSince(old);
+      if (!revivedIds.isEmpty()) {
+        return MergeResult.NOTHING.withUnrevertedDetails(
+            item, MergeSkipReason.BOUND_TO_REVIVED_SECRET_IDS, revivedIds);
       }
-      if (!revertsCredentials && credentialRules.keepsCredentialOfRevertedRun(old, after, now)) {
+      if (!revertsCredentials && credentialRules.stillHasRunCredential(old, after, now)) {
         return MergeResult.ofUnreverted(item, MergeSkipReason.BOUND_TO_RUN_CREDENTIALS);
       }
     }
-    List<String> lostCredentials = credentialRules.credentialsStillLostIn(old, after, now);
+    List<String> lostCredentials = credentialRules.lostAndStillMissing(old, after, now);
     return planWrite(item, mount, old, now, merged, revertsCredentials, lostCredentials);
   }
 
@@ -164,15 +163,15 @@ final class EditedItemMerge {
         return MergeResult.ofWrite(writeOf.apply(old));
       }
       // Secret IDs have records of their own, so they need a write even if no field changes.
-      return MergeResult.ofFields(item, merged.withForcedWrite(), write);
+      return MergeResult.ofFieldMerge(item, merged.withNeedsWrite(), write);
     }
 
     List<String> writtenFields =
-        MergeResult.planNames(old.fieldRules().differingFields(merged.fields(), now.fields()));
-    List<String> unrevertedCredentials =
+        MergeResult.displayNames(old.fieldRules().differingFields(merged.fields(), now.fields()));
+    List<String> unreverted =
         lostCredentials.stream().filter(name -> !writtenFields.contains(name)).toList();
-    return MergeResult.ofFields(item, merged, write)
-        .withUnrevertedIfAny(item, credentialRules.reasonForKeeping(old), unrevertedCredentials);
+    return MergeResult.ofFieldMerge(item, merged, write)
+        .withUnrevertedDetails(item, credentialRules.keptCredentialsReason(old), unreverted);
   }
 
   private static Set<String> serialsIn(JsonObject revocationList) {
@@ -186,11 +185,11 @@ final class EditedItemMerge {
     return !currentPolicies.containsAll(wantedPolicies)
         || currentPolicies.stream()
             .filter(policy -> !wantedPolicies.contains(policy))
-            .anyMatch(policy -> denyingPoliciesNow.contains(mount, new PolicyName(policy)));
+            .anyMatch(policy -> denyPolicies.contains(mount, new PolicyName(policy)));
   }
 
   /** Only a JSON record can be merged by field. Any other is reverted as a whole. */
   private static StoredItem withFields(StoredItem old, JsonObject fields) {
-    return old.parsedKey().type().form().isJson() ? old.withFields(fields) : old;
+    return old.parsedKey().type().format().isPlainJson() ? old.withFields(fields) : old;
   }
 }

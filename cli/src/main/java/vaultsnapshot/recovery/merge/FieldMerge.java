@@ -36,11 +36,12 @@ import vaultsnapshot.recovery.snapshot.names.PolicyName;
  */
 public final class FieldMerge {
   /** The name of the synthetic field that holds the hash of a KV secret's data. */
-  static final String VALUE_FIELD = "value";
+  static final String VALUE_HASH_FIELD = "value";
 
-  private static final Pattern INDEPENDENT_FIELD_PATTERN =
+  private static final Pattern INDEPENDENT_FIELD =
       Pattern.compile(
-          "(.*[._])?(ttl|ttl_duration)|(Max)?TTL|description|(custom_)?metadata|" + VALUE_FIELD);
+          "(.*[._])?(ttl|ttl_duration)|(Max)?TTL|description|(custom_)?metadata|"
+              + VALUE_HASH_FIELD);
 
   /** The fields with lists of policies, whose elements are merged one by one. */
   private static final Set<String> POLICY_FIELDS = Set.of("token_policies", "policies", "Policies");
@@ -77,9 +78,9 @@ public final class FieldMerge {
   private final String vaultPoliciesField;
 
   private final Set<String> conflicts = new TreeSet<>();
-  private final Set<String> laterEditsInSameUnit = new TreeSet<>();
-  private final Set<String> fieldsBoundToPassword = new TreeSet<>();
-  private final Set<String> settingsBlockingPolicies = new TreeSet<>();
+  private final Set<String> relatedLaterEdits = new TreeSet<>();
+  private final Set<String> blockedByPassword = new TreeSet<>();
+  private final Set<String> policyRevertBlockers = new TreeSet<>();
 
   /**
    * The result of merging an item's fields.
@@ -88,29 +89,29 @@ public final class FieldMerge {
    * @param needsWrite whether the merged fields differ from the current ones
    * @param conflicts the fields that the incident changed, but that aren't reverted because of a
    *     later edit
-   * @param laterEditsInSameUnit the other fields that were edited later, and are merged as one unit
+   * @param relatedLaterEdits the other fields that were edited later, and are merged as one unit
    *     with the conflicting ones
-   * @param fieldsBoundToPassword the fields, such as a username or URL, that aren't reverted
-   *     because their password has changed
-   * @param settingsBlockingPolicies the unreverted settings that keep a user's or role's policies
-   *     from being reverted
+   * @param blockedByPassword the fields, such as a username or URL, that aren't reverted because
+   *     their password has changed
+   * @param policyRevertBlockers the unreverted settings that keep a user's or role's policies from
+   *     being reverted
    */
   public record Result(
       JsonObject fields,
       boolean needsWrite,
       List<String> conflicts,
-      List<String> laterEditsInSameUnit,
-      List<String> fieldsBoundToPassword,
-      List<String> settingsBlockingPolicies) {
+      List<String> relatedLaterEdits,
+      List<String> blockedByPassword,
+      List<String> policyRevertBlockers) {
     /** Requests a write even if no field changes, for example to recover secret IDs. */
-    Result withForcedWrite() {
+    Result withNeedsWrite() {
       return new Result(
           fields,
           /* needsWrite= */ true,
           conflicts,
-          laterEditsInSameUnit,
-          fieldsBoundToPassword,
-          settingsBlockingPolicies);
+          relatedLaterEdits,
+          blockedByPassword,
+          policyRevertBlockers);
     }
 
     /** Returns a fixed text, to keep the fields' values out of logs and error messages. */
@@ -168,14 +169,14 @@ public final class FieldMerge {
       JsonObject now,
       boolean revertsCredentials) {
     FieldMerge fieldMerge = new FieldMerge(rules, before, after, now, "token_policies");
-    fieldMerge.run(revertsCredentials).keepPoliciesIfSettingsKept();
+    fieldMerge.run(revertsCredentials).skipUnsafePolicyRevert();
     return fieldMerge.result(before, now);
   }
 
   private FieldMerge run(boolean revertsCredentials) {
     Set<String> settledFields = mergeCredentials(revertsCredentials);
     mergeSettings(settledFields);
-    keepTtlsWithinMax();
+    skipTtlsAboveMax();
     return this;
   }
 
@@ -185,21 +186,20 @@ public final class FieldMerge {
     Set<String> fieldsToRevert =
         new HashSet<>(revertsCredentials ? rules.credentialFields() : Set.of());
     // A password that the incident erased, and that is still empty, is always reverted.
-    List<String> erasedPasswords = new ArrayList<>(rules.erasedPasswordFields(before, after));
-    erasedPasswords.retainAll(rules.erasedPasswordFields(before, now));
+    List<String> erasedPasswords = new ArrayList<>(rules.emptiedPasswordFields(before, after));
+    erasedPasswords.retainAll(rules.emptiedPasswordFields(before, now));
     // A password is only valid with its username and URL. So all are reverted together, and a
     // changed password that stays keeps the others from being reverted.
-    for (FieldRules.AccountFields account : rules.accounts()) {
-      List<String> changedFields =
-          rules.differingFields(account.fieldsBoundToPassword(), before, after);
-      boolean hasOtherPassword = differ(account.passwordFields(), before, after);
-      if (revertsCredentials && (hasOtherPassword || !changedFields.isEmpty())) {
-        fieldsToRevert.addAll(account.fieldsBoundToPassword());
+    for (FieldRules.CredentialGroup account : rules.credentialGroups()) {
+      List<String> changedFields = rules.differingFields(account.boundFields(), before, after);
+      boolean wasPasswordEdited = differ(account.passwordFields(), before, after);
+      if (revertsCredentials && (wasPasswordEdited || !changedFields.isEmpty())) {
+        fieldsToRevert.addAll(account.boundFields());
       } else {
         account.passwordFields().forEach(fieldsToRevert::remove);
-        if (hasOtherPassword || differ(account.passwordFields(), after, now)) {
-          settledFields.addAll(account.fieldsBoundToPassword());
-          fieldsBoundToPassword.addAll(rules.differingFields(changedFields, before, now));
+        if (wasPasswordEdited || differ(account.passwordFields(), after, now)) {
+          settledFields.addAll(account.boundFields());
+          blockedByPassword.addAll(rules.differingFields(changedFields, before, now));
         }
       }
     }
@@ -214,40 +214,40 @@ public final class FieldMerge {
     Stream.of(before, after, now).forEach(state -> allFields.addAll(state.keySet()));
     allFields.removeAll(settledFields);
     allFields.removeAll(rules.ignoredFields());
-    List<String> interdependentFields = new ArrayList<>();
+    List<String> interdependent = new ArrayList<>();
     for (String field : allFields) {
       if (POLICY_FIELDS.contains(field) && isAlwaysList(field)) {
         mergeElements(field);
-      } else if (INDEPENDENT_FIELD_PATTERN.matcher(field).matches()) {
+      } else if (INDEPENDENT_FIELD.matcher(field).matches()) {
         mergeAsUnit(List.of(field));
       } else {
-        interdependentFields.add(field);
+        interdependent.add(field);
       }
     }
-    mergeAsUnit(interdependentFields);
+    mergeAsUnit(interdependent);
   }
 
   private void mergeAsUnit(List<String> fields) {
     List<String> changedByIncident = rules.differingFields(fields, before, after);
-    List<String> unrevertedFields = rules.differingFields(changedByIncident, before, now);
-    if (unrevertedFields.isEmpty()) {
+    List<String> toRevert = rules.differingFields(changedByIncident, before, now);
+    if (toRevert.isEmpty()) {
       return;
     }
     if (differ(fields, after, now)) {
-      conflicts.addAll(unrevertedFields);
+      conflicts.addAll(toRevert);
       rules.differingFields(fields, after, now).stream()
-          .filter(field -> !unrevertedFields.contains(field))
-          .forEach(laterEditsInSameUnit::add);
+          .filter(field -> !toRevert.contains(field))
+          .forEach(relatedLaterEdits::add);
     } else {
-      FieldRules.copyFields(unrevertedFields, before, merged);
+      FieldRules.copyFields(toRevert, before, merged);
     }
   }
 
   /** Merges a list by element. Each is either present or absent, so it can't conflict. */
   private void mergeElements(String field) {
-    List<String> beforeIncident = Json.texts(before, field);
-    List<String> afterIncident = Json.texts(after, field);
-    Set<String> elements = new LinkedHashSet<>(Json.texts(now, field));
+    List<String> beforeIncident = Json.textList(before, field);
+    List<String> afterIncident = Json.textList(after, field);
+    Set<String> elements = new LinkedHashSet<>(Json.textList(now, field));
     elements.removeIf(
         element -> afterIncident.contains(element) && !beforeIncident.contains(element));
     beforeIncident.stream()
@@ -256,15 +256,15 @@ public final class FieldMerge {
     if (field.equals(vaultPoliciesField)) {
       // A write can change a name's case, as one through the deprecated field does. So drop every
       // spelling of what the incident attached, and of what was detached after it.
-      Set<PolicyName> attachedByIncident = PolicyName.allOf(afterIncident);
-      attachedByIncident.removeAll(PolicyName.allOf(beforeIncident));
-      Set<PolicyName> detachedLater = PolicyName.allOf(afterIncident);
-      detachedLater.removeAll(PolicyName.allOf(Json.texts(now, field)));
+      Set<PolicyName> attachedByIncident = PolicyName.setOf(afterIncident);
+      attachedByIncident.removeAll(PolicyName.setOf(beforeIncident));
+      Set<PolicyName> detachedLater = PolicyName.setOf(afterIncident);
+      detachedLater.removeAll(PolicyName.setOf(Json.textList(now, field)));
       elements.removeIf(element ->
           attachedByIncident.contains(new PolicyName(element))
               || detachedLater.contains(new PolicyName(element)));
     }
-    if (elements.equals(Set.copyOf(Json.texts(now, field)))) {
+    if (elements.equals(Set.copyOf(Json.textList(now, field)))) {
       return;
     }
     if (elements.equals(Set.copyOf(beforeIncident))) {
@@ -282,29 +282,29 @@ public final class FieldMerge {
    * mixture could grant unintended access. No policy is removed either, because a policy can deny
    * access.
    */
-  private void keepPoliciesIfSettingsKept() {
+  private void skipUnsafePolicyRevert() {
     List<String> changedPolicyFields = rules.differingFields(POLICY_FIELDS, merged, now);
     if (!changedPolicyFields.isEmpty()) {
       rules.differingFields(before, merged).stream()
           .filter(field ->
-              !POLICY_FIELDS.contains(field) && !INDEPENDENT_FIELD_PATTERN.matcher(field).matches())
+              !POLICY_FIELDS.contains(field) && !INDEPENDENT_FIELD.matcher(field).matches())
           .filter(field -> !rules.credentialFields().contains(field))
-          .forEach(settingsBlockingPolicies::add);
+          .forEach(policyRevertBlockers::add);
     }
-    if (!settingsBlockingPolicies.isEmpty()) {
+    if (!policyRevertBlockers.isEmpty()) {
       FieldRules.copyFields(changedPolicyFields, now, merged);
     }
   }
 
-  private void keepTtlsWithinMax() {
+  private void skipTtlsAboveMax() {
     MAX_TTL_FIELDS.forEach((ttlField, maxTtlField) -> {
-      List<String> ttlAndMaxFields = List.of(ttlField, maxTtlField);
+      List<String> ttlAndMax = List.of(ttlField, maxTtlField);
       long limit = Json.wholeNumber(merged, maxTtlField).orElse(0L);
       if (limit > 0
           && Json.wholeNumber(merged, ttlField).orElse(0L) > limit
-          && differ(ttlAndMaxFields, before, merged)) {
-        conflicts.addAll(rules.differingFields(ttlAndMaxFields, merged, now));
-        FieldRules.copyFields(ttlAndMaxFields, now, merged);
+          && differ(ttlAndMax, before, merged)) {
+        conflicts.addAll(rules.differingFields(ttlAndMax, merged, now));
+        FieldRules.copyFields(ttlAndMax, now, merged);
       }
     });
   }
@@ -316,7 +316,7 @@ public final class FieldMerge {
     DEPRECATED_NAMES.forEach((name, deprecatedNames) -> {
       for (String deprecatedName : deprecatedNames) {
         JsonElement value = fields.remove(deprecatedName);
-        if (FieldRules.isSet(value) && !FieldRules.isSet(fields.get(name))) {
+        if (FieldRules.isNonZero(value) && !FieldRules.isNonZero(fields.get(name))) {
           fields.add(name, value);
         }
       }
@@ -334,7 +334,7 @@ public final class FieldMerge {
     for (String name : changedFields) {
       for (String deprecatedName : DEPRECATED_NAMES.getOrDefault(name, List.of())) {
         fields.remove(deprecatedName);
-        if (FieldRules.isSet(storedBefore.get(deprecatedName))) {
+        if (FieldRules.isNonZero(storedBefore.get(deprecatedName))) {
           fields.add(deprecatedName, merged.get(name));
         }
       }
@@ -345,20 +345,20 @@ public final class FieldMerge {
         fields,
         needsWrite,
         List.copyOf(conflicts),
-        List.copyOf(laterEditsInSameUnit),
-        List.copyOf(fieldsBoundToPassword),
-        List.copyOf(settingsBlockingPolicies));
+        List.copyOf(relatedLaterEdits),
+        List.copyOf(blockedByPassword),
+        List.copyOf(policyRevertBlockers));
   }
 
   static Set<String> policiesIn(JsonObject fields) {
     return POLICY_FIELDS.stream()
-        .flatMap(field -> Json.texts(fields, field).stream())
+        .flatMap(field -> Json.textList(fields, field).stream())
         .collect(Collectors.toSet());
   }
 
   private boolean isAlwaysList(String field) {
     return Stream.of(before, after, now)
-        .allMatch(state -> FieldRules.isList(rules.normalizedValue(state, field)));
+        .allMatch(state -> FieldRules.isScalarList(rules.normalizedValue(state, field)));
   }
 
   private boolean differ(List<String> fields, JsonObject one, JsonObject other) {

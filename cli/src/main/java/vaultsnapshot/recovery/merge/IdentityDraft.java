@@ -29,9 +29,9 @@ final class IdentityDraft {
   /** The exact copies that were created since, and that the merge accepts for deleted originals. */
   private final Map<String, String> recreatedIdByOriginalId;
 
-  private final Set<String> recreationIds;
+  private final Set<String> recreatedIds;
   private final Set<String> idsWithFailures = new HashSet<>();
-  private final MountState mount;
+  private final MountState identityMount;
 
   /** The merge's changes, by ID. An empty value means that it removes the entity or group. */
   private final Map<String, Optional<Identity>> changedIdentities = new LinkedHashMap<>();
@@ -39,9 +39,9 @@ final class IdentityDraft {
   private final Map<String, String> originalIdByRemovedId = new HashMap<>();
 
   /** The stale IDs of the members and parents that each group regains, by the group's ID. */
-  private final Map<String, Set<String>> relinkedIdsByGroup = new HashMap<>();
+  private final Map<String, Set<String>> staleIdsByGroup = new HashMap<>();
 
-  private final Set<String> idsWithOldMfaSecrets = new HashSet<>();
+  private final Set<String> idsToRevertMfa = new HashSet<>();
   private final Set<UnrevertedChange> unrevertedChanges = new LinkedHashSet<>();
 
   /**
@@ -50,17 +50,17 @@ final class IdentityDraft {
    * compare IDs.
    */
   IdentityDraft(
-      ThreeStates states,
-      MountState mount,
+      MergeInputs states,
+      MountState identityMount,
       IdentityMergeOptions options,
       Map<String, String> recreatedIdByOriginalId) {
-    this.mount = mount;
+    this.identityMount = identityMount;
     this.options = options;
     this.recreatedIdByOriginalId = recreatedIdByOriginalId;
-    this.recreationIds = Set.copyOf(recreatedIdByOriginalId.values());
-    this.before = withRecreatedIds(states.before.identitiesIn(mount.storagePrefix()));
-    this.after = withRecreatedIds(states.after.identitiesIn(mount.storagePrefix()));
-    this.now = states.now.identitiesIn(mount.storagePrefix());
+    this.recreatedIds = Set.copyOf(recreatedIdByOriginalId.values());
+    this.before = withRecreatedIds(states.before.identitiesIn(identityMount.storagePrefix()));
+    this.after = withRecreatedIds(states.after.identitiesIn(identityMount.storagePrefix()));
+    this.now = states.now.identitiesIn(identityMount.storagePrefix());
   }
 
   /** Skips IDs that the store lacks: a group that still lists one has no link to the new copy. */
@@ -70,20 +70,20 @@ final class IdentityDraft {
     return recreatedIdByOriginalId.isEmpty() ? store : store.map(each -> each.withMappedIds(ids));
   }
 
-  boolean isRecreated(String id) {
-    return recreationIds.contains(id);
+  boolean isIdOfRecreated(String id) {
+    return recreatedIds.contains(id);
   }
 
   /** Returns the other entity or group that has this one's old name after the merge. */
-  Optional<Identity> namesakeOf(String id) {
+  Optional<Identity> holderOfOldName(String id) {
     Identity old = before.get(id).orElseThrow();
     return now.findWithSameName(old)
-        .flatMap(other -> get(other.id()))
-        .filter(other -> other.nameKey().equals(old.nameKey()));
+        .flatMap(other -> merged(other.id()))
+        .filter(other -> other.lowercasePath().equals(old.lowercasePath()));
   }
 
   /** Returns an entity or group as it will be after the merge. */
-  Optional<Identity> get(String id) {
+  Optional<Identity> merged(String id) {
     return changedIdentities.getOrDefault(id, now.get(id));
   }
 
@@ -91,7 +91,7 @@ final class IdentityDraft {
   List<Identity> all() {
     return Stream.concat(now.all().stream().map(Identity::id), changedIdentities.keySet().stream())
         .distinct()
-        .flatMap(id -> get(id).stream())
+        .flatMap(id -> merged(id).stream())
         .toList();
   }
 
@@ -100,7 +100,7 @@ final class IdentityDraft {
   }
 
   void updateIfPresent(String id, UnaryOperator<Identity> change) {
-    get(id).map(change).ifPresent(this::put);
+    merged(id).map(change).ifPresent(this::put);
   }
 
   /**
@@ -108,24 +108,25 @@ final class IdentityDraft {
    * with a new ID. Vault can leave the deleted ID in the group, which would then seem to need no
    * write. So {@link #result} compares with the group as if it lacked that ID.
    */
-  void forceWriteIfIdChanges(Membership membership) {
+  void markLinkIfStale(Membership membership) {
     if (!options.keepsOriginalIds() && now.get(membership.referencedId()).isEmpty()) {
-      relinkedIdsByGroup
+      staleIdsByGroup
           .computeIfAbsent(membership.storingGroupId(), _ -> new HashSet<>())
           .add(membership.referencedId());
     }
   }
 
-  private Identity withoutRelinkedIds(Identity group) {
-    Set<String> ids = relinkedIdsByGroup.get(group.id());
+  private Identity withoutStaleIds(Identity group) {
+    Set<String> ids = staleIdsByGroup.get(group.id());
     return ids == null
         ? group
         : group
-            .withMemberIds(group.allMemberIds().stream().filter(id -> !ids.contains(id)).toList())
+            .withMemberIds(
+                group.storedMemberIds().stream().filter(id -> !ids.contains(id)).toList())
             .withParentIds(group.parentIds().stream().filter(id -> !ids.contains(id)).toList());
   }
 
-  void removeInFavorOf(String id, String originalId) {
+  void removeReplacedBy(String id, String originalId) {
     changedIdentities.put(id, Optional.empty());
     originalIdByRemovedId.put(id, originalId);
   }
@@ -133,44 +134,43 @@ final class IdentityDraft {
   /** Gives up recovering a deleted entity or group. What was reported about it stays. */
   void discardChanges(String id) {
     changedIdentities.remove(id);
-    idsWithOldMfaSecrets.remove(id);
+    idsToRevertMfa.remove(id);
   }
 
-  boolean isRemoved(String id) {
+  boolean willBeRemoved(String id) {
     return originalIdByRemovedId.containsKey(id);
   }
 
-  void revertMfaSecrets(String id) {
-    idsWithOldMfaSecrets.add(id);
+  void markMfaReverted(String id) {
+    idsToRevertMfa.add(id);
   }
 
   boolean wasDeletedByIncident(String id) {
     return before.get(id).isPresent() && after.get(id).isEmpty();
   }
 
-  ItemRef refOf(String id) {
-    Identity earliestState =
-        before.get(id).or(() -> after.get(id)).or(() -> now.get(id)).orElseThrow();
-    return ItemRef.of(id, pathOf(earliestState.path()))
-        .withAlternativePath(after.get(id).map(each -> pathOf(each.path())));
+  ItemRef itemRefOf(String id) {
+    Identity earliest = before.get(id).or(() -> after.get(id)).or(() -> now.get(id)).orElseThrow();
+    return ItemRef.of(id, resolveInMount(earliest.namePath()))
+        .alsoSelectedBy(after.get(id).map(each -> resolveInMount(each.namePath())));
   }
 
-  FullPath pathOf(String name) {
-    return mount.path().resolve(name);
+  FullPath resolveInMount(String name) {
+    return identityMount.path().append(name);
   }
 
   /** Falls back to the earlier path of an entity or group that no longer exists. */
   String currentPathOf(String id) {
     return now.get(id)
-        .map(current -> pathOf(current.path()))
-        .orElseGet(() -> refOf(id).path())
+        .map(current -> resolveInMount(current.namePath()))
+        .orElseGet(() -> itemRefOf(id).path())
         .text();
   }
 
-  void reportUnreverted(String id, MergeSkipReason reason, List<String> details) {
-    UnrevertedChange unrevertedChange = new UnrevertedChange(refOf(id), reason, details);
-    unrevertedChanges.add(unrevertedChange);
-    if (unrevertedChange.isFailure()) {
+  void addSkipNote(String id, MergeSkipReason reason, List<String> details) {
+    UnrevertedChange change = new UnrevertedChange(itemRefOf(id), reason, details);
+    unrevertedChanges.add(change);
+    if (change.failsCommand()) {
       idsWithFailures.add(id);
     }
   }
@@ -182,16 +182,16 @@ final class IdentityDraft {
   MergedIdentities result() {
     List<WantedWrite> wantedWrites = new ArrayList<>();
     changedIdentities.forEach((id, wanted) -> {
-      Optional<Identity> current = now.get(id).map(this::withoutRelinkedIds);
+      Optional<Identity> current = now.get(id).map(this::withoutStaleIds);
       boolean isUnchanged =
           current.isPresent()
               && wanted.isPresent()
-              && current.get().compareWithLater(wanted.get()).isSame();
+              && current.get().diffBackFrom(wanted.get()).isSame();
       if (!isUnchanged) {
-        ItemRef item = ItemRef.of(id, refOf(originalIdByRemovedId.getOrDefault(id, id)).path());
+        ItemRef item = ItemRef.of(id, itemRefOf(originalIdByRemovedId.getOrDefault(id, id)).path());
         wantedWrites.add(
             new WantedWrite.EntityOrGroup(
-                item, mount, current, wanted, idsWithOldMfaSecrets.contains(id)));
+                item, identityMount, current, wanted, idsToRevertMfa.contains(id)));
       }
     });
     return new MergedIdentities(

@@ -26,7 +26,7 @@ import vaultsnapshot.recovery.snapshot.names.PolicyName;
  * then runs {@link MembershipMerge} and {@link AliasMerge} for their memberships and aliases.
  */
 public final class IdentityMerge {
-  private static final FieldRules FIELD_RULES = FieldRules.forApiFormat().showValues("policies");
+  private static final FieldRules FIELD_RULES = FieldRules.forApiJson().markVisible("policies");
 
   /** If an entity's name can't be reverted, its disabled flag isn't reverted either. */
   private static final List<String> NAME_AND_DISABLED_FIELDS = List.of("name", "disabled");
@@ -42,29 +42,29 @@ public final class IdentityMerge {
   }
 
   public static MergedIdentities merge(
-      ThreeStates states, MountState mount, UndoSelection selection, IdentityMergeOptions options) {
-    return merge(states, mount, selection, options, Set.of(), DenyingPolicies.NONE);
+      MergeInputs states, MountState mount, UndoSelection selection, IdentityMergeOptions options) {
+    return merge(states, mount, selection, options, Set.of(), DenyPolicies.NONE);
   }
 
   /**
    * Merges the entities and groups, and repeats that until it finds no more exact copies.
    *
    * @param recoveredMountUuids the UUIDs of the deleted auth methods that this run recovers
-   * @param denyingPolicies an added member stays in a group that gives it one of these
+   * @param denyPolicies an added member stays in a group that gives it one of these
    */
   static MergedIdentities merge(
-      ThreeStates states,
+      MergeInputs states,
       MountState mount,
       UndoSelection selection,
       IdentityMergeOptions options,
       Set<String> recoveredMountUuids,
-      DenyingPolicies denyingPolicies) {
-    IdentityDraft draftWithOriginalIds = new IdentityDraft(states, mount, options, Map.of());
-    Map<String, String> recreatedIds =
-        findAcceptedRecreations(states, draftWithOriginalIds, draftWithOriginalIds.now, selection);
+      DenyPolicies denyPolicies) {
+    IdentityDraft originals = new IdentityDraft(states, mount, options, Map.of());
+    Map<String, String> newIdsByOldId =
+        findRecreatedIds(states, originals, originals.now, selection);
     while (true) {
-      IdentityDraft draft = new IdentityDraft(states, mount, options, Map.copyOf(recreatedIds));
-      Predicate<PolicyName> hasDenyRule = policy -> denyingPolicies.contains(mount.mount(), policy);
+      IdentityDraft draft = new IdentityDraft(states, mount, options, Map.copyOf(newIdsByOldId));
+      Predicate<PolicyName> hasDenyRule = policy -> denyPolicies.contains(mount.mount(), policy);
       // Memberships and aliases come second, because they depend on which identities will exist.
       if (states.now.hasNamespaceOf(mount)) {
         new IdentityMerge(draft, selection, states.mode).run();
@@ -78,11 +78,10 @@ public final class IdentityMerge {
       // The merge's own changes can turn an entity or group into an exact copy of a deleted one
       // with the same name. Merge again in that case, or the copy would get the original's
       // memberships only in the next run.
-      int previousCount = recreatedIds.size();
-      findAcceptedRecreations(
-              states, draftWithOriginalIds, merged.identitiesAfterMerge(), selection)
-          .forEach(recreatedIds::putIfAbsent);
-      if (recreatedIds.size() == previousCount) {
+      int previousCount = newIdsByOldId.size();
+      findRecreatedIds(states, originals, merged.identitiesAfterMerge(), selection)
+          .forEach(newIdsByOldId::putIfAbsent);
+      if (newIdsByOldId.size() == previousCount) {
         return merged;
       }
     }
@@ -90,8 +89,8 @@ public final class IdentityMerge {
 
   private static void reportDeletedNamespace(IdentityDraft draft, UndoSelection selection) {
     for (Identity old : draft.before.all()) {
-      if (selection.selects(draft.refOf(old.id()))) {
-        draft.reportUnreverted(old.id(), MergeSkipReason.NAMESPACE_DELETED, List.of());
+      if (selection.selects(draft.itemRefOf(old.id()))) {
+        draft.addSkipNote(old.id(), MergeSkipReason.NAMESPACE_DELETED, List.of());
       }
     }
   }
@@ -101,37 +100,34 @@ public final class IdentityMerge {
    * in their place. No copy is accepted for an original that the user has excluded, or that will be
    * recovered with its own ID.
    */
-  private static Map<String, String> findAcceptedRecreations(
-      ThreeStates states,
-      IdentityDraft draftWithOriginalIds,
-      IdentityStore current,
-      UndoSelection selection) {
-    IdentityMergeOptions options = draftWithOriginalIds.options;
+  private static Map<String, String> findRecreatedIds(
+      MergeInputs states, IdentityDraft originals, IdentityStore current, UndoSelection selection) {
+    IdentityMergeOptions options = originals.options;
     Set<String> existingAccessors =
-        states.now.mountsNotBeingDisabled().stream()
+        states.now.activeMounts().stream()
             .map(method -> method.mount().accessor())
             .collect(Collectors.toSet());
-    Map<String, String> recreatedIds =
+    Map<String, String> newIdsByOldId =
         new HashMap<>(
-            RecreatedIdentities.findIdsByOriginalId(
-                draftWithOriginalIds.before,
+            RecreatedIdentities.findNewIdsByOldId(
+                originals.before,
                 current,
                 options,
-                alias -> existingAccessors.contains(alias.accessor())));
-    recreatedIds
+                alias -> existingAccessors.contains(alias.mountAccessor())));
+    newIdsByOldId
         .entrySet()
-        .removeIf(ids -> isRejected(ids.getKey(), ids.getValue(), draftWithOriginalIds, selection));
-    return recreatedIds;
+        .removeIf(ids -> isRejected(ids.getKey(), ids.getValue(), originals, selection));
+    return newIdsByOldId;
   }
 
   private static boolean isRejected(
       String originalId, String recreatedId, IdentityDraft draft, UndoSelection selection) {
-    ItemRef original = draft.refOf(originalId);
-    if (selection.excludes(original)) {
+    ItemRef original = draft.itemRefOf(originalId);
+    if (selection.mustNotWrite(original)) {
       return true;
     }
     if (draft.wasDeletedByIncident(originalId)) {
-      return draft.options.replacesNamesakes() && selection.selects(original);
+      return draft.options.replacesSameNamed() && selection.selects(original);
     }
     // If both existed right after the incident, they are distinct identities.
     return draft.after.get(recreatedId).isPresent();
@@ -139,7 +135,7 @@ public final class IdentityMerge {
 
   private void run() {
     for (Identity old : draft.before.all()) {
-      if (!selection.selects(draft.refOf(old.id()))) {
+      if (!selection.selects(draft.itemRefOf(old.id()))) {
         continue;
       }
       Optional<Identity> after = draft.after.get(old.id());
@@ -157,9 +153,8 @@ public final class IdentityMerge {
     boolean wereSettingsEdited =
         !FIELD_RULES.differingFields(old.settings(), after.settings()).isEmpty();
     if (now.isEmpty()) {
-      if (wereSettingsEdited
-          || !membershipsAfterIncident(old).equals(membershipsAfterIncident(after))) {
-        draft.reportUnreverted(old.id(), MergeSkipReason.DELETED_LATER, List.of());
+      if (wereSettingsEdited || !survivingMemberships(old).equals(survivingMemberships(after))) {
+        draft.addSkipNote(old.id(), MergeSkipReason.DELETED_LATER, List.of());
       }
       return;
     }
@@ -171,77 +166,78 @@ public final class IdentityMerge {
         draft.put(now.get().withSettings(result.fields(), /* source= */ old));
       }
       if (!result.conflicts().isEmpty()) {
-        draft.reportUnreverted(old.id(), MergeSkipReason.EDITED_LATER, result.conflicts());
+        draft.addSkipNote(old.id(), MergeSkipReason.EDITED_LATER, result.conflicts());
       }
     }
     boolean areMfaSecretsStillLost =
-        old.hasMfaSecretsMissingFrom(after) && old.hasMfaSecretsMissingFrom(now.get());
+        old.hasMfaSecretsNotIn(after) && old.hasMfaSecretsNotIn(now.get());
     if (areMfaSecretsStillLost) {
       boolean haveChangedLater =
-          after.hasMfaSecretsMissingFrom(now.get()) || now.get().hasMfaSecretsMissingFrom(after);
+          after.hasMfaSecretsNotIn(now.get()) || now.get().hasMfaSecretsNotIn(after);
       mergeMfaSecrets(old, haveChangedLater);
     }
   }
 
   /** Leaves out what the incident deleted, because deleting a member or parent isn't an edit. */
-  private Set<Membership> membershipsAfterIncident(Identity group) {
-    return Membership.storedIn(group)
+  private Set<Membership> survivingMemberships(Identity group) {
+    return Membership.allStoredIn(group)
         .filter(membership -> draft.after.get(membership.referencedId()).isPresent())
         .collect(Collectors.toSet());
   }
 
   private void mergeMfaSecrets(Identity old, boolean haveSecretsChangedLater) {
     if (!mode.mayReplaceCredentials(haveSecretsChangedLater)
-        || !selection.wantsOldCredentials(draft.refOf(old.id()))) {
-      draft.reportUnreverted(old.id(), MergeSkipReason.KEPT_CREDENTIALS, List.of("MFA secret"));
+        || !selection.wantsOldCredentials(draft.itemRefOf(old.id()))) {
+      draft.addSkipNote(old.id(), MergeSkipReason.KEPT_CREDENTIALS, List.of("MFA secret"));
       return;
     }
-    draft.revertMfaSecrets(old.id());
+    draft.markMfaReverted(old.id());
     draft.updateIfPresent(
         old.id(),
         current -> {
-          Map<String, Identity> secretOwnersByMethod = new TreeMap<>();
-          current.mfaMethodIds().forEach(method -> secretOwnersByMethod.put(method, current));
-          old.mfaMethodIds().forEach(method -> secretOwnersByMethod.put(method, old));
-          return current.withMfaSecrets(secretOwnersByMethod);
+          Map<String, Identity> ownersByMethod = new TreeMap<>();
+          current.mfaMethodIds().forEach(method -> ownersByMethod.put(method, current));
+          old.mfaMethodIds().forEach(method -> ownersByMethod.put(method, old));
+          return current.withMfaSecretsFrom(ownersByMethod);
         });
   }
 
   private void revertDeletion(Identity old) {
-    Optional<Identity> namesakeAfterIncident =
-        draft.after.findWithSameName(old).filter(this::isNew);
-    Optional<Identity> namesake = draft.now.findWithSameName(old).filter(this::isNew);
-    Optional<MergeSkipReason> conflict = findConflictReason(namesakeAfterIncident, namesake);
+    Optional<Identity> incidentReplacement =
+        draft.after.findWithSameName(old).filter(this::wasAbsentBefore);
+    Optional<Identity> replacement = draft.now.findWithSameName(old).filter(this::wasAbsentBefore);
+    Optional<MergeSkipReason> conflict = findConflictReason(incidentReplacement, replacement);
     if (conflict.isPresent()) {
-      draft.reportUnreverted(old.id(), conflict.get(), List.of());
+      draft.addSkipNote(old.id(), conflict.get(), List.of());
       return;
     }
-    if (namesake.isPresent() && selection.excludes(draft.refOf(namesake.get().id()))) {
+    if (replacement.isPresent()
+        && selection.mustNotWrite(draft.itemRefOf(replacement.get().id()))) {
       return; // The same-named identity is excluded, or the plan can't remove it.
     }
-    namesake.ifPresent(other -> draft.removeInFavorOf(other.id(), old.id()));
+    replacement.ifPresent(other -> draft.removeReplacedBy(other.id(), old.id()));
     draft.put(old.withoutAliasesAndMemberships());
-    draft.revertMfaSecrets(old.id());
+    draft.markMfaReverted(old.id());
   }
 
   /** A same-named identity is replaced only if the incident created it, and it is unedited. */
   private Optional<MergeSkipReason> findConflictReason(
-      Optional<Identity> namesakeAfterIncident, Optional<Identity> namesake) {
-    if (namesake.isEmpty()) {
-      return namesakeAfterIncident
-          .filter(earlierNamesake -> draft.now.get(earlierNamesake.id()).isEmpty())
+      Optional<Identity> incidentReplacement, Optional<Identity> replacement) {
+    if (replacement.isEmpty()) {
+      return incidentReplacement
+          .filter(earlier -> draft.now.get(earlier.id()).isEmpty())
           .map(_ -> MergeSkipReason.DELETED_LATER);
     }
-    if (!draft.options.replacesNamesakes()
-        || !namesakeAfterIncident.map(Identity::id).equals(namesake.map(Identity::id))) {
+    if (!draft.options.replacesSameNamed()
+        || !incidentReplacement.map(Identity::id).equals(replacement.map(Identity::id))) {
       return Optional.of(MergeSkipReason.CREATED_AGAIN);
     }
-    return namesake
+    return replacement
         .filter(other -> isEditedLater(draft, other.id()))
         .map(_ -> MergeSkipReason.SUCCESSOR_EDITED);
   }
 
-  private boolean isNew(Identity identity) {
+  private boolean wasAbsentBefore(Identity identity) {
     return draft.before.get(identity.id()).isEmpty();
   }
 
@@ -253,8 +249,8 @@ public final class IdentityMerge {
     Set<String> survivingLinkedIds = new HashSet<>(linkedIds(draft.after, after));
     survivingLinkedIds.removeIf(other -> draft.now.get(other).isEmpty());
     // Going back to the state after the incident would lose an MFA secret that was generated since.
-    boolean hasNewMfaSecret = now.hasMfaSecretsMissingFrom(after);
-    ItemComparison comparison = withoutLinks(after).compareWithLater(withoutLinks(now));
+    boolean hasNewMfaSecret = now.hasMfaSecretsNotIn(after);
+    ItemComparison comparison = withoutLinks(after).diffBackFrom(withoutLinks(now));
     return !comparison.nonCredentialChanges().isEmpty()
         || hasNewMfaSecret
         || !survivingLinkedIds.equals(linkedIds(draft.now, now));
@@ -277,12 +273,12 @@ public final class IdentityMerge {
     for (boolean hasChanged = true; hasChanged; ) {
       hasChanged = false;
       Map<String, List<Identity>> byName =
-          draft.all().stream().collect(Collectors.groupingBy(Identity::nameKey));
-      for (List<Identity> namesakes : byName.values()) {
+          draft.all().stream().collect(Collectors.groupingBy(Identity::lowercasePath));
+      for (List<Identity> sameNamed : byName.values()) {
         Optional<Identity> nameHolder =
-            namesakes.stream().filter(this::hasItsCurrentName).findFirst();
-        for (Identity other : namesakes) {
-          if (nameHolder.isPresent() && !hasItsCurrentName(other)) {
+            sameNamed.stream().filter(this::isNameUnchanged).findFirst();
+        for (Identity other : sameNamed) {
+          if (nameHolder.isPresent() && !isNameUnchanged(other)) {
             keepCurrentName(other, nameHolder.get());
             hasChanged = true;
           }
@@ -291,9 +287,9 @@ public final class IdentityMerge {
     }
   }
 
-  private boolean hasItsCurrentName(Identity identity) {
-    Optional<String> currentName = draft.now.get(identity.id()).map(Identity::nameKey);
-    return currentName.equals(Optional.of(identity.nameKey()));
+  private boolean isNameUnchanged(Identity identity) {
+    Optional<String> currentName = draft.now.get(identity.id()).map(Identity::lowercasePath);
+    return currentName.equals(Optional.of(identity.lowercasePath()));
   }
 
   private void keepCurrentName(Identity merged, Identity nameHolder) {
@@ -305,7 +301,7 @@ public final class IdentityMerge {
       FieldRules.copyFields(NAME_AND_DISABLED_FIELDS, now.get().settings(), settings);
       draft.put(merged.withSettings(settings, /* source= */ now.get()));
     }
-    draft.reportUnreverted(
+    draft.addSkipNote(
         merged.id(), MergeSkipReason.NAME_TAKEN, List.of(draft.currentPathOf(nameHolder.id())));
   }
 }

@@ -15,7 +15,7 @@ public record IdentityMergeOptions(
   public static final IdentityMergeOptions UNDO = new IdentityMergeOptions(true, true, false);
 
   /** Returns whether a recovered entity or group may replace a newer one with the same name. */
-  boolean replacesNamesakes() {
+  boolean replacesSameNamed() {
     return overwritesExisting && keepsOriginalIds;
   }
 }

@@ -21,15 +21,15 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * defaults.
  */
 final class ItemMerge {
-  private final ThreeStates states;
+  private final MergeInputs states;
   private final UndoSelection selection;
   private final DeletedItemMerge deletedItemMerge;
   private final EditedItemMerge editedItemMerge;
 
   /** The private keys and default settings that selected CAs need, which count as selected. */
-  private final Set<String> idsNeededByCas = new HashSet<>();
+  private final Set<String> idsForIssuers = new HashSet<>();
 
-  ItemMerge(ThreeStates states, UndoSelection selection) {
+  ItemMerge(MergeInputs states, UndoSelection selection) {
     this.states = states;
     this.selection = selection;
     this.deletedItemMerge = new DeletedItemMerge(states, selection);
@@ -38,77 +38,74 @@ final class ItemMerge {
     for (StoredItem old : states.before.items().values()) {
       boolean isDeletedCa = states.after.item(old.id()).isEmpty() && CaRecords.isIssuer(old);
       if (isDeletedCa && isSelected(old)) {
-        caRecords.itemsNeededBy(old).forEach(neededItem -> idsNeededByCas.add(neededItem.id()));
+        caRecords.itemsNeededBy(old).forEach(needed -> idsForIssuers.add(needed.id()));
       }
     }
   }
 
   MergeResult run() {
-    Map<String, StoredItem> candidateItems = new LinkedHashMap<>(states.before.items());
+    Map<String, StoredItem> candidates = new LinkedHashMap<>(states.before.items());
     // A mount's settings have default values until they get a storage record. So if the incident
     // created that record, it counts as an edit to revert, not as an added item to keep.
     states.after.items().values().stream()
         .filter(StoredItem::isSettings)
-        .forEach(settings -> candidateItems.putIfAbsent(settings.id(), settings));
-    candidateItems.values().removeIf(item -> item.parsedKey().isQuota()); // See QuotaMerge.
+        .forEach(settings -> candidates.putIfAbsent(settings.id(), settings));
+    candidates.values().removeIf(item -> item.parsedKey().isQuota()); // See QuotaMerge.
 
-    MergeResult result = MergeResult.join(candidateItems.values().stream().map(this::merge));
-    return withoutDefaultsOfMissingItems(withUniqueNames(result));
+    MergeResult result = MergeResult.join(candidates.values().stream().map(this::merge));
+    return withoutDanglingDefaults(withUniqueNames(result));
   }
 
-  private MergeResult merge(StoredItem storedItem) {
+  private MergeResult merge(StoredItem stored) {
     Optional<MountState> oldMount =
-        states.oldMountAtPrefix(storedItem.parsedKey().mountStoragePrefix());
-    if (oldMount.isEmpty() || !isSelected(storedItem)) {
+        states.oldMountAtPrefix(stored.parsedKey().mountStoragePrefix());
+    if (oldMount.isEmpty() || !isSelected(stored)) {
       return MergeResult.NOTHING;
     }
-    ItemRef item = refOf(storedItem);
-    Optional<StoredItem> after = states.after.item(storedItem.id());
-    if (storedItem.isSettings()) {
-      Optional<StoredItem> before = states.before.item(storedItem.id());
-      return storedItem.fieldRules().differingFields(fieldsOf(before), fieldsOf(after)).isEmpty()
+    ItemRef item = refOf(stored);
+    Optional<StoredItem> after = states.after.item(stored.id());
+    if (stored.isSettings()) {
+      Optional<StoredItem> before = states.before.item(stored.id());
+      return stored.fieldRules().differingFields(fieldsOf(before), fieldsOf(after)).isEmpty()
           ? MergeResult.NOTHING
-          : states.mergeInCurrentMount(
-              oldMount.get(), item, mount -> mergeSettings(item, mount, storedItem));
+          : states.mergeIfMounted(
+              oldMount.get(), item, mount -> mergeSettings(item, mount, stored));
     }
-    boolean wasDeletedOrRecreated = after.filter(storedItem::isSameItemAs).isEmpty();
-    if (wasDeletedOrRecreated) {
-      return states.mergeInCurrentMount(
-          oldMount.get(), item, mount -> deletedItemMerge.merge(item, mount, storedItem));
+    boolean wasDeleted = after.filter(stored::isNotRecreatedIn).isEmpty();
+    if (wasDeleted) {
+      return states.mergeIfMounted(
+          oldMount.get(), item, mount -> deletedItemMerge.merge(item, mount, stored));
     }
-    if (editedItemMerge.hasChangeToRevert(storedItem, after.get())) {
-      return states.mergeInCurrentMount(
-          oldMount.get(),
-          item,
-          mount -> editedItemMerge.merge(item, mount, storedItem, after.get()));
+    if (editedItemMerge.hasChangeToRevert(stored, after.get())) {
+      return states.mergeIfMounted(
+          oldMount.get(), item, mount -> editedItemMerge.merge(item, mount, stored, after.get()));
     }
     return MergeResult.NOTHING;
   }
 
-  private boolean isSelected(StoredItem storedItem) {
-    ItemRef item = refOf(storedItem);
-    return (idsNeededByCas.contains(storedItem.id()) && !selection.excludes(item))
+  private boolean isSelected(StoredItem stored) {
+    ItemRef item = refOf(stored);
+    return (idsForIssuers.contains(stored.id()) && !selection.mustNotWrite(item))
         || states
-            .oldMountAtPrefix(storedItem.parsedKey().mountStoragePrefix())
+            .oldMountAtPrefix(stored.parsedKey().mountStoragePrefix())
             .filter(mount -> states.isSelected(selection, mount, item))
             .isPresent();
   }
 
-  private ItemRef refOf(StoredItem storedItem) {
-    return ItemRef.of(storedItem.mainPart().orElseThrow())
-        .withAlternativePath(
-            states.after.item(storedItem.id()).map(after -> new FullPath(after.path())));
+  private ItemRef refOf(StoredItem stored) {
+    return ItemRef.of(stored.mainRecord().orElseThrow())
+        .alsoSelectedBy(states.after.item(stored.id()).map(after -> new FullPath(after.path())));
   }
 
-  private MergeResult mergeSettings(ItemRef item, NamespacedMount mount, StoredItem storedItem) {
-    Optional<StoredItem> before = states.before.item(storedItem.id());
-    Optional<StoredItem> now = states.now.item(storedItem.id());
-    FieldRules rules = storedItem.fieldRules();
+  private MergeResult mergeSettings(ItemRef item, NamespacedMount mount, StoredItem stored) {
+    Optional<StoredItem> before = states.before.item(stored.id());
+    Optional<StoredItem> now = states.now.item(stored.id());
+    FieldRules rules = stored.fieldRules();
     FieldMerge.Result result =
         FieldMerge.merge(
             rules,
             fieldsOf(before),
-            fieldsOf(states.after.item(storedItem.id())),
+            fieldsOf(states.after.item(stored.id())),
             fieldsOf(now),
             /* revertsCredentials= */ false);
     // Start with the defaults, because once the storage record exists, the mount reads any field
@@ -118,8 +115,8 @@ final class ItemMerge {
     Optional<StoredItem> wanted =
         rules.differingFields(fields, fieldsOf(before)).isEmpty()
             ? before
-            : Optional.of(storedItem.withFields(fields));
-    return MergeResult.ofFields(
+            : Optional.of(stored.withFields(fields));
+    return MergeResult.ofFieldMerge(
         item,
         result,
         () -> new WantedWrite.Item(item, mount, now, wanted, /* revertsCredentials= */ false));
@@ -129,40 +126,40 @@ final class ItemMerge {
    * Skips reverting an item that Vault stores by ID, such as a PKI issuer, if another item would
    * still have the same name after the merge.
    */
-  private MergeResult withUniqueNames(MergeResult mergeResult) {
+  private MergeResult withUniqueNames(MergeResult result) {
     Map<String, StoredItem> remainingItems = new HashMap<>(states.now.items());
-    itemWritesOf(mergeResult)
+    itemWritesOf(result)
         .forEach(write -> write.current().ifPresent(item -> remainingItems.remove(item.id())));
-    SuccessorFinder namesakeFinder = new SuccessorFinder(/* oldItems= */ Map.of(), remainingItems);
-    for (WantedWrite.Item write : itemWritesOf(mergeResult).toList()) {
-      Optional<StoredItem> namesake = namesakeFinder.namesakeOf(write.wantedOrCurrent());
-      if (namesake.isPresent()) {
+    SuccessorFinder finder = new SuccessorFinder(/* oldItems= */ Map.of(), remainingItems);
+    for (WantedWrite.Item write : itemWritesOf(result).toList()) {
+      Optional<StoredItem> sameNamed = finder.findSameNamed(write.wantedOrCurrent());
+      if (sameNamed.isPresent()) {
         return withUniqueNames(
-            mergeResult.withWriteSkipped(write, MergeSkipReason.NAME_TAKEN, namesake.get().path()));
+            result.withWriteSkipped(write, MergeSkipReason.NAME_TAKEN, sameNamed.get().path()));
       }
     }
-    return mergeResult;
+    return result;
   }
 
   /** Skips reverting a mount's default issuer or key if its target won't exist afterwards. */
-  private MergeResult withoutDefaultsOfMissingItems(MergeResult mergeResult) {
+  private MergeResult withoutDanglingDefaults(MergeResult result) {
     Set<String> idsAfterMerge = new HashSet<>(states.now.items().keySet());
-    itemWritesOf(mergeResult).forEach(write -> idsAfterMerge.add(write.wantedOrCurrent().id()));
-    MergeResult filteredResult = mergeResult;
-    for (WantedWrite.Item write : itemWritesOf(mergeResult).toList()) {
+    itemWritesOf(result).forEach(write -> idsAfterMerge.add(write.wantedOrCurrent().id()));
+    MergeResult filtered = result;
+    for (WantedWrite.Item write : itemWritesOf(result).toList()) {
       Optional<StoredItem> defaultItem =
-          write.wanted().flatMap(CaRecords::storageKeyOfDefault).flatMap(states.before::item);
+          write.wanted().flatMap(CaRecords::defaultIssuerOrKeyId).flatMap(states.before::item);
       if (defaultItem.isPresent() && !idsAfterMerge.contains(defaultItem.get().id())) {
-        filteredResult =
-            filteredResult.withWriteSkipped(
+        filtered =
+            filtered.withWriteSkipped(
                 write, MergeSkipReason.LINK_LEFT_OUT, defaultItem.get().path());
       }
     }
-    return filteredResult;
+    return filtered;
   }
 
-  private static Stream<WantedWrite.Item> itemWritesOf(MergeResult mergeResult) {
-    return mergeResult.wantedWrites().stream().map(WantedWrite.Item.class::cast);
+  private static Stream<WantedWrite.Item> itemWritesOf(MergeResult result) {
+    return result.wantedWrites().stream().map(WantedWrite.Item.class::cast);
   }
 
   static boolean isSameExceptCredentials(StoredItem one, StoredItem other) {

@@ -3,7 +3,7 @@ package vaultsnapshot.recovery.merge;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.ItemRecord;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
@@ -13,28 +13,28 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * @param id an ID that stays the same when the item is moved or renamed. If the server assigns IDs,
  *     a different item with the same name has a different ID
  * @param path the item's path before the incident, which is only used to select and show the item
- * @param alternativePaths further paths that select the item, such as its path after the incident
+ * @param otherPaths further paths that select the item, such as its path after the incident
  */
-public record ItemRef(String id, FullPath path, List<FullPath> alternativePaths) {
+public record ItemRef(String id, FullPath path, List<FullPath> otherPaths) {
   public static ItemRef of(String id, FullPath path) {
     return new ItemRef(id, path, List.of());
   }
 
-  static ItemRef of(ItemPart part) {
-    return of(part.id(), new FullPath(part.path()));
+  static ItemRef of(ItemRecord record) {
+    return of(record.id(), new FullPath(record.path()));
   }
 
-  ItemRef withAlternativePath(FullPath alternativePath) {
-    Stream<FullPath> paths = Stream.concat(alternativePaths.stream(), Stream.of(alternativePath));
-    return alternativePath.equals(path) ? this : new ItemRef(id, path, paths.toList());
+  ItemRef alsoSelectedBy(FullPath other) {
+    Stream<FullPath> paths = Stream.concat(otherPaths.stream(), Stream.of(other));
+    return other.equals(path) ? this : new ItemRef(id, path, paths.toList());
   }
 
-  ItemRef withAlternativePath(Optional<FullPath> alternativePath) {
-    return alternativePath.map(this::withAlternativePath).orElse(this);
+  ItemRef alsoSelectedBy(Optional<FullPath> other) {
+    return other.map(this::alsoSelectedBy).orElse(this);
   }
 
   Stream<FullPath> paths() {
-    return Stream.concat(Stream.of(path), alternativePaths.stream());
+    return Stream.concat(Stream.of(path), otherPaths.stream());
   }
 
   /** Returns only the path, because the ID can contain the hash of a secret. */

@@ -17,10 +17,10 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
  */
 public record Membership(String groupId, String memberId, boolean isMemberAGroup) {
   /** Returns the memberships of the group's entities, and its own in its parent groups. */
-  public static Stream<Membership> storedIn(Identity group) {
+  public static Stream<Membership> allStoredIn(Identity group) {
     String id = group.id();
     return Stream.concat(
-        group.memberIds().stream()
+        group.internalMemberIds().stream()
             .map(entity -> new Membership(id, entity, /* isMemberAGroup= */ false)),
         group.parentIds().stream()
             .map(parent -> new Membership(parent, id, /* isMemberAGroup= */ true)));
@@ -32,7 +32,7 @@ public record Membership(String groupId, String memberId, boolean isMemberAGroup
    */
   static Set<Membership> allIn(IdentityStore store) {
     return store.all().stream()
-        .flatMap(Membership::storedIn)
+        .flatMap(Membership::allStoredIn)
         .filter(membership -> store.get(membership.referencedId()).isPresent())
         .collect(Collectors.toCollection(LinkedHashSet::new));
   }
@@ -54,10 +54,10 @@ public record Membership(String groupId, String memberId, boolean isMemberAGroup
     return isMemberAGroup ? groupId : memberId;
   }
 
-  public Membership withIds(Map<String, String> idReplacements) {
+  public Membership withIdsMapped(Map<String, String> newIds) {
     return new Membership(
-        idReplacements.getOrDefault(groupId, groupId),
-        idReplacements.getOrDefault(memberId, memberId),
+        newIds.getOrDefault(groupId, groupId),
+        newIds.getOrDefault(memberId, memberId),
         isMemberAGroup);
   }
 }

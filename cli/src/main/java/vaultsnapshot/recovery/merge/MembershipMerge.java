@@ -39,7 +39,7 @@ final class MembershipMerge {
   private final Map<String, Set<String>> parentIdsByGroup = new HashMap<>();
 
   /** The running cluster's memberships, less those that {@link #revertAddition} removes. */
-  private final Set<Membership> remainingMemberships;
+  private final Set<Membership> remaining;
 
   MembershipMerge(
       IdentityDraft draft,
@@ -50,28 +50,28 @@ final class MembershipMerge {
     this.selection = selection;
     this.mode = mode;
     this.isDenyingPolicy = isDenyingPolicy;
-    this.remainingMemberships = Membership.allIn(draft.now);
+    this.remaining = Membership.allIn(draft.now);
   }
 
   void run() {
-    Set<Membership> membershipsBefore = Membership.allIn(draft.before);
-    Set<Membership> membershipsAfter = Membership.allIn(draft.after);
-    Set<Membership> membershipsNow = new LinkedHashSet<>(remainingMemberships);
+    Set<Membership> before = Membership.allIn(draft.before);
+    Set<Membership> after = Membership.allIn(draft.after);
+    Set<Membership> now = new LinkedHashSet<>(remaining);
     forgetDeletedParents();
-    for (Membership membership : membershipsNow) {
+    for (Membership membership : now) {
       if (draft.options.overwritesExisting()
-          && membershipsAfter.contains(membership)
-          && !membershipsBefore.contains(membership)) {
+          && after.contains(membership)
+          && !before.contains(membership)) {
         revertAddition(membership);
       }
     }
-    for (Membership membership : membershipsBefore) {
-      if (!membershipsAfter.contains(membership) && !membershipsNow.contains(membership)) {
+    for (Membership membership : before) {
+      if (!after.contains(membership) && !now.contains(membership)) {
         revertRemoval(membership);
       }
     }
     // What a group denies depends on its merged parents, so these come last.
-    keepDenyingMemberships(membershipsNow.stream().filter(this::isRemovedFromNewIdentity).toList());
+    keepDenyingMemberships(now.stream().filter(this::isTakenFromAddedSide).toList());
 
     memberIdsByGroup.forEach(
         (group, ids) -> draft.updateIfPresent(group, each -> each.withMemberIds(ids)));
@@ -88,8 +88,8 @@ final class MembershipMerge {
     for (Identity group : draft.now.all()) {
       for (String parent : group.parentIds()) {
         if (draft.now.get(parent).isEmpty()
-            && draft.get(parent).isPresent()
-            && !draft.isRemoved(group.id())) {
+            && draft.merged(parent).isPresent()
+            && !draft.willBeRemoved(group.id())) {
           editableIdsFor(new Membership(parent, group.id(), /* isMemberAGroup= */ true))
               .remove(parent);
         }
@@ -100,16 +100,16 @@ final class MembershipMerge {
   private void revertAddition(Membership membership) {
     String storingId = membership.storingGroupId();
     String referencedId = membership.referencedId();
-    if (isKeptWithAddedGroup(membership) || draft.isRemoved(storingId)) {
+    if (staysWithAddedGroup(membership) || draft.willBeRemoved(storingId)) {
       return;
     }
     // A subgroup's membership is also selected through its parent, unless the incident added that.
     // A reference to an entity or group that the merge removes goes even without being selected.
     boolean isSelected =
-        wants(storingId)
-            || (existedBefore(membership.groupId()) && wants(membership.groupId()))
-            || draft.isRemoved(referencedId);
-    if (!isSelected || selection.excludes(draft.refOf(storingId))) {
+        isSelected(storingId)
+            || (existedBefore(membership.groupId()) && isSelected(membership.groupId()))
+            || draft.willBeRemoved(referencedId);
+    if (!isSelected || selection.mustNotWrite(draft.itemRefOf(storingId))) {
       return;
     }
 
@@ -117,23 +117,23 @@ final class MembershipMerge {
       reportLeftOut(storingId, referencedId);
     } else {
       editableIdsFor(membership).remove(referencedId);
-      remainingMemberships.remove(membership);
+      remaining.remove(membership);
     }
   }
 
   /** A group that the incident added is kept, with its entities and its added subgroups. */
-  private boolean isKeptWithAddedGroup(Membership membership) {
+  private boolean staysWithAddedGroup(Membership membership) {
     return !existedBefore(membership.groupId())
         && !existedBefore(membership.storingGroupId())
-        && !isDroppedWithRemovedIdentity(membership);
+        && !refersToRemovedSide(membership);
   }
 
   /**
    * Returns whether an added group loses a membership, because the merge removes the referenced
    * side. That happens only if the incident is an earlier {@code recover} or {@code undo}.
    */
-  private boolean isDroppedWithRemovedIdentity(Membership membership) {
-    if (!mode.revertsEarlierRun() || !draft.isRemoved(membership.referencedId())) {
+  private boolean refersToRemovedSide(Membership membership) {
+    if (!mode.revertsEarlierRun() || !draft.willBeRemoved(membership.referencedId())) {
       return false;
     }
     if (!membership.isMemberAGroup()) {
@@ -146,9 +146,9 @@ final class MembershipMerge {
   }
 
   /** Returns whether the merge removes a current membership, but keeps its new member or group. */
-  private boolean isRemovedFromNewIdentity(Membership membership) {
-    return !remainingMemberships.contains(membership)
-        && !draft.isRemoved(membership.referencedId())
+  private boolean isTakenFromAddedSide(Membership membership) {
+    return !remaining.contains(membership)
+        && !draft.willBeRemoved(membership.referencedId())
         && (isAddedAndKept(membership.memberId()) || isAddedAndKept(membership.groupId()));
   }
 
@@ -157,7 +157,7 @@ final class MembershipMerge {
   }
 
   private boolean isAddedAndKept(String id) {
-    return !existedBefore(id) && !draft.isRemoved(id);
+    return !existedBefore(id) && !draft.willBeRemoved(id);
   }
 
   /**
@@ -167,8 +167,8 @@ final class MembershipMerge {
    *
    * <p>This repeats, because a kept parent passes its denial to the groups below it.
    */
-  private void keepDenyingMemberships(List<Membership> removedMemberships) {
-    List<Membership> stillRemoved = new ArrayList<>(removedMemberships);
+  private void keepDenyingMemberships(List<Membership> removed) {
+    List<Membership> stillRemoved = new ArrayList<>(removed);
     boolean keptAny = true;
     while (keptAny) {
       keptAny = false;
@@ -195,10 +195,10 @@ final class MembershipMerge {
 
   private void keepInDenyingGroup(Membership membership) {
     editableIdsFor(membership).add(membership.referencedId());
-    draft.reportUnreverted(
+    draft.addSkipNote(
         membership.memberId(),
         MergeSkipReason.KEPT_IN_DENYING_GROUP,
-        List.of(draft.refOf(membership.groupId()).path().text()));
+        List.of(draft.itemRefOf(membership.groupId()).path().text()));
   }
 
   /** Restores a membership that the incident removed, alone or by deleting one of its sides. */
@@ -211,20 +211,20 @@ final class MembershipMerge {
   }
 
   private void revertRemovalFor(Membership membership, String selectedId, String oppositeId) {
-    if (draft.get(oppositeId).isEmpty() || isExcludedOrUnwritable(oppositeId)) {
+    if (draft.merged(oppositeId).isEmpty() || isExcludedOrUnwritable(oppositeId)) {
       reportUnavailableSide(membership, selectedId, oppositeId);
       return;
     }
     // Without overwriting, a membership is restored only if one of its sides is recovered.
     boolean isRequested =
-        (isPartOf(membership, selectedId) && draft.options.overwritesExisting())
-            || selectionIncludesMemberships(selectedId)
-            || selectionIncludesMemberships(oppositeId);
+        (isOwnedBy(membership, selectedId) && draft.options.overwritesExisting())
+            || selectsOldMemberships(selectedId)
+            || selectsOldMemberships(oppositeId);
     if (!isRequested) {
       return;
     }
     if (membership.isMemberAGroup() && wouldFormCycle(membership)) {
-      draft.reportUnreverted(
+      draft.addSkipNote(
           membership.memberId(),
           MergeSkipReason.CYCLE,
           List.of(draft.currentPathOf(membership.groupId())));
@@ -232,10 +232,10 @@ final class MembershipMerge {
     }
 
     editableIdsFor(membership).add(membership.referencedId());
-    draft.forceWriteIfIdChanges(membership);
-    if (draft.isRecreated(oppositeId)) {
+    draft.markLinkIfStale(membership);
+    if (draft.isIdOfRecreated(oppositeId)) {
       // The membership is restored, but tell the user that its other side has a new ID.
-      draft.reportUnreverted(
+      draft.addSkipNote(
           selectedId, MergeSkipReason.LINKED_TO_COPY, List.of(draft.currentPathOf(oppositeId)));
     }
   }
@@ -244,11 +244,12 @@ final class MembershipMerge {
     // Another entity or group may have taken the name of a side that is gone. That doesn't matter
     // if an exclusion or a conflict already explains the missing membership.
     boolean isExplained = isExcludedOrUnwritable(oppositeId) || draft.hasFailure(oppositeId);
-    Optional<Identity> namesake = isExplained ? Optional.empty() : draft.namesakeOf(oppositeId);
-    if (namesake.isPresent()) {
-      reportNamesakeIfNotLinked(
-          selectedId, membership.withIds(Map.of(oppositeId, namesake.get().id())));
-    } else if (isPartOf(membership, selectedId) || selectionIncludesMemberships(selectedId)) {
+    Optional<Identity> sameNamed =
+        isExplained ? Optional.empty() : draft.holderOfOldName(oppositeId);
+    if (sameNamed.isPresent()) {
+      reportReplacedSide(
+          selectedId, membership.withIdsMapped(Map.of(oppositeId, sameNamed.get().id())));
+    } else if (isOwnedBy(membership, selectedId) || selectsOldMemberships(selectedId)) {
       reportLeftOut(selectedId, oppositeId);
     }
   }
@@ -258,7 +259,7 @@ final class MembershipMerge {
    * group alone. A subgroup's is part of both: Vault stores it in the subgroup, but the API shows
    * and edits it on the parent.
    */
-  private static boolean isPartOf(Membership membership, String sideId) {
+  private static boolean isOwnedBy(Membership membership, String sideId) {
     return membership.isMemberAGroup() || sideId.equals(membership.storingGroupId());
   }
 
@@ -267,36 +268,36 @@ final class MembershipMerge {
    * does if the incident deleted it. When overwriting, it also does for a recreated copy, which an
    * interrupted run may have left without its memberships.
    */
-  private boolean selectionIncludesMemberships(String id) {
-    return wants(id)
+  private boolean selectsOldMemberships(String id) {
+    return isSelected(id)
         && (draft.wasDeletedByIncident(id)
-            || (draft.isRecreated(id) && draft.options.overwritesExisting()));
+            || (draft.isIdOfRecreated(id) && draft.options.overwritesExisting()));
   }
 
   private boolean isSelectedAndWillExist(String id) {
-    return wants(id) && draft.get(id).isPresent();
+    return isSelected(id) && draft.merged(id).isPresent();
   }
 
   /**
    * Reports a membership whose group or member was replaced by a different one with the same name,
    * because only the user can decide whether it still applies.
    */
-  private void reportNamesakeIfNotLinked(String selectedId, Membership membership) {
-    if (!remainingMemberships.contains(membership)) {
+  private void reportReplacedSide(String selectedId, Membership membership) {
+    if (!remaining.contains(membership)) {
       String replacementId =
           selectedId.equals(membership.groupId()) ? membership.memberId() : membership.groupId();
-      draft.reportUnreverted(
+      draft.addSkipNote(
           selectedId,
           MergeSkipReason.LINK_TO_NAMESAKE,
           Stream.of(replacementId, membership.groupId(), membership.memberId())
-              .map(id -> draft.pathOf(draft.get(id).orElseThrow().path()).text())
+              .map(id -> draft.resolveInMount(draft.merged(id).orElseThrow().namePath()).text())
               .toList());
     }
   }
 
   private void reportLeftOut(String id, String oppositeId) {
-    draft.reportUnreverted(
-        id, MergeSkipReason.LINK_LEFT_OUT, List.of(draft.refOf(oppositeId).path().text()));
+    draft.addSkipNote(
+        id, MergeSkipReason.LINK_LEFT_OUT, List.of(draft.itemRefOf(oppositeId).path().text()));
   }
 
   /** Returns whether the membership's group is its member, or is directly or indirectly in it. */
@@ -306,7 +307,7 @@ final class MembershipMerge {
 
   private Set<PolicyName> effectivePoliciesOf(String group) {
     return selfAndAncestorIds(group).stream()
-        .flatMap(id -> draft.get(id).stream())
+        .flatMap(id -> draft.merged(id).stream())
         .flatMap(each -> each.policies().stream())
         .map(PolicyName::new)
         .collect(Collectors.toCollection(HashSet::new));
@@ -321,7 +322,7 @@ final class MembershipMerge {
         pendingIds.addAll(
             parentIdsByGroup.containsKey(id)
                 ? parentIdsByGroup.get(id)
-                : draft.get(id).map(Identity::parentIds).orElse(List.of()));
+                : draft.merged(id).map(Identity::parentIds).orElse(List.of()));
       }
     }
     return visitedIds;
@@ -330,18 +331,18 @@ final class MembershipMerge {
   /** Returns the mutable set of parent or member IDs in the group that stores this membership. */
   private Set<String> editableIdsFor(Membership membership) {
     Function<Identity, List<String>> storedIdsOf =
-        membership.isMemberAGroup() ? Identity::parentIds : Identity::memberIds;
+        membership.isMemberAGroup() ? Identity::parentIds : Identity::internalMemberIds;
     return (membership.isMemberAGroup() ? parentIdsByGroup : memberIdsByGroup)
         .computeIfAbsent(
             membership.storingGroupId(),
-            id -> new LinkedHashSet<>(storedIdsOf.apply(draft.get(id).orElseThrow())));
+            id -> new LinkedHashSet<>(storedIdsOf.apply(draft.merged(id).orElseThrow())));
   }
 
-  private boolean wants(String id) {
-    return selection.selects(draft.refOf(id));
+  private boolean isSelected(String id) {
+    return selection.selects(draft.itemRefOf(id));
   }
 
   private boolean isExcludedOrUnwritable(String id) {
-    return selection.isExcludedOrUnwritable(draft.refOf(id));
+    return selection.isExcludedOrUnwritable(draft.itemRefOf(id));
   }
 }

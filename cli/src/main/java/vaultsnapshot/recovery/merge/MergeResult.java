@@ -25,21 +25,21 @@ public record MergeResult(
     List<WantedWrite> wantedWrites, List<UnrevertedChange> unrevertedChanges) {
   static final MergeResult NOTHING = new MergeResult(List.of(), List.of());
 
-  public static MergeResult of(ThreeStates states, UndoSelection selection) {
+  public static MergeResult of(MergeInputs states, UndoSelection selection) {
     MergeResult mountResult = new MountMerge(states, selection).run();
     // A quota or alias can only be reverted if its mount exists afterwards, so collect the mounts
     // that are recovered.
     Set<String> recoveredUuids =
         mountResult.wantedWrites().stream()
-            .filter(WantedWrite.WholeMount.class::isInstance)
+            .filter(WantedWrite.MountRecovery.class::isInstance)
             .map(mount -> mount.item().id())
             .collect(Collectors.toSet());
     MergeResult itemResult = new ItemMerge(states, selection).run();
     // An entity or group that an earlier run created must stay in the groups that restrict it.
-    DenyingPolicies denials =
+    DenyPolicies denials =
         states.mode.revertsEarlierRun()
-            ? DenyingPolicies.afterWrites(itemResult, states.now)
-            : DenyingPolicies.NONE;
+            ? DenyPolicies.afterWrites(itemResult, states.now)
+            : DenyPolicies.NONE;
 
     List<MergeResult> results = new ArrayList<>(List.of(mountResult));
     results.add(new SettingsMerge(states, selection).run());
@@ -53,23 +53,22 @@ public record MergeResult(
               states, mount, selection, IdentityMergeOptions.UNDO, recoveredUuids, denials);
       results.add(identities.mergeResult());
     }
-    return join(results.stream()).withOneEntryPerDeletedNamespace();
+    return join(results.stream()).withoutItemsOfGoneNamespaces();
   }
 
   /** Reports a deleted namespace once, by dropping the entries for the items in it. */
-  private MergeResult withOneEntryPerDeletedNamespace() {
-    Set<FullPath> deletedNamespaces =
+  private MergeResult withoutItemsOfGoneNamespaces() {
+    Set<FullPath> namespaces =
         unrevertedChanges.stream()
             .filter(change -> change.reason() == MergeSkipReason.NAMESPACE_DELETED)
             .flatMap(namespace -> namespace.details().stream())
             .map(FullPath::new)
             .collect(Collectors.toSet());
-    List<UnrevertedChange> remainingChanges = new ArrayList<>(unrevertedChanges);
-    remainingChanges.removeIf(change ->
+    List<UnrevertedChange> remaining = new ArrayList<>(unrevertedChanges);
+    remaining.removeIf(change ->
         change.reason() == MergeSkipReason.NAMESPACE_DELETED
-            && change.item().path().selfAndParents().stream()
-                .anyMatch(deletedNamespaces::contains));
-    return new MergeResult(wantedWrites, List.copyOf(remainingChanges));
+            && change.item().path().selfAndParents().stream().anyMatch(namespaces::contains));
+    return new MergeResult(wantedWrites, List.copyOf(remaining));
   }
 
   /**
@@ -78,7 +77,7 @@ public record MergeResult(
    * writes aren't part of the incident. A deleted secret remains a conflict.
    */
   public MergeResult withOutsideWindowEditsAsNotes(
-      ThreeStates states, Map<FullPath, WriteTimes> writeTimes) {
+      MergeInputs states, Map<FullPath, WriteTimes> writeTimes) {
     List<UnrevertedChange> changes = new ArrayList<>();
     for (UnrevertedChange change : unrevertedChanges) {
       ItemRef item = change.item();
@@ -122,23 +121,24 @@ public record MergeResult(
   }
 
   /** Returns the write and the conflicts that follow from the merge of an item's fields. */
-  static MergeResult ofFields(ItemRef item, FieldMerge.Result result, Supplier<WantedWrite> write) {
+  static MergeResult ofFieldMerge(
+      ItemRef item, FieldMerge.Result result, Supplier<WantedWrite> write) {
     return (result.needsWrite() ? ofWrite(write.get()) : NOTHING)
-        .withUnrevertedIfAny(item, MergeSkipReason.EDITED_LATER, planNames(result.conflicts()))
-        .withUnrevertedIfAny(
-            item, MergeSkipReason.EDITED_BESIDE, planNames(result.laterEditsInSameUnit()))
-        .withUnrevertedIfAny(
-            item, MergeSkipReason.BOUND_TO_PASSWORD, planNames(result.fieldsBoundToPassword()))
-        .withUnrevertedIfAny(
-            item, MergeSkipReason.BOUND_TO_SETTINGS, planNames(result.settingsBlockingPolicies()));
+        .withUnrevertedDetails(item, MergeSkipReason.EDITED_LATER, displayNames(result.conflicts()))
+        .withUnrevertedDetails(
+            item, MergeSkipReason.EDITED_BESIDE, displayNames(result.relatedLaterEdits()))
+        .withUnrevertedDetails(
+            item, MergeSkipReason.BOUND_TO_PASSWORD, displayNames(result.blockedByPassword()))
+        .withUnrevertedDetails(
+            item, MergeSkipReason.BOUND_TO_SETTINGS, displayNames(result.policyRevertBlockers()));
   }
 
-  static List<String> planNames(List<String> fields) {
-    return fields.stream().map(FieldRules::planFieldName).toList();
+  static List<String> displayNames(List<String> fields) {
+    return fields.stream().map(FieldRules::displayName).toList();
   }
 
   /** Adds an unreverted change, unless its details are empty. */
-  MergeResult withUnrevertedIfAny(ItemRef item, MergeSkipReason reason, List<String> details) {
+  MergeResult withUnrevertedDetails(ItemRef item, MergeSkipReason reason, List<String> details) {
     return details.isEmpty()
         ? this
         : withUnreverted(List.of(new UnrevertedChange(item, reason, details)));
@@ -147,16 +147,16 @@ public record MergeResult(
   MergeResult withWriteSkipped(WantedWrite write, MergeSkipReason reason, String detail) {
     List<WantedWrite> others = wantedWrites.stream().filter(each -> !each.equals(write)).toList();
     return new MergeResult(others, unrevertedChanges)
-        .withUnrevertedIfAny(write.item(), reason, List.of(detail));
+        .withUnrevertedDetails(write.item(), reason, List.of(detail));
   }
 
-  public MergeResult withUnreverted(List<UnrevertedChange> moreChanges) {
+  public MergeResult withUnreverted(List<UnrevertedChange> more) {
     return new MergeResult(
-        wantedWrites, Stream.concat(unrevertedChanges.stream(), moreChanges.stream()).toList());
+        wantedWrites, Stream.concat(unrevertedChanges.stream(), more.stream()).toList());
   }
 
   public boolean isDone() {
     return wantedWrites.isEmpty()
-        && unrevertedChanges.stream().noneMatch(UnrevertedChange::isFailure);
+        && unrevertedChanges.stream().noneMatch(UnrevertedChange::failsCommand);
   }
 }

@@ -36,7 +36,7 @@ public record MergedIdentities(
   }
 
   /** Groups the writes by ID. A removal is listed under the original that takes its place. */
-  public Map<String, List<WantedWrite.EntityOrGroup>> writesByOriginal() {
+  public Map<String, List<WantedWrite.EntityOrGroup>> writesById() {
     return writes().stream()
         .collect(
             Collectors.groupingBy(

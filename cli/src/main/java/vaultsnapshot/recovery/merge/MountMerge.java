@@ -16,10 +16,10 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * by UUID.
  */
 public final class MountMerge {
-  private final ThreeStates states;
+  private final MergeInputs states;
   private final UndoSelection selection;
 
-  MountMerge(ThreeStates states, UndoSelection selection) {
+  MountMerge(MergeInputs states, UndoSelection selection) {
     this.states = states;
     this.selection = selection;
   }
@@ -30,13 +30,13 @@ public final class MountMerge {
    * the next run finishes the move.
    */
   public static NamespacedMount atTemporaryPath(NamespacedMount original) {
-    return original.withPath(original.entry().path().replaceFirst("/$", "-undo/"));
+    return original.withPath(original.tableEntry().path().replaceFirst("/$", "-undo/"));
   }
 
   MergeResult run() {
     List<MountState> mounts =
         states.before.mounts().values().stream()
-            .filter(old -> !old.mount().entry().isDefaultMount() && isSelected(old))
+            .filter(old -> !old.mount().tableEntry().isBuiltIn() && isSelected(old))
             .toList();
 
     // The moves come first, because they decide which paths are free for the deleted mounts.
@@ -54,17 +54,18 @@ public final class MountMerge {
   private boolean isSelected(MountState old) {
     ItemRef item = refOf(old);
     return selection.selects(item)
-        || (states.after.mount(old.uuid()).isEmpty()
-            && selection.selectsPartOf(old.path())
-            && !selection.excludes(item));
+        || (states.after.activeMount(old.uuid()).isEmpty()
+            && selection.selectsInside(old.path())
+            && !selection.mustNotWrite(item));
   }
 
   private ItemRef refOf(MountState old) {
-    return ItemRef.of(old.uuid(), old.path()).withAlternativePath(pathIn(states.after, old));
+    return ItemRef.of(old.uuid(), old.path()).alsoSelectedBy(pathIn(states.after, old));
   }
 
   private boolean isGone(MountState old) {
-    return states.after.mount(old.uuid()).isEmpty() && states.now.mount(old.uuid()).isEmpty();
+    return states.after.activeMount(old.uuid()).isEmpty()
+        && states.now.activeMount(old.uuid()).isEmpty();
   }
 
   private boolean needsMoveBack(MountState old) {
@@ -80,12 +81,12 @@ public final class MountMerge {
   }
 
   private static Optional<FullPath> pathIn(ClusterState state, MountState old) {
-    return state.mount(old.uuid()).map(MountState::path);
+    return state.activeMount(old.uuid()).map(MountState::path);
   }
 
   private MergeResult revertMove(MountState old) {
     ItemRef item = refOf(old);
-    Optional<MountState> now = states.now.mount(old.uuid());
+    Optional<MountState> now = states.now.activeMount(old.uuid());
     if (now.isEmpty()) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.DELETED_LATER);
     }
@@ -96,7 +97,7 @@ public final class MountMerge {
     if (!states.now.hasNamespaceOf(old)) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.NAMESPACE_DELETED);
     }
-    return MergeResult.ofWrite(new WantedWrite.Move(item, now.get().mount(), old.mount()));
+    return MergeResult.ofWrite(new WantedWrite.MountMove(item, now.get().mount(), old.mount()));
   }
 
   /**
@@ -104,8 +105,8 @@ public final class MountMerge {
    * starts over after each conflict, because a mount that stays where it is may block another move.
    */
   private MergeResult withoutBlockedMoves(MergeResult result) {
-    Map<String, WantedWrite.Move> moves = movesByUuid(result);
-    for (WantedWrite.Move move : moves.values()) {
+    Map<String, WantedWrite.MountMove> moves = movesByUuid(result);
+    for (WantedWrite.MountMove move : moves.values()) {
       Optional<FullPath> blocker = findBlockingPath(move.original(), moves.keySet());
       if (blocker.isPresent()) {
         return withoutBlockedMoves(
@@ -115,15 +116,17 @@ public final class MountMerge {
     return new MergeResult(List.copyOf(moves.values()), result.unrevertedChanges());
   }
 
-  private static Map<String, WantedWrite.Move> movesByUuid(MergeResult result) {
-    Map<String, WantedWrite.Move> moves = new TreeMap<>();
-    result.wantedWrites().forEach(move -> moves.put(move.item().id(), (WantedWrite.Move) move));
+  private static Map<String, WantedWrite.MountMove> movesByUuid(MergeResult result) {
+    Map<String, WantedWrite.MountMove> moves = new TreeMap<>();
+    result
+        .wantedWrites()
+        .forEach(move -> moves.put(move.item().id(), (WantedWrite.MountMove) move));
     return moves;
   }
 
   private MergeResult revertDeletion(MountState old, Set<String> movingUuids) {
     ItemRef item = refOf(old);
-    boolean wasBeingDisabled = old.mount().entry().isTainted();
+    boolean wasBeingDisabled = old.mount().tableEntry().isTainted();
     if (wasBeingDisabled) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.INCOMPLETE_ENGINE);
     }
@@ -143,14 +146,14 @@ public final class MountMerge {
     }
     Set<String> leavingUuids = new HashSet<>(movingUuids);
     successor.map(MountState::uuid).ifPresent(leavingUuids::add);
-    Optional<FullPath> blockingPath = findBlockingPath(old.mount(), leavingUuids);
-    if (blockingPath.isPresent()) {
-      return MergeResult.ofUnreverted(item, MergeSkipReason.NAME_TAKEN, blockingPath.get().text());
+    Optional<FullPath> blocker = findBlockingPath(old.mount(), leavingUuids);
+    if (blocker.isPresent()) {
+      return MergeResult.ofUnreverted(item, MergeSkipReason.NAME_TAKEN, blocker.get().text());
     }
     boolean waitsForMove =
         mountsOverlapping(old.path()).anyMatch(other -> movingUuids.contains(other.uuid()));
     return MergeResult.ofWrite(
-        new WantedWrite.WholeMount(item, old.mount(), successor, waitsForMove));
+        new WantedWrite.MountRecovery(item, old.mount(), successor, waitsForMove));
   }
 
   /** A mount must give up the path if it is new and empty, or if the incident enabled it. */
@@ -158,7 +161,7 @@ public final class MountMerge {
     return successor.isNewAndEmpty()
         || states
             .after
-            .mount(successor.uuid())
+            .activeMount(successor.uuid())
             .filter(after -> after.path().equals(successor.path()))
             .isPresent();
   }
@@ -171,14 +174,14 @@ public final class MountMerge {
   private static MergeResult editedSuccessorConflict(
       ItemRef item, MountState old, MountState successor) {
     boolean areBothKv = isKv(old) && isKv(successor);
-    return MergeResult.NOTHING.withUnrevertedIfAny(
+    return MergeResult.NOTHING.withUnrevertedDetails(
         item,
         areBothKv ? MergeSkipReason.NEW_KV_MOUNT_EDITED : MergeSkipReason.NEW_MOUNT_EDITED,
         successor.pathsChangedLater().stream().map(FullPath::text).toList());
   }
 
   private static boolean isKv(MountState state) {
-    return Set.of("kv", "generic").contains(state.mount().entry().type());
+    return Set.of("kv", "generic").contains(state.mount().tableEntry().type());
   }
 
   /** Returns the path of a mount or namespace that stays, and overlaps the original's path. */
@@ -197,6 +200,6 @@ public final class MountMerge {
 
   private Stream<MountState> mountsOverlapping(FullPath path) {
     return states.now.mounts().values().stream()
-        .filter(other -> other.path().overlaps(path) && !other.mount().entry().isTainted());
+        .filter(other -> other.path().overlaps(path) && !other.mount().tableEntry().isTainted());
   }
 }

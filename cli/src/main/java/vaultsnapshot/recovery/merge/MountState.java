@@ -32,6 +32,6 @@ public record MountState(
   /** A namespace that was deleted and recreated has a different storage prefix. */
   String namespaceStoragePrefix() {
     return storagePrefix.substring(
-        0, storagePrefix.length() - mount.entry().storagePrefix().length());
+        0, storagePrefix.length() - mount.tableEntry().storagePrefix().length());
   }
 }

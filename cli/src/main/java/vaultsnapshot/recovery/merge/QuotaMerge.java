@@ -28,11 +28,11 @@ final class QuotaMerge {
 
   private static final List<String> STORED_PATH_FIELDS = List.of("namespace_path", "mount_path");
 
-  private final ThreeStates states;
+  private final MergeInputs states;
   private final UndoSelection selection;
   private final Set<String> recoveredMountUuids;
 
-  QuotaMerge(ThreeStates states, UndoSelection selection, Set<String> recoveredMountUuids) {
+  QuotaMerge(MergeInputs states, UndoSelection selection, Set<String> recoveredMountUuids) {
     this.states = states;
     this.selection = selection;
     this.recoveredMountUuids = recoveredMountUuids;
@@ -46,7 +46,7 @@ final class QuotaMerge {
   }
 
   private MergeResult merge(StoredItem old) {
-    ItemRef item = ItemRef.of(old.mainPart().orElseThrow());
+    ItemRef item = ItemRef.of(old.mainRecord().orElseThrow());
     Optional<MountState> oldMount = mountAtStoredPath(old, states.before);
     Optional<JsonObject> after = comparableFieldsIn(states.after, old);
     Optional<JsonObject> now = comparableFieldsIn(states.now, old);
@@ -55,7 +55,7 @@ final class QuotaMerge {
     if (!isSelected(item, oldMount) || isSame(rules, before, after) || isSame(rules, before, now)) {
       return MergeResult.NOTHING;
     }
-    if (oldMount.isPresent() && !mountExistsAfterwards(oldMount.get().uuid())) {
+    if (oldMount.isPresent() && !mountWillExist(oldMount.get().uuid())) {
       return missingMountResult(item, old, oldMount.get());
     }
 
@@ -74,7 +74,7 @@ final class QuotaMerge {
     }
     FieldMerge.Result result =
         FieldMerge.merge(rules, before, after.get(), now.get(), /* revertsCredentials= */ false);
-    return MergeResult.ofFields(item, result, () -> write);
+    return MergeResult.ofFieldMerge(item, result, () -> write);
   }
 
   /**
@@ -84,7 +84,8 @@ final class QuotaMerge {
    */
   private MergeResult missingMountResult(ItemRef item, StoredItem old, MountState oldMount) {
     boolean limitsAnotherMount =
-        states.now.item(old.id()).isPresent() && states.after.mount(oldMount.uuid()).isPresent();
+        states.now.item(old.id()).isPresent()
+            && states.after.activeMount(oldMount.uuid()).isPresent();
     return MergeResult.ofUnreverted(
         item,
         limitsAnotherMount ? MergeSkipReason.ENGINE_DISABLED : MergeSkipReason.LINK_LEFT_OUT,
@@ -97,21 +98,21 @@ final class QuotaMerge {
    */
   private boolean losesItsMount(JsonObject fields) {
     Optional<String> mountUuid = Json.text(fields, MOUNT_UUID_FIELD);
-    return mountUuid.isPresent() && !mountExistsAfterwards(mountUuid.get());
+    return mountUuid.isPresent() && !mountWillExist(mountUuid.get());
   }
 
   /** Selecting a deleted mount, or an item in it, also selects the mount's quotas. */
   private boolean isSelected(ItemRef item, Optional<MountState> mount) {
-    boolean isSelectedThroughMount =
+    boolean isMountSelected =
         mount.isPresent()
-            && states.after.mount(mount.get().uuid()).isEmpty()
+            && states.after.activeMount(mount.get().uuid()).isEmpty()
             && (selection.selects(ItemRef.of(mount.get().uuid(), mount.get().path()))
-                || selection.selectsPartOf(mount.get().path()));
-    return selection.selects(item) || (isSelectedThroughMount && !selection.excludes(item));
+                || selection.selectsInside(mount.get().path()));
+    return selection.selects(item) || (isMountSelected && !selection.mustNotWrite(item));
   }
 
-  private boolean mountExistsAfterwards(String uuid) {
-    return recoveredMountUuids.contains(uuid) || states.now.mount(uuid).isPresent();
+  private boolean mountWillExist(String uuid) {
+    return recoveredMountUuids.contains(uuid) || states.now.activeMount(uuid).isPresent();
   }
 
   private Optional<JsonObject> comparableFieldsIn(ClusterState state, StoredItem old) {
@@ -146,12 +147,12 @@ final class QuotaMerge {
       return Optional.empty(); // The quota has no mount, or had an outdated path all along.
     }
     // Only the current state has quota paths from the server.
-    boolean isReportedByServer = state.quotaPaths().containsKey(quota.path());
+    boolean isReportedByServer = state.quotaTargets().containsKey(quota.path());
     if (isReportedByServer) {
       return mountReportedByServer(quota);
     }
     return likelyMounts(quota, state, old).stream()
-        .flatMap(candidate -> state.mount(candidate.uuid()).stream())
+        .flatMap(candidate -> state.activeMount(candidate.uuid()).stream())
         .findFirst();
   }
 
@@ -160,11 +161,11 @@ final class QuotaMerge {
     Optional<MountState> oldMount = mountAtStoredPath(old, states.before);
     List<MountState> candidates = new ArrayList<>();
     // The quota has kept its ID and path until now, so the running server knows its mount.
-    if (states.now.item(quota.id()).filter(now -> hasSameIdAndPath(quota, now)).isPresent()) {
+    if (states.now.item(quota.id()).filter(now -> hasSameIdAndMount(quota, now)).isPresent()) {
       mountReportedByServer(quota).ifPresent(candidates::add);
     }
     // The incident didn't point it elsewhere, so it has followed its old mount.
-    if (hasSameIdAndPath(quota, old)) {
+    if (hasSameIdAndMount(quota, old)) {
       oldMount.ifPresent(candidates::add);
     }
     // Its stored path is up to date.
@@ -179,20 +180,20 @@ final class QuotaMerge {
   }
 
   private Optional<MountState> mountReportedByServer(StoredItem quota) {
-    FullPath reportedPath = states.now.quotaPaths().get(quota.path());
-    return states.now.mountsNotBeingDisabled().stream()
-        .filter(mount -> reportedPath != null && mount.path().contains(reportedPath))
+    FullPath reportedPath = states.now.quotaTargets().get(quota.path());
+    return states.now.activeMounts().stream()
+        .filter(mount -> reportedPath != null && mount.path().covers(reportedPath))
         .findFirst();
   }
 
-  private static boolean hasSameIdAndPath(StoredItem one, StoredItem other) {
+  private static boolean hasSameIdAndMount(StoredItem one, StoredItem other) {
     return Objects.equals(one.fields().get("id"), other.fields().get("id"))
         && storedMountPathOf(one).equals(storedMountPathOf(other));
   }
 
   private static Optional<MountState> mountAtStoredPath(StoredItem quota, ClusterState state) {
     Optional<FullPath> path = storedMountPathOf(quota);
-    return state.mountsNotBeingDisabled().stream()
+    return state.activeMounts().stream()
         .filter(mount -> path.equals(Optional.of(mount.path())))
         .findFirst();
   }

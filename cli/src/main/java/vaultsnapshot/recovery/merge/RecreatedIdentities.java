@@ -27,27 +27,26 @@ final class RecreatedIdentities {
    * @param hasAuthMethod tests whether an alias's auth method still exists. Other aliases are
    *     ignored in the comparison, because no copy can have them
    */
-  static Map<String, String> findIdsByOriginalId(
+  static Map<String, String> findNewIdsByOldId(
       IdentityStore before,
       IdentityStore now,
       IdentityMergeOptions options,
       Predicate<Alias> hasAuthMethod) {
-    Map<String, String> originalIdByRecreatedId = new HashMap<>();
+    Map<String, String> oldIdByNewId = new HashMap<>();
     for (Identity old : before.all()) {
       now.findWithSameName(old)
-          .filter(namesake -> now.get(old.id()).isEmpty() && before.get(namesake.id()).isEmpty())
-          .filter(namesake -> namesake.kind() == old.kind())
-          .filter(namesake ->
+          .filter(candidate -> now.get(old.id()).isEmpty() && before.get(candidate.id()).isEmpty())
+          .filter(candidate -> candidate.kind() == old.kind())
+          .filter(candidate ->
               options.matchesByName()
                   || comparisonKey(old, hasAuthMethod)
-                      .equals(comparisonKey(namesake, hasAuthMethod)))
-          .ifPresent(recreated -> originalIdByRecreatedId.put(recreated.id(), old.id()));
+                      .equals(comparisonKey(candidate, hasAuthMethod)))
+          .ifPresent(recreated -> oldIdByNewId.put(recreated.id(), old.id()));
     }
     if (!options.matchesByName()) {
-      dropThoseWithNewMemberships(
-          originalIdByRecreatedId, Membership.allIn(before), Membership.allIn(now));
+      dropIfNewMemberships(oldIdByNewId, Membership.allIn(before), Membership.allIn(now));
     }
-    return originalIdByRecreatedId.entrySet().stream()
+    return oldIdByNewId.entrySet().stream()
         .collect(Collectors.toMap(Map.Entry::getValue, Map.Entry::getKey));
   }
 
@@ -58,7 +57,7 @@ final class RecreatedIdentities {
         identity.isDisabled(),
         identity.aliases().stream()
             .filter(hasAuthMethod)
-            .map(identity::aliasNameKey)
+            .map(identity::loginKey)
             .collect(Collectors.toSet()));
   }
 
@@ -66,17 +65,17 @@ final class RecreatedIdentities {
    * Drops each candidate copy that has a membership which its original lacked. This repeats,
    * because dropping a candidate can disqualify others that share a membership with it.
    */
-  private static void dropThoseWithNewMemberships(
-      Map<String, String> originalIdByRecreatedId, Set<Membership> before, Set<Membership> now) {
+  private static void dropIfNewMemberships(
+      Map<String, String> oldIdByNewId, Set<Membership> before, Set<Membership> now) {
     int previousCount;
     do {
-      previousCount = originalIdByRecreatedId.size();
+      previousCount = oldIdByNewId.size();
       for (Membership membership : now) {
-        if (!before.contains(membership.withIds(originalIdByRecreatedId))) {
-          originalIdByRecreatedId.remove(membership.groupId());
-          originalIdByRecreatedId.remove(membership.memberId());
+        if (!before.contains(membership.withIdsMapped(oldIdByNewId))) {
+          oldIdByNewId.remove(membership.groupId());
+          oldIdByNewId.remove(membership.memberId());
         }
       }
-    } while (originalIdByRecreatedId.size() < previousCount);
+    } while (oldIdByNewId.size() < previousCount);
   }
 }

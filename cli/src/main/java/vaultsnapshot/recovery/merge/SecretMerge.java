@@ -17,10 +17,10 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * <i>revives</i> a secret if it writes a value to one that was soft-deleted.
  */
 final class SecretMerge {
-  private final ThreeStates states;
+  private final MergeInputs states;
   private final UndoSelection selection;
 
-  SecretMerge(ThreeStates states, UndoSelection selection) {
+  SecretMerge(MergeInputs states, UndoSelection selection) {
     this.states = states;
     this.selection = selection;
   }
@@ -32,11 +32,12 @@ final class SecretMerge {
   }
 
   private MergeResult merge(String id, SecretState old) {
-    MountState engine = states.before.mount(old.engineUuid()).orElseThrow();
-    Optional<FullPath> enginePathAfter = states.after.mount(old.engineUuid()).map(MountState::path);
+    MountState engine = states.before.activeMount(old.engineUuid()).orElseThrow();
+    Optional<FullPath> enginePathAfter =
+        states.after.activeMount(old.engineUuid()).map(MountState::path);
     ItemRef item =
-        ItemRef.of(id, engine.path().resolve(old.name()))
-            .withAlternativePath(enginePathAfter.map(path -> path.resolve(old.name())));
+        ItemRef.of(id, engine.path().append(old.name()))
+            .alsoSelectedBy(enginePathAfter.map(path -> path.append(old.name())));
     Optional<SecretState> maybeAfter = states.after.secret(id);
     Optional<SecretState> now = states.now.secret(id);
     if (!states.isSelected(selection, engine, item)) {
@@ -46,37 +47,38 @@ final class SecretMerge {
     if (wasSoftDeleted && maybeAfter.isEmpty()) {
       // The secret was already soft-deleted before the incident. That may have been intended, so it
       // isn't recovered. If its whole mount was recovered, there is nothing left to report.
-      return states.isMountRecovered(engine)
+      return states.wasMountRecovered(engine)
           ? MergeResult.NOTHING
           : MergeResult.ofUnreverted(item, MergeSkipReason.ALREADY_DELETED);
     }
     if (maybeAfter.isEmpty()) {
-      return states.mergeInCurrentMount(
-          engine, item, mount -> revertDeletion(item, mount, old, now));
+      return states.mergeIfMounted(engine, item, mount -> revertDeletion(item, mount, old, now));
     }
 
     SecretState after = maybeAfter.get();
-    MergeResult mergeResult = MergeResult.NOTHING;
+    MergeResult merged = MergeResult.NOTHING;
     if (wasEdited(old, after)) {
       Function<NamespacedMount, MergeResult> merge =
           mount ->
               now.isPresent()
                   ? revertEdit(item, mount, old, after, now.get())
                   : removedLater(item, old, after);
-      mergeResult = states.mergeInCurrentMount(engine, item, merge);
+      merged = states.mergeIfMounted(engine, item, merge);
     }
     if (after.hasExpiredSince(old)) {
-      mergeResult =
-          mergeResult.withUnreverted(
+      merged =
+          merged.withUnreverted(
               List.of(new UnrevertedChange(item, MergeSkipReason.EXPIRED, List.of())));
     }
-    return mergeResult.withUnrevertedIfAny(
+    return merged.withUnrevertedDetails(
         item, MergeSkipReason.DESTROYED_VERSIONS, earlierVersionsDestroyed(old, after));
   }
 
   private static boolean wasEdited(SecretState old, SecretState after) {
     return wasScheduledForDeletion(old, after)
-        || !SecretState.FIELD_RULES.differingFields(old.fields(), after.fields()).isEmpty();
+        || !SecretState.FIELD_RULES
+            .differingFields(old.mergeFields(), after.mergeFields())
+            .isEmpty();
   }
 
   /** Versions before the old value are only reported: the merge writes back just that value. */
@@ -95,9 +97,9 @@ final class SecretMerge {
           new WantedWrite.KvSecret(
               item, engine, now, old, /* revertsValue= */ hasValue(old), old.settings()));
     }
-    FieldMerge.Result result = mergeFields(old.fields(), Json.of(), now.get());
+    FieldMerge.Result result = mergeFields(old.mergeFields(), Json.of(), now.get());
     return result.conflicts().isEmpty()
-        ? MergeResult.ofFields(
+        ? MergeResult.ofFieldMerge(
             item, result, () -> wantedWrite(item, engine, old, now.get(), result))
         : MergeResult.ofUnreverted(item, MergeSkipReason.CREATED_AGAIN);
   }
@@ -120,11 +122,11 @@ final class SecretMerge {
     if (hadNoValueBeforeRun(old) && !result.conflicts().isEmpty()) {
       // The advice for an ordinary conflict is another undo. That wouldn't help here, because undo
       // counts a revived secret as added, and keeps it.
-      MergeResult mergeResult =
+      MergeResult merged =
           result.needsWrite()
               ? MergeResult.ofWrite(wantedWrite(item, engine, old, now, result))
               : MergeResult.NOTHING;
-      return mergeResult.withUnrevertedIfAny(
+      return merged.withUnrevertedDetails(
           item, MergeSkipReason.METADATA_EDITED_AFTER_RUN, result.conflicts());
     }
 
@@ -143,15 +145,16 @@ final class SecretMerge {
       WantedWrite newVersion =
           new WantedWrite.KvSecret(
               item, engine, Optional.of(now), old, /* revertsValue= */ true, settings);
-      return MergeResult.ofFields(item, result.withForcedWrite(), () -> newVersion);
+      return MergeResult.ofFieldMerge(item, result.withNeedsWrite(), () -> newVersion);
     }
-    return MergeResult.ofFields(item, result, () -> wantedWrite(item, engine, old, now, result));
+    return MergeResult.ofFieldMerge(
+        item, result, () -> wantedWrite(item, engine, old, now, result));
   }
 
   private FieldMerge.Result mergeEditedFields(SecretState old, SecretState after, SecretState now) {
     if (!hasValue(old) || after.hasExpiredSince(old)) {
       // Merge only the metadata: an added value is kept, and an expired one isn't brought back.
-      return mergeFields(withoutValue(old.fields()), withoutValue(after.fields()), now);
+      return mergeFields(withoutValue(old.mergeFields()), withoutValue(after.mergeFields()), now);
     }
     boolean hasRunsValueExpired =
         states.mode.revertsEarlierRun()
@@ -159,15 +162,15 @@ final class SecretMerge {
             && now.hasExpiredSince(after);
     if (hasRunsValueExpired) {
       // Nobody deleted the value, so merge as if the run had left none. That avoids a conflict.
-      return mergeFields(old.fields(), withoutValue(after.fields()), now);
+      return mergeFields(old.mergeFields(), withoutValue(after.mergeFields()), now);
     }
-    return mergeFields(old.fields(), after.fields(), now);
+    return mergeFields(old.mergeFields(), after.mergeFields(), now);
   }
 
   private static FieldMerge.Result mergeFields(
       JsonObject before, JsonObject after, SecretState now) {
     return FieldMerge.merge(
-        SecretState.FIELD_RULES, before, after, now.fields(), /* revertsCredentials= */ false);
+        SecretState.FIELD_RULES, before, after, now.mergeFields(), /* revertsCredentials= */ false);
   }
 
   /**
@@ -187,7 +190,7 @@ final class SecretMerge {
   }
 
   private static boolean changesValue(FieldMerge.Result result, SecretState now) {
-    return !Json.text(result.fields(), FieldMerge.VALUE_FIELD).equals(now.valueHash());
+    return !Json.text(result.fields(), FieldMerge.VALUE_HASH_FIELD).equals(now.valueHash());
   }
 
   private static WantedWrite wantedWrite(
@@ -207,7 +210,7 @@ final class SecretMerge {
 
   private static JsonObject withoutValue(JsonObject fields) {
     JsonObject settings = fields.deepCopy();
-    settings.remove(FieldMerge.VALUE_FIELD);
+    settings.remove(FieldMerge.VALUE_HASH_FIELD);
     return settings;
   }
 }

@@ -20,7 +20,7 @@ import vaultsnapshot.recovery.snapshot.items.FieldRules;
  * @param name the secret's path below the engine
  * @param valueHash the hash of the newest version's value, or empty if that version is deleted or
  *     there is none
- * @param entryHashes a hash for each key in the value, only used to show which keys differ
+ * @param fieldHashes a hash for each key in the value, only used to show which keys differ
  * @param settings the secret's metadata settings, such as its version limit, in the API's format;
  *     empty for KV v1
  * @param version the number of the newest version; 0 for KV v1
@@ -32,7 +32,7 @@ public record SecretState(
     String engineUuid,
     String name,
     Optional<String> valueHash,
-    Map<String, Integer> entryHashes,
+    Map<String, Integer> fieldHashes,
     JsonObject settings,
     long version,
     String writtenAt,
@@ -44,14 +44,14 @@ public record SecretState(
   public static final Optional<String> UNREAD_HASH = Optional.of("unread");
 
   public static final FieldRules FIELD_RULES =
-      FieldRules.forApiFormat().addDefaults(Json.of("delete_version_after", "0s"));
+      FieldRules.forApiJson().addDefaults(Json.of("delete_version_after", "0s"));
 
   /** Hashes the compact JSON, so that a stored value and one from the API get the same hash. */
   public static String hashOf(JsonElement value) {
     return Sha256.hex(value.toString().getBytes(UTF_8));
   }
 
-  public SecretState withValue(JsonElement value) {
+  public SecretState withHashesOf(JsonElement value) {
     Map<String, Integer> hashesByKey = new HashMap<>();
     if (value instanceof JsonObject object) {
       object.asMap().forEach((key, entry) -> hashesByKey.put(key, entry.toString().hashCode()));
@@ -82,9 +82,9 @@ public record SecretState(
         && !destroyedVersions.contains(Long.toString(version));
   }
 
-  JsonObject fields() {
+  JsonObject mergeFields() {
     JsonObject fields = settings.deepCopy();
-    valueHash.ifPresent(value -> fields.addProperty(FieldMerge.VALUE_FIELD, value));
+    valueHash.ifPresent(value -> fields.addProperty(FieldMerge.VALUE_HASH_FIELD, value));
     return fields;
   }
 

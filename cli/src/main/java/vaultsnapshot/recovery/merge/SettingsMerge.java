@@ -8,9 +8,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
-import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
-import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.ItemRecord;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
@@ -25,26 +25,26 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 final class SettingsMerge {
   private static final String KV_VERSION_FIELD = "options.version";
 
-  private final ThreeStates states;
+  private final MergeInputs states;
   private final UndoSelection selection;
 
-  SettingsMerge(ThreeStates states, UndoSelection selection) {
+  SettingsMerge(MergeInputs states, UndoSelection selection) {
     this.states = states;
     this.selection = selection;
   }
 
   MergeResult run() {
     // Include the items that only exist after the incident: new settings count as an edit.
-    Map<String, ItemPart> specialItems = new TreeMap<>(states.after.specialItems());
-    specialItems.putAll(states.before.specialItems());
+    Map<String, ItemRecord> specialItems = new TreeMap<>(states.after.customFormatItems());
+    specialItems.putAll(states.before.customFormatItems());
     return MergeResult.join(
         Stream.concat(
-            states.before.mountsNotBeingDisabled().stream().map(this::mergeTuning),
+            states.before.activeMounts().stream().map(this::mergeTuning),
             specialItems.values().stream().map(this::mergeSpecialItem)));
   }
 
   private MergeResult mergeTuning(MountState old) {
-    Optional<MountState> mountAfter = states.after.mount(old.uuid());
+    Optional<MountState> mountAfter = states.after.activeMount(old.uuid());
     if (mountAfter.isEmpty()) {
       return MergeResult.NOTHING; // The tuning is recovered with the mount.
     }
@@ -52,14 +52,14 @@ final class SettingsMerge {
     JsonObject before = tuningOf(old.mount());
     JsonObject after = tuningOf(mountAfter.get().mount());
     ItemRef item =
-        ItemRef.of("tuning " + old.uuid(), old.mount().tuningPath())
-            .withAlternativePath(mountAfter.get().mount().tuningPath())
-            .withAlternativePath(old.path())
-            .withAlternativePath(mountAfter.get().path());
+        ItemRef.of("tuning " + old.uuid(), old.mount().tunePath())
+            .alsoSelectedBy(mountAfter.get().mount().tunePath())
+            .alsoSelectedBy(old.path())
+            .alsoSelectedBy(mountAfter.get().path());
     if (rules.differingFields(before, after).isEmpty() || !selection.selects(item)) {
       return MergeResult.NOTHING;
     }
-    Optional<NamespacedMount> current = states.now.mount(old.uuid()).map(MountState::mount);
+    Optional<NamespacedMount> current = states.now.activeMount(old.uuid()).map(MountState::mount);
     if (current.isEmpty()) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.ENGINE_DISABLED, old.path().text());
     }
@@ -69,8 +69,8 @@ final class SettingsMerge {
     FieldRules.copyFields(List.of(KV_VERSION_FIELD), /* source= */ now, /* target= */ before);
     FieldRules.copyFields(List.of(KV_VERSION_FIELD), /* source= */ now, /* target= */ after);
     MergeResult result = mergeFields(item, ItemTable.TUNING, current.get(), before, after, now);
-    String typeAfter = mountAfter.get().mount().entry().typeAndVersion();
-    if (old.mount().entry().typeAndVersion().equals(typeAfter)) {
+    String typeAfter = mountAfter.get().mount().tableEntry().typeLabel();
+    if (old.mount().tableEntry().typeLabel().equals(typeAfter)) {
       return result;
     }
     return MergeResult.join(
@@ -81,29 +81,29 @@ final class SettingsMerge {
   private static JsonObject tuningOf(NamespacedMount mount) {
     return ItemTable.TUNING
         .fieldRules()
-        .flatten(UpgradeRules.withLocationHeaderAllowed(mount.entry().tableEntry()));
+        .flatten(UpgradeRules.withUpgradeDefaults(mount.tableEntry().json()));
   }
 
-  private MergeResult mergeSpecialItem(ItemPart specialItem) {
+  private MergeResult mergeSpecialItem(ItemRecord specialItem) {
     ItemRef item = ItemRef.of(specialItem);
     RecordType type = specialItem.type();
     // Autopilot's record is outside all mounts, but its API is in sys/.
-    boolean isAutopilot = type.form() == RecordFormat.AUTOPILOT;
+    boolean isAutopilot = type.format() == RecordFormat.AUTOPILOT;
     String prefix = isAutopilot ? "sys/" : specialItem.parsedKey().mountStoragePrefix();
     Optional<MountState> mount = states.oldMountAtPrefix(prefix);
     boolean isSelected =
         mount
             .map(old -> states.isSelected(selection, old, item))
             .orElseGet(() -> selection.selects(item));
-    Optional<ItemPart> before = states.before.specialItem(specialItem.id());
-    Optional<ItemPart> after = states.after.specialItem(specialItem.id());
-    Optional<ItemPart> now = states.now.specialItem(specialItem.id());
+    Optional<ItemRecord> before = states.before.customFormatItem(specialItem.id());
+    Optional<ItemRecord> after = states.after.customFormatItem(specialItem.id());
+    Optional<ItemRecord> now = states.now.customFormatItem(specialItem.id());
     if (!isSelected || isSame(type, before, after) || isSame(type, before, now)) {
       return MergeResult.NOTHING;
     }
-    boolean isRevertible = type.form().hasDefaults() && mount.isPresent();
+    boolean isRevertible = type.format().isSettings() && mount.isPresent();
     if (isRevertible) {
-      return states.mergeInCurrentMount(
+      return states.mergeIfMounted(
           mount.get(),
           item,
           current ->
@@ -112,7 +112,7 @@ final class SettingsMerge {
     if (before.isEmpty()) {
       return MergeResult.NOTHING; // What the incident added is kept.
     }
-    return switch (type.form()) {
+    return switch (type.format()) {
       case AUDIT_DEVICES -> MergeResult.ofUnreverted(item, MergeSkipReason.AUDIT_DEVICE);
       case NAMESPACE -> unrevertedNamespaceResult(item, before.get(), now);
       default -> MergeResult.ofUnreverted(item, MergeSkipReason.FIXED_RECORD);
@@ -120,13 +120,13 @@ final class SettingsMerge {
   }
 
   private static MergeResult unrevertedNamespaceResult(
-      ItemRef item, ItemPart old, Optional<ItemPart> now) {
+      ItemRef item, ItemRecord old, Optional<ItemRecord> now) {
     if (now.isEmpty()) {
       return MergeResult.ofUnreverted(
           item, MergeSkipReason.NAMESPACE_DELETED, Json.text(old.fields(), "path").orElse(""));
     }
     JsonObject namespace = now.get().fields();
-    return Namespace.isLocked(namespace)
+    return NamespaceReader.isLocked(namespace)
         ? MergeResult.ofUnreverted(
             item, MergeSkipReason.NAMESPACE_LOCKED, Json.text(namespace, "path").orElse(""))
         : MergeResult.ofUnreverted(item, MergeSkipReason.NAMESPACE_CHANGED);
@@ -141,16 +141,17 @@ final class SettingsMerge {
       JsonObject now) {
     FieldMerge.Result result =
         FieldMerge.merge(type.fieldRules(), before, after, now, /* revertsCredentials= */ false);
-    return MergeResult.ofFields(
+    return MergeResult.ofFieldMerge(
         item, result, () -> new WantedWrite.Settings(item, type, mount, now, result.fields()));
   }
 
-  private static boolean isSame(RecordType type, Optional<ItemPart> one, Optional<ItemPart> other) {
-    return (type.form().hasDefaults() || one.isPresent() == other.isPresent())
+  private static boolean isSame(
+      RecordType type, Optional<ItemRecord> one, Optional<ItemRecord> other) {
+    return (type.format().isSettings() || one.isPresent() == other.isPresent())
         && type.fieldRules().differingFields(fieldsOf(one), fieldsOf(other)).isEmpty();
   }
 
-  private static JsonObject fieldsOf(Optional<ItemPart> part) {
-    return part.map(ItemPart::fields).orElseGet(JsonObject::new);
+  private static JsonObject fieldsOf(Optional<ItemRecord> record) {
+    return record.map(ItemRecord::fields).orElseGet(JsonObject::new);
   }
 }

@@ -15,17 +15,16 @@ public final class SuccessorFinder {
   private final Map<String, StoredItem> laterItems;
 
   /** The later items that Vault stores by ID, each under its name and its certificate or key. */
-  private final Map<String, StoredItem> itemsByNameOrMaterial = new HashMap<>();
+  private final Map<String, StoredItem> byNameOrMaterial = new HashMap<>();
 
   /** Takes two states of the cluster, each as a map from item ID to item. */
   public SuccessorFinder(Map<String, StoredItem> oldItems, Map<String, StoredItem> laterItems) {
     this.oldItems = oldItems;
     this.laterItems = laterItems;
     for (StoredItem item : laterItems.values()) {
-      if (item.mainPart().isPresent() && item.parsedKey().type().form().isStoredById()) {
-        itemsByNameOrMaterial.put(item.mainPart().get().nameKey(), item);
-        CaRecords.certificateOrKeyOf(item)
-            .ifPresent(material -> itemsByNameOrMaterial.put(material, item));
+      if (item.mainRecord().isPresent() && item.parsedKey().type().format().isStoredById()) {
+        byNameOrMaterial.put(item.mainRecord().get().qualifiedName(), item);
+        CaRecords.materialIdOf(item).ifPresent(material -> byNameOrMaterial.put(material, item));
       }
     }
   }
@@ -39,21 +38,20 @@ public final class SuccessorFinder {
     if (sameItem != null) {
       return Optional.of(sameItem);
     }
-    Optional<StoredItem> itemWithSameMaterial =
-        CaRecords.certificateOrKeyOf(item).map(itemsByNameOrMaterial::get);
-    if (itemWithSameMaterial.isPresent() && isNew(itemWithSameMaterial.get())) {
-      return itemWithSameMaterial;
+    Optional<StoredItem> sameMaterial = CaRecords.materialIdOf(item).map(byNameOrMaterial::get);
+    if (sameMaterial.isPresent() && isNew(sameMaterial.get())) {
+      return sameMaterial;
     }
-    return namesakeOf(item).filter(this::isNew);
+    return findSameNamed(item).filter(this::isNew);
   }
 
   /** Returns a different later item with the same name, among those that Vault stores by ID. */
-  public Optional<StoredItem> namesakeOf(StoredItem item) {
-    StoredItem namesake = itemsByNameOrMaterial.get(item.mainPart().orElseThrow().nameKey());
-    if (namesake == null || namesake.id().equals(item.id())) {
+  public Optional<StoredItem> findSameNamed(StoredItem item) {
+    StoredItem other = byNameOrMaterial.get(item.mainRecord().orElseThrow().qualifiedName());
+    if (other == null || other.id().equals(item.id())) {
       return Optional.empty();
     }
-    return Optional.of(namesake);
+    return Optional.of(other);
   }
 
   private boolean isNew(StoredItem item) {

@@ -22,7 +22,7 @@ final class TransitVersions {
    *
    * @param oldestVersionNow the oldest version that the key still has in the running cluster
    */
-  static boolean hasLostAny(StoredItem before, StoredItem after, long oldestVersionNow) {
+  static boolean hasLostVersions(StoredItem before, StoredItem after, long oldestVersionNow) {
     long trimmedBelow = Math.min(oldestStoredVersion(after), oldestVersionNow);
     long disabledBelow = Math.min(versionField(after, MIN_DECRYPTION_FIELD), oldestVersionNow);
     return trimmedBelow > oldestStoredVersion(before)
@@ -31,7 +31,7 @@ final class TransitVersions {
 
   /** If the key had an {@code auto_rotate_period}, all its rotations count as automatic. */
   static boolean wasRotatedByHand(StoredItem before, StoredItem after) {
-    return !FieldRules.isSet(before.fields().get("auto_rotate_period"))
+    return !FieldRules.isNonZero(before.fields().get("auto_rotate_period"))
         && versionField(before, "latest_version") != versionField(after, "latest_version");
   }
 

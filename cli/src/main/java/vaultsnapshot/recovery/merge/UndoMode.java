@@ -33,10 +33,9 @@ public enum UndoMode {
   /**
    * Returns whether {@code --old-credentials} may replace an item's current credentials.
    *
-   * @param wouldLoseNewerCredentials whether that would lose credentials from after the second
-   *     snapshot
+   * @param wouldLoseNewer whether that would lose credentials from after the second snapshot
    */
-  boolean mayReplaceCredentials(boolean wouldLoseNewerCredentials) {
-    return this == INCIDENT || (this == EARLIER_RUN && !wouldLoseNewerCredentials);
+  boolean mayReplaceCredentials(boolean wouldLoseNewer) {
+    return this == INCIDENT || (this == EARLIER_RUN && !wouldLoseNewer);
   }
 }

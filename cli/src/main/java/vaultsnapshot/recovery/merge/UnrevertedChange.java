@@ -13,7 +13,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  *     include their namespace
  */
 public record UnrevertedChange(ItemRef item, MergeSkipReason reason, List<String> details) {
-  public boolean isFailure() {
+  public boolean failsCommand() {
     return reason.kind() != MergeSkipReason.Kind.INFO;
   }
 

@@ -22,8 +22,8 @@ public sealed interface WantedWrite {
   /** Returns the namespace that this write goes to, without a trailing slash. */
   default String namespace() {
     return switch (this) {
-      case WholeMount write -> write.original().namespace();
-      case Move write -> write.current().namespace();
+      case MountRecovery write -> write.original().namespace();
+      case MountMove write -> write.current().namespace();
       case Settings write -> write.mount().namespace();
       case Item write -> write.mount().namespace();
       case KvSecret write -> write.mount().namespace();
@@ -36,15 +36,15 @@ public sealed interface WantedWrite {
   /**
    * Recovers a deleted mount with its storage records.
    *
-   * @param successor the mount that has since been enabled at the same path and must make room
+   * @param occupant the mount that has since been enabled at the same path and must make room
    * @param waitsForMove whether the original path is free only after another mount has moved back
    */
-  record WholeMount(
-      ItemRef item, NamespacedMount original, Optional<MountState> successor, boolean waitsForMove)
+  record MountRecovery(
+      ItemRef item, NamespacedMount original, Optional<MountState> occupant, boolean waitsForMove)
       implements WantedWrite {}
 
   /** Moves a mount back to the path that it had before the incident. */
-  record Move(ItemRef item, NamespacedMount current, NamespacedMount original)
+  record MountMove(ItemRef item, NamespacedMount current, NamespacedMount original)
       implements WantedWrite {}
 
   /** Reverts tune settings, a KV v2 engine's configuration, or autopilot's (in {@code sys/}). */
@@ -63,7 +63,7 @@ public sealed interface WantedWrite {
       ItemRef item,
       Optional<StoredItem> current,
       StoredItem wanted,
-      Optional<NamespacedMount> limitedMount)
+      Optional<NamespacedMount> targetMount)
       implements WantedWrite {}
 
   /**
@@ -97,14 +97,14 @@ public sealed interface WantedWrite {
       ItemRef item,
       NamespacedMount mount,
       Optional<SecretState> current,
-      SecretState old,
+      SecretState original,
       boolean revertsValue,
       JsonObject settings)
       implements WantedWrite {
     public boolean isFromDestroyedVersion() {
       return revertsValue
           && current
-              .filter(now -> now.destroyedVersions().contains(Long.toString(old.version())))
+              .filter(now -> now.destroyedVersions().contains(Long.toString(original.version())))
               .isPresent();
     }
 
@@ -130,10 +130,10 @@ public sealed interface WantedWrite {
       implements WantedWrite {
     /** Returns the path before the write, or the path at which the entity or group is recreated. */
     public FullPath currentPath() {
-      return current.map(now -> mount.path().resolve(now.path())).orElse(item.path());
+      return current.map(now -> mount.path().append(now.namePath())).orElse(item.path());
     }
 
-    public IdentityChange asChange(String shownPath) {
+    public IdentityChange toIdentityChange(String shownPath) {
       return new IdentityChange(shownPath, mount.storagePrefix(), item.id(), current, wanted);
     }
   }

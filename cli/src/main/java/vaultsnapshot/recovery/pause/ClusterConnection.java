@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
-import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.stream.TempFile;
 import vaultsnapshot.core.vault.VaultSession;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
 
@@ -17,11 +17,11 @@ public interface ClusterConnection {
   VaultSession logIn() throws IOException, InterruptedException;
 
   /** Takes a snapshot, and unpacks it into {@code file}. */
-  UnpackedArchive takeSnapshot(VaultSession session, StagedFile file)
+  UnpackedArchive takeSnapshot(VaultSession session, TempFile file)
       throws IOException, InterruptedException;
 
   /** Decrypts a fresh snapshot with the cluster's seal. The caller closes the result. */
-  OpenSnapshot decrypt(SealedSnapshot.Archive freshArchive)
+  UnsealedSnapshot decrypt(SealedSnapshot.Archive freshArchive)
       throws IOException, InterruptedException;
 
   /** Reports the records of a fresh snapshot that can't be decrypted. */

@@ -5,29 +5,29 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import vaultsnapshot.core.archive.DamagedArchiveException;
-import vaultsnapshot.core.stream.StagedFile;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.stream.TempFile;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.PermissionCheck;
 import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
-import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecords;
 import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 /**
  * Takes a snapshot of the running cluster when a plan first needs one, and returns the same one
  * until {@link #discardSnapshot}. After {@link #deleteSnapshotFile} or {@link #close}, it is still
  * returned, but its records can't be read.
  */
-public final class CurrentClusterReader implements Task<CurrentCluster>, AutoCloseable {
+public final class CurrentClusterReader implements IoSupplier<ClusterWithSnapshot>, AutoCloseable {
   private final ClusterConnection connection;
-  private Optional<StagedFile> file = Optional.empty();
-  private Optional<CurrentCluster> cluster = Optional.empty();
+  private Optional<TempFile> file = Optional.empty();
+  private Optional<ClusterWithSnapshot> cluster = Optional.empty();
 
   private long raftIndex;
 
@@ -36,19 +36,19 @@ public final class CurrentClusterReader implements Task<CurrentCluster>, AutoClo
   }
 
   @Override
-  public CurrentCluster run() throws IOException, InterruptedException {
+  public ClusterWithSnapshot get() throws IOException, InterruptedException {
     return read(/* checksPausePermission= */ true);
   }
 
   /**
-   * Like {@link #run}, but doesn't check that the token can pause clients. Only the call that takes
-   * the snapshot checks anything, so a later {@code run} doesn't either.
+   * Like {@link #get}, but doesn't check that the token can pause clients. Only the call that takes
+   * the snapshot checks anything, so a later {@code get} doesn't either.
    */
-  public CurrentCluster readWithoutTokenCheck() throws IOException, InterruptedException {
+  public ClusterWithSnapshot readWithoutPauseCheck() throws IOException, InterruptedException {
     return read(/* checksPausePermission= */ false);
   }
 
-  private CurrentCluster read(boolean checksPausePermission)
+  private ClusterWithSnapshot read(boolean checksPausePermission)
       throws IOException, InterruptedException {
     if (cluster.isPresent()) {
       return cluster.get();
@@ -58,43 +58,45 @@ public final class CurrentClusterReader implements Task<CurrentCluster>, AutoClo
         checksPausePermission ? RequiredCapabilities.PAUSE : RequiredCapabilities.UNDO;
     PermissionCheck check = new PermissionCheck(session, required);
     TargetCluster target = check.runExplainingDenial(() -> TargetCluster.read(session));
-    RateLimits limits = check.runExplainingDenial(() -> RateLimits.read(DataApi.of(session, "")));
+    RateLimits limits =
+        check.runExplainingDenial(() -> RateLimits.read(LogicalApi.of(session, "")));
     if (checksPausePermission) {
-      check.runExplainingDenial(() -> ClientPause.requireCapableToken(session, limits));
+      check.runExplainingDenial(() -> ClientPause.requireTokenCanPause(session, limits));
     }
     // A plan reads the snapshot many times, so it is unpacked, with an index.
-    file = Optional.of(StagedFile.createIn(connection.temporaryDirectory()));
+    file = Optional.of(TempFile.createIn(connection.temporaryDirectory()));
     Instant start = connection.clock().instant();
     UnpackedArchive archive = connection.takeSnapshot(session, file.get());
     raftIndex = archive.raftIndex();
     Duration downloadTime = Duration.between(start, connection.clock().instant());
-    OpenSnapshot decryptedSnapshot =
+    UnsealedSnapshot snapshot =
         connection.decrypt(
-            () -> archive.startPass(/* onPosition= */ _ -> {}, /* onClose= */ () -> {}));
-    SnapshotMounts mounts = mountsWithDamageHidden(decryptedSnapshot);
+            () -> archive.openPass(/* onPosition= */ _ -> {}, /* onClose= */ () -> {}));
+    SnapshotMounts mounts = mountsWithDamageHidden(snapshot);
     cluster =
         Optional.of(
-            new CurrentCluster(session, target, limits, mounts, downloadTime, archive.sizeBytes()));
+            new ClusterWithSnapshot(
+                session, target, limits, mounts, downloadTime, archive.sizeBytes()));
     return cluster.get();
   }
 
-  private SnapshotMounts mountsWithDamageHidden(OpenSnapshot freshSnapshot) throws IOException {
+  private SnapshotMounts mountsWithDamageHidden(UnsealedSnapshot snapshot) throws IOException {
     try {
-      KnownDamage damage = KnownDamage.findInCluster(freshSnapshot);
+      DamagedRecords damage = DamagedRecords.findInLiveSnapshot(snapshot);
       if (!damage.isEmpty()) {
         connection.reportDamage(damage.records());
       }
-      return new SnapshotMounts(damage.viewWithoutDamage(freshSnapshot));
+      return new SnapshotMounts(damage.viewWithoutDamage(snapshot));
     } catch (DamagedArchiveException damagedTable) {
-      freshSnapshot.close();
-      throw damagedTable.rewordForLiveSnapshot();
+      snapshot.close();
+      throw damagedTable.rewordForFreshSnapshot();
     }
   }
 
   /** Discards the cluster's snapshot if the cluster has written anything since it was taken. */
   public void discardSnapshotIfOutdated() throws IOException, InterruptedException {
     VaultSession session = cluster.orElseThrow().session();
-    if (session.vault().requireStillActive(session.node()).raftAppliedIndex() != raftIndex) {
+    if (session.client().recheckActiveNode(session.node()).highestRaftIndex() != raftIndex) {
       discardSnapshot();
     }
   }

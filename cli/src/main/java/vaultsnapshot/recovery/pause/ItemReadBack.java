@@ -18,7 +18,7 @@ import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultResponse;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 /**
  * Verifies the items that a pause has recovered, by reading them through Vault's API. A restore
@@ -30,22 +30,22 @@ public final class ItemReadBack {
   private static final String STORAGE_LAYOUT_ADVICE =
       "This Vault version may have a different storage layout (docs/reference/versions.md). Recover the item manually: read it from the snapshot with 'vault-snapshot open', then write it with 'vault write'";
 
-  private final List<ExpectedItem> items;
+  private final List<ItemToVerify> items;
 
   /** Hashes of what the API returned before the pause for items without records, by API path. */
-  private final Map<String, String> responseHashesBeforePause = new ConcurrentHashMap<>();
+  private final Map<String, String> hashesBeforePause = new ConcurrentHashMap<>();
 
   /**
    * The outcome of reading the items back.
    *
    * @param problems a message with a remedy for each item whose recovered record the server doesn't
    *     use or can't read
-   * @param unreadablePaths the API paths that couldn't be read, for example for lack of a
+   * @param unverifiedPaths the API paths that couldn't be read, for example for lack of a
    *     permission
    */
-  record Result(Map<ExpectedItem, String> problems, List<String> unreadablePaths) {}
+  record Result(Map<ItemToVerify, String> problems, List<String> unverifiedPaths) {}
 
-  private ItemReadBack(List<ExpectedItem> items) {
+  private ItemReadBack(List<ItemToVerify> items) {
     this.items = items;
   }
 
@@ -54,20 +54,20 @@ public final class ItemReadBack {
    * before the pause. If the API returns such an item, the server stores it under another storage
    * key, so the same response after the pause means that the recovery had no effect.
    */
-  public static ItemReadBack readBeforePause(VaultSession session, List<ExpectedItem> items)
+  public static ItemReadBack readBaseline(VaultSession session, List<ItemToVerify> items)
       throws IOException, InterruptedException {
     ItemReadBack readBack = new ItemReadBack(items);
     readAll(
         session,
-        items.stream().filter(ExpectedItem::wasMissing).toList(),
+        items.stream().filter(ItemToVerify::wasMissing).toList(),
         (item, response) ->
             hashOfData(response)
-                .ifPresent(hash -> readBack.responseHashesBeforePause.put(item.apiPath(), hash)));
+                .ifPresent(hash -> readBack.hashesBeforePause.put(item.apiPath(), hash)));
     return readBack;
   }
 
   Result verifyAfterRestore(VaultSession session) throws IOException, InterruptedException {
-    Map<ExpectedItem, String> problems = new ConcurrentHashMap<>();
+    Map<ItemToVerify, String> problems = new ConcurrentHashMap<>();
     Set<String> unreadPaths = new ConcurrentSkipListSet<>();
     items.forEach(item -> unreadPaths.add(item.apiPath()));
     readAll(
@@ -93,10 +93,10 @@ public final class ItemReadBack {
     if (response.status() == 400 || response.status() == 500) {
       return Optional.of(
           "%s was written to Vault's storage, but the server can't read it: %s"
-              .formatted(path, response.toException(/* hint= */ "").getMessage()));
+              .formatted(path, response.toException(/* advice= */ "").getMessage()));
     }
     return hashOfData(response)
-        .filter(hash -> hash.equals(responseHashesBeforePause.get(path)))
+        .filter(hash -> hash.equals(hashesBeforePause.get(path)))
         .map(_ ->
             "%s was written to Vault's storage, but the API still returns the same item as before the write. %s."
                 .formatted(path, STORAGE_LAYOUT_ADVICE));
@@ -116,16 +116,16 @@ public final class ItemReadBack {
   /** Reads in parallel. Stops once a request gets no response, as the rest could wait as long. */
   private static void readAll(
       VaultSession session,
-      List<ExpectedItem> items,
-      BiConsumer<ExpectedItem, VaultResponse> onResponse)
+      List<ItemToVerify> items,
+      BiConsumer<ItemToVerify, VaultResponse> onResponse)
       throws IOException, InterruptedException {
-    DataApi api =
-        DataApi.of(session.withRateLimitWait(RateLimitWait.upTo(RESPONSE_TIMEOUT)), "")
+    LogicalApi api =
+        LogicalApi.of(session.withRateLimitWait(RateLimitWait.upTo(RESPONSE_TIMEOUT)), "")
             .withTimeout(RESPONSE_TIMEOUT);
     try {
       ParallelCalls.run(calls -> {
-        for (ExpectedItem item : items) {
-          calls.add(() -> onResponse.accept(item, api.readRaw(item.apiPath())));
+        for (ItemToVerify item : items) {
+          calls.add(() -> onResponse.accept(item, api.readResponse(item.apiPath())));
         }
       });
     } catch (VaultException noResponse) {

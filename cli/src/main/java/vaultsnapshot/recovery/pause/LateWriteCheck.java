@@ -8,8 +8,8 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.recovery.cluster.InFlightRequests;
 import vaultsnapshot.recovery.cluster.NetworkSpeed;
-import vaultsnapshot.recovery.cluster.PollingClock;
-import vaultsnapshot.recovery.cluster.WriteCounters;
+import vaultsnapshot.recovery.cluster.Poller;
+import vaultsnapshot.recovery.cluster.WriteDetector;
 import vaultsnapshot.recovery.restore.send.AutopilotTickGuard;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.vault.SessionPinning;
@@ -33,12 +33,12 @@ final class LateWriteCheck implements AutoCloseable {
   private static final Duration ROTATION_MARGIN = Duration.ofSeconds(2);
 
   private final VaultSession session;
-  private final PollingClock serverClock;
+  private final Poller serverClock;
   private final AutopilotTickGuard autopilotGuard;
   private final Duration unobservedTimeLimit;
   private final List<NamespacedMount> mounts;
   private final InFlightRequests inFlightRequests;
-  private final WriteCounters counters;
+  private final WriteDetector counters;
 
   /** Whether the counters are usable. Volatile: the HTTP client runs the check on its thread. */
   private volatile boolean isCounting;
@@ -48,7 +48,7 @@ final class LateWriteCheck implements AutoCloseable {
 
   LateWriteCheck(
       VaultSession session,
-      PollingClock serverClock,
+      Poller serverClock,
       AutopilotTickGuard autopilotGuard,
       NetworkSpeed network,
       List<NamespacedMount> mounts) {
@@ -60,7 +60,7 @@ final class LateWriteCheck implements AutoCloseable {
     this.unobservedTimeLimit = MAX_UNOBSERVED_TIME.plus(network.roundTrip());
     this.mounts = mounts;
     this.inFlightRequests = new InFlightRequests(session, serverClock);
-    this.counters = new WriteCounters(session, serverClock);
+    this.counters = new WriteDetector(session, serverClock);
   }
 
   /** Waits for a new {@code sys/metrics} interval. Take the snapshot right afterwards. */
@@ -68,7 +68,7 @@ final class LateWriteCheck implements AutoCloseable {
     try {
       counters.start();
       isCounting = true;
-    } catch (WriteCounters.UnusableException unusable) {
+    } catch (WriteDetector.UnusableException unusable) {
       // Without the counters of sys/metrics, the check relies on the Raft index alone.
     }
   }
@@ -78,26 +78,26 @@ final class LateWriteCheck implements AutoCloseable {
    * begin as soon as it returns. It waits for the counters of {@code sys/metrics} only if the Raft
    * index shows writes.
    */
-  PauseActivity readActivitySince(Baseline baseline) throws IOException, InterruptedException {
-    PauseActivity indexActivity = readActivityFromIndex(baseline);
-    if (indexActivity.unknownWriteCount() == 0 || !isCounting) {
+  ClusterActivity readActivitySince(Baseline baseline) throws IOException, InterruptedException {
+    ClusterActivity indexActivity = readActivityFromIndex(baseline);
+    if (indexActivity.unexplainedWrites() == 0 || !isCounting) {
       return indexActivity;
     }
     try {
       for (int attempt = 0; attempt < MAX_COUNTER_READS; attempt++) {
         Instant intervalEnd = counters.awaitEndOfInterval();
-        List<String> runningRequests = inFlightRequests.listStillInFlight();
+        List<String> inFlight = inFlightRequests.listStillInFlight();
         if (SessionPinning.isPinned(session)) {
           // Confirm that the node is still active. If it has become a standby, its counters and
           // in-flight requests prove nothing.
           requireStillActive();
         }
-        PauseActivity activity =
-            PauseActivity.ofCounters(
+        ClusterActivity activity =
+            ClusterActivity.ofCounters(
                 counters.readCountsOfOtherClients(),
                 mounts,
                 pendingRotationPaths(baseline),
-                runningRequests);
+                inFlight);
         Instant validUntil = intervalEnd.plus(unobservedTimeLimit);
         if (!activity.isQuiet() || now().isBefore(validUntil)) {
           // The end of the metrics interval dictated when this check ran. So the wait that avoids
@@ -107,7 +107,7 @@ final class LateWriteCheck implements AutoCloseable {
           return activity;
         }
       }
-    } catch (WriteCounters.UnusableException unusable) {
+    } catch (WriteDetector.UnusableException unusable) {
       // Without the counters, fall back to the Raft index.
     }
     return readActivityFromIndex(baseline);
@@ -117,27 +117,27 @@ final class LateWriteCheck implements AutoCloseable {
    * Returns the activity that the Raft index shows. It lists the in-flight requests before it reads
    * the index, so that the index includes the writes of all requests that aren't listed.
    */
-  private PauseActivity readActivityFromIndex(Baseline baseline)
+  private ClusterActivity readActivityFromIndex(Baseline baseline)
       throws IOException, InterruptedException {
     // Do the wait that avoids Vault's autopilot deadlock first. If it came after the check, a write
     // during the wait would be lost.
     autopilotGuard.awaitSafeMoment();
-    List<String> runningRequests = inFlightRequests.listStillInFlight();
-    long index = requireStillActive().raftAppliedIndex();
+    List<String> inFlight = inFlightRequests.listStillInFlight();
+    long index = requireStillActive().highestRaftIndex();
     // Subtract this command's own write: the cubbyhole marker by which Restore detects that the
     // snapshot was applied.
-    return PauseActivity.ofIndex(
-        index - baseline.raftIndex() - 1, pendingRotationPaths(baseline), runningRequests);
+    return ClusterActivity.ofRaftIndex(
+        index - baseline.raftIndex() - 1, pendingRotationPaths(baseline), inFlight);
   }
 
   private ActiveNode requireStillActive() throws IOException, InterruptedException {
-    return session.withTimeout(RESPONSE_TIMEOUT).vault().requireStillActive(session.node());
+    return session.withTimeout(RESPONSE_TIMEOUT).client().recheckActiveNode(session.node());
   }
 
   private List<String> pendingRotationPaths(Baseline baseline) {
     Instant end = now().plus(ROTATION_MARGIN);
     return baseline.rotations().stream()
-        .filter(rotation -> rotation.mayRunBy(end))
+        .filter(rotation -> rotation.mayHaveRunBy(end))
         .map(Rotation::path)
         .toList();
   }

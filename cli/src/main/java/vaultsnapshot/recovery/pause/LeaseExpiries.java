@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.leases.Lease;
 import vaultsnapshot.recovery.snapshot.leases.Leases;
 
@@ -25,14 +25,14 @@ public final class LeaseExpiries {
 
   private final Instant takenAt;
   private final NavigableSet<Instant> expiryTimes = new TreeSet<>();
-  private final NavigableMap<Instant, Map<String, Long>> renewableCountsBySecond = new TreeMap<>();
+  private final NavigableMap<Instant, Map<String, Long>> renewableBySecond = new TreeMap<>();
   private boolean isComplete = true;
 
   LeaseExpiries(Instant takenAt) {
     this.takenAt = takenAt;
   }
 
-  static LeaseExpiries of(OpenSnapshot snapshot) throws IOException {
+  static LeaseExpiries of(UnsealedSnapshot snapshot) throws IOException {
     LeaseExpiries expiries = new LeaseExpiries(snapshot.takenAt());
     try {
       Leases.forEach(snapshot, expiries::addIfWithinHorizon);
@@ -52,9 +52,9 @@ public final class LeaseExpiries {
       Instant expirySecond = lease.expiresAt().orElseThrow().truncatedTo(ChronoUnit.SECONDS);
       expiryTimes.add(expirySecond);
       if (lease.isRenewable() && !lease.expiresBy(takenAt)) {
-        renewableCountsBySecond
+        renewableBySecond
             .computeIfAbsent(expirySecond, _ -> new TreeMap<>())
-            .merge(lease.groupLabel(), 1L, Long::sum);
+            .merge(lease.pathAndRole(), 1L, Long::sum);
       }
     }
   }
@@ -71,18 +71,17 @@ public final class LeaseExpiries {
   public Map<String, Long> countRenewableWithin(Duration pauseLength) {
     Map<String, Long> countsByRole = new TreeMap<>();
     Instant end = takenAt.plus(pauseLength);
-    for (Map<String, Long> counts : renewableCountsBySecond.headMap(end).values()) {
+    for (Map<String, Long> counts : renewableBySecond.headMap(end).values()) {
       counts.forEach((role, count) -> countsByRole.merge(role, count, Long::sum));
     }
     return countsByRole;
   }
 
-  boolean hasAnyBetween(Instant from, Instant to) {
+  boolean mayWriteBetween(Instant from, Instant to) {
     return !expiryTimes.subSet(from.minus(REVOCATION_TIME), to).isEmpty();
   }
 
   Stream<BusyTime> busyTimes() {
-    return expiryTimes.stream()
-        .map(expiryTime -> new BusyTime(expiryTime, expiryTime.plus(REVOCATION_TIME)));
+    return expiryTimes.stream().map(time -> new BusyTime(time, time.plus(REVOCATION_TIME)));
   }
 }

@@ -61,8 +61,8 @@ public record PauseContent(
   /** Returns the paths of the secrets engines and auth methods that the pause writes to. */
   public List<String> mountPaths() {
     return allMounts()
-        .filter(mount -> mount.entry().isUserMounted())
-        .map(NamespacedMount::pathText)
+        .filter(mount -> mount.tableEntry().isUserMountedOrToken())
+        .map(NamespacedMount::fullPathText)
         .distinct()
         .toList();
   }
@@ -88,9 +88,9 @@ public record PauseContent(
     return mounts.isEmpty() && items.isEmpty();
   }
 
-  SnapshotMerge.Changes changes(SnapshotMounts clusterMounts) throws IOException {
+  SnapshotMerge.Changes toMergeChanges(SnapshotMounts clusterMounts) throws IOException {
     List<RecordChange> allChanges = new ArrayList<>(recordChanges());
-    allChanges.addAll(new LibraryAccounts(this, clusterMounts).missingCheckOuts());
+    allChanges.addAll(new LdapLibraries(this, clusterMounts).planCheckOuts());
     return new SnapshotMerge.Changes(
         mounts, omittedStorageKeys, movedAsidePaths, allChanges, identityChanges());
   }
@@ -114,7 +114,7 @@ public record PauseContent(
   }
 
   /** Returns the AppRole secret IDs that this pause recovers from the given snapshot. */
-  public List<SecretId> secretIdsFrom(SnapshotMounts older) throws IOException {
+  public List<SecretId> revivedSecretIds(SnapshotMounts older) throws IOException {
     Set<String> writtenKeys =
         recordChanges().stream()
             .filter(record -> record.after().isPresent())
@@ -132,7 +132,7 @@ public record PauseContent(
 
   private static Set<String> appRolePrefixes(SnapshotMounts older, Stream<NamespacedMount> mounts) {
     return mounts
-        .filter(mount -> mount.entry().type().equals("approle"))
+        .filter(mount -> mount.tableEntry().type().equals("approle"))
         .flatMap(mount -> older.byUuid(mount.uuid()).stream())
         .map(older::storagePrefixOf)
         .collect(Collectors.toSet());

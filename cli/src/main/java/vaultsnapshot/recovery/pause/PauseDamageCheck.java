@@ -7,7 +7,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.restore.DamagedRecordsInRestore;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
-import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecords;
 
 /**
  * Refuses a pause that would make the cluster load storage records that can't be decrypted. Some of
@@ -17,21 +17,20 @@ public final class PauseDamageCheck {
   private PauseDamageCheck() {}
 
   /** A pause restores the cluster's own data, so the active node would load any damage again. */
-  static void requireClusterCanUnseal(CurrentCluster cluster) throws ExplainedException {
-    List<DamagedRecord> dangerousRecords =
-        KnownDamage.hiddenIn(cluster.snapshot()).recordsThatMayBlockUnseal();
-    if (dangerousRecords.isEmpty()) {
+  static void requireClusterCanUnseal(ClusterWithSnapshot cluster) throws ExplainedException {
+    List<DamagedRecord> dangerous = DamagedRecords.ofView(cluster.snapshot()).unsealRisks();
+    if (dangerous.isEmpty()) {
       return;
     }
     String repairAdvice =
-        dangerousRecords.stream().allMatch(DamagedRecord::isLease)
+        dangerous.stream().allMatch(DamagedRecord::isLease)
             ? "To remove these leases, stop your clients, take a new snapshot, and restore it with 'vault-snapshot restore %s'"
                 .formatted(DamagedRecordsInRestore.SKIP_LEASES_OPTION)
             : "To repair the cluster, restore an older snapshot that passes 'vault-snapshot verify --decrypt'";
     throw new ExplainedException(
         "This plan needs a pause, which could leave the cluster sealed, because the running cluster has damaged records:\n%s\nNothing was changed. A restart or a leader change is just as dangerous. %s (%s)."
             .formatted(
-                DamagedRecord.formatList(dangerousRecords), repairAdvice, KnownDamage.MANUAL_PAGE));
+                DamagedRecord.formatList(dangerous), repairAdvice, DamagedRecords.DOCS_PATH));
   }
 
   /**
@@ -44,21 +43,21 @@ public final class PauseDamageCheck {
       SnapshotMounts older, PauseContent content, Predicate<String> isWanted)
       throws DamagedArchiveException {
     List<String> prefixes = content.mounts().stream().map(older::storagePrefixOf).toList();
-    List<DamagedRecord> damagedRecords =
-        KnownDamage.hiddenIn(older.snapshot()).records().stream()
-            .filter(record -> prefixes.stream().anyMatch(record.key()::startsWith))
+    List<DamagedRecord> damaged =
+        DamagedRecords.ofView(older.snapshot()).records().stream()
+            .filter(record -> prefixes.stream().anyMatch(record.storageKey()::startsWith))
             .filter(record ->
                 record.risk() != DamagedRecord.Risk.ITEM_ONLY || isWanted.test(record.path()))
             .toList();
-    if (damagedRecords.isEmpty()) {
+    if (damaged.isEmpty()) {
       return;
     }
     boolean affectsOnlyItems =
-        damagedRecords.stream().allMatch(record -> record.risk() == DamagedRecord.Risk.ITEM_ONLY);
+        damaged.stream().allMatch(record -> record.risk() == DamagedRecord.Risk.ITEM_ONLY);
     throw DamagedArchiveException.forDamagedRecords(
         "the pause would write records that can't be decrypted:\n%s\nNothing was changed. Use an older snapshot, or leave out %s with --exclude."
             .formatted(
-                DamagedRecord.formatList(damagedRecords),
+                DamagedRecord.formatList(damaged),
                 affectsOnlyItems ? "these items" : "their mounts"));
   }
 }

@@ -15,7 +15,7 @@ import vaultsnapshot.recovery.snapshot.items.StalePasswords;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 /**
  * An item whose storage records are recovered during the pause.
@@ -24,7 +24,7 @@ import vaultsnapshot.vault.DataApi;
  * @param mount the item's mount in the running cluster
  * @param relativeKey the storage key of the item's main record, relative to the mount, or empty for
  *     an entity or group
- * @param lockoutName the username or role ID that Vault may have locked out after failed logins, if
+ * @param loginName the username or role ID that Vault may have locked out after failed logins, if
  *     the item has one
  * @param hasOldCredentials whether the item gets the snapshot's credentials instead of keeping the
  *     current ones. A database or directory may no longer accept them
@@ -34,7 +34,7 @@ public record PauseItem(
     String path,
     NamespacedMount mount,
     String relativeKey,
-    Optional<Secret> lockoutName,
+    Optional<Secret> loginName,
     boolean hasOldCredentials,
     List<RecordChange> recordChanges,
     List<IdentityChange> identityChanges) {
@@ -45,13 +45,13 @@ public record PauseItem(
     List<RecordChange> changes = comparison.recordChanges(path, mount.uuid());
     boolean hasStalePassword =
         comparison.revertsCredentials()
-            && StalePasswords.hasStaticRoles(mount.entry())
+            && StalePasswords.supportsRotateRole(mount.tableEntry())
             && item.parsedKey().relativeKey().startsWith(StalePasswords.STATIC_ROLE_PREFIX);
     return new PauseItem(
         path,
         mount,
         item.parsedKey().relativeKey(),
-        comparison.userLockoutName(mount.entry()),
+        comparison.userLockoutName(mount.tableEntry()),
         comparison.revertsCredentials(),
         hasStalePassword
             ? changes.stream().map(PauseItem::withStalePasswordMark).toList()
@@ -69,12 +69,11 @@ public record PauseItem(
   }
 
   boolean isPolicy() {
-    return mount.entry().typeWithoutNsPrefix().equals("system")
-        && relativeKey.startsWith("policy/");
+    return mount.tableEntry().baseType().equals("system") && relativeKey.startsWith("policy/");
   }
 
-  boolean isLibrary() {
-    return StalePasswords.hasLibraries(mount.entry())
+  boolean isLdapLibrary() {
+    return StalePasswords.supportsLibraries(mount.tableEntry())
         && relativeKey.startsWith(StalePasswords.LIBRARY_PREFIX);
   }
 
@@ -84,17 +83,17 @@ public record PauseItem(
    * groups too, but an API write after the pause refreshes those. That isn't possible for an entity
    * or group that was removed.
    */
-  public boolean isCachedByStandbys() {
+  public boolean isStaleOnStandbys() {
     if (!identityChanges.isEmpty()) {
       return identityChanges.stream().anyMatch(change -> change.after().isEmpty());
     }
-    return mount.entry().isUserMounted()
+    return mount.tableEntry().isUserMountedOrToken()
         ? !relativeKey.matches("(?s)(roles?|static-role|user|key)/.*")
         : !isPolicy();
   }
 
   public boolean needsUnlockOrRotation() {
-    return lockoutName.isPresent() || needsRotation();
+    return loginName.isPresent() || needsRotation();
   }
 
   private boolean needsRotation() {
@@ -106,23 +105,23 @@ public record PauseItem(
    * passwords, rebuilds CRLs or tests a database connection. Returns a message with a remedy for
    * each failure.
    */
-  public List<String> finishRecovery(DataApi api) throws InterruptedException {
-    Mount entry = mount.entry();
+  public List<String> finishRecovery(LogicalApi api) throws InterruptedException {
+    Mount entry = mount.tableEntry();
     String itemName = relativeKey.substring(relativeKey.indexOf('/') + 1);
-    if (lockoutName.isPresent()) {
+    if (loginName.isPresent()) {
       return clearLockout(api, entry).stream().toList();
     }
-    if (isLibrary()) {
-      return LibraryCheckIn.run(api, entry.path(), itemName).stream().toList();
+    if (isLdapLibrary()) {
+      return LdapCheckIn.run(api, entry.path(), itemName).stream().toList();
     }
     if (needsRotation()) {
-      return RestoredMountCheck.rotatePassword(api, entry.path(), itemName).stream().toList();
+      return MountRepair.rotatePassword(api, entry.path(), itemName).stream().toList();
     }
     if (entry.type().equals("pki") && relativeKey.startsWith("config/issuer/")) {
-      return RestoredMountCheck.rebuildCrls(api, entry.path()).stream().toList();
+      return MountRepair.rebuildCrls(api, entry.path()).stream().toList();
     }
     return hasOldCredentials && entry.type().equals("database") && relativeKey.startsWith("config/")
-        ? RestoredMountCheck.testConnection(api, entry.path(), itemName).stream().toList()
+        ? MountRepair.testConnection(api, entry.path(), itemName).stream().toList()
         : List.of();
   }
 
@@ -130,15 +129,15 @@ public record PauseItem(
    * Clears the login lockout of this user or role. If that fails, it returns a message that says
    * what to do manually, because a second run couldn't tell this lockout from a legitimate one.
    */
-  public Optional<String> clearLockout(DataApi api, Mount entry) throws InterruptedException {
+  public Optional<String> clearLockout(LogicalApi api, Mount entry) throws InterruptedException {
     String endpoint = "sys/locked-users/%s/unlock/".formatted(mount.accessor());
     try {
       // Vault 1.12 and earlier have no lockouts, so this endpoint is missing and there is nothing
       // to unlock.
       Optional<JsonObject> lockedUsers =
-          lockoutName.isPresent() ? api.read("sys/locked-users") : Optional.empty();
+          loginName.isPresent() ? api.read("sys/locked-users") : Optional.empty();
       if (lockedUsers.isPresent()
-          && !UrlPaths.worksInCommand(endpoint + lockoutName.get().value())) {
+          && !UrlPaths.worksInVaultCli(endpoint + loginName.get().value())) {
         boolean mountHasLockouts = lockedUsers.get().toString().contains(mount.accessor());
         return mountHasLockouts
             ? Optional.of(
@@ -148,8 +147,8 @@ public record PauseItem(
       }
       if (lockedUsers.isPresent()) {
         // Passing the name as secret data redacts it from error messages.
-        JsonObject body = Json.of("login", lockoutName.get().value());
-        api.write(endpoint + lockoutName.get().value(), body, /* data= */ body);
+        JsonObject body = Json.of("login", loginName.get().value());
+        api.writeRedacting(endpoint + loginName.get().value(), body, /* data= */ body);
       }
       return Optional.empty();
     } catch (VaultException failure) {

@@ -18,10 +18,10 @@ public interface PauseListener {
   /** Called when the pause is postponed, to let lease expiries and rotations finish first. */
   void onPostponed(Duration duration);
 
-  void onAttemptAborted(PauseActivity activity);
+  void onAttemptAborted(ClusterActivity activity);
 
   /** Reports the downtime so far, repeatedly, and possibly from several threads at once. */
-  void onPausedFor(Duration duration);
+  void onStillPaused(Duration duration);
 
   /**
    * Called when the pause can't be ended yet and the command keeps trying: for the first failure,

@@ -8,15 +8,15 @@ import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
 import vaultsnapshot.recovery.cluster.InFlightRequests;
 import vaultsnapshot.recovery.cluster.NamespaceWithSeal;
 import vaultsnapshot.recovery.cluster.NetworkSpeed;
-import vaultsnapshot.recovery.cluster.PollingClock;
+import vaultsnapshot.recovery.cluster.Poller;
 import vaultsnapshot.recovery.cluster.StandbyCheck;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.check.IncomingSnapshot;
 import vaultsnapshot.recovery.restore.check.TargetCheck;
 import vaultsnapshot.recovery.restore.check.TargetWarning;
 import vaultsnapshot.recovery.restore.check.UploadCheck;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.AuditDevices;
 import vaultsnapshot.recovery.snapshot.edit.MountTableSize;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotMerge;
@@ -33,38 +33,39 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
  * @param unavailableStandbys the standbys that are unreachable or sealed
  */
 public record PausePlan(
-    CurrentCluster cluster,
+    ClusterWithSnapshot cluster,
     List<NamespacedMount> mounts,
     List<PauseItem> items,
-    List<ExpectedItem> expectedItems,
-    SnapshotMerge merge,
+    List<ItemToVerify> itemsToVerify,
+    SnapshotMerge snapshotMerge,
     boolean canListInFlightRequests,
     List<String> auditDevices,
     List<StandbyCheck.StandbyProblem> unavailableStandbys,
-    List<NamespaceWithSeal> selfSealedNamespaces,
+    List<NamespaceWithSeal> namespacesWithSeal,
     List<TargetWarning> warnings,
     PauseSchedule schedule) {
   /** Plans the pause, and runs its preflight checks against the cluster. */
-  public static PausePlan prepare(CurrentCluster cluster, OpenSnapshot older, PauseContent content)
+  public static PausePlan prepare(
+      ClusterWithSnapshot cluster, UnsealedSnapshot older, PauseContent content)
       throws IOException, InterruptedException {
-    return prepare(cluster, older, content, PollingClock.REAL_TIME);
+    return prepare(cluster, older, content, Poller.REAL_TIME);
   }
 
   static PausePlan prepare(
-      CurrentCluster cluster, OpenSnapshot older, PauseContent content, PollingClock polling)
+      ClusterWithSnapshot cluster, UnsealedSnapshot older, PauseContent content, Poller polling)
       throws IOException, InterruptedException {
     PauseDamageCheck.requireClusterCanUnseal(cluster);
     List<NamespacedMount> mounts = content.mounts();
     SnapshotMerge merge =
-        SnapshotMerge.prepare(cluster.snapshot(), older, content.changes(cluster.mounts()));
-    List<Mount> addedMounts = mounts.stream().map(NamespacedMount::entry).toList();
+        SnapshotMerge.prepare(cluster.snapshot(), older, content.toMergeChanges(cluster.mounts()));
+    List<Mount> addedMounts = mounts.stream().map(NamespacedMount::tableEntry).toList();
     VaultSession pinnedSession = ActiveNodeRoute.pinForPause(cluster.session(), cluster.target());
     List<TargetWarning> warnings =
         new ArrayList<>(
             TargetCheck.runAll(
                 pinnedSession,
                 cluster.target(),
-                new IncomingSnapshot.MadeForTarget(
+                new IncomingSnapshot.Rewritten(
                     versionOfMergedRecords(cluster, older),
                     MountTableSize.afterAdding(cluster.snapshot(), addedMounts),
                     cluster.snapshot())));
@@ -77,12 +78,12 @@ public record PausePlan(
         cluster,
         mounts,
         content.items(),
-        ExpectedItem.allOf(content, older, cluster.mounts()),
+        ItemToVerify.allOf(content, older, cluster.mounts()),
         merge,
-        new InFlightRequests(pinnedSession, polling).probeCanList(),
+        new InFlightRequests(pinnedSession, polling).canList(),
         AuditDevices.describeAll(cluster.snapshot()),
         new StandbyCheck(cluster.session(), cluster.target(), polling).findUnavailable(),
-        NamespaceWithSeal.listAll(cluster.session(), cluster.target()),
+        NamespaceWithSeal.listWithChildren(cluster.session(), cluster.target()),
         warnings,
         schedule);
   }
@@ -91,10 +92,10 @@ public record PausePlan(
    * Returns the version whose format the recovered records have. That is never newer than the
    * cluster's, because {@link SnapshotMerge} refuses records in a newer format.
    */
-  private static ServerVersion versionOfMergedRecords(CurrentCluster cluster, OpenSnapshot older)
-      throws IOException {
-    ServerVersion clusterVersion = ServerVersion.of(cluster.snapshot());
-    ServerVersion snapshotVersion = ServerVersion.of(older);
+  private static ServerVersion versionOfMergedRecords(
+      ClusterWithSnapshot cluster, UnsealedSnapshot older) throws IOException {
+    ServerVersion clusterVersion = ServerVersion.lastInstalled(cluster.snapshot());
+    ServerVersion snapshotVersion = ServerVersion.lastInstalled(older);
     return clusterVersion.isOlderThan(snapshotVersion) ? clusterVersion : snapshotVersion;
   }
 
@@ -104,12 +105,12 @@ public record PausePlan(
         cluster,
         mounts,
         items,
-        expectedItems,
-        merge,
+        itemsToVerify,
+        snapshotMerge,
         canListInFlightRequests,
         auditDevices,
         unavailableStandbys,
-        selfSealedNamespaces,
+        namespacesWithSeal,
         warnings,
         schedule.withLostWritesAllowed());
   }
@@ -126,7 +127,7 @@ public record PausePlan(
   /** Returns the items that OpenBao standbys serve from a stale cache until they restart. */
   public List<String> pathsCachedByStandbys() {
     return standbysServeReads()
-        ? items.stream().filter(PauseItem::isCachedByStandbys).map(PauseItem::path).toList()
+        ? items.stream().filter(PauseItem::isStaleOnStandbys).map(PauseItem::path).toList()
         : List.of();
   }
 }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.restore.send.RestoreEffect;
 
@@ -21,14 +21,14 @@ public record PauseResult(
     Optional<Exception> failure,
     PauseState pauseState,
     Duration duration,
-    PauseActivity activity) {
+    ClusterActivity activity) {
   public boolean hasLostWrites() {
     return !activity.isQuiet();
   }
 
   public void requireSuccess() throws IOException, InterruptedException {
     if (failure.isPresent()) {
-      Task.await(CompletableFuture.failedFuture(failure.get()));
+      IoSupplier.await(CompletableFuture.failedFuture(failure.get()));
     }
   }
 }

@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import vaultsnapshot.core.stream.StagedFile;
-import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.stream.TempFile;
+import vaultsnapshot.core.tasks.IoSupplier;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.core.vault.VaultSession;
-import vaultsnapshot.recovery.cluster.PollingClock;
+import vaultsnapshot.recovery.cluster.Poller;
 import vaultsnapshot.recovery.cluster.StandbyCheck;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
@@ -18,8 +18,8 @@ import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.restore.send.RestoreEffect;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
 
@@ -30,7 +30,7 @@ import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
 public final class PauseRunner implements PauseWriter {
   private final ClusterConnection connection;
   private final PausePlan plan;
-  private final Task<Path> backupFileCreator;
+  private final IoSupplier<Path> backupFileCreator;
   private final Listener listener;
 
   /** Receives the progress events of a pause, in the order in which these methods are declared. */
@@ -48,7 +48,7 @@ public final class PauseRunner implements PauseWriter {
 
     void onChecking();
 
-    void onChecked(PauseCheck check, PauseResult result);
+    void onChecked(PostPauseCheck check, PauseResult result);
 
     /** Called just before the runner throws, if the cluster may already have changed. */
     void onStoppedEarly();
@@ -58,7 +58,7 @@ public final class PauseRunner implements PauseWriter {
   public PauseRunner(
       ClusterConnection connection,
       PausePlan plan,
-      Task<Path> backupFileCreator,
+      IoSupplier<Path> backupFileCreator,
       Listener listener) {
     this.connection = connection;
     this.plan = plan;
@@ -68,20 +68,20 @@ public final class PauseRunner implements PauseWriter {
 
   @Override
   public RunResult write(Runnable onMayHaveChanged) throws IOException, InterruptedException {
-    try (StagedFile reencryptedFile = StagedFile.createIn(connection.temporaryDirectory())) {
-      plan.merge().reencryptIfNeeded(reencryptedFile);
+    try (TempFile reencryptedFile = TempFile.createIn(connection.temporaryDirectory())) {
+      plan.snapshotMerge().reencryptIfNeeded(reencryptedFile);
       return pauseAndCheck(onMayHaveChanged);
     }
   }
 
   private RunResult pauseAndCheck(Runnable onMayHaveChanged)
       throws IOException, InterruptedException {
-    VaultSession cluster = connection.logIn();
-    requireAsPlanned(cluster);
+    VaultSession session = connection.logIn();
+    requireAsPlanned(session);
     PausedRestore restore =
-        new PausedRestore(cluster, plan, listener.restoreListener(), PollingClock.REAL_TIME);
-    ItemReadBack readBack = ItemReadBack.readBeforePause(cluster, plan.expectedItems());
-    Path backup = backupFileCreator.run();
+        new PausedRestore(session, plan, listener.restoreListener(), Poller.REAL_TIME);
+    ItemReadBack readBack = ItemReadBack.readBaseline(session, plan.itemsToVerify());
+    Path backup = backupFileCreator.get();
     PauseResult result =
         restore.run(
             new PausedRestore.Options(
@@ -98,7 +98,7 @@ public final class PauseRunner implements PauseWriter {
     try {
       result.requireSuccess();
       listener.onChecking();
-      PauseCheck check = PauseCheck.finishAndVerify(cluster, plan, readBack);
+      PostPauseCheck check = PostPauseCheck.finishAndVerify(session, plan, readBack);
       listener.onChecked(check, result);
       return resultOf(check, result);
     } catch (IOException | InterruptedException | RuntimeException failure) {
@@ -113,26 +113,25 @@ public final class PauseRunner implements PauseWriter {
    * Fails if a storage record that the plan writes has changed since planning. The pause checks
    * this too, but by then clients are already blocked.
    */
-  private void requireAsPlanned(VaultSession cluster) throws IOException, InterruptedException {
-    if (cluster.node().raftAppliedIndex() == plan.cluster().session().node().raftAppliedIndex()) {
+  private void requireAsPlanned(VaultSession session) throws IOException, InterruptedException {
+    if (session.node().highestRaftIndex() == plan.cluster().session().node().highestRaftIndex()) {
       return;
     }
-    try (StagedFile file = StagedFile.createIn(connection.temporaryDirectory())) {
-      UnpackedArchive content = connection.takeSnapshot(cluster, file);
-      SealedSnapshot sealedSnapshot =
-          new SealedSnapshot(() -> content.startPass(_ -> {}, () -> {}));
-      try (OpenSnapshot freshSnapshot = sealedSnapshot.unsealWith(plan.cluster().snapshot())) {
-        plan.merge().requireApplicableTo(freshSnapshot);
+    try (TempFile file = TempFile.createIn(connection.temporaryDirectory())) {
+      UnpackedArchive content = connection.takeSnapshot(session, file);
+      SealedSnapshot sealed = new SealedSnapshot(() -> content.openPass(_ -> {}, () -> {}));
+      try (UnsealedSnapshot fresh = sealed.unsealWithKeysOf(plan.cluster().snapshot())) {
+        plan.snapshotMerge().requireApplicableTo(fresh);
       }
     }
   }
 
-  private static RunResult resultOf(PauseCheck check, PauseResult result) {
+  private static RunResult resultOf(PostPauseCheck check, PauseResult result) {
     List<Skip> brokenItems = new ArrayList<>();
     for (Map.Entry<String, List<String>> problem : check.problems().entrySet()) {
       FullPath path = new FullPath(problem.getKey());
       for (String error : problem.getValue()) {
-        Note reason = ItemProblem.ERROR.note(Printable.escapeLine(error));
+        Note reason = ItemProblem.ERROR.note(TerminalText.escapeLine(error));
         brokenItems.add(new Skip(path, Skip.Category.NEEDS_REPAIR, reason));
       }
     }

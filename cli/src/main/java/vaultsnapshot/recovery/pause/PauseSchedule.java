@@ -10,9 +10,9 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.MetricsInterval;
 import vaultsnapshot.recovery.cluster.NetworkSpeed;
-import vaultsnapshot.recovery.cluster.PollingClock;
+import vaultsnapshot.recovery.cluster.Poller;
 import vaultsnapshot.recovery.cluster.ServerClock;
-import vaultsnapshot.recovery.cluster.WriteCounters;
+import vaultsnapshot.recovery.cluster.WriteDetector;
 
 /**
  * When a pause begins and how long it lasts, based on upcoming lease expiries and password
@@ -33,7 +33,7 @@ public record PauseSchedule(
     int quotaCount,
     LeaseExpiries expiries,
     List<Rotation> rotations,
-    Optional<WriteCounters.UnusableReason> countersProblem,
+    Optional<WriteDetector.UnusableReason> countersProblem,
     boolean mayLoseWrites) {
   private static final Duration LEAD_MARGIN = Duration.ofSeconds(1);
 
@@ -57,14 +57,14 @@ public record PauseSchedule(
   private static final int MAX_ATTEMPTS = 3;
 
   /** The minimum time for a restore, which even a node with little data needs. */
-  private static final Duration RELOAD_TIME = Duration.ofSeconds(5);
+  private static final Duration MIN_RESTORE_TIME = Duration.ofSeconds(5);
 
   /**
    * The part of a pause that grows with the cluster's size, as a multiple of the snapshot's
    * download time. The benchmark {@code bench/pause} measures real pauses to compare this and
-   * {@code RELOAD_TIME} with.
+   * {@code MIN_RESTORE_TIME} with.
    */
-  private static final int DOWNLOADS_PER_PAUSE = 2;
+  private static final int DOWNLOAD_FACTOR = 2;
 
   /** The time that a user is assumed to need to review the plan. */
   private static final Duration PLAN_REVIEW_TIME = Duration.ofMinutes(1);
@@ -73,26 +73,23 @@ public record PauseSchedule(
   private static final Duration MAX_POSTPONEMENT = Duration.ofMinutes(2);
 
   static PauseSchedule of(
-      CurrentCluster cluster,
-      VaultSession pinnedSession,
-      NetworkSpeed network,
-      PollingClock polling)
+      ClusterWithSnapshot cluster, VaultSession pinnedSession, NetworkSpeed network, Poller polling)
       throws IOException, InterruptedException {
     LeaseExpiries expiries = LeaseExpiries.of(cluster.snapshot());
     List<Rotation> rotations = Rotation.findAll(cluster.snapshot(), cluster.mounts());
-    PollingClock serverClock = ServerClock.estimate(pinnedSession, polling);
+    Poller serverClock = ServerClock.estimate(pinnedSession, polling);
     Instant now = serverClock.clock().instant();
     Duration downloadTime = cluster.downloadTime();
     int quotaCount = cluster.rateLimits().quotasByPath().size();
     boolean mayLoseWrites = false;
-    Optional<WriteCounters.UnusableReason> problem = Optional.empty();
+    Optional<WriteDetector.UnusableReason> problem = Optional.empty();
     PauseSchedule untested =
         new PauseSchedule(
             now, downloadTime, network, quotaCount, expiries, rotations, problem, mayLoseWrites);
     if (!untested.expectsExpiries()) {
       return untested;
     }
-    problem = WriteCounters.findUnusableReason(pinnedSession, serverClock);
+    problem = WriteDetector.findUnusableReason(pinnedSession, serverClock);
     return new PauseSchedule(
         now, downloadTime, network, quotaCount, expiries, rotations, problem, mayLoseWrites);
   }
@@ -103,7 +100,7 @@ public record PauseSchedule(
   }
 
   public boolean expectsExpiries() {
-    return expiries.hasAnyBetween(plannedAt, plannedAt.plus(PLAN_REVIEW_TIME).plus(quietTime()));
+    return expiries.mayWriteBetween(plannedAt, plannedAt.plus(PLAN_REVIEW_TIME).plus(quietTime()));
   }
 
   /** The snapshot has no rotation time for these static roles, and the counters may miss them. */
@@ -147,7 +144,7 @@ public record PauseSchedule(
    */
   boolean usesCounters(int attempt, Instant start) {
     boolean expectsExpiry =
-        expectsExpiries() || expiries.hasAnyBetween(start, start.plus(quietTime()));
+        expectsExpiries() || expiries.mayWriteBetween(start, start.plus(quietTime()));
     return canUseCounters() && (expectsExpiry || attempt == maxAttempts());
   }
 
@@ -169,11 +166,11 @@ public record PauseSchedule(
   /** Estimates how long the clients will get errors if the first attempt succeeds. */
   public Duration expectedDowntime() {
     Duration length =
-        RELOAD_TIME
+        MIN_RESTORE_TIME
             .plus(transferTime())
             .plus(network.timeForRoundTrips(REQUESTS_PER_STAGE + 2 * quotaCount));
     return plansToUseCounters()
-        ? length.plus(leadTime()).plus(metricsWaitTime())
+        ? length.plus(setupTime()).plus(metricsWaitTime())
         : length.plus(network.timeForRoundTrips(quotaCount));
   }
 
@@ -190,7 +187,7 @@ public record PauseSchedule(
    * are blocked by then. If the pause misses that start, clients stay blocked while it waits for
    * the next interval.
    */
-  Duration leadTime() {
+  Duration setupTime() {
     return LEAD_MARGIN
         .plus(TIME_PER_QUOTA.multipliedBy(quotaCount + ClientPause.MAX_UNPAUSE_QUOTAS))
         .plus(
@@ -213,7 +210,7 @@ public record PauseSchedule(
   /** Estimates how long one attempt needs to download a snapshot, rewrite it and upload it. */
   private Duration transferTime() {
     return downloadTime
-        .multipliedBy(DOWNLOADS_PER_PAUSE)
+        .multipliedBy(DOWNLOAD_FACTOR)
         .plus(network.uploadTime().orElse(Duration.ZERO))
         .plus(network.timeForRoundTrips(REQUESTS_PER_STAGE + quotaCount));
   }

@@ -17,7 +17,7 @@ import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.stream.ProgressInputStream;
-import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.stream.TempFile;
 import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.vault.VaultSession;
@@ -29,7 +29,7 @@ import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.InFlightRequests;
 import vaultsnapshot.recovery.cluster.MetricsInterval;
 import vaultsnapshot.recovery.cluster.PauseState;
-import vaultsnapshot.recovery.cluster.PollingClock;
+import vaultsnapshot.recovery.cluster.Poller;
 import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.cluster.ServerClock;
 import vaultsnapshot.recovery.restore.DiskSync;
@@ -37,12 +37,12 @@ import vaultsnapshot.recovery.restore.send.AutopilotTickGuard;
 import vaultsnapshot.recovery.restore.send.Restore;
 import vaultsnapshot.recovery.restore.send.RestoreEffect;
 import vaultsnapshot.recovery.restore.send.RestoreStage;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 import vaultsnapshot.vault.SessionPinning;
 import vaultsnapshot.vault.SnapshotApi;
 
@@ -83,14 +83,14 @@ public final class PausedRestore {
 
   private final PausePlan plan;
   private final PauseListener listener;
-  private final PollingClock localClock;
+  private final Poller localClock;
   private RestoreEffect effect = RestoreEffect.UNCHANGED;
 
   /**
    * The cluster activity that the last check for late writes found. Volatile, because the HTTP
    * client runs that check on its own thread.
    */
-  private volatile PauseActivity activity = PauseActivity.NONE;
+  private volatile ClusterActivity activity = ClusterActivity.NONE;
 
   /**
    * The local settings for a pause.
@@ -103,7 +103,7 @@ public final class PausedRestore {
   public record Options(String user, Path backup, Path temporaryDirectory) {}
 
   public PausedRestore(
-      VaultSession session, PausePlan plan, PauseListener listener, PollingClock localClock) {
+      VaultSession session, PausePlan plan, PauseListener listener, Poller localClock) {
     this.anyNodeSession = session;
     this.plan = plan;
     this.listener = listener;
@@ -112,13 +112,13 @@ public final class PausedRestore {
 
   /** The pause is always ended afterwards, unless no node can be reached. */
   public PauseResult run(Options options) {
-    PollingClock serverClock;
+    Poller serverClock;
     String tokenName;
     AutopilotTickGuard guard;
     VaultSession pinnedSession;
     try {
       requireSpace(options);
-      tokenName = ClientPause.requireCapableToken(anyNodeSession, plan.cluster().rateLimits());
+      tokenName = ClientPause.requireTokenCanPause(anyNodeSession, plan.cluster().rateLimits());
       pinnedSession = pinToActiveNode();
       guard =
           AutopilotTickGuard.observe(
@@ -130,15 +130,15 @@ public final class PausedRestore {
       serverClock = awaitStart(pinnedSession);
     } catch (IOException | InterruptedException failure) {
       return new PauseResult(
-          effect, Optional.of(failure), PauseState.NONE, Duration.ZERO, PauseActivity.NONE);
+          effect, Optional.of(failure), PauseState.NOT_PAUSED, Duration.ZERO, ClusterActivity.NONE);
     }
     Instant pausedAt = localNow();
     String owner = "%s (token '%s')".formatted(options.user(), tokenName);
     ClientPause pause = ClientPause.of(plan.cluster().rateLimits(), owner, pausedAt);
-    Runnable reportProgress = () -> listener.onPausedFor(Duration.between(pausedAt, localNow()));
+    Runnable reportProgress = () -> listener.onStillPaused(Duration.between(pausedAt, localNow()));
     // This is the server's clock, except that each wait also reports progress.
-    PollingClock pauseClock =
-        new PollingClock(
+    Poller pauseClock =
+        new Poller(
             serverClock.clock(),
             duration -> {
               reportProgress.run();
@@ -149,7 +149,7 @@ public final class PausedRestore {
       listener.onStage(RestoreStage.PAUSING);
       // Use the session that waits when it is rate limited, because the cluster's own quotas can
       // refuse the first request. That request exempts the paths that the pause needs.
-      pause.begin(DataApi.of(pinnedSession, "").withTimeout(RESPONSE_TIMEOUT));
+      pause.begin(LogicalApi.of(pinnedSession, "").withTimeout(RESPONSE_TIMEOUT));
       // From here on, don't wait and retry when a request is rate limited. The quota that refuses
       // it is the pause's own, so waiting wouldn't help.
       VaultSession session = pinnedSession.withRateLimitWait(RateLimitWait.none());
@@ -183,7 +183,10 @@ public final class PausedRestore {
       throw new ExplainedException(
           "This recovery needs %s of disk space in %s, but only %s are free. %s."
               .formatted(
-                  Amounts.size(bytes + SPARE_BYTES), directory, Amounts.size(freeBytes), remedy));
+                  Amounts.formatSize(bytes + SPARE_BYTES),
+                  directory,
+                  Amounts.formatSize(freeBytes),
+                  remedy));
     }
   }
 
@@ -194,17 +197,16 @@ public final class PausedRestore {
     }
     // The result isn't needed. This call teaches the client which node addresses time out, so that
     // it tries them last when it looks for the active node after the restore.
-    anyNodeSession.vault().findActiveNode(plan.target().addresses());
+    anyNodeSession.client().findActiveNode(plan.target().addresses());
     VaultSession pinnedSession = ActiveNodeRoute.pinForPause(anyNodeSession, plan.target());
-    SessionPinning.openConnections(pinnedSession, PREOPENED_CONNECTIONS);
+    SessionPinning.warmUpPool(pinnedSession, PREOPENED_CONNECTIONS);
     return pinnedSession;
   }
 
   /** Waits for the scheduled start while clients can still work. Returns the server's clock. */
-  private PollingClock awaitStart(VaultSession pinnedSession)
-      throws IOException, InterruptedException {
+  private Poller awaitStart(VaultSession pinnedSession) throws IOException, InterruptedException {
     recheckCluster(pinnedSession);
-    PollingClock serverClock = ServerClock.estimate(pinnedSession, localClock);
+    Poller serverClock = ServerClock.estimate(pinnedSession, localClock);
     Instant now = serverClock.clock().instant();
     Instant start = plan.schedule().earliestStart(now);
     if (start.isAfter(now)) {
@@ -216,7 +218,7 @@ public final class PausedRestore {
       // Requests can only be counted from the start of a metrics interval. Wait until just before
       // the next one now, while clients aren't blocked yet.
       serverClock = ServerClock.measure(pinnedSession, localClock);
-      Instant blockedAt = serverClock.clock().instant().plus(plan.schedule().leadTime());
+      Instant blockedAt = serverClock.clock().instant().plus(plan.schedule().setupTime());
       localClock.sleeper().sleep(MetricsInterval.timeUntilNextInterval(blockedAt));
       requirePlannedQuotas(pinnedSession);
     }
@@ -229,13 +231,13 @@ public final class PausedRestore {
     // without any downtime.
     new InFlightRequests(pinnedSession, localClock).awaitCompletion(listener::onWaitingForRequests);
     requirePlannedQuotas(pinnedSession);
-    ClientPause.requireCapableToken(pinnedSession, plan.cluster().rateLimits());
+    ClientPause.requireTokenCanPause(pinnedSession, plan.cluster().rateLimits());
   }
 
   private void requirePlannedQuotas(VaultSession pinnedSession)
       throws IOException, InterruptedException {
-    ClientPause.requireNotPaused(DataApi.of(pinnedSession, ""));
-    if (!RateLimits.read(DataApi.of(pinnedSession, "")).equals(plan.cluster().rateLimits())) {
+    ClientPause.requireNotPaused(LogicalApi.of(pinnedSession, ""));
+    if (!RateLimits.read(LogicalApi.of(pinnedSession, "")).equals(plan.cluster().rateLimits())) {
       throw new ExplainedException(
           "Vault's rate limits have changed since the plan was made. Run the command again.");
     }
@@ -243,11 +245,11 @@ public final class PausedRestore {
 
   /** Sets {@code effect} and {@code activity}, which the result needs even if this throws. */
   private void restoreWithRetries(
-      VaultSession cluster,
+      VaultSession session,
       ClientPause pause,
       AutopilotTickGuard guard,
       Options options,
-      PollingClock pauseClock,
+      Poller pauseClock,
       Runnable reportProgress)
       throws IOException, InterruptedException {
     PauseSchedule schedule = plan.schedule();
@@ -255,22 +257,22 @@ public final class PausedRestore {
       if (attempt > 1) {
         listener.onStage(RestoreStage.RETRYING_PAUSE);
       }
-      new InFlightRequests(cluster, pauseClock).awaitCompletion(listener::onWaitingForRequests);
+      new InFlightRequests(session, pauseClock).awaitCompletion(listener::onWaitingForRequests);
       boolean mayLoseWrites = schedule.mayLoseWrites() && attempt == schedule.maxAttempts();
       // Each attempt needs a new Restore, with a new cubbyhole marker. A restore is detected by its
       // marker disappearing, and this attempt's snapshot contains the previous attempt's marker.
       Restore restore =
-          new Restore(cluster, plan.target(), schedule.network(), listener::onStage, pauseClock);
-      try (StagedFile mergedFile = StagedFile.createIn(options.temporaryDirectory());
+          new Restore(session, plan.target(), schedule.network(), listener::onStage, pauseClock);
+      try (TempFile mergedFile = TempFile.createIn(options.temporaryDirectory());
           LateWriteCheck lateWrites =
               new LateWriteCheck(
-                  cluster, pauseClock, guard, schedule.network(), plan.cluster().mounts().all())) {
+                  session, pauseClock, guard, schedule.network(), plan.cluster().mounts().all())) {
         if (schedule.usesCounters(attempt, pauseClock.clock().instant())) {
           lateWrites.startCounting();
         }
         LateWriteCheck.Baseline baseline =
-            writeBackupAndMerged(cluster, options, mergedFile, reportProgress);
-        pause.requireIntact(DataApi.of(cluster, "").withTimeout(RESPONSE_TIMEOUT));
+            writeBackupAndMerged(session, options, mergedFile, reportProgress);
+        pause.requireIntact(LogicalApi.of(session, "").withTimeout(RESPONSE_TIMEOUT));
         IoRunnable beforeLastBytes =
             () -> recordAndRequireQuiet(lateWrites.readActivitySince(baseline), mayLoseWrites);
         restore.apply(
@@ -278,7 +280,7 @@ public final class PausedRestore {
             mergedFile.sizeBytes(),
             /* force= */ false,
             beforeLastBytes);
-        restore.requireActiveNodeIfSelfSealed();
+        restore.confirmIfSealed();
         return;
       } catch (NotQuietException cause) {
         listener.onAttemptAborted(activity);
@@ -292,37 +294,35 @@ public final class PausedRestore {
 
   /** Takes a snapshot, and writes it twice: as the backup, and with the recovered data added. */
   private LateWriteCheck.Baseline writeBackupAndMerged(
-      VaultSession cluster, Options options, StagedFile mergedFile, Runnable reportProgress)
+      VaultSession session, Options options, TempFile mergedFile, Runnable reportProgress)
       throws IOException, InterruptedException {
-    try (StagedFile freshFile = StagedFile.createIn(options.temporaryDirectory())) {
+    try (TempFile freshFile = TempFile.createIn(options.temporaryDirectory())) {
       UnpackedArchive content =
-          new SnapshotApi(cluster.withTimeout(DOWNLOAD_TIMEOUT))
+          new SnapshotApi(session.withTimeout(DOWNLOAD_TIMEOUT))
               .download(
                   _ -> reportProgress.run(), archive -> new UnpackedArchive(archive, freshFile));
-      SealedSnapshot sealedSnapshot =
-          new SealedSnapshot(() -> content.startPass(_ -> reportProgress.run(), () -> {}));
-      try (OpenSnapshot freshSnapshot = sealedSnapshot.unsealWith(plan.cluster().snapshot())) {
+      SealedSnapshot sealed =
+          new SealedSnapshot(() -> content.openPass(_ -> reportProgress.run(), () -> {}));
+      try (UnsealedSnapshot fresh = sealed.unsealWithKeysOf(plan.cluster().snapshot())) {
         // Write both files in parallel, because clients are blocked meanwhile.
         ParallelCalls.run(calls -> {
-          calls.add(() -> writeBackup(freshSnapshot, options.backup()));
+          calls.add(() -> writeBackup(fresh, options.backup()));
           calls.add(() ->
-              plan.merge()
-                  .writeMerged(freshSnapshot, mergedFile, new PackedArchive(mergedFile::open)));
+              plan.snapshotMerge()
+                  .writeMerged(fresh, mergedFile, new PackedArchive(mergedFile::open)));
         });
         return new LateWriteCheck.Baseline(
-            content.raftIndex(), Rotation.findAll(freshSnapshot, plan.cluster().mounts()));
+            content.raftIndex(), Rotation.findAll(fresh, plan.cluster().mounts()));
       }
     }
   }
 
-  private void writeBackup(OpenSnapshot freshSnapshot, Path backup) throws IOException {
+  private void writeBackup(UnsealedSnapshot fresh, Path backup) throws IOException {
     try (FileChannel file = FileChannel.open(backup, StandardOpenOption.WRITE)) {
-      plan.merge().writeBackup(freshSnapshot, Channels.newOutputStream(file.truncate(0)));
+      plan.snapshotMerge().writeBackup(fresh, Channels.newOutputStream(file.truncate(0)));
       DiskSync.syncFile(backup);
-    } catch (ClosedByInterruptException
-        | ExplainedException
-        | FileSystemException explainedFailure) {
-      throw explainedFailure;
+    } catch (ClosedByInterruptException | ExplainedException | FileSystemException explained) {
+      throw explained;
     } catch (IOException cause) {
       throw new ExplainedException(
           "The backup file %s can't be written: %s. Run the command in another directory."
@@ -331,17 +331,16 @@ public final class PausedRestore {
     }
   }
 
-  private void recordAndRequireQuiet(PauseActivity observedActivity, boolean mayLoseWrites)
+  private void recordAndRequireQuiet(ClusterActivity observed, boolean mayLoseWrites)
       throws NotQuietException {
-    activity = observedActivity;
+    activity = observed;
     if (!activity.isQuiet() && !mayLoseWrites) {
       throw new NotQuietException();
     }
   }
 
   /** Ends the pause, and keeps retrying after Ctrl-C, a lost connection, an election or a 403. */
-  private PauseState endPause(
-      ClientPause pause, Optional<Exception> failure, PollingClock pauseClock) {
+  private PauseState endPause(ClientPause pause, Optional<Exception> failure, Poller pauseClock) {
     boolean interrupted =
         Thread.interrupted() || failure.filter(InterruptedException.class::isInstance).isPresent();
     listener.onStage(
@@ -387,14 +386,14 @@ public final class PausedRestore {
    * The API waits and retries if a request is rate limited. The pause exempts the requests that end
    * it, but the restore reinstates the cluster's own quotas.
    */
-  private DataApi findActiveNodeApi() throws IOException, InterruptedException {
+  private LogicalApi findActiveNodeApi() throws IOException, InterruptedException {
     VaultSession session = anyNodeSession.withRateLimitWait(RateLimitWait.upTo(RESPONSE_TIMEOUT));
     ActiveNode node =
         session
             .withTimeout(MAX_RESTORE_START_DELAY)
-            .vault()
+            .client()
             .findActiveNode(plan.target().addresses());
-    return DataApi.of(session.withNode(node), "").withTimeout(RESPONSE_TIMEOUT);
+    return LogicalApi.of(session.withNode(node), "").withTimeout(RESPONSE_TIMEOUT);
   }
 
   private Instant localNow() {

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.LazyContent;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.items.RotatingEngine;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
@@ -35,16 +35,18 @@ public record Rotation(
   private static final Duration STUCK_THRESHOLD = Duration.ofMinutes(5);
 
   /** Reads each static role's next rotation. The mounts must be from the snapshot's cluster. */
-  static List<Rotation> findAll(OpenSnapshot snapshot, SnapshotMounts mounts) throws IOException {
+  static List<Rotation> findAll(UnsealedSnapshot snapshot, SnapshotMounts mounts)
+      throws IOException {
     List<Rotation> rotations = new ArrayList<>();
     for (NamespacedMount mount : mounts.all()) {
-      RotatingEngine engine = RotatingEngine.of(mount.entry()).orElse(null);
+      RotatingEngine engine = RotatingEngine.of(mount.tableEntry()).orElse(null);
       if (engine != null) {
         String prefix = mounts.storagePrefixOf(mount) + engine.storagePrefix();
         snapshot.scan(
             List.of(prefix),
             (key, content) -> {
-              String path = mount.pathText() + engine.apiPrefix() + key.substring(prefix.length());
+              String path =
+                  mount.fullPathText() + engine.apiPrefix() + key.substring(prefix.length());
               rotations.add(read(path, content, engine.maxRotationDelay()));
             });
       }
@@ -59,28 +61,26 @@ public record Rotation(
   static Rotation read(String path, LazyContent<byte[]> content, Duration maxDelay)
       throws IOException {
     try {
-      JsonObject storedJson = StoredJson.parse(path, content.read());
-      JsonObject account = Json.objectOrEmpty(storedJson, "static_account");
+      JsonObject json = StoredJson.parse(path, content.read());
+      JsonObject account = Json.objectOrEmpty(json, "static_account");
       Duration period = Duration.ofNanos(Json.wholeNumber(account, "rotation_period").orElse(0L));
       // The AWS engine stores "expiration". The other engines store next_vault_rotation, or in
       // OpenBao only last_vault_rotation.
       Optional<Instant> scheduledAt =
-          parseTime(storedJson, "expiration")
+          parseTime(json, "expiration")
               .or(() -> parseTime(account, "next_vault_rotation").filter(Instant.EPOCH::isBefore))
-              .or(() ->
-                  parseTime(account, "last_vault_rotation")
-                      .map(lastRotation -> lastRotation.plus(period)));
+              .or(() -> parseTime(account, "last_vault_rotation").map(last -> last.plus(period)));
       return new Rotation(path, scheduledAt, period, maxDelay);
     } catch (ExplainedException | DateTimeParseException unreadable) {
       return new Rotation(path, Optional.empty(), Duration.ZERO, maxDelay);
     }
   }
 
-  private static Optional<Instant> parseTime(JsonObject storedJson, String field) {
-    return Json.text(storedJson, field).map(Instant::parse);
+  private static Optional<Instant> parseTime(JsonObject json, String field) {
+    return Json.text(json, field).map(Instant::parse);
   }
 
-  boolean mayRunBy(Instant time) {
+  boolean mayHaveRunBy(Instant time) {
     return scheduledAt.isEmpty() || !time.isBefore(scheduledAt.get());
   }
 
@@ -89,13 +89,13 @@ public record Rotation(
    * longer than the one before, because a late rotation delays all later ones.
    */
   Stream<BusyTime> busyTimesUntil(Instant end) {
-    Stream<BusyTime> nextBusyTime =
+    Stream<BusyTime> next =
         scheduledAt.map(time -> new BusyTime(time, time.plus(maxDelay))).stream();
     return period.compareTo(Duration.ofSeconds(1)) < 0
-        ? nextBusyTime
-        : nextBusyTime.flatMap(firstBusyTime ->
+        ? next
+        : next.flatMap(first ->
             Stream.iterate(
-                firstBusyTime,
+                first,
                 each -> each.from().isBefore(end),
                 each ->
                     new BusyTime(each.from().plus(period), each.to().plus(period).plus(maxDelay))));

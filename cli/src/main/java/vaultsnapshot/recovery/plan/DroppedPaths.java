@@ -15,9 +15,9 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  *     them
  */
 public record DroppedPaths(Set<FullPath> excluded, Set<FullPath> notInSavedPlan) {
-  public static final DroppedPaths NOTHING = excluding(Set.of());
+  public static final DroppedPaths NOTHING = ofExcluded(Set.of());
 
-  public static DroppedPaths excluding(Set<FullPath> paths) {
+  public static DroppedPaths ofExcluded(Set<FullPath> paths) {
     return new DroppedPaths(paths, Set.of());
   }
 

@@ -10,7 +10,7 @@ public sealed interface FieldDiff {
   record Value(String name, String before, String after) implements FieldDiff {}
 
   /** The elements that a list or a map, such as {@code token_policies}, loses and gains. */
-  record Elements(String name, List<String> removed, List<String> added) implements FieldDiff {}
+  record ListDiff(String name, List<String> removed, List<String> added) implements FieldDiff {}
 
   /** A change to a policy document. The text is empty for a policy that doesn't exist. */
   record PolicyDocument(String name, String before, String after) implements FieldDiff {}
@@ -23,7 +23,7 @@ public sealed interface FieldDiff {
     CHANGE,
     REMOVE;
 
-    public List<String> namesIn(List<FieldDiff> fields) {
+    public List<String> sensitiveNamesIn(List<FieldDiff> fields) {
       return fields.stream()
           .filter(field -> field instanceof Sensitive secret && secret.edit() == this)
           .map(FieldDiff::name)

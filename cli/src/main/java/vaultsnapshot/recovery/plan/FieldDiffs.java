@@ -114,25 +114,25 @@ public final class FieldDiffs {
   }
 
   /** Keeps only the values that the {@code diff} command shows. */
-  public static FieldDiff of(FieldChange change) {
+  public static FieldDiff fromChange(FieldChange change) {
     if (change.from().isPresent()) {
       return new FieldDiff.Value(change.name(), change.from().get(), change.to().orElseThrow());
     }
     return change.removed().isEmpty() && change.added().isEmpty()
         ? new FieldDiff.Sensitive(change.name(), FieldDiff.Edit.CHANGE)
-        : new FieldDiff.Elements(change.name(), change.removed(), change.added());
+        : new FieldDiff.ListDiff(change.name(), change.removed(), change.added());
   }
 
   private static FieldDiff diffOfField(
       FieldRules rules, String field, JsonObject currentItem, JsonObject wantedItem) {
     JsonElement current = rules.normalizedValue(currentItem, field);
     JsonElement wanted = rules.normalizedValue(wantedItem, field);
-    String name = FieldRules.planFieldName(field);
+    String name = FieldRules.displayName(field);
     if (rules.policyTextField().equals(Optional.of(field))) {
       return new FieldDiff.PolicyDocument(name, text(current), text(wanted));
     }
-    if (rules.shownFields().contains(field)) {
-      return of(rules.toFieldChange(field, current, wanted));
+    if (rules.visibleFields().contains(field)) {
+      return fromChange(rules.toFieldChange(field, current, wanted));
     }
     // A name with a dot can be an entry of a user-defined map, which can hold anything. So its
     // value is hidden even if the name looks safe.
@@ -148,7 +148,7 @@ public final class FieldDiffs {
       return new FieldDiff.Value(
           name, formatValue(name, current, wanted), formatValue(name, wanted, current));
     }
-    return new FieldDiff.Elements(
+    return new FieldDiff.ListDiff(
         name, elementsOnlyIn(current, wanted), elementsOnlyIn(wanted, current));
   }
 
@@ -166,11 +166,11 @@ public final class FieldDiffs {
 
   /** Shows an unset value as false, 0 or "none", depending on the other value's type. */
   private static String formatValue(String name, JsonElement value, JsonElement other) {
-    if (value.isJsonNull() && other instanceof JsonPrimitive otherPrimitive) {
-      if (otherPrimitive.isBoolean()) {
+    if (value.isJsonNull() && other instanceof JsonPrimitive primitive) {
+      if (primitive.isBoolean()) {
         return "false";
       }
-      return otherPrimitive.isNumber() ? "0" : "none";
+      return primitive.isNumber() ? "0" : "none";
     }
     if (value instanceof JsonPrimitive number
         && number.isNumber()
@@ -185,8 +185,8 @@ public final class FieldDiffs {
   }
 
   private static List<String> elementsOnlyIn(JsonElement value, JsonElement other) {
-    Set<String> otherElements = elementsOf(other).collect(Collectors.toSet());
-    return elementsOf(value).filter(member -> !otherElements.contains(member)).toList();
+    Set<String> others = elementsOf(other).collect(Collectors.toSet());
+    return elementsOf(value).filter(member -> !others.contains(member)).toList();
   }
 
   private static Stream<String> elementsOf(JsonElement value) {

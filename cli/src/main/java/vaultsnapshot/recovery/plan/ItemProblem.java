@@ -134,12 +134,12 @@ public enum ItemProblem implements Note.Code {
   /**
    * The write is refused, because it would replace a working reference with an ID that no longer
    * exists. The note's path is the item that had this ID, and its value is that item's {@code
-   * IdOwner.Kind}.
+   * IdentifiedItem.Kind}.
    */
   BREAKS_REFERENCE,
   /**
    * The item refers to an ID that no longer exists, so the reference won't work. The note's path is
-   * the item that had this ID, and its value is that item's {@code IdOwner.Kind}.
+   * the item that had this ID, and its value is that item's {@code IdentifiedItem.Kind}.
    */
   DEAD_REFERENCE,
   /** The item needs another, which it refers to by name. The path is that missing item. */

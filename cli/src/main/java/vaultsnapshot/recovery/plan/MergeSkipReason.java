@@ -1,6 +1,6 @@
 package vaultsnapshot.recovery.plan;
 
-import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
+import vaultsnapshot.recovery.snapshot.damage.DamagedItems;
 
 /**
  * Why the three-way merge doesn't revert a change that the incident made. A reason's details become
@@ -165,7 +165,7 @@ public enum MergeSkipReason implements Note.Code {
     this.kind = kind;
   }
 
-  public static MergeSkipReason of(UnreadableItems.UnreadableItem item) {
+  public static MergeSkipReason of(DamagedItems.DamagedItem item) {
     return item.isInCluster() ? DAMAGED_IN_CLUSTER : DAMAGED_IN_SNAPSHOT;
   }
 

@@ -5,7 +5,7 @@ package vaultsnapshot.recovery.plan;
  *
  * @param withoutDeletedVersions the hash that new saved plans cover
  * @param withDeletedVersions the hash that also changes when a KV version expires, which only
- *     {@code OlderPlanRules} accepts
+ *     {@code LegacyPlanRules} accepts
  */
 public record MountHash(String withoutDeletedVersions, String withDeletedVersions) {
   @Override

@@ -3,7 +3,7 @@ package vaultsnapshot.recovery.plan;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
@@ -44,7 +44,7 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
       return new Note(this, List.copyOf(paths), List.of());
     }
 
-    default List<Note> noteListIfAny(Collection<?> values) {
+    default List<Note> noteIfAny(Collection<?> values) {
       return values.isEmpty() ? List.of() : List.of(noteWithValues(values));
     }
   }
@@ -54,16 +54,16 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
     InvalidArgument(Code code) {
       super(
           "the note '%s' has a missing or invalid value"
-              .formatted(RecordJson.jsonName((Enum<?>) code)));
+              .formatted(JsonMapper.kebabCase((Enum<?>) code)));
     }
   }
 
-  public FullPath path(int index) {
+  public FullPath pathAt(int index) {
     return argument(paths, index);
   }
 
   public FullPath lastPath() {
-    return path(paths.size() - 1);
+    return pathAt(paths.size() - 1);
   }
 
   public String valueAt(int index) {
@@ -74,11 +74,11 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
     return valueAt(values.size() - 1);
   }
 
-  public long number(int index) {
+  public long numberAt(int index) {
     return Long.parseLong(requireTextMatching(index, "\\d{1,18}"));
   }
 
-  boolean flag(int index) {
+  boolean booleanAt(int index) {
     return Boolean.parseBoolean(requireTextMatching(index, "true|false"));
   }
 
@@ -108,7 +108,7 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
    * --old-credentials} would revert. A rotated transit key doesn't count, because removing its
    * newer versions would make data unreadable.
    */
-  public boolean keepsCredentials() {
+  public boolean saysCredentialsKept() {
     return is(MergeSkipReason.KEPT_CREDENTIALS) && !values.contains("latest_version");
   }
 
@@ -126,7 +126,7 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
   }
 
   /** Returns whether this note only helps somebody who has mistyped a path. */
-  public boolean isSpellingHint() {
+  public boolean isTypoHint() {
     return is(ItemProblem.PATH_SYNTAX)
         || is(ItemProblem.SIMILAR_PATHS)
         || is(ItemProblem.SAME_NAME_ELSEWHERE);

@@ -12,13 +12,13 @@ public final class NoteValues {
    * The values of {@link SnapshotWarning#OTHER_SEAL_KEY}.
    *
    * @param referenceSnapshot the snapshot that has the other key
-   * @param isInS3 whether both snapshots are in S3, which shows that the reference snapshot is the
-   *     earlier one
+   * @param areBothInS3 whether both snapshots are in S3, which shows that the reference snapshot is
+   *     the earlier one
    */
   public record OtherSealKey(
-      String key, String referenceSnapshot, String otherKey, boolean isInS3) {
+      String key, String referenceSnapshot, String otherKey, boolean areBothInS3) {
     public static OtherSealKey of(Note note) {
-      return new OtherSealKey(note.valueAt(0), note.valueAt(1), note.valueAt(2), note.flag(3));
+      return new OtherSealKey(note.valueAt(0), note.valueAt(1), note.valueAt(2), note.booleanAt(3));
     }
   }
 
@@ -36,14 +36,14 @@ public final class NoteValues {
   /** The values of {@link SnapshotWarning#SEAL_KEY_UNCONFIRMED}. */
   public record UnconfirmedSealKey(String key, boolean isInS3) {
     public static UnconfirmedSealKey of(Note note) {
-      return new UnconfirmedSealKey(note.valueAt(0), note.flag(1));
+      return new UnconfirmedSealKey(note.valueAt(0), note.booleanAt(1));
     }
   }
 
   /** The first four values of each {@link SnapshotWarning} about a lower Raft index. */
   public record IndexDrop(String snapshot, long index, String earlierSnapshot, long earlierIndex) {
     public static IndexDrop of(Note note) {
-      return new IndexDrop(note.valueAt(0), note.number(1), note.valueAt(2), note.number(3));
+      return new IndexDrop(note.valueAt(0), note.numberAt(1), note.valueAt(2), note.numberAt(3));
     }
   }
 
@@ -62,10 +62,9 @@ public final class NoteValues {
   }
 
   /** The values of {@link ItemProblem#VERSION_STILL_HELD}. */
-  public record RetainedVersionValues(
-      String version, boolean needsUndelete, boolean needsRollback) {
-    public static RetainedVersionValues of(Note note) {
-      return new RetainedVersionValues(note.valueAt(0), note.flag(1), note.flag(2));
+  public record RetainedVersionNote(String version, boolean needsUndelete, boolean needsRollback) {
+    public static RetainedVersionNote of(Note note) {
+      return new RetainedVersionNote(note.valueAt(0), note.booleanAt(1), note.booleanAt(2));
     }
 
     public Note note() {

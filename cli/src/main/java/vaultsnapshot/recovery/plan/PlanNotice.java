@@ -133,14 +133,14 @@ public enum PlanNotice implements Note.Code {
       return List.of();
     }
     List<String> types =
-        mounts.stream().map(mount -> mount.entry().typeWithoutNsPrefix()).distinct().toList();
+        mounts.stream().map(mount -> mount.tableEntry().baseType()).distinct().toList();
     if (mounts.stream()
         .allMatch(mount ->
-            mount.entry().isAuthMethod()
-                && mount.entry().typeWithoutNsPrefix().matches("kubernetes|jwt|oidc"))) {
+            mount.tableEntry().isAuthMethod()
+                && mount.tableEntry().baseType().matches("kubernetes|jwt|oidc"))) {
       return List.of(WHOLE_MOUNTS.noteWithValues(types));
     }
-    return mounts.stream().anyMatch(mount -> mount.entry().type().equals("database"))
+    return mounts.stream().anyMatch(mount -> mount.tableEntry().type().equals("database"))
         ? List.of(WHOLE_MOUNTS.note(), DATABASE_PASSWORDS.note())
         : List.of(WHOLE_MOUNTS.note());
   }

@@ -12,11 +12,11 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  *
  * @param writtenPaths the paths that were written and verified, except those that also have a
  *     failure among the remaining items
- * @param remaining the items that still don't match the snapshot, including those that the plan has
- *     skipped
+ * @param unresolved the items that still don't match the snapshot, including those that the plan
+ *     has skipped
  */
 public record RunResult(
-    Status status, List<FullPath> writtenPaths, List<Skip> remaining, List<Note> notices) {
+    Status status, List<FullPath> writtenPaths, List<Skip> unresolved, List<Note> notices) {
 
   public enum Status {
     COMPLETE,
@@ -34,9 +34,9 @@ public record RunResult(
 
   /** Returns the result of a run that reached its end. */
   public static RunResult of(
-      Collection<FullPath> writtenPaths, List<Skip> remaining, List<Note> notices) {
+      Collection<FullPath> writtenPaths, List<Skip> unresolved, List<Note> notices) {
     Set<FullPath> failedPaths =
-        remaining.stream().filter(Skip::isFailure).map(Skip::path).collect(Collectors.toSet());
+        unresolved.stream().filter(Skip::isFailure).map(Skip::path).collect(Collectors.toSet());
     boolean hasFailed =
         !failedPaths.isEmpty()
             || notices.stream().anyMatch(note -> note.is(PlanNotice.CLUSTER_NEEDS_ATTENTION));
@@ -47,7 +47,7 @@ public record RunResult(
             .distinct()
             .sorted()
             .toList(),
-        Skip.sortAndMerge(remaining),
+        Skip.sortAndMerge(unresolved),
         notices);
   }
 
@@ -56,18 +56,18 @@ public record RunResult(
   }
 
   public RunResult asUnfinished() {
-    return new RunResult(Status.UNFINISHED, writtenPaths, remaining, notices);
+    return new RunResult(Status.UNFINISHED, writtenPaths, unresolved, notices);
   }
 
-  public RunResult withRemaining(List<Skip> extraSkips) {
-    return mergedWith(of(List.of(), extraSkips, List.of()));
+  public RunResult plusSkips(List<Skip> skips) {
+    return mergedWith(of(List.of(), skips, List.of()));
   }
 
   /** Recomputes the status, which is then always {@code COMPLETE} or {@code PARTIAL}. */
   public RunResult mergedWith(RunResult other) {
     return of(
         Stream.concat(writtenPaths.stream(), other.writtenPaths.stream()).toList(),
-        Stream.concat(remaining.stream(), other.remaining.stream()).toList(),
+        Stream.concat(unresolved.stream(), other.unresolved.stream()).toList(),
         Stream.concat(notices.stream(), other.notices.stream()).toList());
   }
 }

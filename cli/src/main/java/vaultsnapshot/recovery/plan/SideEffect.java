@@ -166,11 +166,11 @@ public enum SideEffect implements Note.Code {
   public static final String UNCERTAIN = "uncertain";
 
   public boolean isIrreversible() {
-    return this == LOSES_VALUE || this == DESTROYS_KEY || causesLossDespiteRevert();
+    return this == LOSES_VALUE || this == DESTROYS_KEY || outlastsRevert();
   }
 
   /** Returns whether the loss remains even if the run is reverted from its backup. */
-  public boolean causesLossDespiteRevert() {
+  public boolean outlastsRevert() {
     return this == DESTROYS_VERSIONS || this == EVICTS_VERSIONS || this == REVOKES_LEASES;
   }
 

@@ -49,7 +49,7 @@ public record Skip(FullPath path, Category category, List<Note> reasons, List<Fi
   /** Returns whether a mount can only be recovered after a manual step. */
   public boolean mountNeedsManualStep() {
     return category == Category.BLOCKER
-        && path.isPrefix()
+        && path.endsWithSlash()
         && (hasReason(ItemProblem.ERROR) || hasReason(ItemProblem.PLUGIN_MISSING));
   }
 
@@ -62,12 +62,12 @@ public record Skip(FullPath path, Category category, List<Note> reasons, List<Fi
 
   /** Sorts skips, and joins those with the same path and category. Drops skips without a reason. */
   public static List<Skip> sortAndMerge(List<Skip> skips) {
-    Map<Skip, Skip> mergedSkips =
+    Map<Skip, Skip> merged =
         new TreeMap<>(Comparator.comparing(Skip::path).thenComparing(Skip::category));
     skips.stream()
         .filter(skip -> !skip.reasons.isEmpty())
-        .forEach(skip -> mergedSkips.merge(skip, skip, Skip::mergedWith));
-    return List.copyOf(mergedSkips.values());
+        .forEach(skip -> merged.merge(skip, skip, Skip::mergedWith));
+    return List.copyOf(merged.values());
   }
 
   private Skip mergedWith(Skip other) {

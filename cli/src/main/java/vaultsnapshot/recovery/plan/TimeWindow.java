@@ -14,9 +14,8 @@ import java.util.Optional;
 public record TimeWindow(Optional<Instant> start, Optional<Instant> end) {
   public static final TimeWindow UNLIMITED = new TimeWindow(Optional.empty(), Optional.empty());
 
-  public boolean excludes(Instant time) {
-    Instant truncatedTime = time.truncatedTo(ChronoUnit.SECONDS);
-    return start.filter(truncatedTime::isBefore).isPresent()
-        || end.filter(truncatedTime::isAfter).isPresent();
+  public boolean isOutside(Instant time) {
+    Instant second = time.truncatedTo(ChronoUnit.SECONDS);
+    return start.filter(second::isBefore).isPresent() || end.filter(second::isAfter).isPresent();
   }
 }

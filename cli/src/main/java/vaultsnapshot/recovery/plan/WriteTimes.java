@@ -14,7 +14,7 @@ public record WriteTimes(List<Instant> instants, boolean areOutsideWindow) {
   public static final WriteTimes UNKNOWN = new WriteTimes(List.of(), false);
 
   public boolean arePartlyOutsideWindow(TimeWindow window) {
-    return instants().stream().anyMatch(window::excludes)
-        && !instants().stream().allMatch(window::excludes);
+    return instants().stream().anyMatch(window::isOutside)
+        && !instants().stream().allMatch(window::isOutside);
   }
 }

@@ -10,28 +10,28 @@ import vaultsnapshot.recovery.recover.model.PlanDraft;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.recover.model.Selection;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
-import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
-import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
-import vaultsnapshot.recovery.snapshot.damage.UnreadableItems.UnreadableItem;
+import vaultsnapshot.recovery.snapshot.damage.DamagedItems;
+import vaultsnapshot.recovery.snapshot.damage.DamagedItems.DamagedItem;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecords;
 
 /**
  * Refuses to recover the selected items whose storage records can't be decrypted. The planners
  * would otherwise mistake them for items that don't exist.
  */
-record DamagedItemRefusals(UnreadableItems unreadableItems) {
+record DamagedItemRefusals(DamagedItems damagedItems) {
   static DamagedItemRefusals of(SnapshotMounts older, Optional<SnapshotMounts> freshMounts)
       throws IOException {
     return new DamagedItemRefusals(
-        new UnreadableItems(
+        new DamagedItems(
             older.snapshot(),
             freshMounts.stream()
                 .map(SnapshotMounts::snapshot)
-                .map(KnownDamage::hiddenIn)
+                .map(DamagedRecords::ofView)
                 .toList()));
   }
 
   Optional<Route> findRefusedRoute(RequestedPath path) {
-    return unreadableItems.all().stream()
+    return damagedItems.all().stream()
         .filter(item -> item.covers(path.path()))
         .findFirst()
         .map(item -> new Route.Refused(MergeSkipReason.of(item).note()));
@@ -46,13 +46,13 @@ record DamagedItemRefusals(UnreadableItems unreadableItems) {
    */
   void refuseDamagedItems(PlanDraft draft, Selection selection, Set<RequestedPath> absentPaths) {
     List<String> pathsNotExcluded =
-        selection.paths().stream().map(RequestedPath::path).filter(selection::contains).toList();
-    for (UnreadableItem item : unreadableItems.all()) {
+        selection.paths().stream().map(RequestedPath::path).filter(selection::selects).toList();
+    for (DamagedItem item : damagedItems.all()) {
       Set<String> refusedPaths = new HashSet<>(draft.decisions().keySet());
       refusedPaths.addAll(pathsNotExcluded);
       refusedPaths.removeIf(path -> !item.covers(path));
       // No planner could read the item, so record that it matches a requested or excluded path.
-      if (draft.matches().recordAndTestSelected(selection, item.path())) {
+      if (draft.pathMatches().trackAndIsSelected(selection, item.path())) {
         refusedPaths.add(item.path());
       }
       refusedPaths.forEach(path -> draft.refuse(path, MergeSkipReason.of(item).note()));

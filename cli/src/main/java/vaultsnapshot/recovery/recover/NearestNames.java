@@ -16,7 +16,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 public final class NearestNames {
   private static final int MAX_SHOWN = 8;
 
-  private final Set<String> wantedPairs;
+  private final Set<String> typedPairs;
   private final TreeSet<ScoredName> nearest =
       new TreeSet<>(
           Comparator.comparingDouble(ScoredName::similarity)
@@ -27,7 +27,7 @@ public final class NearestNames {
   private record ScoredName(String name, double similarity) {}
 
   NearestNames(String typedName) {
-    this.wantedPairs = letterPairsIn(typedName);
+    this.typedPairs = letterPairsIn(typedName);
   }
 
   /** Returns the most similar name. There must be at least one. */
@@ -46,9 +46,8 @@ public final class NearestNames {
   /** Similarity is the share of adjacent letter pairs that a name shares with the typed one. */
   void add(String name) {
     Set<String> pairs = letterPairsIn(name);
-    long commonPairCount = pairs.stream().filter(wantedPairs::contains).count();
-    nearest.add(
-        new ScoredName(name, (double) commonPairCount / (pairs.size() + wantedPairs.size())));
+    long common = pairs.stream().filter(typedPairs::contains).count();
+    nearest.add(new ScoredName(name, (double) common / (pairs.size() + typedPairs.size())));
     if (nearest.size() > MAX_SHOWN) {
       nearest.pollLast();
     }

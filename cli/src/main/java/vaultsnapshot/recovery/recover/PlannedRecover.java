@@ -11,8 +11,8 @@ import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.recovery.apply.PlannedRun;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.compare.MissingRestrictions;
-import vaultsnapshot.recovery.pause.CurrentCluster;
+import vaultsnapshot.recovery.compare.LostRestrictingEntities;
+import vaultsnapshot.recovery.pause.ClusterWithSnapshot;
 import vaultsnapshot.recovery.pause.CurrentClusterReader;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.plan.ComparedPaths;
@@ -26,10 +26,10 @@ import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest.RecoverOption;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.recover.model.Selection;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
-import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecords;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
@@ -41,18 +41,18 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 public final class PlannedRecover implements PlannedRun<PlannedRecover> {
   private final Inputs inputs;
   private final RecoveryRequest request;
-  private final DroppedPaths leftOut;
+  private final DroppedPaths droppedPaths;
   private final List<Note> notices;
   private final RecoveryPlan recoveryPlan;
   private final List<Note> warnings;
-  private final OpenSnapshot sourceSnapshot;
+  private final UnsealedSnapshot sourceSnapshot;
   private Optional<PausePlan> pause = Optional.empty();
 
   /** The inputs that stay the same when the run is planned again. */
   public record Inputs(
-      OpenSnapshot snapshot,
+      UnsealedSnapshot snapshot,
       CurrentClusterReader clusterReader,
-      SearchContext snapshotChoice,
+      SearchContext search,
       Listener listener) {}
 
   /** Receives progress events during planning. */
@@ -70,14 +70,14 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
   private PlannedRecover(
       Inputs inputs,
       RecoveryRequest request,
-      DroppedPaths leftOut,
+      DroppedPaths dropped,
       List<Note> notices,
-      OpenSnapshot source,
+      UnsealedSnapshot source,
       RecoveryPlan plan,
       List<Note> warnings) {
     this.inputs = inputs;
     this.request = request;
-    this.leftOut = leftOut;
+    this.droppedPaths = dropped;
     this.notices = notices;
     this.sourceSnapshot = source;
     this.recoveryPlan = plan;
@@ -91,28 +91,27 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
    *     snapshot is from another cluster
    */
   public static PlannedRecover planFor(
-      Inputs inputs, RecoveryRequest request, DroppedPaths leftOut, List<Note> notices)
+      Inputs inputs, RecoveryRequest request, DroppedPaths dropped, List<Note> notices)
       throws IOException, InterruptedException {
     // Checking every record of the snapshot for damage takes longer than most plans. So do it only
     // if planning runs into a damaged record, or the plan needs a pause.
-    PlannedRecover initialRun;
+    PlannedRecover first;
     try {
-      initialRun = compare(inputs, request, leftOut, notices, inputs.snapshot());
-    } catch (DamagedArchiveException damageFailure) {
-      OpenSnapshot undamagedView = findViewWithoutDamage(inputs).orElseThrow(() -> damageFailure);
-      return compare(inputs, request, leftOut, notices, undamagedView);
+      first = compare(inputs, request, dropped, notices, inputs.snapshot());
+    } catch (DamagedArchiveException damage) {
+      UnsealedSnapshot view = findViewWithoutDamage(inputs).orElseThrow(() -> damage);
+      return compare(inputs, request, dropped, notices, view);
     }
-    if (!initialRun.recoveryPlan.needsPause()) {
-      return initialRun;
+    if (!first.recoveryPlan.needsPause()) {
+      return first;
     }
-    Optional<OpenSnapshot> undamagedView = findViewWithoutDamage(inputs);
-    return undamagedView.isPresent()
-        ? compare(inputs, request, leftOut, notices, undamagedView.get())
-        : initialRun;
+    Optional<UnsealedSnapshot> view = findViewWithoutDamage(inputs);
+    return view.isPresent() ? compare(inputs, request, dropped, notices, view.get()) : first;
   }
 
-  private static Optional<OpenSnapshot> findViewWithoutDamage(Inputs inputs) throws IOException {
-    KnownDamage damage = KnownDamage.findInSnapshot(inputs.snapshot());
+  private static Optional<UnsealedSnapshot> findViewWithoutDamage(Inputs inputs)
+      throws IOException {
+    DamagedRecords damage = DamagedRecords.findInSnapshot(inputs.snapshot());
     if (damage.isEmpty()) {
       return Optional.empty();
     }
@@ -123,26 +122,26 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
   private static PlannedRecover compare(
       Inputs inputs,
       RecoveryRequest request,
-      DroppedPaths leftOut,
+      DroppedPaths dropped,
       List<Note> notices,
-      OpenSnapshot source)
+      UnsealedSnapshot source)
       throws IOException, InterruptedException {
     try {
       RecoverPlanner planner =
           new RecoverPlanner(
-              request, leftOut, source, inputs.clusterReader(), inputs.listener().onComparing());
-      RecoveryPlan plan = planner.plan(inputs.snapshotChoice());
-      Plan changes = plan.writePlan().plan();
+              request, dropped, source, inputs.clusterReader(), inputs.listener().onComparing());
+      RecoveryPlan plan = planner.plan(inputs.search());
+      Plan changes = plan.writePlan().reviewPlan();
       List<Note> warnings =
           new ArrayList<>(MissingPolicies.findWarnings(changes, source, request.api()));
       // This check needs the cluster's snapshot, but must not be the reason to take one.
       if (plan.needsPause() && inputs.clusterReader().hasSnapshot()) {
         warnings.addAll(
-            MissingRestrictions.findWarnings(
-                changes, new SnapshotMounts(source), inputs.clusterReader().run().mounts()));
+            LostRestrictingEntities.findWarnings(
+                changes, new SnapshotMounts(source), inputs.clusterReader().get().mounts()));
       }
 
-      return new PlannedRecover(inputs, request, leftOut, notices, source, plan, warnings);
+      return new PlannedRecover(inputs, request, dropped, notices, source, plan, warnings);
     } finally {
       inputs.listener().onCompared();
     }
@@ -152,28 +151,28 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
     return request;
   }
 
-  public DroppedPaths leftOut() {
-    return leftOut;
+  public DroppedPaths droppedPaths() {
+    return droppedPaths;
   }
 
   /** Takes a snapshot of the cluster, unless planning has already taken one. */
   public TargetCluster readTargetCluster() throws IOException, InterruptedException {
-    return inputs.clusterReader().run().target();
+    return inputs.clusterReader().get().target();
   }
 
   /** Returns whether a path is under a prefix where nothing is recoverable, such as cubbyhole/. */
-  public boolean refusesWithoutLookup() {
+  public boolean hasRefusedPrefix() {
     return plan().skipped().stream()
         .flatMap(skip -> skip.reasons().stream())
-        .anyMatch(Router::isRefusalOfPrefix);
+        .anyMatch(Router::appliesToWholePrefix);
   }
 
-  public boolean assumesOverwrite() {
+  public boolean impliesOverwrite() {
     return notices.contains(PlanNotice.OVERWRITE_ASSUMED.note());
   }
 
   /** Returns the paths that the plan writes or can't write. */
-  public Set<FullPath> pathsNeedingAttention() {
+  public Set<FullPath> differingPaths() {
     return recoveryPlan.pathsNeedingAttention(request);
   }
 
@@ -184,15 +183,15 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
   public PlannedRecover replanWithOption(RecoverOption option, Note... extraNotices)
       throws IOException, InterruptedException {
     List<Note> allNotices = Stream.concat(notices.stream(), Stream.of(extraNotices)).toList();
-    return planFor(inputs, request.withOption(option), leftOut, allNotices);
+    return planFor(inputs, request.withOption(option), droppedPaths, allNotices);
   }
 
   /** Returns whether this plan gives items new IDs that a pause ({@code --exact}) could avoid. */
   public boolean pauseWouldKeepIds() {
     boolean cannotKeepIds =
         notices.stream().anyMatch(notice -> notice.is(SnapshotWarning.OTHER_CLUSTER))
-            || request.selection().paths().stream().anyMatch(RequestedPath::hasOtherTargetPath);
-    boolean mayPauseAlready = recoveryPlan.needsPause() || request.allows(RecoverOption.EXACT);
+            || request.selection().paths().stream().anyMatch(RequestedPath::isRedirected);
+    boolean mayPauseAlready = recoveryPlan.needsPause() || request.hasOption(RecoverOption.EXACT);
     return !cannotKeepIds && !mayPauseAlready && !recoveryPlan.pathsGettingNewIds().isEmpty();
   }
 
@@ -204,28 +203,28 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
   @Override
   public Plan plan() {
     return writePlan()
-        .plan()
-        .withNotices(pauseWouldKeepIds() ? List.of(PlanNotice.EXACT_KEEPS_IDS.note()) : List.of())
-        .withNotices(notices)
-        .withNotices(warnings);
+        .reviewPlan()
+        .plusNotices(pauseWouldKeepIds() ? List.of(PlanNotice.EXACT_KEEPS_IDS.note()) : List.of())
+        .plusNotices(notices)
+        .plusNotices(warnings);
   }
 
   @Override
-  public Optional<PausePlan> planPauseOnce() throws IOException, InterruptedException {
-    if (pause.isEmpty() && recoveryPlan.needsPause() && !writePlan().plan().isBlocked()) {
-      CurrentCluster cluster = inputs.clusterReader().run();
+  public Optional<PausePlan> preparePause() throws IOException, InterruptedException {
+    if (pause.isEmpty() && recoveryPlan.needsPause() && !writePlan().reviewPlan().isBlocked()) {
+      ClusterWithSnapshot cluster = inputs.clusterReader().get();
       pause = Optional.of(PausePlan.prepare(cluster, sourceSnapshot, writePlan().pauseContent()));
     }
     return pause;
   }
 
   @Override
-  public Optional<OpenSnapshot> findSourceSnapshot() {
+  public Optional<UnsealedSnapshot> findSourceSnapshot() {
     return Optional.of(sourceSnapshot());
   }
 
   /** Returns the snapshot to recover from, without any damaged records that were found. */
-  public OpenSnapshot sourceSnapshot() {
+  public UnsealedSnapshot sourceSnapshot() {
     return sourceSnapshot;
   }
 
@@ -236,15 +235,16 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
 
   @Override
   public PlannedRecover replanWithout(DroppedPaths paths) throws IOException, InterruptedException {
-    return planFor(inputs, request, leftOut.mergedWith(paths), notices);
+    return planFor(inputs, request, droppedPaths.mergedWith(paths), notices);
   }
 
   /** Unlike {@link #replanWithout}, this acts as {@code --exclude}, which takes prefixes too. */
-  public PlannedRecover replanExcluding(FullPath path) throws IOException, InterruptedException {
+  public PlannedRecover replanWithExclusion(FullPath path)
+      throws IOException, InterruptedException {
     List<String> exclusions = new ArrayList<>(request.selection().exclusions());
     exclusions.add(path.text());
     Selection selection = new Selection(request.selection().paths(), exclusions);
-    return planFor(inputs, request.withSelection(selection), leftOut, notices);
+    return planFor(inputs, request.withSelection(selection), droppedPaths, notices);
   }
 
   @Override
@@ -254,6 +254,6 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
 
   @Override
   public RunResult finalResult(RunResult writeResult) {
-    return writeResult.withRemaining(plan().skipped());
+    return writeResult.plusSkips(plan().skipped());
   }
 }

@@ -19,16 +19,16 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * Rewrites the user's paths to their spelling in the snapshot. Only the snapshot shows which part
  * of a path is a namespace, and in what form the server stored a name.
  */
-record RequestNormalizer(SnapshotMounts older) {
+record RequestNormalizer(SnapshotMounts oldMounts) {
   RecoveryRequest normalize(RecoveryRequest typed) throws IOException {
     return new RecoveryRequest(
         typed.api(),
         normalize(typed.selection()),
-        normalize(typed.commandLineSelection()),
+        normalize(typed.argumentSelection()),
         normalize(typed.oldCredentialsSelection()),
-        typed.version(),
+        typed.kvVersion(),
         typed.options(),
-        typed.secretChoice());
+        typed.kvChoice());
   }
 
   private Selection normalize(Selection typed) throws IOException {
@@ -39,7 +39,7 @@ record RequestNormalizer(SnapshotMounts older) {
     Set<String> allPaths =
         Stream.concat(paths.stream().map(RequestedPath::path), exclusions.stream())
             .collect(Collectors.toSet());
-    Map<String, String> spellings = new StoredSpellings(older).resolve(allPaths);
+    Map<String, String> spellings = new CanonicalPaths(oldMounts).resolve(allPaths);
     UnaryOperator<String> respell = path -> spellings.getOrDefault(path, path);
     return new Selection(
         paths.stream().map(path -> path.withSourcePath(respell.apply(path.path()))).toList(),
@@ -47,9 +47,9 @@ record RequestNormalizer(SnapshotMounts older) {
   }
 
   private RequestedPath normalize(RequestedPath typed) {
-    String namespace = older.namespacePathOf(typed.path());
+    String namespace = oldMounts.namespacePathOf(typed.path());
     RequestedPath path = typed.normalizedIn(FullPath.namespacePrefix(namespace));
-    Optional<NamespacedMount> mount = older.findMountOf(path.path());
+    Optional<NamespacedMount> mount = oldMounts.findMountOf(path.path());
     return mount.isPresent() && Router.isMountPath(path, mount.get()) ? path.asPrefix() : path;
   }
 }

@@ -36,5 +36,5 @@ sealed interface Route {
    * single missing item doesn't get this route: that is only discovered later, when the mount's
    * items are read.
    */
-  record Absent(List<Note> reasons) implements Route {}
+  record NotInSnapshot(List<Note> reasons) implements Route {}
 }

@@ -12,7 +12,7 @@ import java.util.Set;
  */
 public record SearchContext(boolean isChosenByUser, Set<String> knownExclusions) {
 
-  public static SearchContext foundBySearch(Set<String> knownExclusions) {
-    return new SearchContext(/* isChosenByUser= */ false, knownExclusions);
+  public static SearchContext duringSearch(Set<String> usedExclusions) {
+    return new SearchContext(/* isChosenByUser= */ false, usedExclusions);
   }
 }

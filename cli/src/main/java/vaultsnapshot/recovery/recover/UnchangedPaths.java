@@ -19,15 +19,15 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.names.PathPrefixes;
-import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.LiveMounts;
+import vaultsnapshot.recovery.write.api.MountClient;
 
 /**
  * Finds the paths on the command line that a plan doesn't list because the cluster already matches
  * the snapshot there.
  */
 final class UnchangedPaths {
-  private final SnapshotMounts older;
+  private final SnapshotMounts oldMounts;
   private final LiveMounts liveMounts;
 
   /** The paths that the plan lists, or that were dropped from it. */
@@ -37,8 +37,8 @@ final class UnchangedPaths {
 
   private final Map<String, String> mountPathsByUuid = new HashMap<>();
 
-  UnchangedPaths(SnapshotMounts older, LiveMounts liveMounts, Plan plan, DroppedPaths leftOut) {
-    this.older = older;
+  UnchangedPaths(SnapshotMounts oldMounts, LiveMounts liveMounts, Plan plan, DroppedPaths dropped) {
+    this.oldMounts = oldMounts;
     this.liveMounts = liveMounts;
     plan.changes().forEach(change -> add(change.path()));
     // An item with an omission otherwise matches, unless it wasn't compared or kept credentials.
@@ -48,8 +48,8 @@ final class UnchangedPaths {
                 || skip.hasReason(OmissionReason.UNCOMPARED)
                 || skip.hasReason(MergeSkipReason.KEPT_CREDENTIALS))
         .forEach(skip -> add(skip.path()));
-    leftOut.excluded().forEach(this::add);
-    leftOut.notInSavedPlan().forEach(this::add);
+    dropped.excluded().forEach(this::add);
+    dropped.notInSavedPlan().forEach(this::add);
   }
 
   private void add(FullPath path) {
@@ -58,12 +58,12 @@ final class UnchangedPaths {
   }
 
   List<RequestedPath> find(RecoveryRequest request) throws IOException, InterruptedException {
-    Set<RequestedPath> selectedPaths = Set.copyOf(request.selection().paths());
+    Set<RequestedPath> selected = Set.copyOf(request.selection().paths());
     List<RequestedPath> unchangedPaths = new ArrayList<>();
-    for (RequestedPath path : request.commandLineSelection().paths()) {
-      if (selectedPaths.contains(path)
+    for (RequestedPath path : request.argumentSelection().paths()) {
+      if (selected.contains(path)
           && !request.selection().excludes(path.path())
-          && !isListed(path)) {
+          && !isReported(path)) {
         unchangedPaths.add(path);
       }
     }
@@ -71,35 +71,36 @@ final class UnchangedPaths {
   }
 
   /** The plan can list a path as its target, its mount, or its path after a move of the mount. */
-  private boolean isListed(RequestedPath path) throws IOException, InterruptedException {
-    Optional<NamespacedMount> owningMount = older.findMountOf(path.path());
+  private boolean isReported(RequestedPath path) throws IOException, InterruptedException {
+    Optional<NamespacedMount> owningMount = oldMounts.findMountOf(path.path());
     if (owningMount.isEmpty()
         || listedPathsAndParents.contains(path.target())
-        || listedPaths.contains(owningMount.get().pathText())) {
+        || listedPaths.contains(owningMount.get().fullPathText())) {
       return true;
     }
     NamespacedMount mount = owningMount.get();
-    String name = path.path().substring(mount.pathText().length());
-    if (name.isEmpty() && listedPaths.contains(mount.tuningPath().text())) {
+    String name = path.path().substring(mount.fullPathText().length());
+    if (name.isEmpty() && listedPaths.contains(mount.tunePath().text())) {
       return true;
     }
-    if (!mount.entry().isUserMounted()) {
+    if (!mount.tableEntry().isUserMountedOrToken()) {
       // The plan shows a local alias under its entity's path. So an alias counts as listed if the
       // plan lists anything in the identity mount.
       return listedPaths.contains(path.withoutTrailingSlashOrSpace().path())
-          || (name.startsWith("entity-alias/") && listedPathsAndParents.contains(mount.pathText()));
+          || (name.startsWith("entity-alias/")
+              && listedPathsAndParents.contains(mount.fullPathText()));
     }
     // The user may also have typed a trailing slash or space, or a storage key.
     RequestedPath currentPath = RequestedPath.of(currentPathOf(mount) + name);
     return listedPathsAndParents.contains(currentPath.path())
         || listedPaths.contains(currentPath.withoutTrailingSlashOrSpace().path())
-        || listedPathsAndParents.contains(RecoverPlanner.storageKeyToApiPath(path, mount).path());
+        || listedPathsAndParents.contains(RecoverPlanner.toApiPath(path, mount).path());
   }
 
   private String currentPathOf(NamespacedMount mount) throws IOException, InterruptedException {
     String path = mountPathsByUuid.get(mount.uuid());
     if (path == null) {
-      path = liveMounts.find(mount).map(LiveMount::fullPath).orElse(mount.pathText());
+      path = liveMounts.findByUuid(mount).map(MountClient::fullPath).orElse(mount.fullPathText());
       mountPathsByUuid.put(mount.uuid(), path);
     }
     return path;

@@ -5,7 +5,7 @@ import java.util.Optional;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.s3.BucketObject;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
 
@@ -21,18 +21,19 @@ public enum BackupLocation {
 
   /** Chooses the location. The check of the S3 prefix is only run if its result matters. */
   public static BackupLocation choose(
-      ClusterComparison comparison, boolean wantsBackup, Task<Boolean> prefixBelongsToCluster)
+      ClusterComparison comparison, boolean wantsBackup, IoSupplier<Boolean> prefixBelongsToCluster)
       throws IOException, InterruptedException {
-    if (!wantsBackup || comparison.hasNewClusterOption()) {
+    if (!wantsBackup || comparison.forcesNewCluster()) {
       return NONE;
     }
     // A copy of a cluster can have the original's cluster ID, so the ID can't show whose S3 prefix
     // this is. Use a local file in that case.
-    boolean mayBeCopy = comparison.sourceRelation() == ClusterComparison.SourceRelation.OTHER_NODES;
-    if (mayBeCopy || comparison.target().contents().isEmpty()) {
+    boolean mayBeCopy =
+        comparison.sourceRelation() == ClusterComparison.SourceRelation.SAME_ID_OTHER_NODES;
+    if (mayBeCopy || comparison.target().contents().hasOnlyDefaults()) {
       return LOCAL_FILE;
     }
-    return prefixBelongsToCluster.run() ? S3_PREFIX : LOCAL_FILE;
+    return prefixBelongsToCluster.get() ? S3_PREFIX : LOCAL_FILE;
   }
 
   /**
@@ -42,9 +43,9 @@ public enum BackupLocation {
   public static boolean prefixBelongsToCluster(SnapshotCatalog catalog, TargetCluster cluster)
       throws IOException, InterruptedException {
     // The list is sorted newest first.
-    for (ListedSnapshot listedSnapshot : catalog.list()) {
+    for (ListedSnapshot listedSnapshot : catalog.listNewestFirst()) {
       if (!listedSnapshot.name().isPreRestoreBackup()) {
-        Optional<String> id = catalog.find(listedSnapshot.name()).flatMap(BucketObject::clusterId);
+        Optional<String> id = catalog.head(listedSnapshot.name()).flatMap(BucketObject::clusterId);
         return id.isEmpty() || id.get().equals(cluster.activeNode().clusterId());
       }
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.errors.Failures;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.snapshot.edit.UnknownContentCheck;
 
 /** Runs the checks that a restore can do without, and remembers why some have failed. */
@@ -17,19 +17,20 @@ public final class BestEffortChecks {
    * If the check fails, this records the reason and returns nothing. Only Ctrl-C and a refusal to
    * rewrite a snapshot with unknown content are thrown.
    */
-  public <T> Optional<T> runOrSkip(Task<T> check)
+  public <T> Optional<T> runOrSkip(IoSupplier<T> check)
       throws UnknownContentCheck.Refusal, InterruptedException {
     try {
-      return Optional.of(check.run());
+      return Optional.of(check.get());
     } catch (IOException | RuntimeException | OutOfMemoryError failure) {
       return recordSkipOrRethrow(failure);
     }
   }
 
   /** Like {@link #runOrSkip}, but also throws if the archive is damaged or was tampered with. */
-  public <T> Optional<T> attemptOnSnapshot(Task<T> check) throws IOException, InterruptedException {
+  public <T> Optional<T> runOrSkipUnlessDamaged(IoSupplier<T> check)
+      throws IOException, InterruptedException {
     try {
-      return Optional.of(check.run());
+      return Optional.of(check.get());
     } catch (DamagedArchiveException damage) {
       throw damage;
     } catch (IOException | RuntimeException | OutOfMemoryError failure) {

@@ -12,10 +12,10 @@ import java.util.stream.Collectors;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Amounts;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
-import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
-import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecords;
+import vaultsnapshot.recovery.snapshot.damage.DecryptionScan;
 import vaultsnapshot.recovery.snapshot.edit.DroppedLeases;
 import vaultsnapshot.recovery.snapshot.edit.RewrittenArchive;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
@@ -24,13 +24,13 @@ import vaultsnapshot.recovery.tasks.ParallelCalls;
  * The records that can't be decrypted in the snapshot to restore and in the target cluster. A check
  * that can't run stops the restore only if the user asked to drop damaged leases.
  *
- * @param snapshotRecordCheck the result of decrypting all of the snapshot's records; empty if that
- *     check didn't run
+ * @param snapshotScan the result of decrypting all of the snapshot's records; empty if that check
+ *     didn't run
  * @param skipReason the reason why a check failed although its snapshot was unsealed
  */
 public record DamagedRecordsInRestore(
-    Optional<RecordCheck> snapshotRecordCheck,
-    KnownDamage clusterDamage,
+    Optional<DecryptionScan> snapshotScan,
+    DamagedRecords clusterDamage,
     DroppedLeases droppedLeases,
     Optional<String> skipReason) {
   public static final String SKIP_LEASES_OPTION = "--skip-damaged-leases";
@@ -39,17 +39,17 @@ public record DamagedRecordsInRestore(
       throws IOException, InterruptedException {
     BestEffortChecks snapshotChecks = new BestEffortChecks();
     BestEffortChecks clusterChecks = new BestEffortChecks();
-    AtomicReference<Optional<RecordCheck>> result = new AtomicReference<>(Optional.empty());
-    List<DamagedRecord> damagedClusterRecords = new ArrayList<>();
+    AtomicReference<Optional<DecryptionScan>> result = new AtomicReference<>(Optional.empty());
+    List<DamagedRecord> clusterRecords = new ArrayList<>();
     ParallelCalls.run(calls -> {
       calls.add(() ->
-          check(decrypted.currentOfTarget(), clusterChecks)
-              .map(RecordCheck::damagedRecords)
-              .ifPresent(damagedClusterRecords::addAll));
-      result.set(check(decrypted.toRestore(), snapshotChecks));
+          check(decrypted.target(), clusterChecks)
+              .map(DecryptionScan::damagedRecords)
+              .ifPresent(clusterRecords::addAll));
+      result.set(check(decrypted.source(), snapshotChecks));
     });
 
-    Optional<RecordCheck> snapshotCheck = Objects.requireNonNull(result.get());
+    Optional<DecryptionScan> snapshotCheck = Objects.requireNonNull(result.get());
     if (skipsLeases && snapshotCheck.isEmpty()) {
       throw new ExplainedException(
           "%s requires decrypting the snapshot, which failed. The cluster was not changed. %s"
@@ -59,27 +59,27 @@ public record DamagedRecordsInRestore(
     }
     return new DamagedRecordsInRestore(
         snapshotCheck,
-        new KnownDamage(damagedClusterRecords, /* isInCluster= */ true),
+        new DamagedRecords(clusterRecords, /* isInCluster= */ true),
         leasesAmong(skipsLeases ? snapshotCheck.orElseThrow().damagedRecords() : List.of()),
         snapshotChecks.firstSkipReason().or(clusterChecks::firstSkipReason));
   }
 
-  private static Optional<RecordCheck> check(
-      Optional<OpenSnapshot> snapshot, BestEffortChecks checks)
+  private static Optional<DecryptionScan> check(
+      Optional<UnsealedSnapshot> snapshot, BestEffortChecks checks)
       throws IOException, InterruptedException {
     return snapshot.isEmpty()
         ? Optional.empty()
-        : checks.runOrSkip(() -> RecordCheck.of(snapshot.get()));
+        : checks.runOrSkip(() -> DecryptionScan.of(snapshot.get()));
   }
 
   private static DroppedLeases leasesAmong(List<DamagedRecord> records) {
     return new DroppedLeases(records.stream().filter(DamagedRecord::isLease).toList());
   }
 
-  public KnownDamage snapshotDamage() {
+  public DamagedRecords snapshotDamage() {
     List<DamagedRecord> records =
-        snapshotRecordCheck.map(RecordCheck::damagedRecords).orElse(List.of());
-    return new KnownDamage(records, /* isInCluster= */ false);
+        snapshotScan.map(DecryptionScan::damagedRecords).orElse(List.of());
+    return new DamagedRecords(records, /* isInCluster= */ false);
   }
 
   /**
@@ -87,17 +87,17 @@ public record DamagedRecordsInRestore(
    * the other damaged records that planning can do without.
    */
   public DecryptedSnapshots withoutDamagedRecords(DecryptedSnapshots decrypted) throws IOException {
-    Optional<OpenSnapshot> source = viewOf(decrypted.toRestore(), snapshotDamage(), droppedLeases);
+    Optional<UnsealedSnapshot> source = viewOf(decrypted.source(), snapshotDamage(), droppedLeases);
     // Also remove the target's damaged leases with their tokens. A rewritten snapshot keeps the
     // target's root tokens, and a root token without its lease would never expire.
-    Optional<OpenSnapshot> target =
-        viewOf(decrypted.currentOfTarget(), clusterDamage, leasesAmong(clusterDamage.records()));
+    Optional<UnsealedSnapshot> target =
+        viewOf(decrypted.target(), clusterDamage, leasesAmong(clusterDamage.records()));
     return new DecryptedSnapshots(
         source, target, decrypted.provenance(), decrypted.skipReason().or(() -> skipReason));
   }
 
-  private static Optional<OpenSnapshot> viewOf(
-      Optional<OpenSnapshot> snapshot, KnownDamage damage, DroppedLeases leases)
+  private static Optional<UnsealedSnapshot> viewOf(
+      Optional<UnsealedSnapshot> snapshot, DamagedRecords damage, DroppedLeases leases)
       throws IOException {
     return snapshot.isEmpty()
         ? Optional.empty()
@@ -109,12 +109,12 @@ public record DamagedRecordsInRestore(
    * leases. Dropping any other record could grant access: a missing policy loses its denials, and a
    * missing entity lets a disabled user log in.
    */
-  public PlainPayload dropDamagedLeasesFrom(
-      PlainPayload plainRestore, DecryptedSnapshots readableSnapshots) throws IOException {
+  public SameSealPayload withoutDamagedLeases(SameSealPayload payload, DecryptedSnapshots views)
+      throws IOException {
     if (droppedLeases.leases().isEmpty()) {
-      return plainRestore;
+      return payload;
     }
-    OpenSnapshot source = readableSnapshots.toRestore().orElseThrow();
+    UnsealedSnapshot source = views.source().orElseThrow();
     // Removing leases means sealing new checksums, which would make a forged snapshot look
     // authentic. So refuse a snapshot that isn't verified.
     if (!source.isAuthentic()) {
@@ -122,16 +122,16 @@ public record DamagedRecordsInRestore(
           "The CLI won't remove leases from this snapshot, because it can't be checked for tampering. The cluster was not changed. Restore an older snapshot.");
     }
     RewrittenArchive archive = DroppedLeases.restorableArchiveOf(source);
-    return new PlainPayload(
-        plainRestore.incomingSnapshot(),
+    return new SameSealPayload(
+        payload.incomingSnapshot(),
         archive::open,
         archive.sizeBytes(),
-        plainRestore.report(),
-        plainRestore.keepsRecoveryKeys());
+        payload.report(),
+        payload.keepsRecoveryKeys());
   }
 
   /** Drops the failures of damaged policies, because the user accepted that damage in the plan. */
-  public RestoreResult withoutAcceptedFailures(RestoreResult result) {
+  public RestoreResult withoutDamagedPolicies(RestoreResult result) {
     Set<String> paths =
         snapshotDamage().records().stream().map(DamagedRecord::path).collect(Collectors.toSet());
     return new RestoreResult(
@@ -143,25 +143,25 @@ public record DamagedRecordsInRestore(
   }
 
   /** Fails if a damaged record can seal the cluster, and the predicate accepts its storage key. */
-  public void requireSafe(Predicate<String> isRecordUploaded) throws DamagedArchiveException {
-    List<DamagedRecord> riskyRecords =
-        snapshotDamage().recordsThatMayBlockUnseal().stream()
-            .filter(record -> isRecordUploaded.test(record.key()))
+  public void requireNoBlockingDamage(Predicate<String> isUploaded) throws DamagedArchiveException {
+    List<DamagedRecord> risky =
+        snapshotDamage().unsealRisks().stream()
+            .filter(record -> isUploaded.test(record.storageKey()))
             .filter(record -> !record.isLease() || droppedLeases.leases().isEmpty())
             .toList();
-    if (riskyRecords.isEmpty()) {
+    if (risky.isEmpty()) {
       return;
     }
     String alternative =
-        riskyRecords.stream().allMatch(DamagedRecord::isLease)
+        risky.stream().allMatch(DamagedRecord::isLease)
             ? ", or add %s to restore this one without these leases".formatted(SKIP_LEASES_OPTION)
             : "";
     throw DamagedArchiveException.forDamagedRecords(
         "%s can't be decrypted, which could leave the cluster sealed, even after a restart:\n%s\nThe cluster was not changed. Restore an older snapshot%s (%s)."
             .formatted(
-                Amounts.count(riskyRecords.size(), "record"),
-                DamagedRecord.formatList(riskyRecords),
+                Amounts.pluralize(risky.size(), "record"),
+                DamagedRecord.formatList(risky),
                 alternative,
-                KnownDamage.MANUAL_PAGE));
+                DamagedRecords.DOCS_PATH));
   }
 }

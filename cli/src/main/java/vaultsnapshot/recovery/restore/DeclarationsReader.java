@@ -5,13 +5,13 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.ConfigFileDeclarations;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 /**
  * Finds the audit devices and plugins that a running cluster's configuration file declares ({@link
@@ -22,7 +22,7 @@ final class DeclarationsReader {
 
   /** Returns nothing if there is no fresh snapshot, and the API denies the token. */
   static Optional<ConfigFileDeclarations> read(
-      DataApi api, TargetCluster target, Optional<OpenSnapshot> freshSnapshot)
+      LogicalApi api, TargetCluster target, Optional<UnsealedSnapshot> freshSnapshot)
       throws IOException, InterruptedException {
     if (!target.isOpenBao()) {
       return Optional.of(ConfigFileDeclarations.NONE);
@@ -30,12 +30,12 @@ final class DeclarationsReader {
     if (freshSnapshot.isPresent()) {
       return Optional.of(ConfigFileDeclarations.readFrom(freshSnapshot.get()));
     }
-    return Task.runOrEmptyOnPermanentFailure(
+    return IoSupplier.emptyOnPermanentFailure(
         () -> new ConfigFileDeclarations(readDeclaredAuditDevices(api), readDeclaredPlugins(api)));
   }
 
   /** The configuration shows which devices are declared, but only sys/audit has their options. */
-  private static List<JsonObject> readDeclaredAuditDevices(DataApi api)
+  private static List<JsonObject> readDeclaredAuditDevices(LogicalApi api)
       throws IOException, InterruptedException {
     List<JsonObject> declared =
         Json.objects(api.read("sys/config/state/sanitized").orElse(Json.of()), "audits");
@@ -49,7 +49,7 @@ final class DeclarationsReader {
         .toList();
   }
 
-  private static List<Plugin> readDeclaredPlugins(DataApi api)
+  private static List<Plugin> readDeclaredPlugins(LogicalApi api)
       throws IOException, InterruptedException {
     List<Plugin> declared = new ArrayList<>();
     JsonObject catalog = api.read("sys/plugins/catalog").orElse(Json.of());
@@ -58,8 +58,8 @@ final class DeclarationsReader {
           new Plugin(
               Json.text(entry, "type").orElse("") + "/" + Json.text(entry, "name").orElse(""),
               Json.text(entry, "version").orElse(""));
-      if (!Json.flag(entry, "builtin").orElse(false)
-          && api.read("sys/plugins/catalog/" + plugin.name(), plugin.version())
+      if (!Json.bool(entry, "builtin").orElse(false)
+          && api.readVersion("sys/plugins/catalog/" + plugin.catalogPath(), plugin.version())
               .filter(ConfigFileDeclarations::isDeclared)
               .isPresent()) {
         declared.add(plugin);

@@ -1,25 +1,25 @@
 package vaultsnapshot.recovery.restore;
 
 import java.util.Optional;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.origin.Provenance;
 
 /**
  * The decrypted snapshots that are available for planning a restore. Restoring a snapshot unchanged
  * needs no keys, so either one can be missing.
  *
- * @param currentOfTarget a fresh snapshot of the target cluster
+ * @param target a fresh snapshot of the target cluster
  * @param provenance whose the snapshot is; empty unless both are decrypted
  * @param skipReason the reason why a snapshot that the plan could use is missing or wasn't checked
  */
 public record DecryptedSnapshots(
-    Optional<OpenSnapshot> toRestore,
-    Optional<OpenSnapshot> currentOfTarget,
+    Optional<UnsealedSnapshot> source,
+    Optional<UnsealedSnapshot> target,
     Optional<Provenance> provenance,
     Optional<String> skipReason) {
 
   public static DecryptedSnapshots ofBoth(
-      OpenSnapshot snapshot, OpenSnapshot current, Provenance provenance) {
+      UnsealedSnapshot snapshot, UnsealedSnapshot current, Provenance provenance) {
     return new DecryptedSnapshots(
         Optional.of(provenance.isAuthentic() ? snapshot.markedAuthentic() : snapshot),
         Optional.of(current),
@@ -27,8 +27,8 @@ public record DecryptedSnapshots(
         Optional.empty());
   }
 
-  public static DecryptedSnapshots withoutTargetSnapshot(
-      Optional<OpenSnapshot> toRestore, Optional<String> skipReason) {
-    return new DecryptedSnapshots(toRestore, Optional.empty(), Optional.empty(), skipReason);
+  public static DecryptedSnapshots withoutTarget(
+      Optional<UnsealedSnapshot> source, Optional<String> skipReason) {
+    return new DecryptedSnapshots(source, Optional.empty(), Optional.empty(), skipReason);
   }
 }

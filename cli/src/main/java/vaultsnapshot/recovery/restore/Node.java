@@ -12,11 +12,11 @@ import vaultsnapshot.vault.RaftPeer;
  * A node that the operator may have to restart.
  *
  * @param raftAddress the node's host and port for traffic between nodes
- * @param address the node's {@code api_addr}
- * @param sharesAddress whether other nodes have the same {@code api_addr}, which means that it is a
- *     load balancer's address
+ * @param apiAddress the node's {@code api_addr}
+ * @param isAddressShared whether other nodes have the same {@code api_addr}, which means that it is
+ *     a load balancer's address
  */
-public record Node(String id, String raftAddress, URI address, boolean sharesAddress) {
+public record Node(String id, String raftAddress, URI apiAddress, boolean isAddressShared) {
   /** Returns the nodes of a cluster. The active one is the last. */
   static List<Node> allOf(TargetCluster target, List<RaftPeer> peers) {
     return peers.stream()
@@ -35,8 +35,8 @@ public record Node(String id, String raftAddress, URI address, boolean sharesAdd
     String host = raftAddress.replaceFirst(":\\d+$", "");
     // A single node often keeps 127.0.0.1 from an example configuration as its Raft address. That
     // doesn't identify the machine, so use the host of the API address instead.
-    return !sharesAddress && host.matches("127\\.[\\d.]+|localhost|\\[::1]")
-        ? VaultAddressParser.host(address)
+    return !isAddressShared && host.matches("127\\.[\\d.]+|localhost|\\[::1]")
+        ? VaultAddressParser.host(apiAddress)
         : host;
   }
 }

@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.vault.login.TokenStatus;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
-import vaultsnapshot.recovery.restore.check.SourceClusterState;
+import vaultsnapshot.recovery.restore.check.RestorePurpose;
 import vaultsnapshot.recovery.restore.consequences.Consequences;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.ConfigFileDeclarations;
 import vaultsnapshot.recovery.snapshot.leases.Lease;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 /**
  * Compares a snapshot with the servers' configuration files, external systems and clients, and
@@ -26,26 +26,26 @@ import vaultsnapshot.vault.DataApi;
  * @param consequences the effects on clients and external systems; empty if the snapshot isn't
  *     decrypted, and with {@code --copy}, because a copy doesn't affect them
  * @param isAuthentic whether the CLI has verified that the snapshot wasn't tampered with
- * @param backupHasNewerVersion whether the pre-restore backup will record a newer server version
+ * @param isBackupVersionNewer whether the pre-restore backup will record a newer server version
  *     than the restored cluster, which limits what {@code recover} can copy from it
  * @param skipReason the reason why some checks didn't run
  */
 public record RestoreImpact(
     RestorePayload payload,
     Optional<ConfigFileDeclarations> declarations,
-    boolean removesDeclarationConflicts,
+    boolean isConflictFree,
     Optional<Consequences> consequences,
-    Optional<OperatorLogin> operatorLogin,
+    Optional<AccessAfterRestore> accessAfterRestore,
     ServerSettingsImpact settingsImpact,
     boolean isAuthentic,
-    boolean backupHasNewerVersion,
+    boolean isBackupVersionNewer,
     Optional<String> skipReason) {
 
   /** Runs the possible checks. {@code takenAt} is empty if only decryption could reveal it. */
   public static RestoreImpact of(
-      DataApi api,
+      LogicalApi api,
       ClusterComparison comparison,
-      SourceClusterState sourceState,
+      RestorePurpose purpose,
       RestorePayload payload,
       DecryptedSnapshots decrypted,
       Optional<Instant> takenAt,
@@ -53,52 +53,46 @@ public record RestoreImpact(
       throws IOException, InterruptedException {
     BestEffortChecks checks = new BestEffortChecks();
     decrypted.skipReason().ifPresent(checks::addSkipReason);
-    Optional<ConfigFileDeclarations> targetDeclarations =
+    Optional<ConfigFileDeclarations> declared =
         checks
-            .runOrSkip(() ->
-                DeclarationsReader.read(api, comparison.target(), decrypted.currentOfTarget()))
+            .runOrSkip(() -> DeclarationsReader.read(api, comparison.target(), decrypted.target()))
             .flatMap(found -> found);
-    Optional<RestorePayload> conflictFreePayload =
-        withoutDeclarationConflicts(payload, targetDeclarations, decrypted, checks);
+    Optional<RestorePayload> conflictFree = withoutConflicts(payload, declared, decrypted, checks);
 
     Optional<Consequences> consequences = Optional.empty();
-    if (decrypted.toRestore().isPresent() && sourceState != SourceClusterState.STILL_RUNNING) {
-      Optional<OpenSnapshot> targetSnapshot =
+    if (decrypted.source().isPresent() && purpose != RestorePurpose.COPY) {
+      Optional<UnsealedSnapshot> targetSnapshot =
           comparison.sourceRelation() == ClusterComparison.SourceRelation.OTHER_CLUSTER
               ? Optional.empty()
-              : decrypted.currentOfTarget();
+              : decrypted.target();
       consequences =
-          checks.runOrSkip(() -> Consequences.of(decrypted.toRestore().get(), targetSnapshot, now));
+          checks.runOrSkip(() -> Consequences.of(decrypted.source().get(), targetSnapshot, now));
     }
 
     Optional<TokenStatus> token =
         Optional.of(api.lookUpToken()).filter(status -> !status.equals(TokenStatus.UNKNOWN));
     List<Lease> expiringLeases =
         consequences.map(found -> found.leaseChanges().expiringLeases()).orElse(List.of());
-    SnapshotCredentials credentials =
-        new SnapshotCredentials(
-            decrypted.toRestore(),
-            comparison.sourceRelation(),
-            sourceState,
-            takenAt,
-            expiringLeases);
-    Optional<OperatorLogin> login =
+    RestoredLogins credentials =
+        new RestoredLogins(
+            decrypted.source(), comparison.sourceRelation(), purpose, takenAt, expiringLeases);
+    Optional<AccessAfterRestore> login =
         checks.runOrSkip(
-            () -> OperatorLogin.of(comparison, payload, decrypted, token, credentials));
-    RestorePayload upload = conflictFreePayload.orElse(payload);
+            () -> AccessAfterRestore.of(comparison, payload, decrypted, token, credentials));
+    RestorePayload upload = conflictFree.orElse(payload);
     ServerSettingsImpact settings =
-        ServerSettingsImpact.compare(comparison, sourceState, upload, decrypted, checks);
+        ServerSettingsImpact.compare(comparison, purpose, upload, decrypted, checks);
     boolean isBackupNewer =
-        checks.runOrSkip(() -> backupHasNewerVersion(comparison, decrypted)).orElse(false);
+        checks.runOrSkip(() -> isBackupVersionNewer(comparison, decrypted)).orElse(false);
 
     return new RestoreImpact(
         upload,
-        targetDeclarations,
-        conflictFreePayload.isPresent(),
+        declared,
+        conflictFree.isPresent(),
         consequences,
         login,
         settings,
-        decrypted.toRestore().filter(OpenSnapshot::isAuthentic).isPresent(),
+        decrypted.source().filter(UnsealedSnapshot::isAuthentic).isPresent(),
         isBackupNewer,
         checks.firstSkipReason());
   }
@@ -107,27 +101,27 @@ public record RestoreImpact(
    * A cluster that was downgraded from 2.1 to 2.0 still records 2.1, and so does its backup. After
    * the restore, it records only 2.0, unless the snapshot records 2.1 too.
    */
-  private static boolean backupHasNewerVersion(
+  private static boolean isBackupVersionNewer(
       ClusterComparison comparison, DecryptedSnapshots decrypted) throws IOException {
-    if (decrypted.currentOfTarget().isEmpty() || decrypted.toRestore().isEmpty()) {
+    if (decrypted.target().isEmpty() || decrypted.source().isEmpty()) {
       return false;
     }
-    ServerVersion recordedVersion = ServerVersion.of(decrypted.currentOfTarget().get());
-    return comparison.target().version().isOlderThan(recordedVersion)
-        && ServerVersion.of(decrypted.toRestore().get()).isOlderThan(recordedVersion);
+    ServerVersion recorded = ServerVersion.lastInstalled(decrypted.target().get());
+    return comparison.target().version().isOlderThan(recorded)
+        && ServerVersion.lastInstalled(decrypted.source().get()).isOlderThan(recorded);
   }
 
   /** Returns nothing if conflicts may remain. A rewritten payload already has none. */
-  private static Optional<RestorePayload> withoutDeclarationConflicts(
+  private static Optional<RestorePayload> withoutConflicts(
       RestorePayload payload,
       Optional<ConfigFileDeclarations> declarations,
       DecryptedSnapshots decrypted,
       BestEffortChecks checks)
       throws IOException, InterruptedException {
-    if (!(payload instanceof PlainPayload plain)) {
+    if (!(payload instanceof SameSealPayload plain)) {
       return Optional.of(payload);
     }
-    Optional<OpenSnapshot> snapshot = decrypted.toRestore();
+    Optional<UnsealedSnapshot> snapshot = decrypted.source();
     if (snapshot.isEmpty() || declarations.isEmpty()) {
       return Optional.empty();
     }
@@ -139,8 +133,7 @@ public record RestoreImpact(
       return Optional.empty();
     }
     return checks.runOrSkip(() ->
-        plain.withoutConflictsWith(
-            declarations.get(), snapshot.get(), decrypted.currentOfTarget(), checks));
+        plain.adaptedToTarget(declarations.get(), snapshot.get(), decrypted.target(), checks));
   }
 
   public boolean isComparedWithTarget() {
@@ -148,8 +141,8 @@ public record RestoreImpact(
   }
 
   /** A conflict with the configuration file would keep every node from becoming active. */
-  public boolean mayConflictWithDeclarations() {
+  public boolean mayConflictWithConfigFile() {
     boolean declaresNothing = declarations.filter(ConfigFileDeclarations::isEmpty).isPresent();
-    return !removesDeclarationConflicts && !declaresNothing;
+    return !isConflictFree && !declaresNothing;
   }
 }

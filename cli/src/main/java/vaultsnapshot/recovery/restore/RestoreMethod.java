@@ -2,7 +2,7 @@ package vaultsnapshot.recovery.restore;
 
 import java.util.function.Predicate;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
-import vaultsnapshot.recovery.restore.check.SourceClusterState;
+import vaultsnapshot.recovery.restore.check.RestorePurpose;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /** How {@code restore} sends a snapshot to a cluster. */
@@ -11,7 +11,7 @@ public enum RestoreMethod {
    * The snapshot is sent unchanged, with its own seal. The CLI needs no keys for this, and the
    * cluster gets the snapshot's unseal or recovery keys and its tokens.
    */
-  PLAIN,
+  SAME_SEAL,
   /** The snapshot is rewritten for the target, which keeps its own unseal keys and root tokens. */
   REWRITTEN;
 
@@ -22,23 +22,23 @@ public enum RestoreMethod {
    *     key, such as a KMS key
    */
   public static RestoreMethod choose(
-      ClusterComparison comparison, SourceClusterState sourceState, Predicate<Seal> canUseSealKey) {
-    if (comparison.needsRewriting() || sourceState == SourceClusterState.STILL_RUNNING) {
+      ClusterComparison comparison, RestorePurpose purpose, Predicate<Seal> canUseSealKey) {
+    if (comparison.needsRewriting() || purpose == RestorePurpose.COPY) {
       return REWRITTEN;
     }
-    if (comparison.hasNewClusterOption()
+    if (comparison.forcesNewCluster()
         || comparison.sourceRelation() == ClusterComparison.SourceRelation.SAME_CLUSTER) {
-      return PLAIN;
+      return SAME_SEAL;
     }
     // Another cluster with the same KMS key would accept the snapshot unchanged, but lose its root
     // tokens. So prefer rewriting, and send it unchanged only if the user may not use the KMS key.
-    return canUseSealKey.test(comparison.snapshotOrigin().seal()) ? REWRITTEN : PLAIN;
+    return canUseSealKey.test(comparison.snapshotOrigin().seal()) ? REWRITTEN : SAME_SEAL;
   }
 
   /** Returns the method to use once the user has said whether the source cluster still runs. */
-  public RestoreMethod rewrittenIfCopy(SourceClusterState sourceState) {
+  public RestoreMethod rewrittenIfCopy(RestorePurpose purpose) {
     // Rewriting removes the leases. A copy that had them would revoke them, and so delete the
     // source cluster's database users.
-    return sourceState == SourceClusterState.STILL_RUNNING ? REWRITTEN : this;
+    return purpose == RestorePurpose.COPY ? REWRITTEN : this;
   }
 }

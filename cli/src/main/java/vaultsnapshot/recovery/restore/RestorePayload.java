@@ -16,5 +16,6 @@ public interface RestorePayload {
   IncomingSnapshot incomingSnapshot();
 
   /** Replaces the cluster's data with {@link Restore#apply}, which describes the callback. */
-  void run(Restore restore, IoRunnable beforeLastBytes) throws IOException, InterruptedException;
+  void restoreWith(Restore restore, IoRunnable beforeLastBytes)
+      throws IOException, InterruptedException;
 }

@@ -6,8 +6,8 @@ import java.util.function.Predicate;
 import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.recovery.restore.check.IncomingSnapshot;
 import vaultsnapshot.recovery.restore.send.Restore;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.edit.RewrittenArchive;
@@ -22,15 +22,15 @@ public record RewrittenPayload(
     RewrittenArchive archive,
     long sizeBytes,
     RewriteReport report,
-    IncomingSnapshot.MadeForTarget incomingSnapshot,
-    Predicate<String> keptRecordFilter,
-    RootTokens.KeptTokens rootTokens)
+    IncomingSnapshot.Rewritten incomingSnapshot,
+    Predicate<String> keepsRecord,
+    RootTokens.KeptTokens keptTokens)
     implements RestorePayload {
   /** Changes no cluster. {@code version} is that of the server that wrote the snapshot. */
   public static RewrittenPayload prepare(
-      OpenSnapshot snapshot,
+      UnsealedSnapshot snapshot,
       ServerVersion version,
-      OpenSnapshot target,
+      UnsealedSnapshot target,
       SnapshotRewriter.Purpose purpose,
       Plugin.Catalog plugins,
       Optional<String> operatorAccessor)
@@ -38,21 +38,21 @@ public record RewrittenPayload(
     SnapshotRewriter rewriter =
         new SnapshotRewriter(snapshot, target, purpose, plugins, operatorAccessor);
     RewrittenArchive archive = rewriter.archive();
-    IncomingSnapshot.MadeForTarget incoming =
-        new IncomingSnapshot.MadeForTarget(version, rewriter.mountTableSize(), target);
+    IncomingSnapshot.Rewritten incoming =
+        new IncomingSnapshot.Rewritten(version, rewriter.mountTableSize(), target);
     return new RewrittenPayload(
         archive,
         archive.sizeBytes(),
         rewriter.report(),
         incoming,
-        rewriter::keepsRecord,
+        rewriter::keepsSourceRecord,
         rewriter.rootTokens());
   }
 
   @Override
-  public void run(Restore restore, IoRunnable beforeLastBytes)
+  public void restoreWith(Restore restore, IoRunnable beforeLastBytes)
       throws IOException, InterruptedException {
     restore.apply(archive::open, sizeBytes, /* force= */ false, beforeLastBytes);
-    restore.unsealIfSelfSealed(incomingSnapshot.targetSnapshot().unsealKeys());
+    restore.unsealIfSealed(incomingSnapshot.targetSnapshot().enteredKeys());
   }
 }

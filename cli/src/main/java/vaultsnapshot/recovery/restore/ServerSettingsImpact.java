@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
-import vaultsnapshot.recovery.restore.check.SourceClusterState;
+import vaultsnapshot.recovery.restore.check.RestorePurpose;
 import vaultsnapshot.recovery.restore.check.TargetWarning;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.AuditDevices;
 import vaultsnapshot.recovery.snapshot.edit.RootTokens;
 import vaultsnapshot.recovery.snapshot.items.Autopilot;
@@ -30,30 +30,29 @@ public record ServerSettingsImpact(
 
   static ServerSettingsImpact compare(
       ClusterComparison comparison,
-      SourceClusterState sourceState,
+      RestorePurpose purpose,
       RestorePayload payload,
       DecryptedSnapshots decrypted,
       BestEffortChecks checks)
       throws IOException, InterruptedException {
-    if (sourceState == SourceClusterState.STILL_RUNNING
-        && payload instanceof RewrittenPayload copy) {
+    if (purpose == RestorePurpose.COPY && payload instanceof RewrittenPayload copy) {
       return new ServerSettingsImpact(
-          warningsForCopy(copy.rootTokens(), decrypted, checks),
+          warningsForCopy(copy.keptTokens(), decrypted, checks),
           /* revertsKeyRotation= */ false,
           Map.of());
     }
     List<TargetWarning> warnings = new ArrayList<>();
-    if (payload instanceof PlainPayload plain
+    if (payload instanceof SameSealPayload plain
         && !plain.keepsRecoveryKeys()
         && comparison.mayHaveOtherRecoveryKeys()) {
       warnings.add(new TargetWarning.RecoveryKeysDiffer());
     }
     Map<String, String> lostAutopilotSettings = new TreeMap<>();
-    if (decrypted.toRestore().isPresent() && decrypted.currentOfTarget().isPresent()) {
-      OpenSnapshot snapshot = decrypted.toRestore().get();
-      OpenSnapshot current = decrypted.currentOfTarget().get();
+    if (decrypted.source().isPresent() && decrypted.target().isPresent()) {
+      UnsealedSnapshot snapshot = decrypted.source().get();
+      UnsealedSnapshot current = decrypted.target().get();
       checks
-          .runOrSkip(() -> AuditDevices.describeMissingIn(snapshot, current))
+          .runOrSkip(() -> AuditDevices.describeLostByRestore(snapshot, current))
           .filter(devices -> !devices.isEmpty())
           .map(TargetWarning.LostAuditDevices::new)
           .ifPresent(warnings::add);
@@ -74,15 +73,15 @@ public record ServerSettingsImpact(
   }
 
   private static boolean wasKeyRotated(ClusterComparison comparison, DecryptedSnapshots decrypted) {
-    if (decrypted.toRestore().isPresent() && decrypted.currentOfTarget().isPresent()) {
-      Keyring snapshotKeyring = decrypted.toRestore().get().keyring();
-      Keyring currentKeyring = decrypted.currentOfTarget().get().keyring();
+    if (decrypted.source().isPresent() && decrypted.target().isPresent()) {
+      Keyring snapshotKeyring = decrypted.source().get().keyring();
+      Keyring currentKeyring = decrypted.target().get().keyring();
       // A copy has unrelated keys, so its rollback reverts no rotation.
       return !snapshotKeyring.hasAllKeysOf(currentKeyring)
           && snapshotKeyring.sharesKeyWith(currentKeyring);
     }
-    int term = comparison.snapshotOrigin().keyFingerprints().term();
-    return term > 0 && term < comparison.target().keyFingerprints().term();
+    int term = comparison.snapshotOrigin().keyFingerprints().keyringTerm();
+    return term > 0 && term < comparison.target().keyFingerprints().keyringTerm();
   }
 
   private static List<TargetWarning> warningsForCopy(
@@ -90,17 +89,17 @@ public record ServerSettingsImpact(
       throws IOException, InterruptedException {
     List<TargetWarning> warnings = new ArrayList<>();
     // A copy is always rewritten, which requires both snapshots.
-    OpenSnapshot target = decrypted.currentOfTarget().orElseThrow();
-    OpenSnapshot source = decrypted.toRestore().orElseThrow();
+    UnsealedSnapshot target = decrypted.target().orElseThrow();
+    UnsealedSnapshot source = decrypted.source().orElseThrow();
     if (target.keyring().sharesKeyWith(source.keyring())) {
-      warnings.add(new TargetWarning.TargetHadSourceKeyring());
+      warnings.add(new TargetWarning.SharedKeyring());
     }
     Seal sourceSeal = source.sealKeys().rootKeySeal();
-    if (checks.runOrSkip(() -> target.sealKeys().canDecryptMessageOf(sourceSeal)).orElse(false)) {
+    if (checks.runOrSkip(() -> target.sealKeys().canDecryptBlobOf(sourceSeal)).orElse(false)) {
       warnings.add(new TargetWarning.SharedSealKey());
     }
     if (keptTokens.sharesOperatorToken()) {
-      warnings.add(new TargetWarning.SharedToken());
+      warnings.add(new TargetWarning.SharedRootToken());
     }
     if (keptTokens.tokens().isEmpty()) {
       warnings.add(new TargetWarning.NoRootToken());

@@ -23,11 +23,11 @@ public record ApprovedPlan(
     Set<FullPath> excludedInRequest,
     Optional<String> excludedMac) {
 
-  boolean hasMac(PlannedChange change, String mac) {
+  boolean matchesMac(PlannedChange change, String mac) {
     return mac.equals(macs.get(change.path()));
   }
 
-  boolean hasExcludedMac(String mac) {
+  boolean matchesExclusionsMac(String mac) {
     return excludedMac.equals(Optional.of(mac));
   }
 }

@@ -20,19 +20,19 @@ import vaultsnapshot.recovery.snapshot.storage.Keyring;
  *
  * <p>Saved files depend on every string that goes into a key or a MAC, so never change one. Each
  * new format adds a mark, so that nobody can remove its fields and pass a file off as an older one.
- * The package-private overloads let {@link OlderPlanRules} compute the MACs of older formats.
+ * The package-private overloads let {@link LegacyPlanRules} compute the MACs of older formats.
  */
 public final class PlanMacs {
-  private final Function<String, byte[]> keyByLabel;
+  private final Function<String, byte[]> deriveKey;
   private final byte[] key;
 
   public PlanMacs(byte[] key) {
     this(_ -> key, "");
   }
 
-  private PlanMacs(Function<String, byte[]> keyByLabel, String label) {
-    this.keyByLabel = keyByLabel;
-    this.key = keyByLabel.apply(label);
+  private PlanMacs(Function<String, byte[]> deriveKey, String label) {
+    this.deriveKey = deriveKey;
+    this.key = deriveKey.apply(label);
   }
 
   /**
@@ -49,13 +49,13 @@ public final class PlanMacs {
   }
 
   /** Anyone can compute these checksums, so the hashed state must not depend on secret values. */
-  public static PlanMacs withoutKeyring(JsonObject request) {
+  public static PlanMacs unauthenticated(JsonObject request) {
     return new PlanMacs(("vault-snapshot saved plan " + request).getBytes(UTF_8));
   }
 
   /** Each label separates a format of saved plans. A key that wasn't derived stays the same. */
   PlanMacs withKeyLabel(String label) {
-    return new PlanMacs(keyByLabel, label);
+    return new PlanMacs(deriveKey, label);
   }
 
   public String macOfChange(PlannedChange change) {
@@ -70,8 +70,8 @@ public final class PlanMacs {
         .orElseGet(() -> macOfChange(change.path(), change.liveValuesHash()));
   }
 
-  String macOfChange(PlannedChange change, String extraMacInput) {
-    return hmacHex(change.liveValuesHash() + "+" + extraMacInput + " " + change.path().text());
+  String macOfChange(PlannedChange change, String mark) {
+    return hmacHex(change.liveValuesHash() + "+" + mark + " " + change.path().text());
   }
 
   String macOfChange(FullPath path, long liveValuesHash) {
@@ -88,9 +88,9 @@ public final class PlanMacs {
     return macOfExclusions(paths, " with bindings");
   }
 
-  String macOfExclusions(Collection<FullPath> paths, String formatMark) {
+  String macOfExclusions(Collection<FullPath> paths, String mark) {
     return hmacHex(
-        Json.of("excluded", paths.stream().map(FullPath::text).sorted().toList()) + formatMark);
+        Json.of("excluded", paths.stream().map(FullPath::text).sorted().toList()) + mark);
   }
 
   private String hmacHex(String text) {

@@ -19,7 +19,10 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  *     leaves them unchanged
  */
 public record RunLimitedToSavedPlan<R>(
-    R run, List<Skip> outdatedReasons, List<Skip> unresolvedFailures, Set<FullPath> unlistedPaths) {
+    R limitedRun,
+    List<Skip> outdatedReasons,
+    List<Skip> unresolvedFailures,
+    Set<FullPath> unlistedPaths) {
 
   public static <R extends Replannable<R>> RunLimitedToSavedPlan<R> of(
       R freshRun, SavedPlanCheck check) throws IOException, InterruptedException {
@@ -27,10 +30,10 @@ public record RunLimitedToSavedPlan<R>(
     R limitedRun =
         leftOut.equals(DroppedPaths.NOTHING) ? freshRun : freshRun.replanWithout(leftOut);
     List<Skip> outdatedReasons =
-        check.findOutdatedReasons(freshRun.plan(), freshRun.comparedPaths(), limitedRun.plan());
+        check.findBlockers(freshRun.plan(), freshRun.comparedPaths(), limitedRun.plan());
     Set<FullPath> unlistedPaths = new HashSet<>(leftOut.notInSavedPlan());
     limitedRun.plan().changes().forEach(change -> unlistedPaths.remove(change.path()));
-    List<Skip> unresolvedFailures = check.findUnresolvedFailures(leftOut);
+    List<Skip> unresolvedFailures = check.findFixableFailures(leftOut);
     unresolvedFailures.forEach(skip -> unlistedPaths.remove(skip.path()));
     return new RunLimitedToSavedPlan<>(
         limitedRun, outdatedReasons, unresolvedFailures, unlistedPaths);

@@ -44,7 +44,7 @@ final class ServerProcess implements AutoCloseable {
   private static final int CLOSE_TIMEOUT_SECONDS = 20;
 
   /** On a terminal, Ctrl-C can end the server before it interrupts the CLI, so wait for that. */
-  private static final Duration INTERRUPT_DELAY = Duration.ofSeconds(3);
+  private static final Duration INTERRUPT_WAIT = Duration.ofSeconds(3);
 
   private final Process watchdog;
   private final Thread logReader;
@@ -92,7 +92,7 @@ final class ServerProcess implements AutoCloseable {
   /** The watchdog closes its own output, so the log ends exactly when the server does. */
   void requireRunning() throws ExplainedException, InterruptedException {
     if (!logReader.isAlive()) {
-      Thread.sleep(INTERRUPT_DELAY);
+      Thread.sleep(INTERRUPT_WAIT);
       throw new ExplainedException(
           "The temporary server exited. Last log lines:\n" + lastLogLines());
     }

@@ -20,7 +20,7 @@ import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.secret.Login;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.SnapshotDownload;
@@ -28,20 +28,20 @@ import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.NetworkSpeed;
 import vaultsnapshot.recovery.cluster.PauseState;
-import vaultsnapshot.recovery.cluster.PollingClock;
+import vaultsnapshot.recovery.cluster.Poller;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.RewrittenPayload;
 import vaultsnapshot.recovery.restore.check.TargetCheck;
 import vaultsnapshot.recovery.restore.send.Restore;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
-import vaultsnapshot.vault.DataApi;
-import vaultsnapshot.vault.SystemApi;
-import vaultsnapshot.vault.SystemApi.InitialKeys;
+import vaultsnapshot.vault.LogicalApi;
+import vaultsnapshot.vault.NodeApi;
+import vaultsnapshot.vault.NodeApi.InitialKeys;
 import vaultsnapshot.vault.VaultVariables;
 
 /**
@@ -60,26 +60,26 @@ public final class TemporaryServer implements AutoCloseable {
 
   private static final int MAX_ENTRY_BYTES = 256 << 20;
 
-  private final Path directory;
+  private final Path parentDirectory;
   private final ServerProcess process;
   private final InitialKeys keys;
   private final VaultSession session;
 
   private TemporaryServer(
-      Path directory, ServerProcess process, InitialKeys keys, VaultSession session) {
-    this.directory = directory;
+      Path parentDirectory, ServerProcess process, InitialKeys keys, VaultSession session) {
+    this.parentDirectory = parentDirectory;
     this.process = process;
     this.keys = keys;
     this.session = session;
   }
 
   /** Starts an empty server in a new subdirectory of the given one. */
-  public static TemporaryServer start(InstalledServer server, Path directory)
+  public static TemporaryServer start(ServerBinary server, Path parentDirectory)
       throws IOException, InterruptedException {
     List<Integer> ports = findFreePorts();
     URI address = URI.create("http://127.0.0.1:" + ports.getFirst());
     Path serverDirectory =
-        directory.toAbsolutePath().resolve("vault-snapshot-" + UUID.randomUUID());
+        parentDirectory.toAbsolutePath().resolve("vault-snapshot-" + UUID.randomUUID());
     // A random cluster name lets the CLI recognize this server. It must differ from the directory's
     // name, because other users can see that name, but can't read the configuration.
     String clusterName = UUID.randomUUID().toString();
@@ -89,23 +89,23 @@ public final class TemporaryServer implements AutoCloseable {
     Instant deadline = Instant.now().plus(START_TIMEOUT);
     // Ignore the user's environment variables. Settings such as a proxy are meant for the real
     // cluster.
-    Environment minimalEnvironment =
+    Environment environment =
         new Environment(Map.of("VAULT_ADDR", address.toString()), new InputProblems());
-    VaultClient vault = new VaultClient(VaultVariables.settings(minimalEnvironment), deadline);
+    VaultClient vault = new VaultClient(VaultVariables.readSettings(environment), deadline);
     try {
-      awaitReady(process, () -> SystemApi.of(vault).readSealStatus(address).sealed());
-      InitialKeys keys = SystemApi.of(vault).initialize(address);
-      SystemApi.of(vault).unseal(address, keys.unsealKey());
+      awaitReady(process, () -> NodeApi.of(vault).readSealStatus(address).sealed());
+      InitialKeys keys = NodeApi.of(vault).initialize(address);
+      NodeApi.of(vault).unseal(address, keys.unsealKey());
       awaitReady(process, () -> vault.findActiveNode().address().equals(address));
       // Verify the cluster name, because another user's program can take the port before this
       // server does.
-      if (!SystemApi.of(vault).readSealStatus(address).clusterName().equals(clusterName)) {
+      if (!NodeApi.of(vault).readSealStatus(address).clusterName().equals(clusterName)) {
         throw new ExplainedException(
             "The temporary server's port is taken: another server is listening at %s. No data was sent to it. Run the command again to use another port."
                 .formatted(address));
       }
       VaultSession session = vault.login(vault.findActiveNode(), new Login.Token(keys.rootToken()));
-      return new TemporaryServer(directory, process, keys, session);
+      return new TemporaryServer(parentDirectory, process, keys, session);
     } catch (IOException | InterruptedException | RuntimeException failure) {
       vault.close();
       process.close();
@@ -121,11 +121,18 @@ public final class TemporaryServer implements AutoCloseable {
     }
   }
 
-  private static JsonObject configuration(Path directory, List<Integer> ports, boolean isOpenBao) {
+  private static JsonObject configuration(
+      Path parentDirectory, List<Integer> ports, boolean isOpenBao) {
     String apiAddress = "127.0.0.1:" + ports.getFirst();
     String clusterAddress = "127.0.0.1:" + ports.getLast();
     JsonObject raft =
-        Json.of("path", directory + "/data", "node_id", "temporary", "performance_multiplier", "1");
+        Json.of(
+            "path",
+            parentDirectory + "/data",
+            "node_id",
+            "temporary",
+            "performance_multiplier",
+            "1");
     // Raise the entry size limit. Vault stores the whole mount table in one entry, and the source
     // cluster may have had a higher limit than the default.
     raft.addProperty("max_entry_size", Integer.toString(MAX_ENTRY_BYTES));
@@ -151,14 +158,14 @@ public final class TemporaryServer implements AutoCloseable {
     return json;
   }
 
-  private static void awaitReady(ServerProcess process, Task<Boolean> readinessCheck)
+  private static void awaitReady(ServerProcess process, IoSupplier<Boolean> readinessCheck)
       throws IOException, InterruptedException {
-    Task<Boolean> runningAndReady =
+    IoSupplier<Boolean> isReady =
         () -> {
           process.requireRunning();
-          return readinessCheck.run();
+          return readinessCheck.get();
         };
-    if (!PollingClock.REAL_TIME.pollUntil(START_TIMEOUT, runningAndReady)) {
+    if (!Poller.REAL_TIME.pollUntil(START_TIMEOUT, isReady)) {
       throw new ExplainedException(
           "The temporary server isn't ready after %d s. Last log lines:\n%s"
               .formatted(START_TIMEOUT.toSeconds(), process.lastLogLines()));
@@ -166,34 +173,34 @@ public final class TemporaryServer implements AutoCloseable {
   }
 
   /** Loads a snapshot that was taken by {@code version}, and reports what was left out. */
-  public RewriteReport load(OpenSnapshot snapshot, ServerVersion version, Instant deadline)
+  public RewriteReport load(UnsealedSnapshot snapshot, ServerVersion version, Instant deadline)
       throws IOException, InterruptedException {
     VaultSession cluster = session.withDeadline(deadline);
-    try (OpenSnapshot emptyServerSnapshot = openSnapshotOfEmptyServer(cluster)) {
-      RewrittenPayload rewrittenRestore =
+    try (UnsealedSnapshot emptySnapshot = openSnapshotOfEmptyServer(cluster)) {
+      RewrittenPayload payload =
           RewrittenPayload.prepare(
               snapshot,
               version,
-              emptyServerSnapshot,
+              emptySnapshot,
               SnapshotRewriter.Purpose.ISOLATED_COPY,
               /* plugins= */ _ -> Set.of(""),
               /* operatorAccessor= */ Optional.empty());
       TargetCluster target = TargetCluster.read(cluster);
       // Ignore the warnings. They are about risks to a cluster's data, and this server has none to
       // lose.
-      TargetCheck.runAll(cluster, target, rewrittenRestore.incomingSnapshot());
-      requireSpace(rewrittenRestore.sizeBytes());
+      TargetCheck.runAll(cluster, target, payload.incomingSnapshot());
+      requireSpace(payload.sizeBytes());
       try {
-        rewrittenRestore.run(
-            new Restore(cluster, target, NetworkSpeed.LOCAL, _ -> {}, PollingClock.REAL_TIME),
+        payload.restoreWith(
+            new Restore(cluster, target, NetworkSpeed.LOCAL, _ -> {}, Poller.REAL_TIME),
             /* beforeLastBytes= */ () -> {});
-        DataApi api = DataApi.of(cluster, "");
+        LogicalApi api = LogicalApi.of(cluster, "");
         // Delete any quotas left by a pause. Their original rates don't matter on a temporary
         // server.
-        for (String quotaPath : PauseState.endRestoredPause(api).quotasNotReverted()) {
+        for (String quotaPath : PauseState.endLeftoverPause(api).quotasNotReverted()) {
           api.delete(quotaPath);
         }
-        return rewrittenRestore.report();
+        return payload.report();
       } catch (ExplainedException failure) {
         process.requireRunning();
         // Replace the failure's message, whose advice is meant for a real cluster.
@@ -207,16 +214,19 @@ public final class TemporaryServer implements AutoCloseable {
 
   private void requireSpace(long snapshotBytes) throws IOException {
     double neededBytes = snapshotBytes * DISK_SPACE_FACTOR;
-    long usableBytes = directory.toFile().getUsableSpace();
+    long usableBytes = parentDirectory.toFile().getUsableSpace();
     if (usableBytes < neededBytes) {
       throw new ExplainedException(
           ("Not enough space in %s: the temporary server needs %s, but only %s is free. Set"
                   + " TMPDIR to another directory.")
-              .formatted(directory, Amounts.size((long) neededBytes), Amounts.size(usableBytes)));
+              .formatted(
+                  parentDirectory,
+                  Amounts.formatSize((long) neededBytes),
+                  Amounts.formatSize(usableBytes)));
     }
   }
 
-  private OpenSnapshot openSnapshotOfEmptyServer(VaultSession cluster)
+  private UnsealedSnapshot openSnapshotOfEmptyServer(VaultSession cluster)
       throws IOException, InterruptedException {
     byte[] archiveBytes;
     try (SnapshotDownload download = cluster.startDownload()) {
@@ -236,7 +246,7 @@ public final class TemporaryServer implements AutoCloseable {
   }
 
   public boolean hasWebUi(Instant deadline) throws IOException, InterruptedException {
-    return session.vault().withDeadline(deadline).hasWebUi(address());
+    return session.client().withDeadline(deadline).hasWebUi(address());
   }
 
   /** Waits until the server ends by itself, which it only does after an error. */
@@ -247,7 +257,7 @@ public final class TemporaryServer implements AutoCloseable {
 
   @Override
   public void close() {
-    session.vault().close();
+    session.client().close();
     process.close();
   }
 }

@@ -7,7 +7,7 @@ import java.util.BitSet;
  * The minutes in which the newest versions of a snapshot's KV v2 secrets were deleted or expire.
  *
  * <p>Vault writes nothing when a secret expires, so finding expired secrets requires decrypting all
- * KV metadata. {@code RecordCheck} does that anyway, and fills this set. If none of its minutes
+ * KV metadata. {@code DecryptionScan} does that anyway, and fills this set. If none of its minutes
  * falls between two snapshots, their comparison doesn't decrypt the metadata again.
  *
  * <p>The set can contain too many minutes, which only costs time, but never too few.

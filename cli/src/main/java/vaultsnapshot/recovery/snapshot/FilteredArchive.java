@@ -4,15 +4,15 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Predicate;
-import vaultsnapshot.core.archive.ArchiveContent;
+import vaultsnapshot.core.archive.ArchiveCursor;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /** A view of an archive that skips the records whose storage keys match {@code isLeftOut}. */
 public record FilteredArchive(SealedSnapshot.Archive unfilteredArchive, Predicate<String> isLeftOut)
     implements SealedSnapshot.Archive {
   @Override
-  public ArchiveContent open() throws IOException {
-    return new Pass(new EntryReader(unfilteredArchive.open()), isLeftOut);
+  public ArchiveCursor open() throws IOException {
+    return new FilteringReader(new EntryReader(unfilteredArchive.open()), isLeftOut);
   }
 
   @Override
@@ -20,18 +20,18 @@ public record FilteredArchive(SealedSnapshot.Archive unfilteredArchive, Predicat
     return unfilteredArchive.original();
   }
 
-  private static final class Pass implements ArchiveContent {
+  private static final class FilteringReader implements ArchiveCursor {
     private final EntryReader reader;
     private final Predicate<String> isLeftOut;
 
-    Pass(EntryReader reader, Predicate<String> isLeftOut) {
+    FilteringReader(EntryReader reader, Predicate<String> isLeftOut) {
       this.reader = reader;
       this.isLeftOut = isLeftOut;
     }
 
     @Override
     public Optional<byte[]> readEntry() throws IOException {
-      while (reader.next("")) {
+      while (reader.nextUnder("")) {
         if (!isLeftOut.test(reader.key())) {
           return Optional.of(reader.serializedEntry());
         }
@@ -41,27 +41,27 @@ public record FilteredArchive(SealedSnapshot.Archive unfilteredArchive, Predicat
 
     @Override
     public void skipTowards(byte[] key) {
-      reader.archive().skipTowards(key);
+      reader.archiveContent().skipTowards(key);
     }
 
     @Override
     public String metaJson() {
-      return reader.archive().metaJson();
+      return reader.archiveContent().metaJson();
     }
 
     @Override
-    public Instant time() {
-      return reader.archive().time();
+    public Instant takenAt() {
+      return reader.archiveContent().takenAt();
     }
 
     @Override
     public byte[] readSums() throws IOException {
-      return reader.archive().readSums();
+      return reader.archiveContent().readSums();
     }
 
     @Override
     public byte[] readSealedSums() throws IOException {
-      return reader.archive().readSealedSums();
+      return reader.archiveContent().readSealedSums();
     }
 
     @Override

@@ -18,8 +18,8 @@ import vaultsnapshot.recovery.snapshot.mounts.Mount;
  *
  * @param storagePrefix the namespace's storage prefix; empty for the root namespace
  */
-public record MountTables(OpenSnapshot snapshot, String storagePrefix) {
-  public static final String STORAGE_KEY_REGEX =
+public record MountTables(UnsealedSnapshot snapshot, String storagePrefix) {
+  public static final String TABLE_KEY_REGEX =
       "(namespaces/[^/]+/)?core/(local-)?(mounts|auth)(/.*)?";
 
   public static final List<String> TABLE_KEYS =
@@ -34,11 +34,11 @@ public record MountTables(OpenSnapshot snapshot, String storagePrefix) {
   }
 
   /** Vault's format has one entry for each table, instead of one for each mount. */
-  public boolean areSingleEntries() {
-    return areSingleEntries(snapshot.coreEntries().keySet());
+  public boolean hasVaultFormat() {
+    return hasVaultFormat(snapshot.rawCoreEntries().keySet());
   }
 
-  public static boolean areSingleEntries(Set<String> keys) {
+  public static boolean hasVaultFormat(Set<String> keys) {
     return keys.contains(TABLE_KEYS.getFirst());
   }
 
@@ -48,7 +48,7 @@ public record MountTables(OpenSnapshot snapshot, String storagePrefix) {
     for (String key : snapshot.coreKeysUnder(storagePrefix + table)) {
       // Accept core/auth and core/auth/UUID, but not core/authority.
       if ((key + "/").startsWith(storagePrefix + table + "/")) {
-        JsonObject content = snapshot.coreJson(key).orElseThrow();
+        JsonObject content = snapshot.readCoreJson(key).orElseThrow();
         List<JsonObject> tableEntries =
             content.has("entries") ? Json.objects(content, "entries") : List.of(content);
         List<Mount> mounts = new ArrayList<>();

@@ -12,7 +12,7 @@ public final class NamespacePrefixCache {
 
   private record NamespaceRecord(String uuid, String path) {}
 
-  synchronized Map<String, String> prefixesByPath(OpenSnapshot snapshot) throws IOException {
+  synchronized Map<String, String> prefixesByPath(UnsealedSnapshot snapshot) throws IOException {
     if (cachedPrefixes == null) {
       Map<String, String> prefixes = new TreeMap<>();
       addChildren(snapshot, "", prefixes);
@@ -22,12 +22,13 @@ public final class NamespacePrefixCache {
   }
 
   private static void addChildren(
-      OpenSnapshot snapshot, String parentPrefix, Map<String, String> prefixes) throws IOException {
-    for (String key : snapshot.coreKeysUnder(parentPrefix + Namespace.CHILD_RECORDS_PREFIX)) {
+      UnsealedSnapshot snapshot, String parentPrefix, Map<String, String> prefixes)
+      throws IOException {
+    for (String key : snapshot.coreKeysUnder(parentPrefix + NamespaceReader.CHILD_TABLE_PREFIX)) {
       NamespaceRecord child = snapshot.readCoreAs(key, NamespaceRecord.class).orElseThrow();
       String prefix = "namespaces/" + child.uuid() + "/";
       prefixes.put(child.path(), prefix);
-      if (!Namespace.hasSeparateKeyring(snapshot, prefix)) {
+      if (!NamespaceReader.hasSeparateKeyring(snapshot, prefix)) {
         addChildren(snapshot, prefix, prefixes);
       }
     }

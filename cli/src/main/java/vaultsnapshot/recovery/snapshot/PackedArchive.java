@@ -2,7 +2,7 @@ package vaultsnapshot.recovery.snapshot;
 
 import java.io.IOException;
 import java.io.InputStream;
-import vaultsnapshot.core.archive.ArchiveContent;
+import vaultsnapshot.core.archive.ArchiveCursor;
 import vaultsnapshot.core.archive.ArchiveReader;
 
 /** An archive in the form that the server wrote, which each pass decompresses again. */
@@ -14,7 +14,7 @@ public record PackedArchive(ByteSource byteSource) implements SealedSnapshot.Arc
   }
 
   @Override
-  public ArchiveContent open() throws IOException {
-    return ArchiveReader.openUnverified(byteSource.open());
+  public ArchiveCursor open() throws IOException {
+    return ArchiveReader.openOwning(byteSource.open());
   }
 }

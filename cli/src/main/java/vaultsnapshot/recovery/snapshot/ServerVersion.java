@@ -19,52 +19,52 @@ public record ServerVersion(boolean isOpenBao, Optional<Version> number) {
   private static final String VAULT_AUTOPILOT_ENTRY = "core/raft/autopilot/state";
 
   /** This policy is built into Vault 2.0, so its presence tells Vault 2.0 from OpenBao 2.0. */
-  public static final String VAULT_POLICY_ENTRY = "sys/policy/default-ceiling";
+  public static final String VAULT_2_POLICY_KEY = "sys/policy/default-ceiling";
 
   private record VersionRecord(@SerializedName("TimestampInstalled") Instant time) {}
 
   /** Returns the version that was installed most recently, according to the snapshot. */
-  public static ServerVersion of(OpenSnapshot snapshot) throws IOException {
-    Instant latestInstallTime = Instant.MIN;
+  public static ServerVersion lastInstalled(UnsealedSnapshot snapshot) throws IOException {
+    Instant latest = Instant.MIN;
     Optional<Version> number = Optional.empty();
     for (String key : snapshot.coreKeysUnder(VERSIONS_PREFIX)) {
       Instant installedAt = snapshot.readCoreAs(key, VersionRecord.class).orElseThrow().time();
-      if (installedAt.isAfter(latestInstallTime)) {
-        latestInstallTime = installedAt;
+      if (installedAt.isAfter(latest)) {
+        latest = installedAt;
         number = Optional.of(Version.parse(key.substring(VERSIONS_PREFIX.length())));
       }
     }
-    return new ServerVersion(isOpenBao(snapshot.coreEntries().keySet()), number);
+    return new ServerVersion(isOpenBao(snapshot.rawCoreEntries().keySet()), number);
   }
 
-  public static ServerVersion highestEverRun(Set<String> coreKeys) {
+  public static ServerVersion highestEverRun(Set<String> storageKeys) {
     return new ServerVersion(
-        isOpenBao(coreKeys),
-        coreKeys.stream()
+        isOpenBao(storageKeys),
+        storageKeys.stream()
             .filter(key -> key.startsWith(VERSIONS_PREFIX))
             .map(key -> Version.parse(key.substring(VERSIONS_PREFIX.length())))
             .max(Comparator.naturalOrder()));
   }
 
-  /** Takes the storage keys in {@code core/}, plus {@link #VAULT_POLICY_ENTRY} if it exists. */
-  public static boolean isOpenBao(Set<String> coreKeys) {
-    return hasOpenBaoLayout(coreKeys) || isOpenBaoVersion2Point0(coreKeys);
+  /** Takes the storage keys in {@code core/}, plus {@link #VAULT_2_POLICY_KEY} if it exists. */
+  public static boolean isOpenBao(Set<String> storageKeys) {
+    return hasOpenBaoLayout(storageKeys) || looksLikeOpenBao20(storageKeys);
   }
 
-  private static boolean hasOpenBaoLayout(Set<String> coreKeys) {
-    return coreKeys.contains(OPENBAO_ROOT_KEY_ENTRY) || !MountTables.areSingleEntries(coreKeys);
+  private static boolean hasOpenBaoLayout(Set<String> storageKeys) {
+    return storageKeys.contains(OPENBAO_ROOT_KEY_ENTRY) || !MountTables.hasVaultFormat(storageKeys);
   }
 
   /** OpenBao 2.0 uses Vault 1.14's storage format, so it lacks the entries of Vault 2.0. */
-  public static boolean isOpenBaoVersion2Point0(Set<String> coreKeys) {
-    return !hasOpenBaoLayout(coreKeys)
-        && !coreKeys.contains(VAULT_AUTOPILOT_ENTRY)
-        && !coreKeys.contains(VAULT_POLICY_ENTRY)
-        && coreKeys.stream().anyMatch(key -> key.startsWith(VERSIONS_PREFIX + "2.0."));
+  public static boolean looksLikeOpenBao20(Set<String> storageKeys) {
+    return !hasOpenBaoLayout(storageKeys)
+        && !storageKeys.contains(VAULT_AUTOPILOT_ENTRY)
+        && !storageKeys.contains(VAULT_2_POLICY_KEY)
+        && storageKeys.stream().anyMatch(key -> key.startsWith(VERSIONS_PREFIX + "2.0."));
   }
 
   /** Replaces the number, unless the string isn't a version number. */
-  public ServerVersion withReportedVersion(String version) {
+  public ServerVersion withNumber(String version) {
     if (!version.matches("\\d+(\\.\\d+)+([-+].+)?")) {
       return this;
     }

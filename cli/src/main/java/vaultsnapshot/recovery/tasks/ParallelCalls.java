@@ -7,7 +7,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import vaultsnapshot.core.tasks.IoRunnable;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.vault.VaultClient;
 
 /** Runs calls on a small thread pool, because requests mostly wait for the server. */
@@ -30,16 +30,16 @@ public final class ParallelCalls {
   }
 
   /** Runs the producer and awaits its calls. If one fails, interrupts the others and throws. */
-  public static void run(Receiver<ParallelCalls> callProducer)
+  public static void run(IoConsumer<ParallelCalls> producer)
       throws IOException, InterruptedException {
-    run(DEFAULT_THREADS, callProducer);
+    run(DEFAULT_THREADS, producer);
   }
 
-  public static void run(int threadCount, Receiver<ParallelCalls> callProducer)
+  public static void run(int threadCount, IoConsumer<ParallelCalls> producer)
       throws IOException, InterruptedException {
     ParallelCalls calls = new ParallelCalls(threadCount);
     try {
-      callProducer.accept(calls);
+      producer.accept(calls);
       calls.awaitPendingAtMost(0);
     } finally {
       calls.executor.shutdownNow();
@@ -68,7 +68,7 @@ public final class ParallelCalls {
             pendingCount > allowedPending ? completionService.take() : completionService.poll())
         != null) {
       pendingCount--;
-      Task.await(finishedCall);
+      IoSupplier.await(finishedCall);
     }
   }
 }

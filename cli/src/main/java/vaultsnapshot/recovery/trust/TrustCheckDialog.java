@@ -18,5 +18,5 @@ public interface TrustCheckDialog {
   ExplainedException refusalError(String location, CheckResult result);
 
   /** Reports that a seal's key is the cluster's, so the user needn't check it by hand. */
-  void onSealKeyConfirmed(Seal seal);
+  void onSealKeyVerified(Seal seal);
 }

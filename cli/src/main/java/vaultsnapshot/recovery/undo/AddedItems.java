@@ -11,11 +11,11 @@ import java.util.stream.Collectors;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.merge.ItemRef;
+import vaultsnapshot.recovery.merge.MergeInputs;
 import vaultsnapshot.recovery.merge.MountState;
-import vaultsnapshot.recovery.merge.ThreeStates;
 import vaultsnapshot.recovery.merge.UndoSelection;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecords;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
@@ -27,9 +27,9 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * paths, so an entity or group appears under its current name, or not at all if it is gone. If the
  * incident is an earlier {@code recover} or {@code undo}, other deleted items are omitted too.
  */
-record AddedItems(List<ChangedItem> changes, ThreeStates states, OpenSnapshot freshSnapshot) {
+record AddedItems(List<ChangedItem> changes, MergeInputs states, UnsealedSnapshot freshSnapshot) {
   /** In these formats, each item has its own storage key, so a missing key means a deletion. */
-  private static final Set<RecordFormat> FORMS_WITH_KEY_PER_ITEM =
+  private static final Set<RecordFormat> KEY_PER_ITEM_FORMATS =
       Set.of(RecordFormat.JSON, RecordFormat.APP_ROLE);
 
   /** Returns the current paths of the created items that match the selection. */
@@ -47,7 +47,7 @@ record AddedItems(List<ChangedItem> changes, ThreeStates states, OpenSnapshot fr
     return createdItems.stream()
         .filter(item -> !deletedKeys.contains(item.parsedKey().storageKey()))
         // List each item once, even if it has several paths.
-        .flatMap(item -> item.paths().stream().sorted().limit(1))
+        .flatMap(item -> item.fullPaths().stream().sorted().limit(1))
         .map(FullPath::new)
         .filter(path -> selectionToList.selects(ItemRef.of(/* id= */ "", path)))
         .flatMap(path -> currentIdentityPaths.getOrDefault(path, Optional.of(path)).stream())
@@ -66,12 +66,12 @@ record AddedItems(List<ChangedItem> changes, ThreeStates states, OpenSnapshot fr
     Set<String> keys =
         items.stream()
             .map(ChangedItem::parsedKey)
-            .filter(parsedKey -> FORMS_WITH_KEY_PER_ITEM.contains(parsedKey.type().form()))
+            .filter(parsedKey -> KEY_PER_ITEM_FORMATS.contains(parsedKey.type().format()))
             .filter(parsedKey -> prefixes.contains(parsedKey.mountStoragePrefix()))
             .map(ParsedStorageKey::storageKey)
             .collect(Collectors.toSet());
     Set<String> existingKeys = new HashSet<>();
-    KnownDamage.unfiltered(freshSnapshot).scan(keys, (key, _) -> existingKeys.add(key));
+    DamagedRecords.viewWithDamage(freshSnapshot).scan(keys, (key, _) -> existingKeys.add(key));
     return keys.stream().filter(key -> !existingKeys.contains(key)).collect(Collectors.toSet());
   }
 
@@ -80,8 +80,8 @@ record AddedItems(List<ChangedItem> changes, ThreeStates states, OpenSnapshot fr
     Map<FullPath, Optional<FullPath>> paths = new HashMap<>();
     for (MountState mount : states.after.mounts().values()) {
       for (Identity identity : states.after.identitiesIn(mount.storagePrefix()).all()) {
-        Optional<String> currentPath = findCurrent(identity, mount).map(Identity::path);
-        paths.put(mount.path().resolve(identity.path()), currentPath.map(mount.path()::resolve));
+        Optional<String> currentPath = findCurrent(identity, mount).map(Identity::namePath);
+        paths.put(mount.path().append(identity.namePath()), currentPath.map(mount.path()::append));
       }
     }
     return paths;

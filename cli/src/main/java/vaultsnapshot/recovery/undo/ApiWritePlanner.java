@@ -13,9 +13,9 @@ import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.merge.SecretState;
 import vaultsnapshot.recovery.merge.WantedWrite;
-import vaultsnapshot.recovery.plan.EarlierKvVersion;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FieldDiffs;
+import vaultsnapshot.recovery.plan.KeptKvVersion;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
@@ -26,7 +26,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.kv.KvSecretReader;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
-import vaultsnapshot.recovery.write.Repairs;
+import vaultsnapshot.recovery.write.RepairRequests;
 import vaultsnapshot.recovery.write.api.KvVersionLimits;
 
 /**
@@ -34,18 +34,18 @@ import vaultsnapshot.recovery.write.api.KvVersionLimits;
  * exactly: KV secrets, settings, quotas and follow-up requests.
  */
 final class ApiWritePlanner {
-  private final SnapshotMounts freshMounts;
+  private final SnapshotMounts currentMounts;
   private final List<WantedWrite> wantedWrites;
 
   /** By mount UUID: the reverted settings if the undo reverts them, or else the current ones. */
   private final Map<String, JsonObject> settingsByEngine = new HashMap<>();
 
-  ApiWritePlanner(SnapshotMounts freshMounts, List<WantedWrite> wantedWrites) {
-    this.freshMounts = freshMounts;
+  ApiWritePlanner(SnapshotMounts currentMounts, List<WantedWrite> wantedWrites) {
+    this.currentMounts = currentMounts;
     this.wantedWrites = wantedWrites;
     for (WantedWrite write : wantedWrites) {
       if (write instanceof WantedWrite.Settings settings
-          && settings.type().form() == RecordFormat.KV_SETTINGS) {
+          && settings.type().format() == RecordFormat.KV_SETTINGS) {
         settingsByEngine.put(settings.mount().uuid(), settings.wanted());
       }
     }
@@ -73,7 +73,7 @@ final class ApiWritePlanner {
       remarks.add(SideEffect.METADATA_ONLY.note());
     }
     destroyedVersionNote(secret).ifPresent(remarks::add);
-    limits.expiryNote().filter(_ -> secret.revertsValue()).ifPresent(remarks::add);
+    limits.autoDeleteNote().filter(_ -> secret.revertsValue()).ifPresent(remarks::add);
     return Difference.of(State.MISSING, remarks);
   }
 
@@ -87,7 +87,7 @@ final class ApiWritePlanner {
     if (secret.revertsValue() && hasCurrentValue(now)) {
       fields.addAll(
           FieldDiffs.betweenSecrets(
-              now.entryHashes(), secret.old().entryHashes(), Integer::equals));
+              now.fieldHashes(), secret.original().fieldHashes(), Integer::equals));
     }
     fields.addAll(settingDiffs);
 
@@ -97,15 +97,15 @@ final class ApiWritePlanner {
     if (hasOnlyMetadata && fields.isEmpty()) {
       remarks.add(SideEffect.HAS_NO_VERSION.note());
     }
-    limits.expiryNote().filter(_ -> secret.revertsValue()).ifPresent(remarks::add);
+    limits.autoDeleteNote().filter(_ -> secret.revertsValue()).ifPresent(remarks::add);
 
     State state = secret.revertsValue() && !hasCurrentValue(now) ? State.MISSING : State.DIFFERENT;
     boolean keepsHistory = settingDiffs.isEmpty() && keepsCurrentValue(now, limits);
     return Difference.of(state, remarks)
-        .withFields(state, fields)
-        .withEffectOnHistory(keepsHistory)
-        .withFormerVersion(formerVersion(secret, now, limits))
-        .withLiveValuesHashed(List.of(now.valueHash(), now.settings()));
+        .withFieldDiffs(state, fields)
+        .withHistoryKept(keepsHistory)
+        .withFormerVersion(rollbackVersion(secret, now, limits))
+        .withLiveStateHash(List.of(now.valueHash(), now.settings()));
   }
 
   private static boolean hasCurrentValue(SecretState secret) {
@@ -123,7 +123,8 @@ final class ApiWritePlanner {
     if (!hasVersions(now)) {
       return !hasCurrentValue(now); // KV v1 overwrites the value.
     }
-    return limits.surelyKeepsCurrentVersion(() -> ServerVersion.of(freshMounts.snapshot()));
+    return limits.surelyKeepsCurrentVersion(
+        () -> ServerVersion.lastInstalled(currentMounts.snapshot()));
   }
 
   private static List<Note> describeLosses(
@@ -131,7 +132,7 @@ final class ApiWritePlanner {
     boolean replacesValue = secret.revertsValue() && hasCurrentValue(now);
     boolean losesValue = replacesValue && (!hasVersions(now) || limits.losesCurrentVersion());
     List<Note> losses = new ArrayList<>();
-    if (replacesValue && now.hasDeletionTime() && !secret.old().hasDeletionTime()) {
+    if (replacesValue && now.hasDeletionTime() && !secret.original().hasDeletionTime()) {
       losses.add(SideEffect.REPLACES_EXPIRING_VERSION.note());
     }
     if (losesValue) {
@@ -152,12 +153,12 @@ final class ApiWritePlanner {
 
   private static Optional<Note> destroyedVersionNote(WantedWrite.KvSecret secret) {
     return secret.isFromDestroyedVersion()
-        ? Optional.of(SideEffect.FROM_DESTROYED_VERSION.note(secret.old().version()))
+        ? Optional.of(SideEffect.FROM_DESTROYED_VERSION.note(secret.original().version()))
         : Optional.empty();
   }
 
   /** Returns the current version, if the user can still roll back to it after the write. */
-  private Optional<EarlierKvVersion> formerVersion(
+  private Optional<KeptKvVersion> rollbackVersion(
       WantedWrite.KvSecret secret, SecretState now, KvVersionLimits limits)
       throws IOException, InterruptedException {
     boolean replacesVersion = secret.revertsValue() && hasVersions(now) && hasCurrentValue(now);
@@ -165,15 +166,15 @@ final class ApiWritePlanner {
       return Optional.empty();
     }
     return Optional.of(
-        new EarlierKvVersion(
+        new KeptKvVersion(
             secret.namespace(),
-            secret.mount().path().resolve(now.name()),
+            secret.mount().path().append(now.name()),
             now.version(),
             now.hasDeletionTime()));
   }
 
   /** Returns the settings under which the secrets are written, by their engine's mount UUID. */
-  Map<String, JsonObject> loadEngineSettings() throws IOException {
+  Map<String, JsonObject> kvSettingsByMount() throws IOException {
     Map<String, JsonObject> settings = new HashMap<>();
     for (WantedWrite write : wantedWrites) {
       if (write instanceof WantedWrite.KvSecret secret) {
@@ -187,8 +188,8 @@ final class ApiWritePlanner {
     if (!settingsByEngine.containsKey(engine.uuid())) {
       settingsByEngine.put(
           engine.uuid(),
-          new KvSecretReader(freshMounts.namespaceContaining(engine))
-              .engineSettings(engine.entry()));
+          new KvSecretReader(currentMounts.namespaceReaderOf(engine))
+              .engineSettings(engine.tableEntry()));
     }
     return settingsByEngine.getOrDefault(engine.uuid(), Json.of());
   }
@@ -201,11 +202,11 @@ final class ApiWritePlanner {
 
   static PlannedWrite plan(WantedWrite.Quota quota) {
     FieldRules rules = quota.wanted().fieldRules();
-    JsonObject wantedFields = normalizedQuotaFields(quota.wanted());
+    JsonObject wanted = quotaFields(quota.wanted());
     Difference difference =
         quota
             .current()
-            .map(now -> describeFieldChanges(rules, normalizedQuotaFields(now), wantedFields))
+            .map(now -> describeFieldChanges(rules, quotaFields(now), wanted))
             .orElse(Difference.MISSING);
     if (difference.state() == State.SAME) {
       // The merge wants a write although the fields match, so the quota applies to another mount
@@ -219,15 +220,15 @@ final class ApiWritePlanner {
     Note note = SideEffect.UNDELETES_VERSIONS.noteWithValues(cancellation.deletionTimes().keySet());
     Difference difference = Difference.of(State.DIFFERENT, List.of(note));
     return PlannedWrite.throughApi(
-        cancellation, difference.withLiveValuesHashed(cancellation.deletionTimes()));
+        cancellation, difference.withLiveStateHash(cancellation.deletionTimes()));
   }
 
   static PlannedWrite plan(WantedWrite.Repair repair) {
-    return PlannedWrite.throughApi(repair, Repairs.differenceOf(repair));
+    return PlannedWrite.throughApi(repair, RepairRequests.differenceOf(repair));
   }
 
   /** Servers store the same path, and the default of {@code group_by}, in several ways. */
-  private static JsonObject normalizedQuotaFields(StoredItem quota) {
+  private static JsonObject quotaFields(StoredItem quota) {
     JsonObject fields = quota.fields().deepCopy();
     fields.addProperty("mount_path", Quotas.mountPathOf(fields));
     fields.remove("namespace_path");
@@ -236,10 +237,10 @@ final class ApiWritePlanner {
   }
 
   private static Difference describeFieldChanges(
-      FieldRules rules, JsonObject now, JsonObject wantedFields) {
-    return Difference.ofFields(State.DIFFERENT, FieldDiffs.between(rules, now, wantedFields))
-        .withLiveValuesHashed(
-            rules.differingFields(now, wantedFields).stream()
+      FieldRules rules, JsonObject now, JsonObject wanted) {
+    return Difference.ofFields(State.DIFFERENT, FieldDiffs.between(rules, now, wanted))
+        .withLiveStateHash(
+            rules.differingFields(now, wanted).stream()
                 .map(field -> rules.normalizedValue(now, field))
                 .toList());
   }

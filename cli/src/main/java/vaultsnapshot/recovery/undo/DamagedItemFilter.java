@@ -12,75 +12,75 @@ import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.merge.UnrevertedChange;
 import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
-import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
-import vaultsnapshot.recovery.snapshot.damage.UnreadableItems.UnreadableItem;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.damage.DamagedItems;
+import vaultsnapshot.recovery.snapshot.damage.DamagedItems.DamagedItem;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecords;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /** Keeps items with damaged records out of the merge, which would treat them as deleted. */
 final class DamagedItemFilter {
   /** The items to report. Damage in the cluster counts only where the incident made a change. */
-  private final Set<UnreadableItem> damagedIncidentItems;
+  private final Set<DamagedItem> itemsToReport;
 
-  private final Set<UnreadableItem> allDamagedItems;
+  private final Set<DamagedItem> allDamagedItems;
 
   /** {@code unreadableInSnapshots} are the damaged items of the incident's two snapshots. */
   DamagedItemFilter(
-      List<UnreadableItem> unreadableInSnapshots,
+      List<DamagedItem> unreadableInSnapshots,
       List<ChangedItem> changes,
-      OpenSnapshot olderSnapshot,
-      OpenSnapshot freshSnapshot)
+      UnsealedSnapshot olderSnapshot,
+      UnsealedSnapshot freshSnapshot)
       throws IOException {
-    damagedIncidentItems = new LinkedHashSet<>(unreadableInSnapshots);
+    itemsToReport = new LinkedHashSet<>(unreadableInSnapshots);
     allDamagedItems = new HashSet<>(unreadableInSnapshots);
     // The older snapshot translates the cluster's damaged records into the paths that undo uses.
-    KnownDamage clusterDamage = KnownDamage.hiddenIn(freshSnapshot);
-    for (UnreadableItem item : new UnreadableItems(olderSnapshot, List.of(clusterDamage)).all()) {
+    DamagedRecords clusterDamage = DamagedRecords.ofView(freshSnapshot);
+    for (DamagedItem item : new DamagedItems(olderSnapshot, List.of(clusterDamage)).all()) {
       allDamagedItems.add(item);
       if (changes.stream().anyMatch(change -> touches(change, item))) {
-        damagedIncidentItems.add(item);
+        itemsToReport.add(item);
       }
     }
   }
 
   /** Returns whether the change is to the damaged item, or to a mount that contains it. */
-  private static boolean touches(ChangedItem change, UnreadableItem item) {
-    return change.paths().stream()
+  private static boolean touches(ChangedItem change, DamagedItem item) {
+    return change.fullPaths().stream()
         .anyMatch(path ->
             item.covers(path) || (change.change().isMount() && item.path().startsWith(path)));
   }
 
   UndoSelection excludeDamagedItems(UndoSelection selection) {
-    Set<FullPath> excludedPrefixes = new HashSet<>(selection.excludedPaths());
+    Set<FullPath> excludedPrefixes = new HashSet<>(selection.exclusions());
     Set<FullPath> excludedItemPaths = new HashSet<>();
-    for (UnreadableItem item : allDamagedItems) {
+    for (DamagedItem item : allDamagedItems) {
       FullPath path = new FullPath(item.path());
       // Leave out a single item by its exact path. An ordinary exclusion of "a/b" would also
       // exclude everything under "a/b/".
-      (path.isPrefix() ? excludedPrefixes : excludedItemPaths).add(path);
+      (path.endsWithSlash() ? excludedPrefixes : excludedItemPaths).add(path);
     }
     return new UndoSelection(
         selection.namespace(),
         selection.paths(),
-        selection.exactPaths(),
+        selection.listedPaths(),
         excludedPrefixes,
         selection.oldCredentialPaths(),
         selection.unwritableIds(),
-        selection.droppedPaths().mergedWith(DroppedPaths.excluding(excludedItemPaths)));
+        selection.droppedPaths().mergedWith(DroppedPaths.ofExcluded(excludedItemPaths)));
   }
 
   /** Returns the selected damaged items that the incident changed, or may have changed. */
   List<UnrevertedChange> unrevertedChanges(UndoSelection selection) {
-    List<UnrevertedChange> unrevertedChanges = new ArrayList<>();
-    for (UnreadableItem damagedItem : damagedIncidentItems) {
+    List<UnrevertedChange> unreverted = new ArrayList<>();
+    for (DamagedItem damagedItem : itemsToReport) {
       ItemRef item = ItemRef.of(damagedItem.path(), new FullPath(damagedItem.path()));
-      boolean isPartlySelected = item.path().isPrefix() && selection.selectsPartOf(item.path());
-      if (selection.selects(item) || (isPartlySelected && !selection.excludes(item))) {
-        unrevertedChanges.add(
-            new UnrevertedChange(item, MergeSkipReason.of(damagedItem), List.of()));
+      boolean isPartlySelected =
+          item.path().endsWithSlash() && selection.selectsInside(item.path());
+      if (selection.selects(item) || (isPartlySelected && !selection.mustNotWrite(item))) {
+        unreverted.add(new UnrevertedChange(item, MergeSkipReason.of(damagedItem), List.of()));
       }
     }
-    return unrevertedChanges;
+    return unreverted;
   }
 }

@@ -12,12 +12,12 @@ import java.util.stream.Collectors;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.plan.Plan;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.items.ItemComparison;
-import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.ItemRecord;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
-import vaultsnapshot.recovery.snapshot.items.RecordReader;
+import vaultsnapshot.recovery.snapshot.items.RecordParser;
 
 /**
  * A mount or transit key that the incident deleted, or deleted and recreated. The undo recovers it
@@ -28,15 +28,15 @@ public final class DeletedMountOrKey {
   private final ChangedItem item;
 
   /** The transit key as stored in the snapshot from before the incident. Empty for a mount. */
-  private final Optional<ItemPart> transitKey;
+  private final Optional<ItemRecord> transitKey;
 
-  private DeletedMountOrKey(ChangedItem item, Optional<ItemPart> transitKey) {
+  private DeletedMountOrKey(ChangedItem item, Optional<ItemRecord> transitKey) {
     this.item = item;
     this.transitKey = transitKey;
   }
 
   /** Returns the deleted mounts and transit keys that a plan recovers. */
-  public static List<DeletedMountOrKey> recoveredBy(Plan plan, Incident incident)
+  public static List<DeletedMountOrKey> listRecoveredIn(Plan plan, Incident incident)
       throws IOException {
     Set<String> paths =
         plan.changes().stream().map(change -> change.path().text()).collect(Collectors.toSet());
@@ -44,11 +44,11 @@ public final class DeletedMountOrKey {
         incident.changes().stream()
             .filter(item -> item.change().isMount() || item.parsedKey().isTransitKey())
             .filter(item -> item.change().kind() != Change.Kind.ADDED)
-            .filter(item -> item.paths().stream().anyMatch(paths::contains))
+            .filter(item -> item.fullPaths().stream().anyMatch(paths::contains))
             .filter(
                 item -> item.change().kind() == Change.Kind.DELETED || item.change().createdAgain())
             .toList();
-    OpenSnapshot olderSnapshot = incident.olderMounts().snapshot();
+    UnsealedSnapshot olderSnapshot = incident.mountsBefore().snapshot();
     Set<String> storageKeys =
         deletedItems.stream()
             .map(ChangedItem::parsedKey)
@@ -56,26 +56,26 @@ public final class DeletedMountOrKey {
             .map(ParsedStorageKey::storageKey)
             .collect(Collectors.toSet());
     Map<String, byte[]> records = olderSnapshot.readRecords(storageKeys);
-    List<DeletedMountOrKey> originals = new ArrayList<>();
+    List<DeletedMountOrKey> deleted = new ArrayList<>();
     for (ChangedItem item : deletedItems) {
       byte[] record = records.get(item.parsedKey().storageKey());
       if (item.change().isMount()) {
-        originals.add(new DeletedMountOrKey(item, Optional.empty()));
+        deleted.add(new DeletedMountOrKey(item, Optional.empty()));
       } else if (record != null) {
-        originals.add(new DeletedMountOrKey(item, Optional.of(parseTransitKey(item, record))));
+        deleted.add(new DeletedMountOrKey(item, Optional.of(parseTransitKey(item, record))));
       }
     }
-    return originals;
+    return deleted;
   }
 
-  private static ItemPart parseTransitKey(ChangedItem item, byte[] record) {
-    return RecordReader.read(item.parsedKey(), record, Instant.EPOCH).getFirst();
+  private static ItemRecord parseTransitKey(ChangedItem item, byte[] record) {
+    return RecordParser.parse(item.parsedKey(), record, Instant.EPOCH).getFirst();
   }
 
   /** Opens the snapshot at an index, and returns the given mounts and keys that it still has. */
   @FunctionalInterface
   public interface PresenceCheck {
-    List<DeletedMountOrKey> findPresent(int snapshotIndex, List<DeletedMountOrKey> originals)
+    List<DeletedMountOrKey> findPresent(int snapshotIndex, List<DeletedMountOrKey> deleted)
         throws IOException, InterruptedException;
   }
 
@@ -88,53 +88,52 @@ public final class DeletedMountOrKey {
    * @return the index of that snapshot, by the path of the mount or key. Paths that no snapshot
    *     contains are omitted
    */
-  public static Map<String, Integer> findLastSnapshotIndexes(
-      List<DeletedMountOrKey> originals, int snapshotCount, PresenceCheck presenceCheck)
+  public static Map<String, Integer> findLastPositions(
+      List<DeletedMountOrKey> deleted, int snapshotCount, PresenceCheck check)
       throws IOException, InterruptedException {
-    Map<String, Integer> lastIndexByPath = new TreeMap<>();
-    binarySearch(originals, 0, snapshotCount, presenceCheck, lastIndexByPath);
-    return lastIndexByPath;
+    Map<String, Integer> positions = new TreeMap<>();
+    binarySearch(deleted, 0, snapshotCount, check, positions);
+    return positions;
   }
 
   private static void binarySearch(
-      List<DeletedMountOrKey> originals,
+      List<DeletedMountOrKey> deleted,
       int start,
       int end,
-      PresenceCheck presenceCheck,
-      Map<String, Integer> lastIndexByPath)
+      PresenceCheck check,
+      Map<String, Integer> positions)
       throws IOException, InterruptedException {
-    if (originals.isEmpty() || start >= end) {
+    if (deleted.isEmpty() || start >= end) {
       return;
     }
     int middle = (start + end) / 2;
-    List<DeletedMountOrKey> presentOriginals = presenceCheck.findPresent(middle, originals);
-    presentOriginals.forEach(
-        original -> lastIndexByPath.put(original.item.change().path(), middle));
-    binarySearch(presentOriginals, middle + 1, end, presenceCheck, lastIndexByPath);
+    List<DeletedMountOrKey> present = check.findPresent(middle, deleted);
+    present.forEach(each -> positions.put(each.item.change().path(), middle));
+    binarySearch(present, middle + 1, end, check, positions);
     binarySearch(
-        originals.stream().filter(original -> !presentOriginals.contains(original)).toList(),
+        deleted.stream().filter(each -> !present.contains(each)).toList(),
         start,
         middle,
-        presenceCheck,
-        lastIndexByPath);
+        check,
+        positions);
   }
 
   /** Returns the given mounts and keys that a snapshot still has. A recreated one doesn't count. */
   public static List<DeletedMountOrKey> presentIn(
-      OpenSnapshot snapshot, List<DeletedMountOrKey> originals) throws IOException {
+      UnsealedSnapshot snapshot, List<DeletedMountOrKey> deleted) throws IOException {
     SnapshotMounts mounts = new SnapshotMounts(snapshot);
     Set<String> prefixes =
         mounts.all().stream()
-            .filter(mount -> !mount.entry().isTainted())
+            .filter(mount -> !mount.tableEntry().isTainted())
             .map(mounts::storagePrefixOf)
             .collect(Collectors.toSet());
     Map<String, byte[]> records =
         snapshot.readRecords(
-            originals.stream()
-                .flatMap(original -> original.transitKey.stream())
+            deleted.stream()
+                .flatMap(each -> each.transitKey.stream())
                 .map(transitKey -> transitKey.parsedKey().storageKey())
                 .collect(Collectors.toSet()));
-    return originals.stream().filter(original -> original.isPresentIn(prefixes, records)).toList();
+    return deleted.stream().filter(each -> each.isPresentIn(prefixes, records)).toList();
   }
 
   private boolean isPresentIn(Set<String> mountPrefixes, Map<String, byte[]> records) {
@@ -144,7 +143,6 @@ public final class DeletedMountOrKey {
     }
     byte[] record = records.get(item.parsedKey().storageKey());
     return record != null
-        && !ItemComparison.earlierToLater(transitKey.get(), parseTransitKey(item, record))
-            .isRecreated();
+        && !ItemComparison.forward(transitKey.get(), parseTransitKey(item, record)).isRecreated();
   }
 }

@@ -5,19 +5,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.recovery.merge.ItemRef;
+import vaultsnapshot.recovery.merge.MergeInputs;
 import vaultsnapshot.recovery.merge.MergeResult;
-import vaultsnapshot.recovery.merge.ThreeStates;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.merge.UnrevertedChange;
-import vaultsnapshot.recovery.pause.CurrentCluster;
+import vaultsnapshot.recovery.pause.ClusterWithSnapshot;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
-import vaultsnapshot.recovery.write.Repairs;
+import vaultsnapshot.recovery.write.RepairRequests;
 import vaultsnapshot.recovery.write.api.LiveMounts;
 import vaultsnapshot.recovery.write.api.PkiIssuerChecks;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 /**
  * Finds the requests that items still need after an undo has recovered them: CRL rebuilds for CAs,
@@ -26,13 +26,13 @@ import vaultsnapshot.vault.DataApi;
  */
 record FollowUpFinder(
     SnapshotMounts olderMounts,
-    ThreeStates states,
-    CurrentCluster cluster,
+    MergeInputs states,
+    ClusterWithSnapshot cluster,
     UndoSelection selection) {
 
   /** Returns the deleted CAs that their parent has since revoked. A revocation can't be undone. */
-  List<UnrevertedChange> findRevokedCas() throws IOException, InterruptedException {
-    LiveMounts liveMounts = new LiveMounts(DataApi.of(cluster.session(), /* namespace= */ ""));
+  List<UnrevertedChange> findRevokedIssuers() throws IOException, InterruptedException {
+    LiveMounts liveMounts = new LiveMounts(LogicalApi.of(cluster.session(), /* namespace= */ ""));
     Set<ItemRef> revokedIssuers =
         PkiIssuerChecks.findRevoked(
                 olderMounts, olderMounts.all(), this::isSelectedAndDeleted, liveMounts)
@@ -43,9 +43,9 @@ record FollowUpFinder(
   }
 
   private boolean isSelectedAndDeleted(NamespacedMount mount, ItemRef item) {
-    boolean wasMountDeleted = states.after.mount(mount.uuid()).isEmpty();
+    boolean wasMountDeleted = states.after.activeMount(mount.uuid()).isEmpty();
     if (wasMountDeleted) {
-      return selection.wantsItemOfDeletedMount(mount.path(), item);
+      return selection.selectsItemOrMount(mount.path(), item);
     }
     return selection.selects(item)
         && takesPartInMerge(item.id())
@@ -56,21 +56,21 @@ record FollowUpFinder(
    * If the incident extends to the present, all selected items are checked, because an item that an
    * interrupted undo has already recreated no longer shows up as changed.
    */
-  MergeResult findFollowUps(boolean extendsToPresent) throws IOException, InterruptedException {
-    Repairs repairs =
-        new Repairs(
+  MergeResult findFollowUps(boolean endsNow) throws IOException, InterruptedException {
+    RepairRequests repairs =
+        new RepairRequests(
             olderMounts,
-            new LiveMounts(DataApi.of(cluster.session(), /* namespace= */ "")),
+            new LiveMounts(LogicalApi.of(cluster.session(), /* namespace= */ "")),
             Optional.of(cluster.mounts()),
-            (mount, item) -> mayNeedFollowUp(mount, item, extendsToPresent),
-            role -> hasLostPassword(role, extendsToPresent));
+            (mount, item) -> mayNeedFollowUp(mount, item, endsNow),
+            role -> hasStalePassword(role, endsNow));
     return new MergeResult(List.copyOf(repairs.find(olderMounts.all())), List.of());
   }
 
-  private boolean mayNeedFollowUp(NamespacedMount mount, ItemRef item, boolean extendsToPresent) {
-    if (extendsToPresent) {
+  private boolean mayNeedFollowUp(NamespacedMount mount, ItemRef item, boolean endsNow) {
+    if (endsNow) {
       // Any mount may have been deleted, and already recovered by an interrupted undo.
-      return selection.wantsItemOfDeletedMount(mount.path(), item);
+      return selection.selectsItemOrMount(mount.path(), item);
     }
     return isSelectedAndDeleted(mount, item)
         || (selection.selects(item) && takesPartInMerge(item.id()));
@@ -82,12 +82,12 @@ record FollowUpFinder(
   }
 
   /** Returns whether the incident deleted this static role or rotated its password. */
-  private boolean hasLostPassword(StoredItem role, boolean extendsToPresent) {
-    if (extendsToPresent && !takesPartInMerge(role.id())) {
+  private boolean hasStalePassword(StoredItem role, boolean endsNow) {
+    if (endsNow && !takesPartInMerge(role.id())) {
       // An unchanged role isn't in the states, so it would look deleted below.
       return false;
     }
-    StoredItem roleAfterIncident = states.after.items().get(role.id());
-    return roleAfterIncident == null || !Repairs.hasSameLastRotation(role, roleAfterIncident);
+    StoredItem roleAfter = states.after.items().get(role.id());
+    return roleAfter == null || !RepairRequests.hasSameLastRotation(role, roleAfter);
   }
 }

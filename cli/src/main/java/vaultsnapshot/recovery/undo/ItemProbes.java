@@ -3,58 +3,59 @@ package vaultsnapshot.recovery.undo;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Optional;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.apply.ChangedSincePlan;
 import vaultsnapshot.recovery.apply.WriteProbe;
 import vaultsnapshot.recovery.compare.Difference;
-import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.compare.DifferenceAndWrite;
 import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.Quotas;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.write.api.ApiComparer;
-import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.LiveMounts;
-import vaultsnapshot.recovery.write.api.SourceAndTargetProducts;
+import vaultsnapshot.recovery.write.api.MountClient;
+import vaultsnapshot.recovery.write.api.ServerKinds;
 import vaultsnapshot.recovery.write.api.SystemComparer;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 /**
  * Reads settings, items and quotas from the running cluster to decide whether to write them. Each
  * {@code read} method reports whether the target is already reverted, is still as the plan saw it,
  * or has been changed by someone else.
  */
-record ItemProbes(Task<DataApi> apiSupplier, SnapshotMounts olderMounts, boolean isOpenBao) {
+record ItemProbes(
+    IoSupplier<LogicalApi> apiSupplier, SnapshotMounts mountsBefore, boolean isLiveOpenBao) {
 
-  WriteProbe.ItemState read(WantedWrite.Item item) throws IOException, InterruptedException {
+  WriteProbe.ItemState probe(WantedWrite.Item item) throws IOException, InterruptedException {
     ParsedStorageKey parsedKey = item.wantedOrCurrent().parsedKey();
     // Determine whether the wanted item is in Vault's or OpenBao's format. If the item still
     // exists, it was merged into the running cluster's format. If it was deleted, it comes
     // unchanged from the snapshot.
     boolean fromOpenBao =
         item.current().isPresent()
-            ? isOpenBao
-            : olderMounts.namespace("").orElseThrow().isOpenBao();
+            ? isLiveOpenBao
+            : mountsBefore.namespace("").orElseThrow().isOpenBao();
     ApiComparer comparer =
         new ApiComparer(
-            requireLiveMount(item.mount()), new SourceAndTargetProducts(fromOpenBao, isOpenBao));
-    LiveComparison wantedComparison = comparer.compare(parsedKey, item.wanted());
+            requireLiveMount(item.mount()), new ServerKinds(fromOpenBao, isLiveOpenBao));
+    DifferenceAndWrite comparison = comparer.compare(parsedKey, item.wanted());
     boolean expectsMissingItem = item.current().isEmpty() && !item.wantedOrCurrent().isSettings();
     return classifyState(
-        wantedComparison,
+        comparison,
         () ->
             expectsMissingItem
-                ? isMissing(wantedComparison)
+                ? isMissing(comparison)
                 : isSame(comparer.compare(parsedKey, item.current())));
   }
 
-  WriteProbe.ItemState read(WantedWrite.Settings settings)
+  WriteProbe.ItemState probe(WantedWrite.Settings settings)
       throws IOException, InterruptedException {
     ApiComparer comparer =
         new ApiComparer(
-            requireLiveMount(settings.mount()), new SourceAndTargetProducts(isOpenBao, isOpenBao));
+            requireLiveMount(settings.mount()), new ServerKinds(isLiveOpenBao, isLiveOpenBao));
     return classifyState(
         comparer.compareSettings(settings.type(), settings.mount(), settings.wanted()),
         () ->
@@ -67,59 +68,58 @@ record ItemProbes(Task<DataApi> apiSupplier, SnapshotMounts olderMounts, boolean
    * record can be outdated, so the wanted path is derived from the current location of the quota's
    * mount, or taken from the live quota if the path isn't being reverted.
    */
-  WriteProbe.ItemState read(WantedWrite.Quota quota) throws IOException, InterruptedException {
-    LiveMount systemMount = requireLiveMount(olderMounts.systemMount(""));
-    String name = quota.wanted().parsedKey().itemName();
+  WriteProbe.ItemState probe(WantedWrite.Quota quota) throws IOException, InterruptedException {
+    MountClient systemMount = requireLiveMount(mountsBefore.systemMount(""));
+    String name = quota.wanted().parsedKey().relativePath();
     JsonObject wantedFields = quota.wanted().fields();
     String livePath = systemMount.read(name).flatMap(live -> Json.text(live, "path")).orElse("");
-    String path = Quotas.limitedPathOf(wantedFields);
-    Optional<String> plannedPath = quota.current().map(now -> Quotas.limitedPathOf(now.fields()));
-    if (quota.limitedMount().isPresent()) {
-      LiveMount mount =
-          new LiveMounts(apiSupplier.run())
-              .find(quota.limitedMount().get())
+    String path = Quotas.targetPathOf(wantedFields);
+    Optional<String> plannedPath = quota.current().map(now -> Quotas.targetPathOf(now.fields()));
+    if (quota.targetMount().isPresent()) {
+      MountClient mount =
+          new LiveMounts(apiSupplier.get())
+              .findByUuid(quota.targetMount().get())
               .orElseThrow(ChangedSincePlan::new);
       path = mount.fullPath() + Quotas.pathSuffixOf(wantedFields);
     } else if (plannedPath.equals(Optional.of(path))) {
       path = livePath;
     }
-    LiveComparison wantedComparison =
+    DifferenceAndWrite comparison =
         SystemComparer.compareQuota(systemMount, name, wantedFields, path);
     return classifyState(
-        wantedComparison,
+        comparison,
         () ->
             quota.current().isEmpty()
-                ? isMissing(wantedComparison)
+                ? isMissing(comparison)
                 : isSame(
                     SystemComparer.compareQuota(
                         systemMount, name, quota.current().get().fields(), livePath)));
   }
 
   private static WriteProbe.ItemState classifyState(
-      LiveComparison wantedComparison, Task<Boolean> isUnchangedCheck)
+      DifferenceAndWrite comparison, IoSupplier<Boolean> isUnchangedCheck)
       throws IOException, InterruptedException {
-    if (isSame(wantedComparison)) {
-      return WriteProbe.DONE;
+    if (isSame(comparison)) {
+      return WriteProbe.AS_WANTED;
     }
-    return wantedComparison.difference().state() != Difference.State.WONT_WRITE
-            && isUnchangedCheck.run()
-        ? new WriteProbe.Pending(wantedComparison.write())
-        : WriteProbe.CHANGED;
+    return comparison.difference().state() != Difference.State.WONT_WRITE && isUnchangedCheck.get()
+        ? new WriteProbe.AsBefore(comparison.writeAction())
+        : WriteProbe.DRIFTED;
   }
 
-  private static boolean isSame(LiveComparison comparison) {
+  private static boolean isSame(DifferenceAndWrite comparison) {
     return comparison.difference().state() == Difference.State.SAME;
   }
 
-  private static boolean isMissing(LiveComparison comparison) {
+  private static boolean isMissing(DifferenceAndWrite comparison) {
     return comparison.difference().state() == Difference.State.MISSING;
   }
 
   /** Fails if another mount has since taken the path, because other people may read that mount. */
-  LiveMount requireLiveMount(NamespacedMount mount) throws IOException, InterruptedException {
-    LiveMount live = LiveMount.of(apiSupplier.run(), mount);
-    if (!mount.entry().isDefaultMount()) {
-      live.requireUnchanged();
+  MountClient requireLiveMount(NamespacedMount mount) throws IOException, InterruptedException {
+    MountClient live = MountClient.of(apiSupplier.get(), mount);
+    if (!mount.tableEntry().isBuiltIn()) {
+      live.requireSameMount();
     }
     return live;
   }

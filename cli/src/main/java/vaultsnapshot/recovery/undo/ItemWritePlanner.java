@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.recovery.compare.Difference;
-import vaultsnapshot.recovery.compare.OneWaySettings;
+import vaultsnapshot.recovery.compare.IrreversibleSettings;
 import vaultsnapshot.recovery.compare.RecordComparison;
 import vaultsnapshot.recovery.merge.CaRecords;
-import vaultsnapshot.recovery.merge.ThreeStates;
+import vaultsnapshot.recovery.merge.MergeInputs;
 import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.pause.PauseItem;
@@ -32,14 +32,14 @@ import vaultsnapshot.recovery.write.api.Policies;
  * API if that reproduces it exactly, and otherwise as storage records during a pause.
  */
 final class ItemWritePlanner {
-  private final SnapshotMounts freshMounts;
+  private final SnapshotMounts currentMounts;
   private final CaRecords caRecords;
 
   /** The paths of keys that an earlier undo renamed to NAME-replaced, by mount storage prefix. */
-  private final Map<String, Set<String>> replacedKeyPathsByMount = new HashMap<>();
+  private final Map<String, Set<String>> renamedKeysByMount = new HashMap<>();
 
-  ItemWritePlanner(SnapshotMounts freshMounts, ThreeStates states) {
-    this.freshMounts = freshMounts;
+  ItemWritePlanner(SnapshotMounts currentMounts, MergeInputs states) {
+    this.currentMounts = currentMounts;
     this.caRecords = new CaRecords(states.before.items(), states.now.items());
   }
 
@@ -49,50 +49,46 @@ final class ItemWritePlanner {
    * @param writesPoliciesInPause whether to write an ACL policy during the pause although the API
    *     could write it, because the run pauses anyway
    */
-  PlannedWrite plan(WantedWrite.Item wantedWrite, boolean writesPoliciesInPause)
-      throws IOException {
-    String path = wantedWrite.item().path().text();
+  PlannedWrite plan(WantedWrite.Item write, boolean writesPoliciesInPause) throws IOException {
+    String path = write.item().path().text();
     RecordComparison comparison =
-        new RecordComparison(
-            wantedWrite.wanted(), wantedWrite.current(), wantedWrite.revertsCredentials());
-    if (displacesKey(wantedWrite)) {
-      String name = findFreeName(wantedWrite.current().orElseThrow());
+        new RecordComparison(write.wanted(), write.current(), write.revertsCredentials());
+    if (mustRenameKey(write)) {
+      String name = findFreeName(write.current().orElseThrow());
       comparison =
-          comparison.withCurrentRenamedTo(
+          comparison.withCurrentKeyRenamed(
               name, new FullPath(path.substring(0, path.lastIndexOf('/') + 1) + name));
     }
-    Difference difference = describe(wantedWrite, comparison);
+    Difference difference = describe(write, comparison);
 
     boolean usesApi =
-        canApiWriteExactly(wantedWrite)
-            && !(writesPoliciesInPause && isUnexpiredPolicy(wantedWrite));
+        canApiWriteExactly(write) && !(writesPoliciesInPause && isUnexpiredPolicy(write));
     PauseContent content =
-        usesApi ? PauseContent.NOTHING : pauseContentFor(wantedWrite, path, comparison);
-    return new PlannedWrite(
-        wantedWrite, difference, content, comparison.referenceChange(wantedWrite.mount()));
+        usesApi ? PauseContent.NOTHING : pauseContentFor(write, path, comparison);
+    return new PlannedWrite(write, difference, content, comparison.referenceChange(write.mount()));
   }
 
   /** Returns what the write changes, with the problems for which it must be refused. */
-  private Difference describe(WantedWrite.Item wantedWrite, RecordComparison comparison)
+  private Difference describe(WantedWrite.Item write, RecordComparison comparison)
       throws IOException {
-    StoredItem item = wantedWrite.wantedOrCurrent();
+    StoredItem item = write.wantedOrCurrent();
     Difference difference = comparison.difference();
     if (difference.state() != Difference.State.MISSING) {
       // Drop the notes about what isn't reverted, such as credentials. The merge reports those
       // itself, because only the merge knows which credentials the incident changed.
       difference = difference.withoutOmissions();
     }
-    if (item.parsedKey().type().form() == RecordFormat.APP_ROLE
+    if (item.parsedKey().type().format() == RecordFormat.APP_ROLE
         && comparison.overwritesAnotherItemsRecord(
-            freshMounts.snapshot().readRecords(item.records().keySet()))) {
+            currentMounts.snapshot().readRecords(item.records().keySet()))) {
       difference = difference.withProblems(List.of(ItemProblem.ROLE_ID_TAKEN.note()));
     }
 
     // Refuse to recreate an expired ACL policy. Writing it would fail and block the other access
     // changes. Leaving it out is safe, because a missing policy grants nothing.
-    if (wantedWrite.current().isEmpty()
-        && Policies.isPolicy(wantedWrite.namespace(), wantedWrite.item().path())
-        && !isUnexpiredPolicy(wantedWrite)) {
+    if (write.current().isEmpty()
+        && Policies.isPolicy(write.namespace(), write.item().path())
+        && !isUnexpiredPolicy(write)) {
       difference =
           difference.withProblems(
               List.of(
@@ -103,32 +99,31 @@ final class ItemWritePlanner {
   }
 
   /** An expired policy is never written in a pause, because only the API write reports expiry. */
-  private static boolean isUnexpiredPolicy(WantedWrite.Item wantedWrite) {
-    return Policies.isPolicy(wantedWrite.namespace(), wantedWrite.item().path())
-        && !wantedWrite.wantedOrCurrent().mainPart().orElseThrow().isExpiredAt(Instant.now());
+  private static boolean isUnexpiredPolicy(WantedWrite.Item write) {
+    return Policies.isPolicy(write.namespace(), write.item().path())
+        && !write.wantedOrCurrent().mainRecord().orElseThrow().isExpiredAt(Instant.now());
   }
 
-  private static boolean canApiWriteExactly(WantedWrite.Item wantedWrite) {
-    StoredItem item = wantedWrite.wantedOrCurrent();
-    if (!ApiComparer.supports(wantedWrite.mount().entry(), item.parsedKey())) {
+  private static boolean canApiWriteExactly(WantedWrite.Item write) {
+    StoredItem item = write.wantedOrCurrent();
+    if (!ApiComparer.canWrite(write.mount().tableEntry(), item.parsedKey())) {
       return false;
     }
-    if (wantedWrite.current().isEmpty()) {
+    if (write.current().isEmpty()) {
       return true;
     }
-    JsonObject currentFields = wantedWrite.current().get().fields();
-    JsonObject wantedFields =
-        wantedWrite.wanted().map(StoredItem::fields).orElseGet(JsonObject::new);
-    return !(item.parsedKey().isTransitKey() && wantedWrite.revertsCredentials())
-        && !OneWaySettings.needsPause(item.parsedKey(), wantedFields, currentFields);
+    JsonObject currentFields = write.current().get().fields();
+    JsonObject wantedFields = write.wanted().map(StoredItem::fields).orElseGet(JsonObject::new);
+    return !(item.parsedKey().isTransitKey() && write.revertsCredentials())
+        && !IrreversibleSettings.needsPause(item.parsedKey(), wantedFields, currentFields);
   }
 
   private PauseContent pauseContentFor(
-      WantedWrite.Item wantedWrite, String path, RecordComparison comparison) throws IOException {
-    NamespacedMount mount = wantedWrite.mount();
-    PauseItem pauseItem = PauseItem.of(path, mount, wantedWrite.wantedOrCurrent(), comparison);
+      WantedWrite.Item write, String path, RecordComparison comparison) throws IOException {
+    NamespacedMount mount = write.mount();
+    PauseItem pauseItem = PauseItem.of(path, mount, write.wantedOrCurrent(), comparison);
     return PauseContent.of(
-        pauseItem, caRecords.chainRepairsFor(wantedWrite.wantedOrCurrent(), path, mount.uuid()));
+        pauseItem, caRecords.caChainUpdatesFor(write.wantedOrCurrent(), path, mount.uuid()));
   }
 
   /**
@@ -136,31 +131,30 @@ final class ItemWritePlanner {
    * its name. The current key may have encrypted or signed data, so it is only overwritten if it
    * has the same key material as the old one.
    */
-  private static boolean displacesKey(WantedWrite.Item wantedWrite) {
-    return wantedWrite.wantedOrCurrent().parsedKey().type().holdsKeyMaterial()
-        && wantedWrite.revertsCredentials()
-        && wantedWrite.current().isPresent()
-        && !CaRecords.haveSameCertificateOrKey(
-            wantedWrite.wantedOrCurrent(), wantedWrite.current().get());
+  private static boolean mustRenameKey(WantedWrite.Item write) {
+    return write.wantedOrCurrent().parsedKey().type().holdsKeyMaterial()
+        && write.revertsCredentials()
+        && write.current().isPresent()
+        && !CaRecords.haveSameKeyMaterial(write.wantedOrCurrent(), write.current().get());
   }
 
   private String findFreeName(StoredItem currentItem) throws IOException {
     String prefix = currentItem.parsedKey().mountStoragePrefix();
-    if (!replacedKeyPathsByMount.containsKey(prefix)) {
+    if (!renamedKeysByMount.containsKey(prefix)) {
       Collection<StoredItem> keys =
           StoredItem.find(
-                  freshMounts.snapshot(),
-                  new StorageKeyParser(freshMounts.snapshot()),
+                  currentMounts.snapshot(),
+                  new StorageKeyParser(currentMounts.snapshot()),
                   List.of(prefix),
                   (path, parsedKey) ->
-                      parsedKey.type().holdsKeyMaterial() && path.contains(ReplacedName.SUFFIX))
+                      parsedKey.type().holdsKeyMaterial() && path.contains(MovedAsideNames.SUFFIX))
               .values();
-      replacedKeyPathsByMount.put(
+      renamedKeysByMount.put(
           prefix, keys.stream().map(StoredItem::path).collect(Collectors.toSet()));
     }
-    Set<String> takenPaths = replacedKeyPathsByMount.getOrDefault(prefix, Set.of());
+    Set<String> takenPaths = renamedKeysByMount.getOrDefault(prefix, Set.of());
     String freePath =
-        ReplacedName.findFreeName(currentItem.path(), path -> !takenPaths.contains(path));
+        MovedAsideNames.findFreeName(currentItem.path(), path -> !takenPaths.contains(path));
     return freePath.substring(freePath.lastIndexOf('/') + 1);
   }
 }

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.recovery.merge.ClusterState;
 import vaultsnapshot.recovery.merge.MountState;
-import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
-import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.ItemRecord;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
-import vaultsnapshot.recovery.snapshot.items.RecordReader;
+import vaultsnapshot.recovery.snapshot.items.RecordParser;
 import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
@@ -23,30 +23,32 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
  * doesn't list its items. An item is lost if it is now missing, or has different content.
  */
 final class LostItemFinder {
-  private final SnapshotMounts olderMounts;
+  private final SnapshotMounts mountsBefore;
   private final StorageKeyParser olderKeyParser;
-  private final SnapshotMounts freshMounts;
+  private final SnapshotMounts currentMounts;
   private final Instant freshTakenAt;
   private final Instant olderTakenAt;
 
   record LostItem(ParsedStorageKey parsedKey, String id) {}
 
   LostItemFinder(
-      SnapshotMounts olderMounts, StorageKeyParser olderKeyParser, SnapshotMounts freshMounts)
+      SnapshotMounts mountsBefore, StorageKeyParser olderKeyParser, SnapshotMounts currentMounts)
       throws IOException {
-    this.olderMounts = olderMounts;
+    this.mountsBefore = mountsBefore;
     this.olderKeyParser = olderKeyParser;
-    this.freshMounts = freshMounts;
-    this.freshTakenAt = freshMounts.snapshot().takenAt();
-    this.olderTakenAt = olderMounts.snapshot().takenAt();
+    this.currentMounts = currentMounts;
+    this.freshTakenAt = currentMounts.snapshot().takenAt();
+    this.olderTakenAt = mountsBefore.snapshot().takenAt();
   }
 
   List<LostItem> find(ClusterState stateBefore, ClusterState stateAfter) throws IOException {
     List<LostItem> lostItems = new ArrayList<>();
     for (MountState old : stateBefore.mounts().values()) {
       Optional<String> oldPrefix = Optional.of(old.storagePrefix());
-      Optional<String> prefixAfter = stateAfter.mount(old.uuid()).map(MountState::storagePrefix);
-      Optional<String> prefixNow = freshMounts.byUuid(old.uuid()).map(freshMounts::storagePrefixOf);
+      Optional<String> prefixAfter =
+          stateAfter.activeMount(old.uuid()).map(MountState::storagePrefix);
+      Optional<String> prefixNow =
+          currentMounts.byUuid(old.uuid()).map(currentMounts::storagePrefixOf);
       if (!prefixAfter.equals(oldPrefix) && prefixNow.equals(oldPrefix)) {
         lostItems.addAll(findIn(old));
       }
@@ -57,12 +59,12 @@ final class LostItemFinder {
   /** Reads both snapshots in key order, and compares their records without decrypting them. */
   private List<LostItem> findIn(MountState mount) throws IOException {
     List<LostItem> lostItems = new ArrayList<>();
-    Namespace namespace = olderMounts.namespaceContaining(mount.mount());
-    try (EntryReader old = namespace.openSnapshotReader();
-        EntryReader freshReader = new EntryReader(freshMounts.snapshot().archive().open())) {
-      while (old.next(mount.storagePrefix())) {
+    NamespaceReader namespace = mountsBefore.namespaceReaderOf(mount.mount());
+    try (EntryReader old = namespace.openEntryReader();
+        EntryReader freshReader = new EntryReader(currentMounts.snapshot().archive().open())) {
+      while (old.nextUnder(mount.storagePrefix())) {
         boolean isUnchanged =
-            freshReader.find(old.key()) && Arrays.equals(old.value(), freshReader.value());
+            freshReader.seekTo(old.key()) && Arrays.equals(old.value(), freshReader.value());
         if (!isUnchanged) {
           readItem(namespace, old).ifPresent(lostItems::add);
         }
@@ -72,17 +74,18 @@ final class LostItemFinder {
   }
 
   /** Returns the item in the reader's record, unless it is internal or has expired by now. */
-  private Optional<LostItem> readItem(Namespace namespace, EntryReader reader) throws IOException {
+  private Optional<LostItem> readItem(NamespaceReader namespace, EntryReader reader)
+      throws IOException {
     ParsedStorageKey parsedKey = olderKeyParser.parse(reader.key());
-    RecordFormat form = parsedKey.type().form();
-    if (!form.isUserItem() && !form.hasDefaults()) {
+    RecordFormat form = parsedKey.type().format();
+    if (!form.isUserManaged() && !form.isSettings()) {
       return Optional.empty();
     }
-    ItemPart part =
-        RecordReader.read(parsedKey, namespace.decrypt(reader), olderTakenAt).getFirst();
-    if (part.isExpiredAt(freshTakenAt)) {
+    ItemRecord record =
+        RecordParser.parse(parsedKey, namespace.decrypt(reader), olderTakenAt).getFirst();
+    if (record.isExpiredAt(freshTakenAt)) {
       return Optional.empty();
     }
-    return Optional.of(new LostItem(parsedKey, part.id()));
+    return Optional.of(new LostItem(parsedKey, record.id()));
   }
 }

@@ -16,12 +16,12 @@ import java.util.TreeSet;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.MountHash;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.items.ItemComparison;
-import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.ItemRecord;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
-import vaultsnapshot.recovery.snapshot.items.RecordReader;
+import vaultsnapshot.recovery.snapshot.items.RecordParser;
 import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
@@ -32,23 +32,23 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
  */
 final class MountContents {
   private final String mountPath;
-  private final Map<String, ItemPart> partsById = new HashMap<>();
+  private final Map<String, ItemRecord> partsById = new HashMap<>();
   private final Map<String, byte[]> recordHashesById = new HashMap<>();
 
   MountContents(SnapshotMounts mounts, NamespacedMount mount) throws IOException {
-    mountPath = mount.pathText();
-    OpenSnapshot snapshot = mounts.snapshot();
+    mountPath = mount.fullPathText();
+    UnsealedSnapshot snapshot = mounts.snapshot();
     StorageKeyParser keyParser = new StorageKeyParser(snapshot);
     Instant takenAt = snapshot.takenAt();
     snapshot.scan(
         List.of(mounts.storagePrefixOf(mount)),
         (key, content) -> {
           ParsedStorageKey parsedKey = keyParser.parse(key);
-          RecordFormat form = parsedKey.type().form();
-          if (form.isUserItem() || form.hasDefaults()) {
+          RecordFormat form = parsedKey.type().format();
+          if (form.isUserManaged() || form.isSettings()) {
             byte[] record = content.read();
             byte[] hash = Sha256.newDigest().digest(record);
-            for (ItemPart part : RecordReader.read(parsedKey, record, takenAt)) {
+            for (ItemRecord part : RecordParser.parse(parsedKey, record, takenAt)) {
               partsById.put(part.id(), part);
               recordHashesById.put(part.id(), hash);
             }
@@ -59,31 +59,31 @@ final class MountContents {
   /** Returns the paths of the items, relative to the mount. Settings aren't items. */
   SortedSet<String> itemPaths() {
     SortedSet<String> itemPaths = new TreeSet<>();
-    for (ItemPart part : partsById.values()) {
-      if (!part.type().form().hasDefaults()) {
-        itemPaths.add(relativePathOf(part));
+    for (ItemRecord record : partsById.values()) {
+      if (!record.type().format().isSettings()) {
+        itemPaths.add(relativePathOf(record));
       }
     }
     return itemPaths;
   }
 
   /** Returns what was added, changed or deleted since an earlier state, relative to the mount. */
-  SortedSet<String> pathsChangedSince(MountContents earlierContents, Instant now) {
+  SortedSet<String> pathsChangedSince(MountContents earlier, Instant now) {
     SortedSet<String> changedPaths = new TreeSet<>();
-    for (ItemPart part : partsById.values()) {
-      ItemPart earlierPart = earlierContents.partsById.get(part.id());
+    for (ItemRecord record : partsById.values()) {
+      ItemRecord earlierPart = earlier.partsById.get(record.id());
       // Unlike a deletion, a KV version's expiry leaves the record as it is.
       boolean wasWritten =
           !Arrays.equals(
-              recordHashesById.get(part.id()), earlierContents.recordHashesById.get(part.id()));
+              recordHashesById.get(record.id()), earlier.recordHashesById.get(record.id()));
       if (earlierPart == null
-          || (wasWritten && !ItemComparison.earlierToLater(earlierPart, part).isSame())) {
-        changedPaths.add(relativePathOf(part));
+          || (wasWritten && !ItemComparison.forward(earlierPart, record).isSame())) {
+        changedPaths.add(relativePathOf(record));
       }
     }
-    for (ItemPart earlierPart : earlierContents.partsById.values()) {
+    for (ItemRecord earlierPart : earlier.partsById.values()) {
       if (!partsById.containsKey(earlierPart.id()) && !earlierPart.isExpiredAt(now)) {
-        changedPaths.add(earlierContents.relativePathOf(earlierPart));
+        changedPaths.add(earlier.relativePathOf(earlierPart));
       }
     }
     return changedPaths;
@@ -100,16 +100,16 @@ final class MountContents {
 
   private String hashWithout(List<String> omittedFields) {
     MessageDigest digest = Sha256.newDigest();
-    for (ItemPart part : new TreeMap<>(partsById).values()) {
-      JsonObject fields = part.fields().deepCopy();
-      part.type().fieldRules().ignoredFields().forEach(fields::remove);
+    for (ItemRecord record : new TreeMap<>(partsById).values()) {
+      JsonObject fields = record.fields().deepCopy();
+      record.type().fieldRules().ignoredFields().forEach(fields::remove);
       omittedFields.forEach(fields::remove);
-      digest.update(Json.of(part.id(), fields).toString().getBytes(StandardCharsets.UTF_8));
+      digest.update(Json.of(record.id(), fields).toString().getBytes(StandardCharsets.UTF_8));
     }
     return HexFormat.of().formatHex(digest.digest());
   }
 
-  private String relativePathOf(ItemPart part) {
-    return part.path().substring(mountPath.length());
+  private String relativePathOf(ItemRecord record) {
+    return record.path().substring(mountPath.length());
   }
 }

@@ -6,62 +6,64 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.WriteProbe;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.merge.MountMerge;
 import vaultsnapshot.recovery.merge.WantedWrite;
-import vaultsnapshot.recovery.pause.CurrentCluster;
+import vaultsnapshot.recovery.pause.ClusterWithSnapshot;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
-import vaultsnapshot.recovery.write.api.LiveMount;
+import vaultsnapshot.recovery.write.api.MountClient;
 import vaultsnapshot.recovery.write.api.Remount;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 /** Moves mounts back, even if they swapped paths, and updates the quotas of those moved aside. */
 public record MountMoves(
-    Task<DataApi> apiSupplier, CurrentCluster clusterAtPlanning, PauseContent pauseContent) {
-  private record Move(
+    IoSupplier<LogicalApi> apiSupplier,
+    ClusterWithSnapshot clusterAtPlanning,
+    PauseContent pauseContent) {
+  private record PendingMove(
       NamespacedMount currentMount, NamespacedMount targetMount, PlannedChange change) {}
 
-  public List<WriteStep> steps(List<ListedWrite<WantedWrite>> writes) {
+  public List<WriteStep> steps(List<DescribedWrite<WantedWrite>> writes) {
     List<WriteStep> steps = new ArrayList<>();
-    List<Move> pendingMoves = new ArrayList<>();
-    for (ListedWrite<WantedWrite> write : writes) {
-      if (write.wantedWrite() instanceof WantedWrite.Move move) {
-        pendingMoves.add(new Move(move.current(), move.original(), write.change()));
-      } else if (write.wantedWrite() instanceof WantedWrite.WholeMount mount) {
+    List<PendingMove> pending = new ArrayList<>();
+    for (DescribedWrite<WantedWrite> write : writes) {
+      if (write.wantedWrite() instanceof WantedWrite.MountMove move) {
+        pending.add(new PendingMove(move.current(), move.original(), write.change()));
+      } else if (write.wantedWrite() instanceof WantedWrite.MountRecovery mount) {
         mount
-            .successor()
+            .occupant()
             .filter(successor -> pauseContent.movedAsidePaths().containsKey(successor.uuid()))
             .ifPresent(successor -> steps.add(quotaUpdateStep(successor.mount(), write.change())));
         if (mount.waitsForMove()) {
           // Its path is still taken during the pause, which recovers it at a temporary path.
-          pendingMoves.add(
-              new Move(
+          pending.add(
+              new PendingMove(
                   MountMerge.atTemporaryPath(mount.original()), mount.original(), write.change()));
         }
       }
     }
-    steps.addAll(orderMoves(pendingMoves));
+    steps.addAll(orderMoves(pending));
     return steps;
   }
 
   /** Empties {@code pending}, making each move only once its target path is free. */
-  private List<WriteStep> orderMoves(List<Move> pending) {
+  private List<WriteStep> orderMoves(List<PendingMove> pending) {
     List<WriteStep> steps = new ArrayList<>();
     while (!pending.isEmpty()) {
-      Optional<Move> unblocked =
+      Optional<PendingMove> unblocked =
           pending.stream().filter(move -> !isBlocked(move, pending)).findFirst();
       if (unblocked.isPresent()) {
         pending.remove(unblocked.get());
         steps.add(moveStep(unblocked.get(), unblocked.get().targetMount()));
       } else {
         // The moves block each other in a cycle, so move one mount to a temporary path first.
-        Move blocker =
+        PendingMove blocker =
             pending.stream()
                 .filter(move -> blocksAnotherMove(move, pending))
                 .findFirst()
@@ -69,39 +71,39 @@ public record MountMoves(
         NamespacedMount temporary = MountMerge.atTemporaryPath(blocker.targetMount());
         pending.remove(blocker);
         steps.add(moveStep(blocker, temporary));
-        pending.add(new Move(temporary, blocker.targetMount(), blocker.change()));
+        pending.add(new PendingMove(temporary, blocker.targetMount(), blocker.change()));
       }
     }
     return steps;
   }
 
-  private WriteStep moveStep(Move move, NamespacedMount target) {
+  private WriteStep moveStep(PendingMove move, NamespacedMount target) {
     NamespacedMount mount = move.currentMount();
-    WriteProbe probe = () -> readMoveState(mount, target);
+    WriteProbe probe = () -> probeMove(mount, target);
     return WriteStep.of(Phase.MOUNT_MOVES, mount.namespace(), List.of(move.change()), probe);
   }
 
   /** A move can block itself, such as one from {@code a/b/} to {@code a/}. */
-  private static boolean isBlocked(Move move, List<Move> pendingMoves) {
-    return pendingMoves.stream()
+  private static boolean isBlocked(PendingMove move, List<PendingMove> pending) {
+    return pending.stream()
         .anyMatch(other -> other.currentMount().path().overlaps(move.targetMount().path()));
   }
 
-  private static boolean blocksAnotherMove(Move move, List<Move> pendingMoves) {
-    return pendingMoves.stream()
+  private static boolean blocksAnotherMove(PendingMove move, List<PendingMove> pending) {
+    return pending.stream()
         .anyMatch(other -> other.targetMount().path().overlaps(move.currentMount().path()));
   }
 
-  private WriteProbe.ItemState readMoveState(NamespacedMount currentMount, NamespacedMount target)
+  private WriteProbe.ItemState probeMove(NamespacedMount currentMount, NamespacedMount target)
       throws IOException, InterruptedException {
-    LiveMount liveMount = LiveMount.of(apiSupplier.run(), currentMount);
-    if (Remount.isAtTargetPath(apiSupplier.run(), target)) {
-      return WriteProbe.DONE;
+    MountClient mountClient = MountClient.of(apiSupplier.get(), currentMount);
+    if (Remount.isMountedAt(apiSupplier.get(), target)) {
+      return WriteProbe.AS_WANTED;
     }
-    if (!Remount.isAtTargetPath(apiSupplier.run(), currentMount)) {
-      throw liveMount.changedSincePlanError();
+    if (!Remount.isMountedAt(apiSupplier.get(), currentMount)) {
+      throw mountClient.changedSincePlanError();
     }
-    return new WriteProbe.Pending(() -> Remount.move(liveMount, target));
+    return new WriteProbe.AsBefore(() -> Remount.move(mountClient, target));
   }
 
   /**
@@ -119,7 +121,7 @@ public record MountMoves(
         WriteProbe.ofUnverifiableRequest(() -> {
           try {
             Remount.rewriteQuotaPaths(
-                apiSupplier.run(),
+                apiSupplier.get(),
                 clusterAtPlanning.rateLimits(),
                 successor.path(),
                 movedAsidePath);

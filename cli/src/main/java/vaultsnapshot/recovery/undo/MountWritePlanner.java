@@ -31,8 +31,8 @@ import vaultsnapshot.recovery.write.MountItem;
  * the API, because that also revokes its leases.
  */
 record MountWritePlanner(
-    SnapshotMounts olderMounts,
-    SnapshotMounts freshMounts,
+    SnapshotMounts mountsBefore,
+    SnapshotMounts currentMounts,
     UndoSelection selection,
     IdIndexes idIndexes) {
   /**
@@ -42,38 +42,37 @@ record MountWritePlanner(
   private static final Set<String> MOVABLE_ENGINE_TYPES =
       Set.of("kv", "generic", "transit", "pki", "ssh", "totp");
 
-  PlannedWrite plan(WantedWrite.Move move) throws IOException {
+  PlannedWrite plan(WantedWrite.MountMove move) throws IOException {
     NamespacedMount currentMount = move.current();
     List<Note> remarks =
         new ArrayList<>(List.of(SideEffect.MOVES_MOUNT.noteAbout(currentMount.path())));
-    long leaseCount = freshMounts.countLeases(currentMount);
+    long leaseCount = currentMounts.countLeases(currentMount);
     if (leaseCount > 0) {
       remarks.add(SideEffect.REVOKES_LEASES.note(leaseCount));
     }
     return PlannedWrite.throughApi(
-        move, Difference.of(State.DIFFERENT, remarks).withLiveValuesHashed(currentMount.path()));
+        move, Difference.of(State.DIFFERENT, remarks).withLiveStateHash(currentMount.path()));
   }
 
-  PlannedWrite plan(WantedWrite.WholeMount wantedWrite) throws IOException, InterruptedException {
-    NamespacedMount original = wantedWrite.original();
-    List<MountItem> leftOutItems = findLeftOutItems(wantedWrite);
-    Difference difference = MountItem.describeMountRecovery(olderMounts, original, leftOutItems);
+  PlannedWrite plan(WantedWrite.MountRecovery write) throws IOException, InterruptedException {
+    NamespacedMount original = write.original();
+    List<MountItem> leftOutItems = findLeftOutItems(write);
+    Difference difference = MountItem.wholeMountDifference(mountsBefore, original, leftOutItems);
     Displacement displacement = Displacement.NONE;
-    if (wantedWrite.successor().isPresent()) {
-      MountState occupant = wantedWrite.successor().get();
-      difference = difference.asRecreated().withLiveValuesHashed(occupant.mount().uuid());
+    if (write.occupant().isPresent()) {
+      MountState occupant = write.occupant().get();
+      difference = difference.asRecreated().withLiveStateHash(occupant.mount().uuid());
       displacement = planDisplacement(occupant);
     }
 
     // If another mount must move back first, this one waits at a temporary path: see MountMoves.
-    NamespacedMount target =
-        wantedWrite.waitsForMove() ? MountMerge.atTemporaryPath(original) : original;
+    NamespacedMount target = write.waitsForMove() ? MountMerge.atTemporaryPath(original) : original;
     Set<String> omittedKeys =
         leftOutItems.stream()
             .flatMap(item -> item.storageKeys().stream())
             .collect(Collectors.toSet());
     return new PlannedWrite(
-        wantedWrite,
+        write,
         difference.withRemarks(State.MISSING, displacement.remarks()),
         new PauseContent(
             List.of(target),
@@ -81,7 +80,7 @@ record MountWritePlanner(
             displacement.movedAsidePaths(),
             /* items= */ List.of(),
             /* dependentChanges= */ List.of()),
-        idIndexes.changeOfWholeMount(original, displacement.replacedMounts()),
+        idIndexes.idChangesForMount(original, displacement.replacedMounts()),
         displacement.movedContentsHash());
   }
 
@@ -98,7 +97,7 @@ record MountWritePlanner(
   private Displacement planDisplacement(MountState occupant) throws IOException {
     NamespacedMount mount = occupant.mount();
     if (occupant.isNewAndEmpty()) {
-      Note remark = SideEffect.REPLACES_EMPTY_MOUNT.note(mount.entry().type());
+      Note remark = SideEffect.REPLACES_EMPTY_MOUNT.note(mount.tableEntry().type());
       return new Displacement(List.of(remark), List.of(mount), Map.of(), Optional.empty());
     }
     if (!mayMoveAside(mount)) {
@@ -106,25 +105,25 @@ record MountWritePlanner(
     }
 
     NamespacedMount renamed = mount.withPath(findFreePath(mount));
-    MountContents contents = new MountContents(freshMounts, mount);
+    MountContents contents = new MountContents(currentMounts, mount);
     List<Note> remarks = new ArrayList<>();
     remarks.add(SideEffect.MOVES_MOUNT_ASIDE.noteAbout(renamed.path()));
-    remarks.addAll(SideEffect.MOVES_ITEMS_ASIDE.noteListIfAny(contents.itemPaths()));
-    Map<String, String> newPaths = Map.of(mount.uuid(), renamed.entry().path());
+    remarks.addAll(SideEffect.MOVES_ITEMS_ASIDE.noteIfAny(contents.itemPaths()));
+    Map<String, String> newPaths = Map.of(mount.uuid(), renamed.tableEntry().path());
     return new Displacement(remarks, List.of(), newPaths, Optional.of(contents.hash()));
   }
 
   /** Returns the items that the user excluded, or didn't select while selecting others. */
-  private List<MountItem> findLeftOutItems(WantedWrite.WholeMount wantedWrite) throws IOException {
-    FullPath path = wantedWrite.original().path();
-    boolean wantsAll = selection.selects(wantedWrite.item());
-    if (wantsAll && !selection.excludesPartOf(path)) {
+  private List<MountItem> findLeftOutItems(WantedWrite.MountRecovery write) throws IOException {
+    FullPath path = write.original().path();
+    boolean wantsAll = selection.selects(write.item());
+    if (wantsAll && !selection.excludesInside(path)) {
       return List.of();
     }
     Predicate<MountItem> isWanted =
-        each -> wantsAll || each.belongsToWholeMount() || selection.selects(each.item());
-    return MountItem.allOmittableIn(olderMounts, wantedWrite.original()).stream()
-        .filter(each -> selection.excludes(each.item()) || !isWanted.test(each))
+        each -> wantsAll || each.isMountWide() || selection.selects(each.item());
+    return MountItem.excludableIn(mountsBefore, write.original()).stream()
+        .filter(each -> selection.mustNotWrite(each.item()) || !isWanted.test(each))
         .toList();
   }
 
@@ -134,24 +133,25 @@ record MountWritePlanner(
    * old path and end up with the recovered mount.
    */
   private boolean mayMoveAside(NamespacedMount successor) throws IOException {
-    return hasMovableType(successor) && freshMounts.countLeases(successor) == 0;
+    return isSafeToRename(successor) && currentMounts.countLeases(successor) == 0;
   }
 
-  static boolean hasMovableType(NamespacedMount mount) {
-    return MOVABLE_ENGINE_TYPES.contains(mount.entry().type()) && mount.entry().isSelfContained();
+  static boolean isSafeToRename(NamespacedMount mount) {
+    return MOVABLE_ENGINE_TYPES.contains(mount.tableEntry().type())
+        && mount.tableEntry().hasNoExternalDependency();
   }
 
   /** Returns a path, such as {@code kv-replaced/}, that neither snapshot uses. */
   private String findFreePath(NamespacedMount mount) throws IOException {
-    List<String> usedPaths = new ArrayList<>(freshMounts.snapshot().namespacePaths());
-    Stream.concat(freshMounts.all().stream(), olderMounts.all().stream())
-        .forEach(other -> usedPaths.add(other.pathText()));
-    String name = mount.entry().path().replaceFirst("/$", "");
+    List<String> usedPaths = new ArrayList<>(currentMounts.snapshot().namespacePaths());
+    Stream.concat(currentMounts.all().stream(), mountsBefore.all().stream())
+        .forEach(other -> usedPaths.add(other.fullPathText()));
+    String name = mount.tableEntry().path().replaceFirst("/$", "");
     Predicate<String> isFree =
         candidate -> {
           String path = mount.namespacePrefix() + candidate + "/";
           return usedPaths.stream().noneMatch(used -> used.startsWith(path));
         };
-    return ReplacedName.findFreeName(name, isFree) + "/";
+    return MovedAsideNames.findFreeName(name, isFree) + "/";
   }
 }

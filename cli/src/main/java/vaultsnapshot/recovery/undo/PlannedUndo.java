@@ -15,18 +15,18 @@ import vaultsnapshot.recovery.apply.PlannedRun;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.cluster.PermissionCheck;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.compare.MissingRestrictions;
+import vaultsnapshot.recovery.compare.LostRestrictingEntities;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.pause.ClusterConnection;
-import vaultsnapshot.recovery.pause.CurrentCluster;
+import vaultsnapshot.recovery.pause.ClusterWithSnapshot;
 import vaultsnapshot.recovery.pause.CurrentClusterReader;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.plan.ComparedPaths;
 import vaultsnapshot.recovery.plan.DroppedPaths;
-import vaultsnapshot.recovery.plan.EarlierKvVersion;
+import vaultsnapshot.recovery.plan.KeptKvVersion;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Plan;
@@ -34,8 +34,8 @@ import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.Skip;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
@@ -45,10 +45,10 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 public final class PlannedUndo implements PlannedRun<PlannedUndo> {
   private final Inputs inputs;
   private final UndoSelection selection;
-  private final CurrentCluster cluster;
+  private final ClusterWithSnapshot cluster;
   private final WritePlan writePlan;
   private final Plan plan;
-  private final List<EarlierKvVersion> incidentStartVersions;
+  private final List<KeptKvVersion> kvVersionsAtStart;
   private Optional<PausePlan> pause = Optional.empty();
   private Optional<List<FullPath>> cachedDifferingPaths = Optional.empty();
 
@@ -70,14 +70,14 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
   @FunctionalInterface
   public interface NewerSnapshotSearch {
     /** Returns the last snapshot that still has each mount or transit key, by the item's path. */
-    Map<String, String> findLastSnapshotLocations(List<DeletedMountOrKey> originals)
+    Map<String, String> findLastSnapshotLocations(List<DeletedMountOrKey> deleted)
         throws IOException, InterruptedException;
   }
 
   private PlannedUndo(
       Inputs inputs,
       UndoSelection selection,
-      CurrentCluster cluster,
+      ClusterWithSnapshot cluster,
       WritePlan writePlan,
       Plan plan)
       throws IOException {
@@ -86,55 +86,55 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
     this.cluster = cluster;
     this.writePlan = writePlan;
     this.plan = plan;
-    this.incidentStartVersions =
-        IncidentStartVersions.find(inputs.incident(), plan, cluster.snapshot());
+    this.kvVersionsAtStart = KvVersionsAtStart.find(inputs.incident(), plan, cluster.snapshot());
   }
 
   /** Plans the undo of the selected changes against a fresh snapshot of the running cluster. */
-  public static PlannedUndo planFor(Inputs inputs, UndoSelection typedSelection)
+  public static PlannedUndo planFor(Inputs inputs, UndoSelection requested)
       throws IOException, InterruptedException {
     Incident incident = inputs.incident();
-    UndoSelection selection = incident.renamedPaths().toOriginalPaths(typedSelection);
-    CurrentCluster cluster = inputs.clusterReader().readWithoutTokenCheck();
+    UndoSelection selection = incident.renamedPaths().toOriginalPaths(requested);
+    ClusterWithSnapshot cluster = inputs.clusterReader().readWithoutPauseCheck();
     WritePlan writePlan = incident.planUndo(cluster, selection, inputs.writesRolesInPause());
 
-    Plan barePlan = writePlan.plan();
+    Plan barePlan = writePlan.reviewPlan();
     Plan plan =
         barePlan.mapChanges(change -> change.withWriteTimes(incident.writeTimesOf(change.path())));
     if (!barePlan.changes().isEmpty()) {
-      plan = plan.withNotices(noticesAboutChanges(inputs, selection, barePlan, cluster));
+      plan = plan.plusNotices(noticesAboutChanges(inputs, selection, barePlan, cluster));
     }
     plan =
-        plan.withNotices(
-            MissingRestrictions.findWarnings(barePlan, incident.olderMounts(), cluster.mounts()));
+        plan.plusNotices(
+            LostRestrictingEntities.findWarnings(
+                barePlan, incident.mountsBefore(), cluster.mounts()));
     if (incident.revokedTokenCount() != 0) {
       plan =
-          plan.withNotices(List.of(PlanNotice.TOKENS_REVOKED.note(incident.revokedTokenCount())));
+          plan.plusNotices(List.of(PlanNotice.TOKENS_REVOKED.note(incident.revokedTokenCount())));
     }
-    if (incident.mode().revertsEarlierRun()) {
-      plan = plan.withNotices(List.of(PlanNotice.REVERTS_RUN.note()));
+    if (incident.undoMode().revertsEarlierRun()) {
+      plan = plan.plusNotices(List.of(PlanNotice.REVERTS_RUN.note()));
     }
     return new PlannedUndo(inputs, selection, cluster, writePlan, plan);
   }
 
   private static List<Note> noticesAboutChanges(
-      Inputs inputs, UndoSelection selection, Plan plan, CurrentCluster cluster)
+      Inputs inputs, UndoSelection selection, Plan plan, ClusterWithSnapshot cluster)
       throws IOException, InterruptedException {
     Incident incident = inputs.incident();
     List<Note> notices = new ArrayList<>();
     if (inputs.isWiderThanRequested()) {
       notices.add(PlanNotice.WIDER_THAN_REQUESTED.note());
     }
-    if (incident.mode().revertsEarlierRun()) {
-      List<SnapshotMounts> mounts = List.of(incident.olderMounts(), cluster.mounts());
-      notices.addAll(CreatedAccessWarning.warningsFor(plan, mounts));
+    if (incident.undoMode().revertsEarlierRun()) {
+      List<SnapshotMounts> mounts = List.of(incident.mountsBefore(), cluster.mounts());
+      notices.addAll(KeptAccessWarning.warningsFor(plan, mounts));
     }
     if (incident.serverVersions().size() > 1) {
       notices.add(PlanNotice.SERVER_UPGRADED.noteWithValues(incident.serverVersions()));
     }
     inputs
         .newerSnapshotSearch()
-        .findLastSnapshotLocations(DeletedMountOrKey.recoveredBy(plan, incident))
+        .findLastSnapshotLocations(DeletedMountOrKey.listRecoveredIn(plan, incident))
         .forEach((path, location) -> {
           FullPath fullPath = FullPath.of(selection.namespace(), path);
           if (plan.changes().stream().map(PlannedChange::path).anyMatch(fullPath::equals)) {
@@ -149,12 +149,12 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
   }
 
   /** Returns the KV versions that were current at the user's start time, but are in no snapshot. */
-  public List<EarlierKvVersion> incidentStartVersions() {
-    return incidentStartVersions;
+  public List<KeptKvVersion> kvVersionsAtStart() {
+    return kvVersionsAtStart;
   }
 
   /** Returns how the incident changed each policy that was edited again afterwards. */
-  public Map<FullPath, ChangedItem.PolicyTexts> conflictingPolicies() {
+  public Map<FullPath, ChangedItem.PolicyTexts> policiesEditedLater() {
     Set<FullPath> conflictPaths =
         plan.skipped().stream()
             .filter(skip -> skip.hasReason(MergeSkipReason.EDITED_LATER))
@@ -185,7 +185,7 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
   }
 
   @Override
-  public Optional<PausePlan> planPauseOnce() throws IOException, InterruptedException {
+  public Optional<PausePlan> preparePause() throws IOException, InterruptedException {
     if (pause.isEmpty() && !writePlan.pauseContent().isEmpty() && !plan.isBlocked()) {
       pause = Optional.of(PausePlan.prepare(cluster, sourceSnapshot(), writePlan.pauseContent()));
     }
@@ -202,7 +202,7 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
     if (cachedDifferingPaths.isEmpty()
         && plan.skipped().stream().anyMatch(skip -> skip.category() == Skip.Category.CONFLICT)) {
       cachedDifferingPaths =
-          Optional.of(changedOrDeletedPaths(inputs.incident().diffAgainst(cluster.snapshot())));
+          Optional.of(changedOrDeletedPaths(inputs.incident().diffStartWith(cluster.snapshot())));
     }
     return cachedDifferingPaths.orElse(List.of());
   }
@@ -210,19 +210,19 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
   private static List<FullPath> changedOrDeletedPaths(SnapshotDiff diff) {
     return diff.items().stream()
         .filter(item -> item.change().kind() != Change.Kind.ADDED)
-        .flatMap(item -> item.paths().stream())
+        .flatMap(item -> item.fullPaths().stream())
         .map(FullPath::new)
         .sorted()
         .toList();
   }
 
   @Override
-  public Optional<OpenSnapshot> findSourceSnapshot() {
+  public Optional<UnsealedSnapshot> findSourceSnapshot() {
     return Optional.of(sourceSnapshot());
   }
 
-  public OpenSnapshot sourceSnapshot() {
-    return inputs.incident().olderMounts().snapshot();
+  public UnsealedSnapshot sourceSnapshot() {
+    return inputs.incident().mountsBefore().snapshot();
   }
 
   @Override
@@ -232,16 +232,16 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
 
   @Override
   public PlannedUndo replanWithout(DroppedPaths paths) throws IOException, InterruptedException {
-    return planFor(inputs, selection.withPathsLeftOut(selection.droppedPaths().mergedWith(paths)));
+    return planFor(inputs, selection.withDropped(selection.droppedPaths().mergedWith(paths)));
   }
 
   /**
    * Returns whether {@code --exclude} would accept these paths and remove only them from the plan.
    * An exclusion also covers everything below the path, which could remove other changes.
    */
-  public boolean canExclude(Set<FullPath> paths) throws IOException {
+  public boolean fitsExcludeOption(Set<FullPath> paths) throws IOException {
     Set<FullPath> prefixes = paths.stream().map(FullPath::asPrefix).collect(Collectors.toSet());
-    if (plan.changedAndFailedPaths()
+    if (plan.changeAndFailurePaths()
         .anyMatch(path ->
             !paths.contains(path) && !Collections.disjoint(prefixes, path.selfAndParents()))) {
       return false;
@@ -251,11 +251,11 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
           new UndoSelection(
               selection.namespace(),
               /* paths= */ Set.of(),
-              selection.exactPaths(),
-              /* excludedPaths= */ paths,
+              selection.listedPaths(),
+              /* exclusions= */ paths,
               /* oldCredentialPaths= */ Set.of(),
               /* unwritableIds= */ Set.of());
-      SelectionCheck.requirePathsMatchChanges(
+      UndoPathCheck.requirePathsMatchChanges(
           exclusion, /* mayBeUnchanged= */ _ -> true, inputs.incident());
       return true;
     } catch (InvalidInputException unknownPath) {
@@ -270,9 +270,9 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
    */
   public PlannedUndo replanWithSelection(UndoSelection newSelection)
       throws IOException, InterruptedException {
-    SelectionCheck.requirePathsMatchChanges(
+    UndoPathCheck.requirePathsMatchChanges(
         newSelection, /* mayBeUnchanged= */ _ -> true, inputs.incident());
-    return planFor(inputs, newSelection.withPathsLeftOut(selection.droppedPaths()));
+    return planFor(inputs, newSelection.withDropped(selection.droppedPaths()));
   }
 
   @Override
@@ -282,10 +282,10 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
 
   @Override
   public RunResult finalResult(RunResult writeResult) throws IOException, InterruptedException {
-    try (CurrentClusterReader verificationReader = new CurrentClusterReader(inputs.connection())) {
+    try (CurrentClusterReader reader = new CurrentClusterReader(inputs.connection())) {
       UndoVerdict verdict =
-          UndoVerdict.of(inputs.incident(), selection, verificationReader.readWithoutTokenCheck());
-      cachedDifferingPaths = Optional.of(changedOrDeletedPaths(verdict.differencesSinceStart()));
+          UndoVerdict.of(inputs.incident(), selection, reader.readWithoutPauseCheck());
+      cachedDifferingPaths = Optional.of(changedOrDeletedPaths(verdict.totalDiff()));
       return verdict.resultOf(plan, writeResult);
     } catch (ExplainedException failure) {
       if (!PermissionCheck.isDenial(failure)) {

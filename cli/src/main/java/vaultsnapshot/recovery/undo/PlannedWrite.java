@@ -2,7 +2,7 @@ package vaultsnapshot.recovery.undo;
 
 import java.util.Optional;
 import vaultsnapshot.recovery.compare.Difference;
-import vaultsnapshot.recovery.compare.ReferenceChange;
+import vaultsnapshot.recovery.compare.IdChanges;
 import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.plan.MountHash;
@@ -20,19 +20,16 @@ record PlannedWrite(
     WantedWrite wanted,
     Difference difference,
     PauseContent pauseContent,
-    ReferenceChange references,
+    IdChanges references,
     Optional<MountHash> movedMountHash) {
 
   PlannedWrite(
-      WantedWrite wanted,
-      Difference difference,
-      PauseContent pauseContent,
-      ReferenceChange references) {
+      WantedWrite wanted, Difference difference, PauseContent pauseContent, IdChanges references) {
     this(wanted, difference, pauseContent, references, Optional.empty());
   }
 
   static PlannedWrite throughApi(WantedWrite wanted, Difference difference) {
-    return new PlannedWrite(wanted, difference, PauseContent.NOTHING, ReferenceChange.NONE);
+    return new PlannedWrite(wanted, difference, PauseContent.NOTHING, IdChanges.NONE);
   }
 
   FullPath path() {

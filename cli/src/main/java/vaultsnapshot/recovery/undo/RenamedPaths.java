@@ -28,7 +28,7 @@ final class RenamedPaths {
   private final Map<FullPath, FullPath> originalPaths = new HashMap<>();
 
   /** The deleted items in moved mounts, by the paths that they would have now. */
-  private final Map<FullPath, FullPath> deletedItemPaths = new HashMap<>();
+  private final Map<FullPath, FullPath> originalByMoved = new HashMap<>();
 
   private final List<ChangedItem> changes;
 
@@ -41,40 +41,40 @@ final class RenamedPaths {
     this.changes = changes;
     for (ChangedItem item : changes) {
       FullPath originalPath = FullPath.of(namespace, item.change().path());
-      if (item.paths().contains(originalPath.text())) {
+      if (item.fullPaths().contains(originalPath.text())) {
         originalPaths.put(originalPath, originalPath);
-        item.paths().stream()
+        item.fullPaths().stream()
             .map(FullPath::new)
             // A mount's tuning also has the mount's path, but is a change of its own.
-            .filter(path -> path.isPrefix() == originalPath.isPrefix())
+            .filter(path -> path.endsWithSlash() == originalPath.endsWithSlash())
             .forEach(path -> originalPaths.putIfAbsent(path, originalPath));
         // The command that undoes a recover or undo already has the original paths.
         if (item.change().kind() == Change.Kind.DELETED && !mode.revertsEarlierRun()) {
           findPathInMovedMount(originalPath, older, after)
-              .ifPresent(path -> deletedItemPaths.put(path, originalPath));
+              .ifPresent(path -> originalByMoved.put(path, originalPath));
         }
       }
     }
-    deletedItemPaths.keySet().removeAll(originalPaths.keySet());
+    originalByMoved.keySet().removeAll(originalPaths.keySet());
   }
 
   private static Optional<FullPath> findPathInMovedMount(
       FullPath item, SnapshotMounts older, ClusterState after) {
     Optional<NamespacedMount> old = older.findMountOf(item.text());
-    Optional<MountState> moved = old.flatMap(mount -> after.mount(mount.uuid()));
+    Optional<MountState> moved = old.flatMap(mount -> after.activeMount(mount.uuid()));
     return moved.map(state -> state.mount().pathAfterMove(item, old.orElseThrow()));
   }
 
-  Set<FullPath> pathsOfDeletedItems() {
-    return deletedItemPaths.keySet();
+  Set<FullPath> movedDeletedPaths() {
+    return originalByMoved.keySet();
   }
 
   /** Translates {@code --paths}, and adds the deleted items that are named by a moved path. */
   UndoSelection toOriginalPaths(UndoSelection typed) {
     Set<FullPath> exactPaths = new HashSet<>();
-    typed.exactPaths().forEach(line -> exactPaths.add(originalPaths.getOrDefault(line, line)));
-    if (deletedItemPaths.isEmpty()) {
-      return typed.withExactAndExcludedPaths(exactPaths, typed.excludedPaths());
+    typed.listedPaths().forEach(line -> exactPaths.add(originalPaths.getOrDefault(line, line)));
+    if (originalByMoved.isEmpty()) {
+      return typed.withListedAndExcluded(exactPaths, typed.exclusions());
     }
     // Only a --path or --exclude that matches no change as typed can mean a moved path.
     Set<FullPath> unmatchedSelections =
@@ -84,18 +84,18 @@ final class RenamedPaths {
                 .filter(item -> item.change().kind() != Change.Kind.ADDED)
                 .map(item -> FullPath.of(typed.namespace(), item.change().path())));
     Set<FullPath> unmatchedExclusions =
-        unmatchedPaths(typed.excludedPaths(), originalPaths.keySet().stream());
-    Set<FullPath> excludedPaths = new HashSet<>(typed.excludedPaths());
-    deletedItemPaths.forEach((currentPath, originalPath) -> {
+        unmatchedPaths(typed.exclusions(), originalPaths.keySet().stream());
+    Set<FullPath> excludedPaths = new HashSet<>(typed.exclusions());
+    originalByMoved.forEach((currentPath, originalPath) -> {
       if (selects(unmatchedExclusions, currentPath)) {
         excludedPaths.add(originalPath);
-      } else if ((typed.exactPaths().contains(currentPath)
+      } else if ((typed.listedPaths().contains(currentPath)
               || selects(unmatchedSelections, currentPath))
-          && !selects(typed.excludedPaths(), currentPath)) {
+          && !selects(typed.exclusions(), currentPath)) {
         exactPaths.add(originalPath);
       }
     });
-    return typed.withExactAndExcludedPaths(exactPaths, excludedPaths);
+    return typed.withListedAndExcluded(exactPaths, excludedPaths);
   }
 
   private static Set<FullPath> unmatchedPaths(Set<FullPath> typed, Stream<FullPath> items) {

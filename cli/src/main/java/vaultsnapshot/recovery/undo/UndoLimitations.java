@@ -7,7 +7,7 @@ import vaultsnapshot.recovery.plan.SideEffect;
 /**
  * Describes the limits of undoing a finished {@code recover} or {@code undo}: which changes stay,
  * and which need further arguments. Above all, {@code undo} keeps whatever was created. {@link
- * RevertRules} covers the {@code vault} commands that the user can run instead.
+ * ManualRevertRules} covers the {@code vault} commands that the user can run instead.
  */
 public final class UndoLimitations {
   private static final Pattern PKI_ISSUER_OR_KEY = Pattern.compile(".*/(issuer|key)/[^/]+");
@@ -15,15 +15,15 @@ public final class UndoLimitations {
   private UndoLimitations() {}
 
   /** A role that the run created or replaced doesn't count: its secret IDs go with it. */
-  public static boolean revivesSecretIdsUndoCannotRemove(PlannedChange change) {
+  public static boolean revivesKeptSecretIds(PlannedChange change) {
     return change.action() == PlannedChange.Action.UPDATE && change.revivesSecretIds();
   }
 
-  public static boolean createsAccessUndoCannotRemove(PlannedChange change) {
+  public static boolean createsKeptAccess(PlannedChange change) {
     return creates(change) && change.accessChange().isPresent();
   }
 
-  public static boolean createsDataThatUndoKeeps(PlannedChange change) {
+  public static boolean createsKeptData(PlannedChange change) {
     return creates(change) && change.accessChange().isEmpty() && !movesMountAside(change);
   }
 
@@ -33,7 +33,7 @@ public final class UndoLimitations {
   }
 
   /** Unlike a transit key, a PKI issuer or key has an ID, so {@code undo} keeps it as added. */
-  public static boolean takesAnotherItemsName(PlannedChange change) {
+  public static boolean takesPkiName(PlannedChange change) {
     return change.hasNote(SideEffect.RENAMES_KEY)
         && PKI_ISSUER_OR_KEY.matcher(change.path().text()).matches();
   }
@@ -44,7 +44,7 @@ public final class UndoLimitations {
   }
 
   /** Returns whether {@code undo} reverts the change only with {@code --old-credentials}. */
-  public static boolean needsOldCredentials(PlannedChange change) {
+  public static boolean needsOldCredentialsFlag(PlannedChange change) {
     return change.sideEffects().anyMatch(SideEffect::replacesCredentials);
   }
 

@@ -12,22 +12,22 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.access.AccessChanges;
 import vaultsnapshot.recovery.access.PolicyHolders;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.IdChanges;
 import vaultsnapshot.recovery.compare.IdIndexes;
-import vaultsnapshot.recovery.compare.ReferenceChange;
 import vaultsnapshot.recovery.compare.ReferenceCheck;
 import vaultsnapshot.recovery.merge.ItemRef;
+import vaultsnapshot.recovery.merge.MergeInputs;
 import vaultsnapshot.recovery.merge.MergeResult;
-import vaultsnapshot.recovery.merge.ThreeStates;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.merge.WantedWrite;
-import vaultsnapshot.recovery.pause.CurrentCluster;
+import vaultsnapshot.recovery.pause.ClusterWithSnapshot;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
@@ -36,7 +36,7 @@ import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
-import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
@@ -46,7 +46,7 @@ import vaultsnapshot.recovery.write.BlockerFinder;
 import vaultsnapshot.recovery.write.LiveOperatorRights;
 import vaultsnapshot.recovery.write.OperatorTokenCheck;
 import vaultsnapshot.recovery.write.roles.RoleWrites;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 /**
  * Plans an undo: runs the three-way merge, chooses the API or a pause for each write, and refuses
@@ -58,8 +58,8 @@ import vaultsnapshot.vault.DataApi;
  */
 record UndoPlanner(
     SnapshotMounts older,
-    CurrentCluster cluster,
-    ThreeStates states,
+    ClusterWithSnapshot cluster,
+    MergeInputs states,
     UndoSelection selection,
     boolean writesRolesInPause,
     Merger merger) {
@@ -95,15 +95,14 @@ record UndoPlanner(
     // Other writes can depend on a refused write, so merge again without it until none is refused.
     // This ends, because a merge leaves out the refused items.
     while (true) {
-      MergeResult mergeResult = merger.merge(selection.withUnwritableIds(refusedById.keySet()));
-      ApiWritePlanner apiPlanner =
-          new ApiWritePlanner(cluster.mounts(), mergeResult.wantedWrites());
-      List<PlannedWrite> writes = router().route(mergeResult.wantedWrites(), idIndexes, apiPlanner);
-      ReferenceCheck.Result referenceResult = checkReferences(writes, idIndexes);
-      Map<String, Skip> refusals = findRefusals(writes, referenceResult);
+      MergeResult merged = merger.merge(selection.withUnwritableIds(refusedById.keySet()));
+      ApiWritePlanner apiPlanner = new ApiWritePlanner(cluster.mounts(), merged.wantedWrites());
+      List<PlannedWrite> writes = router().route(merged.wantedWrites(), idIndexes, apiPlanner);
+      ReferenceCheck.Result references = checkReferences(writes, idIndexes);
+      Map<String, Skip> refusals = findRefusals(writes, references);
       if (refusals.isEmpty()) {
-        List<Skip> leftOut = collectSkips(refusedById.values(), mergeResult, addedPaths);
-        return assemble(chooseRoutes(writes), apiPlanner, referenceResult, leftOut);
+        List<Skip> leftOut = collectSkips(refusedById.values(), merged, addedPaths);
+        return assemble(chooseRoutes(writes), apiPlanner, references, leftOut);
       }
       refusals.forEach(refusedById::putIfAbsent);
     }
@@ -114,9 +113,9 @@ record UndoPlanner(
   }
 
   private static List<Skip> collectSkips(
-      Collection<Skip> refusals, MergeResult mergeResult, List<FullPath> addedPaths) {
+      Collection<Skip> refusals, MergeResult merged, List<FullPath> addedPaths) {
     List<Skip> skipped = new ArrayList<>(refusals);
-    mergeResult.unrevertedChanges().forEach(change -> skipped.add(change.asSkip()));
+    merged.unrevertedChanges().forEach(change -> skipped.add(change.asSkip()));
     addedPaths.forEach(
         path -> skipped.add(new Skip(path, Skip.Category.ADDED, OmissionReason.ADDED.note())));
     return skipped;
@@ -126,17 +125,16 @@ record UndoPlanner(
    * Avoids the pause if the API can write all of its content exactly. If the undo pauses anyway, it
    * also moves policies, entities and groups into the pause, which applies them atomically.
    */
-  private Routing chooseRoutes(List<PlannedWrite> routedWrites)
-      throws IOException, InterruptedException {
-    RoleWrites roleWrites = findRoleWritesInsteadOfPause(routedWrites);
+  private Routing chooseRoutes(List<PlannedWrite> routed) throws IOException, InterruptedException {
+    RoleWrites roleWrites = findRoleWrites(routed);
     if (!roleWrites.isEmpty()) {
-      return new Routing(routedWrites, PauseContent.NOTHING, roleWrites);
+      return new Routing(routed, PauseContent.NOTHING, roleWrites);
     }
 
-    boolean needsPause = routedWrites.stream().anyMatch(write -> !write.pauseContent().isEmpty());
-    List<PlannedWrite> writes = routedWrites;
-    if (needsPause && cluster.canWriteAccessItemsInPause(older.snapshot())) {
-      writes = router().withAccessInPause(routedWrites);
+    boolean needsPause = routed.stream().anyMatch(write -> !write.pauseContent().isEmpty());
+    List<PlannedWrite> writes = routed;
+    if (needsPause && cluster.pauseCanWriteAccess(older.snapshot())) {
+      writes = router().moveAccessIntoPause(routed);
     }
     PauseContent pause =
         PauseContent.join(writes.stream().map(PlannedWrite::pauseContent).toList());
@@ -146,18 +144,18 @@ record UndoPlanner(
   private WritePlan assemble(
       Routing routing,
       ApiWritePlanner apiPlanner,
-      ReferenceCheck.Result referenceResult,
+      ReferenceCheck.Result references,
       List<Skip> leftOut)
       throws IOException, InterruptedException {
     List<PlannedWrite> writes = routing.writes();
     PauseContent pause = routing.pause();
     List<Skip> skipped = new ArrayList<>(leftOut);
     if (!writes.isEmpty()) {
-      skipped.addAll(findObstacles(writes, pause));
+      skipped.addAll(findBlockers(writes, pause));
     }
-    skipped.addAll(findDeadReferences(writes, referenceResult));
+    skipped.addAll(findDeadReferences(writes, references));
 
-    Task<DataApi> activeNode = cluster.lazyActiveNodeApi();
+    IoSupplier<LogicalApi> activeNode = cluster.lazyActiveNodeApi();
     WritePlan plan =
         new WritePlan(
             buildSteps(routing, apiPlanner, activeNode),
@@ -165,12 +163,13 @@ record UndoPlanner(
             skipped,
             PlanNotice.notesForWholeMounts(pause.mounts()),
             /* unchangedCount= */ 0,
-            /* ping= */ () -> activeNode.run().ping());
-    return plan.orderedFor(new LiveOperatorRights(DataApi.of(cluster.session(), ""), older));
+            /* ping= */ () -> activeNode.get().requireReachable());
+    return plan.avoidingLockout(
+        new LiveOperatorRights(LogicalApi.of(cluster.session(), ""), older));
   }
 
   /** Returns the API writes that make the pause unnecessary, or {@link RoleWrites#NONE}. */
-  private RoleWrites findRoleWritesInsteadOfPause(List<PlannedWrite> writes)
+  private RoleWrites findRoleWrites(List<PlannedWrite> writes)
       throws IOException, InterruptedException {
     if (writesRolesInPause) {
       return RoleWrites.NONE;
@@ -194,28 +193,28 @@ record UndoPlanner(
   }
 
   private List<WriteStep> buildSteps(
-      Routing routing, ApiWritePlanner apiPlanner, Task<DataApi> activeNode)
+      Routing routing, ApiWritePlanner apiPlanner, IoSupplier<LogicalApi> activeNode)
       throws IOException, InterruptedException {
     Map<FullPath, AccessChange> access = findAccessChanges(routing);
     List<WriteStep> steps = new ArrayList<>();
-    List<ListedWrite<WantedWrite>> pauseWrites = new ArrayList<>();
-    List<ListedWrite<WantedWrite>> apiWrites = new ArrayList<>();
+    List<DescribedWrite<WantedWrite>> pauseWrites = new ArrayList<>();
+    List<DescribedWrite<WantedWrite>> apiWrites = new ArrayList<>();
     for (PlannedWrite write : routing.writes()) {
       Route route = routing.routeOf(write);
       PlannedChange change = describe(write, route, Optional.ofNullable(access.get(write.path())));
       switch (route) {
-        case API -> apiWrites.add(new ListedWrite<>(write.wanted(), change));
-        case PAUSE -> pauseWrites.add(new ListedWrite<>(write.wanted(), change));
+        case API -> apiWrites.add(new DescribedWrite<>(write.wanted(), change));
+        case PAUSE -> pauseWrites.add(new DescribedWrite<>(write.wanted(), change));
         case API_INSTEAD_OF_PAUSE -> steps.addAll(routing.rolesInsteadOfPause().steps(change));
       }
     }
 
     if (!pauseWrites.isEmpty()) {
-      steps.add(WriteStep.ofPause(pauseWrites.stream().map(ListedWrite::change).toList()));
+      steps.add(WriteStep.ofPause(pauseWrites.stream().map(DescribedWrite::change).toList()));
     }
     steps.addAll(
         new UndoSteps(apiWrites, older, states.now, cluster, activeNode)
-            .build(apiPlanner.loadEngineSettings()));
+            .build(apiPlanner.kvSettingsByMount()));
     steps.addAll(
         new MountMoves(activeNode, cluster, routing.pause())
             .steps(Stream.concat(apiWrites.stream(), pauseWrites.stream()).toList()));
@@ -224,38 +223,38 @@ record UndoPlanner(
 
   private Map<FullPath, AccessChange> findAccessChanges(Routing routing)
       throws IOException, InterruptedException {
-    return AccessChanges.findByPath(
+    return AccessChanges.classify(
         routing.writes().stream().map(PlannedWrite::path).toList(),
         List.of(older, cluster.mounts()),
         namespace -> PolicyHolders.countIn(cluster.mounts(), namespace),
-        routing.pause().secretIdsFrom(older));
+        routing.pause().revivedSecretIds(older));
   }
 
   private PlannedChange describe(PlannedWrite write, Route route, Optional<AccessChange> access) {
     return write
         .difference()
-        .withWrittenPaths(List.of(currentPath(write.wanted())))
+        .withAffectedPaths(List.of(currentPath(write.wanted())))
         .toPlannedChange(write.path(), access, /* needsPause= */ route == Route.PAUSE)
-        .withNotes(movedMountNotes(write.wanted()))
+        .plusNotes(movedMountNotes(write.wanted()))
         .withMovedMountHash(write.movedMountHash());
   }
 
   /** Returns where a write goes. The plan lists a renamed or moved item under its old path. */
   private FullPath currentPath(WantedWrite write) {
     return switch (write) {
-      case WantedWrite.Move move -> move.current().path();
+      case WantedWrite.MountMove move -> move.current().path();
       case WantedWrite.EntityOrGroup identity -> identity.currentPath();
       case WantedWrite.Item item ->
           item.current()
               .map(now -> new FullPath(now.path()))
               .orElseGet(() -> pathInCurrentMount(item.mount(), write));
       case WantedWrite.Settings settings ->
-          settings.type().form() == RecordFormat.TUNING
-              ? settings.mount().tuningPath()
+          settings.type().format() == RecordFormat.TUNING
+              ? settings.mount().tunePath()
               : pathInCurrentMount(settings.mount(), write);
       case WantedWrite.KvSecret secret -> pathInCurrentMount(secret.mount(), write);
       case WantedWrite.FollowUp followUp -> pathInCurrentMount(followUp.mount(), write);
-      case WantedWrite.WholeMount _, WantedWrite.Quota _ -> write.item().path();
+      case WantedWrite.MountRecovery _, WantedWrite.Quota _ -> write.item().path();
     };
   }
 
@@ -281,7 +280,7 @@ record UndoPlanner(
   }
 
   /** Returns the problems that stop the whole run. A refusal only leaves out one write. */
-  private List<Skip> findObstacles(List<PlannedWrite> writes, PauseContent pause)
+  private List<Skip> findBlockers(List<PlannedWrite> writes, PauseContent pause)
       throws IOException, InterruptedException {
     List<IdentityChange> identities = new ArrayList<>();
     Set<String> replacedPaths = new HashSet<>();
@@ -289,12 +288,12 @@ record UndoPlanner(
     for (PlannedWrite write : writes) {
       switch (write.wanted()) {
         case WantedWrite.EntityOrGroup identity ->
-            identities.add(identity.asChange(/* shownPath= */ ""));
+            identities.add(identity.toIdentityChange(/* shownPath= */ ""));
         case WantedWrite.Item item when item.current().isPresent() ->
             replacedPaths.add(write.path().text());
-        case WantedWrite.Move move -> mountsLosingTokens.add(move.current().uuid());
-        case WantedWrite.WholeMount mount ->
-            mount.successor().ifPresent(successor -> mountsLosingTokens.add(successor.uuid()));
+        case WantedWrite.MountMove move -> mountsLosingTokens.add(move.current().uuid());
+        case WantedWrite.MountRecovery mount ->
+            mount.occupant().ifPresent(successor -> mountsLosingTokens.add(successor.uuid()));
         default -> {}
       }
     }
@@ -307,7 +306,7 @@ record UndoPlanner(
   /** Unlike in {@code recover}, the result is keyed by item ID instead of by path. */
   private ReferenceCheck.Result checkReferences(List<PlannedWrite> writes, IdIndexes idIndexes)
       throws IOException, InterruptedException {
-    Map<String, ReferenceChange> changes = new LinkedHashMap<>();
+    Map<String, IdChanges> changes = new LinkedHashMap<>();
     writes.stream()
         .filter(write -> !write.references().isEmpty())
         .forEach(write -> changes.put(write.wanted().item().id(), write.references()));
@@ -316,13 +315,12 @@ record UndoPlanner(
   }
 
   private static List<Skip> findDeadReferences(
-      List<PlannedWrite> writes, ReferenceCheck.Result referenceResult) {
+      List<PlannedWrite> writes, ReferenceCheck.Result references) {
     List<Skip> skipped = new ArrayList<>();
     for (PlannedWrite write : writes) {
-      List<Note> deadReferenceNotes =
-          referenceResult.deadReferences().get(write.wanted().item().id());
-      if (deadReferenceNotes != null) {
-        skipped.add(new Skip(write.path(), Skip.Category.NEEDS_REPAIR, deadReferenceNotes));
+      List<Note> notes = references.danglingReferences().get(write.wanted().item().id());
+      if (notes != null) {
+        skipped.add(new Skip(write.path(), Skip.Category.NEEDS_REPAIR, notes));
       }
     }
     return skipped;
@@ -330,8 +328,8 @@ record UndoPlanner(
 
   /** Returns the writes that must be refused, by item ID, each with the first reason found. */
   private Map<String, Skip> findRefusals(
-      List<PlannedWrite> writes, ReferenceCheck.Result referenceResult) throws IOException {
-    List<String> lockedNamespaces = Namespace.findLockedPaths(cluster.snapshot());
+      List<PlannedWrite> writes, ReferenceCheck.Result references) throws IOException {
+    List<String> lockedNamespaces = NamespaceReader.findLockedPaths(cluster.snapshot());
     Map<String, Skip> refusals = new HashMap<>();
     for (PlannedWrite write : writes) {
       ItemRef item = write.wanted().item();
@@ -343,10 +341,10 @@ record UndoPlanner(
               .map(path -> List.of(MergeSkipReason.NAMESPACE_LOCKED.noteAbout(new FullPath(path))))
               .orElse(write.difference().problems());
       if (reasons.isEmpty()) {
-        reasons = referenceResult.refusals().getOrDefault(item.id(), List.of());
+        reasons = references.refusals().getOrDefault(item.id(), List.of());
       }
       if (reasons.isEmpty() && states.mode.revertsEarlierRun()) {
-        reasons = findOccupiedMounts(write.pauseContent());
+        reasons = findPathConflicts(write.pauseContent());
       }
       if (!reasons.isEmpty()) {
         refusals.put(item.id(), new Skip(item.path(), Skip.Category.FAILED, reasons));
@@ -360,7 +358,7 @@ record UndoPlanner(
    * earlier {@code recover} or {@code undo}, a mount that it recovered stays in place. Only the
    * write that needs this path is refused, so that the others go ahead.
    */
-  private List<Note> findOccupiedMounts(PauseContent content) throws IOException {
+  private List<Note> findPathConflicts(PauseContent content) throws IOException {
     List<Note> reasons = new ArrayList<>();
     for (NamespacedMount mount : content.mounts()) {
       reasons.addAll(BlockerFinder.findPathConflicts(mount, older, cluster.mounts(), content));

@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.IdIndexes;
-import vaultsnapshot.recovery.merge.ThreeStates;
+import vaultsnapshot.recovery.merge.MergeInputs;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.plan.Note;
@@ -20,8 +20,8 @@ import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
-import vaultsnapshot.recovery.write.IdentityDifferences;
-import vaultsnapshot.recovery.write.IdentityRecords;
+import vaultsnapshot.recovery.write.IdentityComparer;
+import vaultsnapshot.recovery.write.IdentityRouter;
 
 /**
  * Decides for each write of an undo whether it goes through the API or is made during a pause. A
@@ -31,31 +31,31 @@ import vaultsnapshot.recovery.write.IdentityRecords;
  * @param fresh the mounts of the snapshot from which {@code states.now} was read
  */
 record UndoRouter(
-    SnapshotMounts older, SnapshotMounts fresh, ThreeStates states, UndoSelection selection) {
+    SnapshotMounts older, SnapshotMounts fresh, MergeInputs states, UndoSelection selection) {
   /** Describes each write and chooses its route. The result keeps the order of the writes. */
   List<PlannedWrite> route(
       List<WantedWrite> wantedWrites, IdIndexes idIndexes, ApiWritePlanner apiPlanner)
       throws IOException, InterruptedException {
     MountWritePlanner mountPlanner = new MountWritePlanner(older, fresh, selection, idIndexes);
     ItemWritePlanner itemPlanner = new ItemWritePlanner(fresh, states);
-    IdentityRecords records =
-        new IdentityRecords(older, fresh, wantedWrites, /* pausesAnyway= */ false);
-    IdentityDifferences differences =
-        new IdentityDifferences(
+    IdentityRouter records =
+        new IdentityRouter(older, fresh, wantedWrites, /* pausesAnyway= */ false);
+    IdentityComparer differences =
+        new IdentityComparer(
             states, new StorageKeyParser(older.snapshot()), new StorageKeyParser(fresh.snapshot()));
 
-    Map<String, IdentityStore> identitiesAfterRun = identitiesAfterWrites(wantedWrites);
+    Map<String, IdentityStore> afterRun = identitiesAfterWrites(wantedWrites);
 
     List<PlannedWrite> writes = new ArrayList<>();
     for (WantedWrite write : wantedWrites) {
       writes.add(
           switch (write) {
-            case WantedWrite.WholeMount mount -> mountPlanner.plan(mount);
-            case WantedWrite.Move move -> mountPlanner.plan(move);
+            case WantedWrite.MountRecovery mount -> mountPlanner.plan(mount);
+            case WantedWrite.MountMove move -> mountPlanner.plan(move);
             case WantedWrite.Item item ->
                 itemPlanner.plan(item, /* writesPoliciesInPause= */ false);
             case WantedWrite.EntityOrGroup identity ->
-                plan(identity, records, differences, identitiesAfterRun);
+                plan(identity, records, differences, afterRun);
             case WantedWrite.KvSecret secret -> apiPlanner.plan(secret);
             case WantedWrite.Settings settings -> ApiWritePlanner.plan(settings);
             case WantedWrite.Quota quota -> ApiWritePlanner.plan(quota);
@@ -73,7 +73,7 @@ record UndoRouter(
       if (write instanceof WantedWrite.EntityOrGroup identity) {
         changes
             .computeIfAbsent(identity.mount().storagePrefix(), _ -> new ArrayList<>())
-            .add(identity.asChange(/* shownPath= */ ""));
+            .add(identity.toIdentityChange(/* shownPath= */ ""));
       }
     }
     Map<String, IdentityStore> stores = new HashMap<>();
@@ -84,36 +84,34 @@ record UndoRouter(
 
   private PlannedWrite plan(
       WantedWrite.EntityOrGroup write,
-      IdentityRecords records,
-      IdentityDifferences differences,
-      Map<String, IdentityStore> identitiesAfterRun) {
-    IdentityStore store =
-        Objects.requireNonNull(identitiesAfterRun.get(write.mount().storagePrefix()));
+      IdentityRouter records,
+      IdentityComparer differences,
+      Map<String, IdentityStore> afterRun) {
+    IdentityStore store = Objects.requireNonNull(afterRun.get(write.mount().storagePrefix()));
     Difference difference =
         differences
             .describe(write)
             .withDiffFromReplacedItem(differences.compareWithReplaced(write, store))
-            .withRemarks(Difference.State.DIFFERENT, differences.aliasMemberNotes(write))
+            .withRemarks(Difference.State.DIFFERENT, differences.externalMemberNotes(write))
             .withRemarks(
                 Difference.State.MISSING,
                 write.current().isEmpty() ? List.of(SideEffect.ORIGINAL_ID.note()) : List.of())
             .withRemarks(Difference.State.DIFFERENT, regainedSubgroupsNotes(write, store))
-            .withWrittenPaths(writtenPaths(write));
+            .withAffectedPaths(affectedPaths(write));
     return new PlannedWrite(
         write,
         difference,
         records.pauseContentOf(write),
-        IdentityRecords.referenceChangeOf(List.of(write)));
+        IdentityRouter.referenceChangeOf(List.of(write)));
   }
 
   /** Vault stores these memberships in the subgroups, so the group's fields don't show them. */
   private List<Note> regainedSubgroupsNotes(
-      WantedWrite.EntityOrGroup write, IdentityStore identitiesAfterRun) {
-    IdentityStore currentIdentities = states.now.identitiesIn(write.mount().storagePrefix());
-    return SideEffect.REGAINS_SUBGROUPS.noteListIfAny(
+      WantedWrite.EntityOrGroup write, IdentityStore afterRun) {
+    IdentityStore current = states.now.identitiesIn(write.mount().storagePrefix());
+    return SideEffect.REGAINS_SUBGROUPS.noteIfAny(
         write.wanted().filter(group -> !group.isEntity()).stream()
-            .flatMap(
-                group -> identitiesAfterRun.groupsGainedSince(currentIdentities, group).stream())
+            .flatMap(group -> afterRun.groupsGainedSince(current, group).stream())
             .map(Identity::name)
             .sorted()
             .toList());
@@ -124,28 +122,27 @@ record UndoRouter(
    * Vault leaves a deleted group's ID in its subgroups, so they need no write, but an {@code undo}
    * of this run must still select them.
    */
-  private List<FullPath> writtenPaths(WantedWrite.EntityOrGroup write) {
-    IdentityStore currentIdentities = states.now.identitiesIn(write.mount().storagePrefix());
+  private List<FullPath> affectedPaths(WantedWrite.EntityOrGroup write) {
+    IdentityStore current = states.now.identitiesIn(write.mount().storagePrefix());
     Stream<FullPath> subgroups =
         write.wanted().filter(group -> !group.isEntity() && write.current().isEmpty()).stream()
-            .flatMap(group -> currentIdentities.groupsReferencing(group).stream())
-            .map(subgroup -> write.mount().path().resolve(subgroup.path()));
+            .flatMap(group -> current.groupsReferencing(group).stream())
+            .map(subgroup -> write.mount().path().append(subgroup.namePath()));
     return Stream.concat(Stream.of(write.currentPath()), subgroups.sorted()).toList();
   }
 
   /** Moves ACL policies, entities and groups into the pause. Other items keep their route. */
-  List<PlannedWrite> withAccessInPause(List<PlannedWrite> writes) throws IOException {
+  List<PlannedWrite> moveAccessIntoPause(List<PlannedWrite> writes) throws IOException {
     ItemWritePlanner itemPlanner = new ItemWritePlanner(fresh, states);
     List<WantedWrite> apiWrites =
         writes.stream()
             .filter(write -> write.pauseContent().isEmpty())
             .map(PlannedWrite::wanted)
             .toList();
-    IdentityRecords records =
-        new IdentityRecords(older, fresh, apiWrites, /* pausesAnyway= */ true);
-    List<PlannedWrite> reroutedWrites = new ArrayList<>();
+    IdentityRouter records = new IdentityRouter(older, fresh, apiWrites, /* pausesAnyway= */ true);
+    List<PlannedWrite> rerouted = new ArrayList<>();
     for (PlannedWrite write : writes) {
-      reroutedWrites.add(
+      rerouted.add(
           switch (write.wanted()) {
             case WantedWrite.Item item when write.pauseContent().isEmpty() ->
                 itemPlanner.plan(item, /* writesPoliciesInPause= */ true);
@@ -158,6 +155,6 @@ record UndoRouter(
             default -> write;
           });
     }
-    return reroutedWrites;
+    return rerouted;
   }
 }

@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.StepWriter;
 import vaultsnapshot.recovery.apply.WriteProbe;
@@ -18,49 +18,50 @@ import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.merge.ClusterState;
 import vaultsnapshot.recovery.merge.MountState;
 import vaultsnapshot.recovery.merge.WantedWrite;
-import vaultsnapshot.recovery.pause.CurrentCluster;
+import vaultsnapshot.recovery.pause.ClusterWithSnapshot;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
-import vaultsnapshot.recovery.write.Repairs;
+import vaultsnapshot.recovery.write.RepairRequests;
 import vaultsnapshot.recovery.write.api.KvVersionLimits;
-import vaultsnapshot.recovery.write.api.LiveMount;
+import vaultsnapshot.recovery.write.api.MountClient;
 import vaultsnapshot.recovery.write.api.OperatorAccess;
 import vaultsnapshot.recovery.write.api.Policies;
 import vaultsnapshot.recovery.write.identity.IdentitySteps;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 /**
  * Builds the steps for the writes of an undo that go through the API. Most data writes aren't read
  * back here, because {@code UndoVerdict} verifies all results afterwards.
  */
 public final class UndoSteps {
-  private final List<ListedWrite<WantedWrite>> writes;
+  private final List<DescribedWrite<WantedWrite>> writes;
   private final SnapshotMounts older;
   private final ClusterState currentState;
-  private final Task<DataApi> api;
-  private final Task<OperatorAccess> operator;
+  private final IoSupplier<LogicalApi> api;
+  private final IoSupplier<OperatorAccess> operator;
   private final ItemProbes probes;
   private final List<WriteStep> steps = new ArrayList<>();
 
   /** The KV engine configurations in which the run changes version limits, by mount UUID. */
-  private final Map<String, FullPath> changedLimitPaths = new HashMap<>();
+  private final Map<String, FullPath> changedKvConfigs = new HashMap<>();
 
   /** {@code api} must be the active node's, because an OpenBao standby can return stale data. */
   public UndoSteps(
-      List<ListedWrite<WantedWrite>> writes,
+      List<DescribedWrite<WantedWrite>> writes,
       SnapshotMounts older,
       ClusterState currentState,
-      CurrentCluster cluster,
-      Task<DataApi> api) {
+      ClusterWithSnapshot cluster,
+      IoSupplier<LogicalApi> api) {
     this.writes = writes;
     this.older = older;
     this.currentState = currentState;
     this.api = api;
-    this.operator = Task.memoize(() -> OperatorAccess.read(DataApi.of(cluster.session(), "")));
+    this.operator =
+        IoSupplier.memoize(() -> OperatorAccess.read(LogicalApi.of(cluster.session(), "")));
     this.probes = new ItemProbes(api, older, cluster.target().isOpenBao());
   }
 
@@ -80,31 +81,33 @@ public final class UndoSteps {
             (uuid, secrets) -> addSecrets(secrets, Objects.requireNonNull(kvSettings.get(uuid))));
     writesOfType(WantedWrite.CancelDeletions.class).forEach(this::addUndeleteSteps);
     writesOfType(WantedWrite.Quota.class)
-        .forEach(quota -> addStep(Phase.SYSTEM, quota, () -> probes.read(quota.wantedWrite())));
-    for (ListedWrite<WantedWrite.Item> item : writesOfType(WantedWrite.Item.class)) {
+        .forEach(
+            quota -> addStep(Phase.SYS_SETTINGS, quota, () -> probes.probe(quota.wantedWrite())));
+    for (DescribedWrite<WantedWrite.Item> item : writesOfType(WantedWrite.Item.class)) {
       addItem(item);
     }
     writesOfType(WantedWrite.Repair.class)
-        .forEach(repair -> steps.add(Repairs.step(repair.wantedWrite(), repair.change(), api)));
-    for (List<ListedWrite<WantedWrite.EntityOrGroup>> identities :
+        .forEach(
+            repair -> steps.add(RepairRequests.step(repair.wantedWrite(), repair.change(), api)));
+    for (List<DescribedWrite<WantedWrite.EntityOrGroup>> identities :
         groupWritesOfType(WantedWrite.EntityOrGroup.class, WantedWrite::namespace).values()) {
       addIdentities(identities);
     }
     return steps;
   }
 
-  private void addSettings(ListedWrite<WantedWrite.Settings> settings) {
-    addStep(Phase.DATA, settings, () -> probes.read(settings.wantedWrite()));
-    if (KvVersionLimits.includesLimitField(settings.change().fields())) {
-      changedLimitPaths.put(settings.wantedWrite().mount().uuid(), settings.change().path());
+  private void addSettings(DescribedWrite<WantedWrite.Settings> settings) {
+    addStep(Phase.DATA, settings, () -> probes.probe(settings.wantedWrite()));
+    if (KvVersionLimits.changesLimits(settings.change().fields())) {
+      changedKvConfigs.put(settings.wantedWrite().mount().uuid(), settings.change().path());
     }
   }
 
-  private void addSecrets(List<ListedWrite<WantedWrite.KvSecret>> secrets, JsonObject settings) {
+  private void addSecrets(List<DescribedWrite<WantedWrite.KvSecret>> secrets, JsonObject settings) {
     NamespacedMount mount = secrets.getFirst().wantedWrite().mount();
     List<WantedWrite.KvSecret> wantedSecrets =
-        secrets.stream().map(ListedWrite::wantedWrite).toList();
-    List<PlannedChange> changes = secrets.stream().map(ListedWrite::change).toList();
+        secrets.stream().map(DescribedWrite::wantedWrite).toList();
+    List<PlannedChange> changes = secrets.stream().map(DescribedWrite::change).toList();
     Set<FullPath> paths =
         wantedSecrets.stream().map(write -> write.item().path()).collect(Collectors.toSet());
     WriteStep step =
@@ -113,7 +116,7 @@ public final class UndoSteps {
             mount.namespace(),
             changes,
             writer -> writeSecrets(writer, mount, wantedSecrets, settings));
-    steps.add(step.withSeparablePaths(paths));
+    steps.add(step.withIndependentPaths(paths));
   }
 
   private void writeSecrets(
@@ -122,14 +125,14 @@ public final class UndoSteps {
       List<WantedWrite.KvSecret> secrets,
       JsonObject settings)
       throws IOException, InterruptedException {
-    if (failRestIfLimitsFailed(writer, mount)) {
+    if (failIfConfigFailed(writer, mount)) {
       return;
     }
-    LiveMount liveMount = probes.requireLiveMount(mount);
-    KvVersionLimits.requireAsPlanned(liveMount, settings);
-    new SecretWrites(liveMount, writer)
+    MountClient mountClient = probes.requireLiveMount(mount);
+    KvVersionLimits.requireAsPlanned(mountClient, settings);
+    new KvSecretReverter(mountClient, writer)
         .run(
-            older, secrets.stream().filter(write -> writer.includes(write.item().path())).toList());
+            older, secrets.stream().filter(write -> writer.isInStep(write.item().path())).toList());
   }
 
   /**
@@ -137,62 +140,62 @@ public final class UndoSteps {
    * The undelete is skipped if reverting {@code delete_version_after} failed, because it would then
    * only schedule a new deletion, which no later run would recognize as caused by the incident.
    */
-  private void addUndeleteSteps(ListedWrite<WantedWrite.CancelDeletions> listedWrite) {
-    WantedWrite.CancelDeletions cancellation = listedWrite.wantedWrite();
+  private void addUndeleteSteps(DescribedWrite<WantedWrite.CancelDeletions> describedWrite) {
+    WantedWrite.CancelDeletions cancellation = describedWrite.wantedWrite();
     steps.add(
         new WriteStep(
                 Phase.DATA,
                 cancellation.namespace(),
-                List.of(listedWrite.change()),
+                List.of(describedWrite.change()),
                 writer -> {
-                  if (failRestIfLimitsFailed(writer, cancellation.mount())
-                      || writer.failRestIfBlockedBy(cancellation.item().path())) {
+                  if (failIfConfigFailed(writer, cancellation.mount())
+                      || writer.failRestIfFailed(cancellation.item().path())) {
                     writer.clearAdvice(cancellation.item().path());
                   } else {
                     writer.tryWrite(
-                        WriteProbe.withoutReadBack(() ->
-                            SecretWrites.probeUndelete(
+                        WriteProbe.readBackOnError(() ->
+                            KvSecretReverter.probeUndelete(
                                 probes.requireLiveMount(cancellation.mount()), cancellation)));
                   }
                 })
-            .withSeparablePaths(Set.of(listedWrite.change().path())));
+            .withIndependentPaths(Set.of(describedWrite.change().path())));
     // This step writes nothing. Its phase precedes the API writes, so the advice to undelete
     // manually is set even if the run is interrupted. Once delete_version_after is reverted, a
     // second undo whose period extends to the present no longer finds these versions.
     Note undeleteAdvice =
         ItemProblem.UNDELETE_MANUALLY.noteAbout(
-            cancellation.mount().path().resolve("undelete/" + cancellation.secretName()),
+            cancellation.mount().path().append("undelete/" + cancellation.secretName()),
             cancellation.deletionTimes().keySet().toArray());
     steps.add(
         new WriteStep(
-            Phase.CHECK_UNCHANGED,
+            Phase.PRECHECK,
             cancellation.namespace(),
-            List.of(listedWrite.change()),
+            List.of(describedWrite.change()),
             writer -> {
               writer.setAdviceIfUnfinished(cancellation.item().path(), undeleteAdvice);
-              writer.tryWrite(() -> WriteProbe.DONE);
+              writer.tryWrite(() -> WriteProbe.AS_WANTED);
             }));
   }
 
   /** If writing the engine's version limits failed, fails this step too, and returns true. */
-  private boolean failRestIfLimitsFailed(StepWriter writer, NamespacedMount mount) {
-    FullPath configPath = changedLimitPaths.get(mount.uuid());
-    return configPath != null && writer.failRestIfBlockedBy(configPath);
+  private boolean failIfConfigFailed(StepWriter writer, NamespacedMount mount) {
+    FullPath configPath = changedKvConfigs.get(mount.uuid());
+    return configPath != null && writer.failRestIfFailed(configPath);
   }
 
-  private void addItem(ListedWrite<WantedWrite.Item> item)
+  private void addItem(DescribedWrite<WantedWrite.Item> item)
       throws IOException, InterruptedException {
     String namespace = item.wantedWrite().namespace();
-    WriteProbe probe = () -> probes.read(item.wantedWrite());
+    WriteProbe probe = () -> probes.probe(item.wantedWrite());
     if (Policies.isPolicy(namespace, item.change().path())) {
-      steps.addAll(Policies.steps(namespace, item.change(), probe, operator.run()));
+      steps.addAll(Policies.steps(namespace, item.change(), probe, operator.get()));
     } else {
-      boolean isBuiltIn = item.wantedWrite().mount().entry().isDefaultMount();
-      addStep(isBuiltIn ? Phase.SYSTEM : Phase.DATA, item, probe);
+      boolean isBuiltIn = item.wantedWrite().mount().tableEntry().isBuiltIn();
+      addStep(isBuiltIn ? Phase.SYS_SETTINGS : Phase.DATA, item, probe);
     }
   }
 
-  private void addIdentities(List<ListedWrite<WantedWrite.EntityOrGroup>> identities)
+  private void addIdentities(List<DescribedWrite<WantedWrite.EntityOrGroup>> identities)
       throws IOException, InterruptedException {
     Set<FullPath> itemPaths =
         writesOfType(WantedWrite.Item.class).stream()
@@ -203,35 +206,35 @@ public final class UndoSteps {
         new IdentitySteps(
                 mount.mount(),
                 currentState.identitiesIn(mount.storagePrefix()),
-                identities.stream().map(ListedWrite::wantedWrite).toList(),
+                identities.stream().map(DescribedWrite::wantedWrite).toList(),
                 identities.stream()
                     .collect(
                         Collectors.toMap(
                             write -> write.wantedWrite().item().id(),
                             write -> List.of(write.change()))),
                 itemPaths::contains,
-                operator.run(),
+                operator.get(),
                 api)
             .build());
   }
 
-  private void addStep(Phase phase, ListedWrite<?> write, WriteProbe probe) {
+  private void addStep(Phase phase, DescribedWrite<?> write, WriteProbe probe) {
     steps.add(
         WriteStep.of(
             phase,
             write.wantedWrite().namespace(),
             List.of(write.change()),
-            WriteProbe.withoutReadBack(probe)));
+            WriteProbe.readBackOnError(probe)));
   }
 
-  private <T extends WantedWrite> List<ListedWrite<T>> writesOfType(Class<T> kind) {
+  private <T extends WantedWrite> List<DescribedWrite<T>> writesOfType(Class<T> kind) {
     return writes.stream()
         .filter(write -> kind.isInstance(write.wantedWrite()))
-        .map(write -> new ListedWrite<>(kind.cast(write.wantedWrite()), write.change()))
+        .map(write -> new DescribedWrite<>(kind.cast(write.wantedWrite()), write.change()))
         .toList();
   }
 
-  private <T extends WantedWrite> Map<String, List<ListedWrite<T>>> groupWritesOfType(
+  private <T extends WantedWrite> Map<String, List<DescribedWrite<T>>> groupWritesOfType(
       Class<T> kind, Function<T, String> key) {
     return writesOfType(kind).stream()
         .collect(Collectors.groupingBy(write -> key.apply(write.wantedWrite())));

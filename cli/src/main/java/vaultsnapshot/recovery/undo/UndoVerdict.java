@@ -13,7 +13,7 @@ import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.merge.MergeResult;
 import vaultsnapshot.recovery.merge.UndoSelection;
-import vaultsnapshot.recovery.pause.CurrentCluster;
+import vaultsnapshot.recovery.pause.ClusterWithSnapshot;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Plan;
@@ -26,16 +26,16 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 /**
  * The verified outcome of an undo, found by repeating the merge on a snapshot taken afterwards.
  *
- * @param differencesSinceStart all differences between the snapshot from before the incident and
- *     the cluster after the undo, including work done after the incident
+ * @param totalDiff all differences between the snapshot from before the incident and the cluster
+ *     after the undo, including work done after the incident
  */
-public record UndoVerdict(MergeResult mergeResult, SnapshotDiff differencesSinceStart) {
+public record UndoVerdict(MergeResult mergeResult, SnapshotDiff totalDiff) {
   public static UndoVerdict of(
-      Incident incident, UndoSelection selection, CurrentCluster clusterAfterUndo)
+      Incident incident, UndoSelection selection, ClusterWithSnapshot clusterAfterUndo)
       throws IOException, InterruptedException {
     MergeResult mergeResult =
         incident.merge(incident.readStates(clusterAfterUndo), clusterAfterUndo, selection);
-    return new UndoVerdict(mergeResult, incident.diffAgainst(clusterAfterUndo.snapshot()));
+    return new UndoVerdict(mergeResult, incident.diffStartWith(clusterAfterUndo.snapshot()));
   }
 
   /** Returns what the writes reported, corrected by what the snapshot taken after them shows. */
@@ -51,7 +51,7 @@ public record UndoVerdict(MergeResult mergeResult, SnapshotDiff differencesSince
     Set<FullPath> differing = failedPaths(unreverted);
     differing.addAll(stillWanted);
     List<Skip> reported =
-        reportedResult.remaining().stream()
+        reportedResult.unresolved().stream()
             .filter(
                 skip -> skip.category() != Skip.Category.FAILED || differing.contains(skip.path()))
             .toList();
@@ -116,18 +116,17 @@ public record UndoVerdict(MergeResult mergeResult, SnapshotDiff differencesSince
     notices.add(
         PlanNotice.CREDENTIALS_CHANGED_SINCE.noteAbout(pathsOf(Change::changesCredentials)));
     notices.removeIf(notice -> notice.paths().isEmpty());
-    if (differencesSinceStart.newSecretIdCount() + differencesSinceStart.newTokenCount() > 0) {
+    if (totalDiff.newSecretIdCount() + totalDiff.newTokenCount() > 0) {
       notices.add(
-          PlanNotice.ISSUED_SINCE.note(
-              differencesSinceStart.newSecretIdCount(), differencesSinceStart.newTokenCount()));
+          PlanNotice.ISSUED_SINCE.note(totalDiff.newSecretIdCount(), totalDiff.newTokenCount()));
     }
     return notices;
   }
 
   private List<FullPath> pathsOf(Predicate<Change> matches) {
-    return differencesSinceStart.items().stream()
+    return totalDiff.items().stream()
         .filter(item -> matches.test(item.change()))
-        .map(item -> new FullPath(Collections.min(item.paths())))
+        .map(item -> new FullPath(Collections.min(item.fullPaths())))
         .toList();
   }
 }

@@ -14,10 +14,10 @@ import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.PermissionCheck;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
 import vaultsnapshot.recovery.merge.WantedWrite;
-import vaultsnapshot.recovery.pause.CurrentCluster;
-import vaultsnapshot.recovery.pause.LibraryAccounts;
+import vaultsnapshot.recovery.pause.ClusterWithSnapshot;
+import vaultsnapshot.recovery.pause.LdapLibraries;
+import vaultsnapshot.recovery.pause.MountRepair;
 import vaultsnapshot.recovery.pause.PauseContent;
-import vaultsnapshot.recovery.pause.RestoredMountCheck;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Skip;
@@ -43,33 +43,33 @@ public final class BlockerFinder {
    */
   public static List<Skip> find(
       SnapshotMounts older,
-      CurrentCluster cluster,
+      ClusterWithSnapshot cluster,
       PauseContent pause,
       OperatorTokenCheck tokenCheck,
       Predicate<String> isReplaced)
       throws IOException, InterruptedException {
-    List<Skip> obstacles = new ArrayList<>();
-    BiConsumer<FullPath, Note> addObstacle =
-        (path, reason) -> obstacles.add(new Skip(path, Skip.Category.BLOCKER, reason));
+    List<Skip> blockers = new ArrayList<>();
+    BiConsumer<FullPath, Note> addBlocker =
+        (path, reason) -> blockers.add(new Skip(path, Skip.Category.BLOCKER, reason));
     for (NamespacedMount mount : pause.mounts()) {
       // Report conflicts with existing mounts now. Otherwise, the same errors would only occur when
       // the pause merges the snapshots.
       findPathConflicts(mount, older, cluster.mounts(), pause)
-          .forEach(reason -> addObstacle.accept(mount.path(), reason));
-      RestoredMountCheck.findMissingPlugin(cluster.target().plugins(), mount.entry())
-          .ifPresent(reason -> addObstacle.accept(mount.path(), reason));
+          .forEach(reason -> addBlocker.accept(mount.path(), reason));
+      MountRepair.findMissingPlugin(cluster.target().plugins(), mount.tableEntry())
+          .ifPresent(reason -> addBlocker.accept(mount.path(), reason));
     }
-    new LibraryAccounts(pause, cluster.mounts())
+    new LdapLibraries(pause, cluster.mounts())
         .conflicts()
         .forEach((library, other) ->
-            addObstacle.accept(
+            addBlocker.accept(
                 new FullPath(library), ItemProblem.LIBRARY_ACCOUNT_TAKEN.noteAbout(other)));
     List<Note> tokenRisks =
         pause.isEmpty()
             ? tokenCheck.findRevocationRisks()
             : findPauseRisks(cluster, pause, tokenCheck, isReplaced);
-    tokenRisks.forEach(reason -> addObstacle.accept(WritePlan.OPERATOR_TOKEN_PATH, reason));
-    return obstacles;
+    tokenRisks.forEach(reason -> addBlocker.accept(WritePlan.OPERATOR_TOKEN_PATH, reason));
+    return blockers;
   }
 
   /** Returns why a mount can't return to its path, and the users and roles that are in the way. */
@@ -80,28 +80,28 @@ public final class BlockerFinder {
     MountConflicts.find(current, mount, pause.movedAsidePaths().keySet())
         .blockerMessages()
         .forEach(error -> reasons.add(ItemProblem.ERROR.note(error)));
-    if (reasons.isEmpty() || !mount.entry().isAuthMethod()) {
+    if (reasons.isEmpty() || !mount.tableEntry().isAuthMethod()) {
       return reasons;
     }
-    List<FullPath> displacedLogins = new ArrayList<>();
+    List<FullPath> displaced = new ArrayList<>();
     for (NamespacedMount other : current.all()) {
       if (other.path().overlaps(mount.path())) {
-        displacedLogins.addAll(userAndRolePaths(current, other));
+        displaced.addAll(userAndRolePaths(current, other));
       }
     }
-    if (!displacedLogins.isEmpty()) {
+    if (!displaced.isEmpty()) {
       // A long list is shortened, so start with the logins that the recovered mount won't have.
-      Set<FullPath> recoveredLogins = Set.copyOf(userAndRolePaths(older, mount));
-      displacedLogins.sort(Comparator.comparing(recoveredLogins::contains));
-      reasons.addFirst(ItemProblem.DISPLACES_LOGINS.noteAbout(displacedLogins));
+      Set<FullPath> recovered = Set.copyOf(userAndRolePaths(older, mount));
+      displaced.sort(Comparator.comparing(recovered::contains));
+      reasons.addFirst(ItemProblem.DISPLACES_LOGINS.noteAbout(displaced));
     }
     return reasons;
   }
 
   private static List<FullPath> userAndRolePaths(
       SnapshotMounts snapshot, NamespacedMount authMethod) throws IOException {
-    return MountItem.allOmittableIn(snapshot, authMethod).stream()
-        .filter(each -> !each.belongsToWholeMount())
+    return MountItem.excludableIn(snapshot, authMethod).stream()
+        .filter(each -> !each.isMountWide())
         .map(each -> each.item().path())
         .sorted()
         .toList();
@@ -116,7 +116,7 @@ public final class BlockerFinder {
   }
 
   private static List<Note> findPauseRisks(
-      CurrentCluster cluster,
+      ClusterWithSnapshot cluster,
       PauseContent pause,
       OperatorTokenCheck tokenCheck,
       Predicate<String> isReplaced)
@@ -124,7 +124,7 @@ public final class BlockerFinder {
     try {
       new PermissionCheck(cluster.session(), RequiredCapabilities.PAUSE, pause::mountPaths)
           .runExplainingDenial(
-              () -> ClientPause.requireCapableToken(cluster.session(), cluster.rateLimits()));
+              () -> ClientPause.requireTokenCanPause(cluster.session(), cluster.rateLimits()));
     } catch (ExplainedException failure) {
       return List.of(ItemProblem.ERROR.note(Failures.message(failure)));
     }

@@ -19,26 +19,24 @@ record IdentityReplacement(IdentityStore currentIdentities, IdentityStore identi
       Set.of("members", "parent_groups", Identity.ALIAS_IDS_FIELD);
 
   List<FieldDiff> compare(
-      Identity current, Identity original, UnaryOperator<String> describeAlias) {
+      Identity current, Identity recovered, UnaryOperator<String> describeAlias) {
     List<FieldDiff> fields = new ArrayList<>();
-    for (FieldChange field : original.compareWithLater(current).fieldChanges()) {
+    for (FieldChange field : recovered.diffBackFrom(current).fieldChanges()) {
       if (field.name().equals("aliases")) {
-        FieldChange changeWithNames = field.withIdsReplacedByNames(describeAlias);
-        fields.add(
-            new FieldDiff.Elements(
-                field.name(), changeWithNames.removed(), changeWithNames.added()));
+        FieldChange named = field.withIdsReplacedByNames(describeAlias);
+        fields.add(new FieldDiff.ListDiff(field.name(), named.removed(), named.added()));
       } else if (!ID_FIELDS.contains(field.name())) {
-        fields.add(FieldDiffs.of(field));
+        fields.add(FieldDiffs.fromChange(field));
       }
     }
 
-    addMembershipDiff(fields, "members", current.allMemberIds(), original.allMemberIds());
-    addMembershipDiff(fields, "parent_groups", current.parentIds(), original.parentIds());
+    addMembershipDiff(fields, "members", current.storedMemberIds(), recovered.storedMemberIds());
+    addMembershipDiff(fields, "parent_groups", current.parentIds(), recovered.parentIds());
     addMembershipDiff(
         fields,
-        original.isEntity() ? "groups" : "subgroups",
+        recovered.isEntity() ? "groups" : "subgroups",
         idsOf(currentIdentities.groupsReferencing(current)),
-        idsOf(identitiesAfterRun.groupsReferencing(original)));
+        idsOf(identitiesAfterRun.groupsReferencing(recovered)));
     return fields;
   }
 
@@ -54,7 +52,7 @@ record IdentityReplacement(IdentityStore currentIdentities, IdentityStore identi
     List<String> removedNames = namesIn(currentIdentities, lostIds);
     List<String> addedNames = namesIn(identitiesAfterRun, gainedIds);
     if (!removedNames.isEmpty() || !addedNames.isEmpty()) {
-      fields.add(new FieldDiff.Elements(name, removedNames, addedNames));
+      fields.add(new FieldDiff.ListDiff(name, removedNames, addedNames));
     }
   }
 

@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.apply.OperatorRights;
 import vaultsnapshot.recovery.apply.Phase;
-import vaultsnapshot.recovery.apply.PolicySources;
+import vaultsnapshot.recovery.apply.TokenPolicies;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
@@ -24,7 +24,7 @@ import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.write.api.OperatorAccess;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 /**
  * Finds out which planned writes the operator's token isn't yet allowed to make, by querying {@code
@@ -33,7 +33,7 @@ import vaultsnapshot.vault.DataApi;
  *
  * @param older the snapshot that the data is recovered from
  */
-public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements OperatorRights {
+public record LiveOperatorRights(LogicalApi api, SnapshotMounts older) implements OperatorRights {
   /** OpenBao limits the number of JSON strings in a request. */
   private static final int PATHS_PER_REQUEST = 500;
 
@@ -41,7 +41,7 @@ public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements O
   private record Endpoint(String path, Set<String> writeCapabilities) {}
 
   @Override
-  public PolicySources readPolicySources() throws IOException, InterruptedException {
+  public TokenPolicies readPolicySources() throws IOException, InterruptedException {
     return OperatorAccess.read(api).readPolicySources(api);
   }
 
@@ -53,7 +53,7 @@ public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements O
   public List<WriteStep> markDeniedSteps(List<WriteStep> steps)
       throws IOException, InterruptedException {
     List<PlannedChange> changes = steps.stream().flatMap(step -> step.changes().stream()).toList();
-    Map<String, List<String>> capabilitiesByPath =
+    Map<String, List<String>> granted =
         readCapabilities(
             changes.stream().flatMap(this::endpointsOf).map(Endpoint::path).distinct().toList());
     List<FullPath> movedPaths = movedMountPaths(steps);
@@ -64,11 +64,10 @@ public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements O
     for (WriteStep step : steps) {
       Predicate<PlannedChange> lacksCapability =
           change ->
-              endpointsOf(change)
-                  .anyMatch(endpoint -> isDenied(endpoint, step.phase(), capabilitiesByPath));
+              endpointsOf(change).anyMatch(endpoint -> isDenied(endpoint, step.phase(), granted));
       if (step.phase() != Phase.DATA) {
         markedSteps.add(
-            step.changes().stream().anyMatch(lacksCapability) ? step.markedAsDenied() : step);
+            step.changes().stream().anyMatch(lacksCapability) ? step.asDeniedAtStart() : step);
         continue;
       }
       FullPath firstPath = step.changes().getFirst().path();
@@ -78,17 +77,17 @@ public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements O
       List<PlannedChange> allowed = step.changes().stream().filter(mustWait.negate()).toList();
       List<PlannedChange> deferred = step.changes().stream().filter(mustWait).toList();
       List<FullPath> deferredPaths = deferred.stream().map(PlannedChange::path).toList();
-      if (movedPaths.stream().anyMatch(path -> path.contains(mount))) {
+      if (movedPaths.stream().anyMatch(path -> path.covers(mount))) {
         // Never defer the steps in a mount that is being moved, because they use the path that the
         // mount has before the move.
         markedSteps.add(step);
       } else if (deferredMounts.contains(mount)
-          || !step.separablePaths().containsAll(deferredPaths)) {
+          || !step.independentPaths().containsAll(deferredPaths)) {
         // Defer the whole step, and all later steps in the same mount, because they may depend on
         // it.
         deferredMounts.add(mount);
-        defersMountItself |= firstPath.isPrefix();
-        markedSteps.add(step.markedAsDenied());
+        defersMountItself |= firstPath.endsWithSlash();
+        markedSteps.add(step.asDeniedAtStart());
       } else {
         // Split the step and defer only its denied writes. Reverting the operator's policies may
         // grant the denied writes, but take away the ones that are allowed now.
@@ -97,14 +96,15 @@ public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements O
           markedSteps.add(step.withOnlyChanges(allowed));
         }
         if (!deferred.isEmpty()) {
-          markedSteps.add(step.withOnlyChanges(deferred).markedAsDenied());
+          markedSteps.add(step.withOnlyChanges(deferred).asDeniedAtStart());
         }
       }
     }
     if (defersMountItself) {
       // The step for a mount itself was deferred, so also defer the steps under sys/: Vault rejects
       // a quota for a mount that isn't enabled yet.
-      markedSteps.replaceAll(step -> step.phase() == Phase.SYSTEM ? step.markedAsDenied() : step);
+      markedSteps.replaceAll(
+          step -> step.phase() == Phase.SYS_SETTINGS ? step.asDeniedAtStart() : step);
     }
     return markedSteps;
   }
@@ -125,7 +125,7 @@ public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements O
   /** A mount's tuning is under {@code sys/}, but counts as part of the mount that it tunes. */
   private FullPath mountPathOf(FullPath item) {
     return older.all().stream()
-        .filter(mount -> mount.tuningPath().equals(item))
+        .filter(mount -> mount.tunePath().equals(item))
         .findFirst()
         .or(() -> older.findMountOf(item.text()))
         .map(NamespacedMount::path)
@@ -134,12 +134,12 @@ public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements O
 
   /** Every write reads its item first, so it also needs {@code read}. */
   private static boolean isDenied(
-      Endpoint endpoint, Phase phase, Map<String, List<String>> capabilitiesByPath) {
-    List<String> capabilities = capabilitiesByPath.getOrDefault(endpoint.path(), List.of());
+      Endpoint endpoint, Phase phase, Map<String, List<String>> granted) {
+    List<String> capabilities = granted.getOrDefault(endpoint.path(), List.of());
     if (capabilities.isEmpty()) {
       return false;
     }
-    boolean writes = phase != Phase.CHECK_UNCHANGED && !endpoint.writeCapabilities().isEmpty();
+    boolean writes = phase != Phase.PRECHECK && !endpoint.writeCapabilities().isEmpty();
     return !capabilities.contains("read")
         || (writes && Collections.disjoint(capabilities, endpoint.writeCapabilities()));
   }
@@ -157,10 +157,10 @@ public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements O
       return Stream.of();
     }
     NamespacedMount mount = containingMount.get();
-    String mountPath = mount.pathText();
+    String mountPath = mount.fullPathText();
     String name = path.substring(mountPath.length());
     if (name.isEmpty()) {
-      String tuningPath = mount.tuningPath().text();
+      String tuningPath = mount.tunePath().text();
       return Stream.of(
           new Endpoint(
               change.action() == PlannedChange.Action.CREATE
@@ -168,13 +168,13 @@ public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements O
                   : tuningPath,
               writes));
     }
-    if (mount.entry().path().equals("identity/")) {
+    if (mount.tableEntry().path().equals("identity/")) {
       // Check the path by ID, because entities and groups are written by ID although the plan lists
       // them by name.
       return Stream.of(
           new Endpoint(mountPath + name.replaceFirst("/name/.*", "/id/*"), Set.of("update")));
     }
-    if (mount.entry().typeAndVersion().equals(Mount.KV_V2) && !name.equals("config")) {
+    if (mount.tableEntry().typeLabel().equals(Mount.KV_V2) && !name.equals("config")) {
       boolean changesMetadata =
           Stream.of("custom_metadata", "cas_required", "max_versions", "delete_version_after")
               .anyMatch(change::changesField);
@@ -192,20 +192,20 @@ public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements O
   private Map<String, List<String>> readCapabilities(List<String> paths)
       throws IOException, InterruptedException {
     String namespace = api.lookUpToken().namespace();
-    Map<String, List<String>> capabilitiesByPath = new HashMap<>();
+    Map<String, List<String>> granted = new HashMap<>();
     for (int start = 0; start < paths.size(); start += PATHS_PER_REQUEST) {
       List<String> batch = paths.subList(start, Math.min(paths.size(), start + PATHS_PER_REQUEST));
       List<String> relativePaths =
           batch.stream().map(path -> new FullPath(path).relativeTo(namespace)).toList();
       JsonObject response =
-          Task.runOrEmptyOnPermanentFailure(() ->
+          IoSupplier.emptyOnPermanentFailure(() ->
                   api.inNamespace(namespace)
                       .write("sys/capabilities-self", Json.of("paths", relativePaths)))
               .orElse(Json.of());
       for (int i = 0; i < batch.size(); i++) {
-        capabilitiesByPath.put(batch.get(i), Json.texts(response, relativePaths.get(i)));
+        granted.put(batch.get(i), Json.textList(response, relativePaths.get(i)));
       }
     }
-    return capabilitiesByPath;
+    return granted;
   }
 }

@@ -14,10 +14,10 @@ import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.merge.ItemRef;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
-import vaultsnapshot.recovery.snapshot.items.ItemPart;
-import vaultsnapshot.recovery.snapshot.items.RecordReader;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.items.ItemRecord;
+import vaultsnapshot.recovery.snapshot.items.RecordParser;
 import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
@@ -30,26 +30,26 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * the user didn't select.
  *
  * @param storageKeys the storage keys of all the item's records
- * @param belongsToWholeMount whether the item belongs to the mount as a whole, like its
- *     configuration or its CA, so that the other items need it
+ * @param isMountWide whether the item belongs to the mount as a whole, like its configuration or
+ *     its CA, so that the other items need it
  */
-public record MountItem(ItemRef item, Set<String> storageKeys, boolean belongsToWholeMount) {
+public record MountItem(ItemRef item, Set<String> storageKeys, boolean isMountWide) {
   /** Doesn't list salts and certificate revocations, because they are always recovered. */
-  public static List<MountItem> allOmittableIn(SnapshotMounts snapshot, NamespacedMount mount)
+  public static List<MountItem> excludableIn(SnapshotMounts snapshot, NamespacedMount mount)
       throws IOException {
     StorageKeyParser keyParser = new StorageKeyParser(snapshot.snapshot());
-    Optional<KvMount> kvMount = KvMount.of(mount.entry(), snapshot.namespaceContaining(mount));
+    Optional<KvMount> kvMount = KvMount.of(mount.tableEntry(), snapshot.namespaceReaderOf(mount));
     if (kvMount.isPresent()) {
-      return secretsOf(snapshot.snapshot(), keyParser, kvMount.get());
+      return kvItemsOf(snapshot.snapshot(), keyParser, kvMount.get());
     }
     Map<String, StoredItem> items =
         StoredItem.find(
             snapshot.snapshot(),
             keyParser,
             List.of(snapshot.storagePrefixOf(mount)),
-            (_, key) -> keyParser.isRecoverable(key) && !key.type().isRecoveredOnlyByExactPath());
+            (_, key) -> keyParser.isSafeToCopy(key) && !key.type().isRecoveredOnlyByExactPath());
     return items.values().stream()
-        .filter(item -> item.mainPart().isPresent())
+        .filter(item -> item.mainRecord().isPresent())
         .map(MountItem::of)
         .toList();
   }
@@ -59,53 +59,54 @@ public record MountItem(ItemRef item, Set<String> storageKeys, boolean belongsTo
     boolean isMountWide =
         item.isSettings()
             || item.parsedKey().relativeKey().startsWith("config")
-            || item.parsedKey().type().form() == RecordFormat.UNKNOWN;
+            || item.parsedKey().type().format() == RecordFormat.UNKNOWN;
     ItemRef ref = ItemRef.of(item.id(), new FullPath(item.path()));
     return new MountItem(ref, Set.copyOf(item.records().keySet()), isMountWide);
   }
 
   /** For an auth method, the result also lists the users and roles that can log in again. */
-  public static Difference describeMountRecovery(
+  public static Difference wholeMountDifference(
       SnapshotMounts snapshot, NamespacedMount mount, List<MountItem> leftOutItems)
       throws IOException {
-    List<Note> notes = new ArrayList<>(List.of(SideEffect.WHOLE_MOUNT.note(mount.entry().type())));
+    List<Note> notes =
+        new ArrayList<>(List.of(SideEffect.WHOLE_MOUNT.note(mount.tableEntry().type())));
     if (!leftOutItems.isEmpty()) {
       notes.add(SideEffect.WITHOUT_ITEMS.note(leftOutItems.size()));
     }
-    if (mount.entry().isAuthMethod()) {
+    if (mount.tableEntry().isAuthMethod()) {
       Set<MountItem> leftOutSet = Set.copyOf(leftOutItems);
       notes.addAll(
-          SideEffect.WITH_ITEMS.noteListIfAny(
-              allOmittableIn(snapshot, mount).stream()
-                  .filter(each -> !each.belongsToWholeMount() && !leftOutSet.contains(each))
-                  .map(each -> each.item().path().text().substring(mount.pathText().length()))
+          SideEffect.WITH_ITEMS.noteIfAny(
+              excludableIn(snapshot, mount).stream()
+                  .filter(each -> !each.isMountWide() && !leftOutSet.contains(each))
+                  .map(each -> each.item().path().text().substring(mount.fullPathText().length()))
                   .toList()));
     }
     return Difference.of(Difference.State.MISSING, notes);
   }
 
-  private static List<MountItem> secretsOf(
-      OpenSnapshot snapshot, StorageKeyParser keyParser, KvMount mount) throws IOException {
+  private static List<MountItem> kvItemsOf(
+      UnsealedSnapshot snapshot, StorageKeyParser keyParser, KvMount mount) throws IOException {
     // KV v2 derives the storage keys of a secret's versions from this salt.
-    String saltKey = mount.dataStoragePrefix() + "salt";
+    String saltKey = mount.rootStoragePrefix() + "salt";
     String salt =
         new String(snapshot.readRecords(Set.of(saltKey)).getOrDefault(saltKey, new byte[0]), UTF_8);
     Instant takenAt = snapshot.takenAt();
     List<MountItem> secrets = new ArrayList<>();
     snapshot.scan(
-        List.of(mount.listingStoragePrefix(), mount.dataStoragePrefix() + "config"),
+        List.of(mount.secretIndexPrefix(), mount.rootStoragePrefix() + "config"),
         (key, content) -> {
-          ItemPart part =
-              RecordReader.read(keyParser.parse(key), content.read(), takenAt).getFirst();
+          ItemRecord record =
+              RecordParser.parse(keyParser.parse(key), content.read(), takenAt).getFirst();
           Set<String> storageKeys = new HashSet<>(List.of(key));
-          if (part.type().form() == RecordFormat.KV_METADATA) {
-            storageKeys.addAll(part.versionKeys(salt));
+          if (record.type().format() == RecordFormat.KV_METADATA) {
+            storageKeys.addAll(record.versionStorageKeys(salt));
           }
           secrets.add(
               new MountItem(
-                  ItemRef.of(part.id(), new FullPath(part.path())),
+                  ItemRef.of(record.id(), new FullPath(record.path())),
                   storageKeys,
-                  part.type().form().hasDefaults()));
+                  record.type().format().isSettings()));
         });
     return secrets;
   }

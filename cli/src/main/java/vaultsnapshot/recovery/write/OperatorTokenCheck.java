@@ -14,23 +14,23 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.vault.login.TokenStatus;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.RateLimits;
-import vaultsnapshot.recovery.merge.DenyingPolicies;
+import vaultsnapshot.recovery.merge.DenyPolicies;
 import vaultsnapshot.recovery.merge.WantedWrite;
-import vaultsnapshot.recovery.pause.CurrentCluster;
+import vaultsnapshot.recovery.pause.ClusterWithSnapshot;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.PolicyName;
 import vaultsnapshot.recovery.snapshot.products.PolicyText;
-import vaultsnapshot.recovery.snapshot.products.TokenRules;
+import vaultsnapshot.recovery.snapshot.products.TokenAcl;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 import vaultsnapshot.recovery.write.api.OperatorAccess;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 /**
  * Detects whether a plan could revoke the Vault token that the CLI itself uses, or remove
@@ -53,25 +53,25 @@ public final class OperatorTokenCheck {
    *     cluster, which invalidates the tokens that it issued
    */
   public OperatorTokenCheck(
-      CurrentCluster cluster,
+      ClusterWithSnapshot cluster,
       List<IdentityChange> identityChanges,
       Predicate<NamespacedMount> losesTokens)
       throws IOException, InterruptedException {
     this.token =
-        DataApi.of(cluster.session(), "")
+        LogicalApi.of(cluster.session(), "")
             .read("auth/token/lookup-self")
             .map(TokenStatus::fromJson)
             .orElse(TokenStatus.UNKNOWN);
     this.currentMounts = cluster.mounts();
     this.rateLimits = cluster.rateLimits();
-    this.isOpenBao = DataApi.of(cluster.session(), "").isOpenBao();
+    this.isOpenBao = LogicalApi.of(cluster.session(), "").isOpenBao();
     this.identityChanges = identityChanges;
     this.losesTokens = losesTokens;
   }
 
   /** Returns the reasons why the token would stop working in the middle of the run. */
   List<Note> findRevocationRisks() throws IOException {
-    return withOtherTokenAdvice(revocationNotes());
+    return withTokenAdvice(revocationRisks());
   }
 
   /**
@@ -85,12 +85,12 @@ public final class OperatorTokenCheck {
   List<Note> findPauseRisks(
       Predicate<PolicyName> isReplaced, Map<PolicyName, PolicyText> writtenPolicies)
       throws IOException {
-    List<Note> risks = new ArrayList<>(revocationNotes());
-    Set<PolicyName> policies = PolicyName.allOf(token.policies());
+    List<Note> risks = new ArrayList<>(revocationRisks());
+    Set<PolicyName> policies = PolicyName.setOf(token.policies());
     if (token.isRoot() || !risks.isEmpty()) {
-      return withOtherTokenAdvice(risks);
+      return withTokenAdvice(risks);
     }
-    Set<PolicyName> policiesAfterPause = PolicyName.allOf(token.policies());
+    Set<PolicyName> policiesAfter = PolicyName.setOf(token.policies());
     if (!token.entityId().isEmpty()) {
       String prefix =
           currentMounts.storagePrefixOf(currentMounts.findMountOf("identity/").orElseThrow());
@@ -104,7 +104,7 @@ public final class OperatorTokenCheck {
       if (entity.isPresent()) {
         // The entity still exists afterwards, or the first stage would have reported it.
         policies.addAll(before.policiesOf(entity.get()));
-        policiesAfterPause.addAll(after.policiesOf(after.get(token.entityId()).orElseThrow()));
+        policiesAfter.addAll(after.policiesOf(after.get(token.entityId()).orElseThrow()));
         risks.addAll(entityChangeRisks(entity.get(), before, after));
       }
     }
@@ -112,9 +112,9 @@ public final class OperatorTokenCheck {
         .filter(isReplaced)
         .forEach(policy -> risks.add(ItemProblem.TOKEN_POLICY_CHANGES.note(policy.text())));
     if (risks.isEmpty()) {
-      risks.addAll(findEndOfPauseRisks(policies, policiesAfterPause, writtenPolicies));
+      risks.addAll(findEndOfPauseRisks(policies, policiesAfter, writtenPolicies));
     }
-    return withOtherTokenAdvice(risks);
+    return withTokenAdvice(risks);
   }
 
   /**
@@ -123,21 +123,21 @@ public final class OperatorTokenCheck {
    */
   private List<Note> findEndOfPauseRisks(
       Set<PolicyName> currentPolicies,
-      Set<PolicyName> policiesAfterPause,
+      Set<PolicyName> policiesAfter,
       Map<PolicyName, PolicyText> writtenPolicies)
       throws IOException {
     List<PolicyName> gained =
-        policiesAfterPause.stream()
+        policiesAfter.stream()
             .filter(name -> writtenPolicies.containsKey(name) || !currentPolicies.contains(name))
             .toList();
     if (gained.isEmpty()) {
       return List.of();
     }
-    Map<PolicyName, PolicyText> texts = currentPolicyTexts(policiesAfterPause);
+    Map<PolicyName, PolicyText> texts = currentPolicyTexts(policiesAfter);
     texts.putAll(writtenPolicies);
-    texts.keySet().retainAll(policiesAfterPause);
-    TokenRules before = new TokenRules(currentPolicyTexts(currentPolicies).values(), isOpenBao);
-    TokenRules after = new TokenRules(texts.values(), isOpenBao);
+    texts.keySet().retainAll(policiesAfter);
+    TokenAcl before = new TokenAcl(currentPolicyTexts(currentPolicies).values(), isOpenBao);
+    TokenAcl after = new TokenAcl(texts.values(), isOpenBao);
     return gained.stream()
         .filter(texts::containsKey)
         .filter(name -> blocksEndOfPause(Objects.requireNonNull(texts.get(name)), before, after))
@@ -155,13 +155,13 @@ public final class OperatorTokenCheck {
     return texts;
   }
 
-  private boolean blocksEndOfPause(PolicyText gained, TokenRules before, TokenRules after) {
+  private boolean blocksEndOfPause(PolicyText gained, TokenAcl before, TokenAcl after) {
     for (Map.Entry<String, List<String>> requirement :
-        ClientPause.capabilitiesToEnd(rateLimits).entrySet()) {
+        ClientPause.endCapabilities(rateLimits).entrySet()) {
       String path = requirement.getKey();
       for (String capability : requirement.getValue()) {
         Set<String> sentParameters =
-            capability.equals("update") ? ClientPause.parametersToEnd(rateLimits) : Set.of();
+            capability.equals("update") ? ClientPause.endParameterNames(rateLimits) : Set.of();
         // A restriction counts only if the token may make the request now: a pause skips the
         // optional quotas that the token can't write.
         if (after.isDeniedBy(gained, capability, path)
@@ -174,10 +174,10 @@ public final class OperatorTokenCheck {
     return false;
   }
 
-  private List<Note> revocationNotes() throws IOException {
-    List<Note> risks = new ArrayList<>(entityLossNotes(token.entityId(), identityChanges));
+  private List<Note> revocationRisks() throws IOException {
+    List<Note> risks = new ArrayList<>(entityLossRisks(token.entityId(), identityChanges));
     if (currentMounts.all().stream()
-        .filter(mount -> mount.entry().isAuthMethod())
+        .filter(mount -> mount.tableEntry().isAuthMethod())
         .anyMatch(losesTokens)) {
       for (String loginPath : loginPathsOfTokenChain()) {
         currentMounts
@@ -189,7 +189,7 @@ public final class OperatorTokenCheck {
     return risks;
   }
 
-  private static List<Note> entityLossNotes(String entityId, List<IdentityChange> identityChanges) {
+  private static List<Note> entityLossRisks(String entityId, List<IdentityChange> identityChanges) {
     return identityChanges.stream()
         .filter(change ->
             change.id().equals(entityId)
@@ -202,12 +202,12 @@ public final class OperatorTokenCheck {
   /** API writes never delete an entity, so their only risk is to disable the token's entity. */
   static List<Note> findDisabledEntityRisks(
       OperatorAccess operator, List<WantedWrite.EntityOrGroup> writes) {
-    return withOtherTokenAdvice(
-        entityLossNotes(
+    return withTokenAdvice(
+        entityLossRisks(
             operator.entityId(),
             writes.stream()
                 .filter(write -> write.wanted().isPresent())
-                .map(write -> write.asChange(/* shownPath= */ ""))
+                .map(write -> write.toIdentityChange(/* shownPath= */ ""))
                 .toList()));
   }
 
@@ -216,12 +216,12 @@ public final class OperatorTokenCheck {
    * its ancestors. The ancestors matter because revoking a token also revokes its children.
    */
   private Set<String> loginPathsOfTokenChain() throws IOException {
-    Set<String> loginPaths = new TreeSet<>(List.of(token.path()));
+    Set<String> loginPaths = new TreeSet<>(List.of(token.creationPath()));
     if (token.isOrphan()) {
       return loginPaths;
     }
     Map<String, StoredToken> tokensById = new HashMap<>();
-    OpenSnapshot snapshot = currentMounts.snapshot();
+    UnsealedSnapshot snapshot = currentMounts.snapshot();
     snapshot.scan(
         List.of("sys/token/id/"),
         (key, content) -> {
@@ -250,7 +250,7 @@ public final class OperatorTokenCheck {
     }
   }
 
-  private static List<Note> withOtherTokenAdvice(List<Note> risks) {
+  private static List<Note> withTokenAdvice(List<Note> risks) {
     return risks.isEmpty()
         ? List.of()
         : Stream.concat(risks.stream(), Stream.of(ItemProblem.NEEDS_OTHER_TOKEN.note())).toList();
@@ -260,7 +260,7 @@ public final class OperatorTokenCheck {
       throws IOException {
     Identity changedEntity = after.get(entity.id()).orElseThrow();
     // Policy templates can refer to any field of the entity, so only credentials may change.
-    if (!changedEntity.compareWithLater(entity).nonCredentialChanges().isEmpty()) {
+    if (!changedEntity.diffBackFrom(entity).nonCredentialChanges().isEmpty()) {
       return List.of(ItemProblem.TOKEN_ENTITY_CHANGES.note(entity.name()));
     }
     Set<PolicyName> policiesNow = before.policiesOf(entity);
@@ -272,7 +272,7 @@ public final class OperatorTokenCheck {
       }
     }
     for (PolicyName policy :
-        DenyingPolicies.namesAmong(policiesLater, currentMounts.namespace("").orElseThrow())) {
+        DenyPolicies.readWithDenyRule(policiesLater, currentMounts.namespace("").orElseThrow())) {
       if (!policiesNow.contains(policy)) {
         risks.add(ItemProblem.TOKEN_GAINS_DENIAL.note(policy.text()));
       }

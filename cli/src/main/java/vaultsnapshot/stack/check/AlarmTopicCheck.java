@@ -8,14 +8,14 @@ import software.amazon.awssdk.services.sns.SnsClient;
 import software.amazon.awssdk.services.sns.model.NotFoundException;
 import software.amazon.awssdk.services.sns.model.Subscription;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.check.StackCheck.Result;
 import vaultsnapshot.stack.check.StackCheck.StackFinding;
 
 /** Checks that the messages in a stack's SNS topic reach a person. */
 public record AlarmTopicCheck(BackupStack stack) {
-  static final String CHECK_NAME = "alarm topic";
+  static final String TOPIC_CHECK_NAME = "alarm topic";
 
   private static final String PENDING_CONFIRMATION = "PendingConfirmation";
 
@@ -23,7 +23,7 @@ public record AlarmTopicCheck(BackupStack stack) {
    * Reports a topic that is encrypted with the AWS managed key {@code alias/aws/sns}. That key's
    * policy doesn't let CloudWatch publish, and can't be changed.
    */
-  List<StackFinding> checkKey() {
+  List<StackFinding> checkKmsKey() {
     try {
       String topic = stack.readAlarmTopicArn();
       Map<String, String> attributes =
@@ -36,12 +36,13 @@ public record AlarmTopicCheck(BackupStack stack) {
       return List.of(
           new StackFinding(
               Result.FAILED,
-              CHECK_NAME,
+              TOPIC_CHECK_NAME,
               "Alerts can't be delivered, because CloudWatch can't use the topic's key alias/aws/sns. Encrypt %s with a KMS key whose policy allows cloudwatch.amazonaws.com, or disable its encryption."
                   .formatted(topic)));
     } catch (ExplainedException failure) {
       return List.of(
-          StackFinding.unchecked(CHECK_NAME, "CloudWatch can use the topic's key", failure));
+          StackFinding.couldNotCheck(
+              TOPIC_CHECK_NAME, "CloudWatch can use the topic's key", failure));
     }
   }
 
@@ -56,7 +57,7 @@ public record AlarmTopicCheck(BackupStack stack) {
     try {
       String topic = stack.readAlarmTopicArn();
       List<String> states = new ArrayList<>();
-      boolean allowsAnonymousUnsubscribe = false;
+      boolean isUnprotected = false;
       for (String state : listSubscriptionStates(topic)) {
         Map<String, String> attributes =
             !checksUnsubscribeLink || email().isEmpty() || !isArn(state)
@@ -65,13 +66,11 @@ public record AlarmTopicCheck(BackupStack stack) {
         // Check the attribute too, because LocalStack lists an ARN before the confirmation.
         boolean isPending = "true".equals(attributes.get(PENDING_CONFIRMATION));
         states.add(isPending ? PENDING_CONFIRMATION : state);
-        allowsAnonymousUnsubscribe |=
+        isUnprotected |=
             !isPending && "false".equals(attributes.get("ConfirmationWasAuthenticated"));
       }
       StackFinding delivery = subscriptionFinding(email(), topic, states);
-      return allowsAnonymousUnsubscribe
-          ? List.of(delivery, unsubscribeLinkFinding())
-          : List.of(delivery);
+      return isUnprotected ? List.of(delivery, unsubscribeLinkFinding()) : List.of(delivery);
     } catch (ExplainedException failure) {
       return List.of(lookupFailureFinding(failure));
     }
@@ -89,10 +88,11 @@ public record AlarmTopicCheck(BackupStack stack) {
     if (failure.getCause() instanceof NotFoundException) {
       return new StackFinding(
           Result.FAILED,
-          StackCheck.ALARM_MAIL_CHECK,
+          StackCheck.EMAIL_CHECK_NAME,
           "No one receives alerts, because the SNS topic or its subscription was deleted. Create a topic, set AlarmTopicArn to its ARN, and redeploy.");
     }
-    return StackFinding.unchecked(StackCheck.ALARM_MAIL_CHECK, "anyone receives alerts", failure);
+    return StackFinding.couldNotCheck(
+        StackCheck.EMAIL_CHECK_NAME, "anyone receives alerts", failure);
   }
 
   /**
@@ -135,18 +135,18 @@ public record AlarmTopicCheck(BackupStack stack) {
     } else if (states.contains(PENDING_CONFIRMATION)) {
       text =
           "%s won't receive alerts until the subscription is confirmed. Confirm it with the AWS CLI instead of clicking the emailed link, so that email scanners can't unsubscribe you later. Copy the Token parameter from the link in the email from AWS Notifications, and run: aws sns confirm-subscription %s --authenticate-on-unsubscribe true --topic-arn %s --token TOKEN"
-              .formatted(email, stack.account().cliOptions(), Printable.shellWord(topic));
+              .formatted(email, stack.aws().awsCliFlags(), TerminalText.shellQuote(topic));
     } else {
       text =
           "%s doesn't receive alerts, because its subscription has expired or was removed. Subscribe again, then confirm as described in docs/setup/install.md. To subscribe, run: aws sns subscribe %s --protocol email --topic-arn %s --notification-endpoint %s"
               .formatted(
                   email,
-                  stack.account().cliOptions(),
-                  Printable.shellWord(topic),
-                  Printable.shellWord(email));
+                  stack.aws().awsCliFlags(),
+                  TerminalText.shellQuote(topic),
+                  TerminalText.shellQuote(email));
     }
     return new StackFinding(
-        isConfirmed ? Result.PASSED : Result.FAILED, StackCheck.ALARM_MAIL_CHECK, text);
+        isConfirmed ? Result.PASSED : Result.FAILED, StackCheck.EMAIL_CHECK_NAME, text);
   }
 
   private static boolean isArn(String state) {
@@ -158,6 +158,6 @@ public record AlarmTopicCheck(BackupStack stack) {
   }
 
   private <T> T call(String action, Function<SnsClient, T> request) throws ExplainedException {
-    return stack.account().call(SnsClient.builder(), action, request);
+    return stack.aws().call(SnsClient.builder(), action, request);
   }
 }

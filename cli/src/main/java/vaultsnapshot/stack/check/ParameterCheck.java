@@ -12,15 +12,15 @@ import vaultsnapshot.stack.Schedule;
 import vaultsnapshot.stack.TemplateDefaults;
 import vaultsnapshot.stack.check.StackCheck.Result;
 import vaultsnapshot.stack.check.StackCheck.StackFinding;
-import vaultsnapshot.stack.samconfig.SamEnvironment;
+import vaultsnapshot.stack.samconfig.SamConfigEnv;
 
 /** Finds stack parameters that are probably mistakes. */
 record ParameterCheck(BackupStack stack) {
   /** Reports each parameter that differs from samconfig.toml or, if unset there, its default. */
-  List<StackFinding> compareWith(SamEnvironment environment) {
+  List<StackFinding> compareWith(SamConfigEnv environment) {
     Map<String, String> configuredValues;
     try {
-      if (!environment.isSetUp()) {
+      if (!environment.isFilledIn()) {
         // The stack got its parameters elsewhere, for example from SAM's command line.
         return List.of();
       }

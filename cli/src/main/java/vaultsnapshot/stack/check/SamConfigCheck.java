@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.stack.check.StackCheck.Result;
 import vaultsnapshot.stack.check.StackCheck.StackFinding;
-import vaultsnapshot.stack.samconfig.SamEnvironment;
+import vaultsnapshot.stack.samconfig.SamConfigEnv;
 import vaultsnapshot.stack.setup.DeployDefaults;
 
 /**
@@ -16,13 +16,15 @@ import vaultsnapshot.stack.setup.DeployDefaults;
  * settings in the build directory, and an {@code s3_prefix} that is shared with another stack, so
  * that {@code sam delete} removes the deployment package of both.
  */
-public record SamConfigCheck(SamEnvironment environment) {
+public record SamConfigCheck(SamConfigEnv environment) {
   public List<StackFinding> run() {
     return Stream.concat(checkTemplateFileKey().stream(), checkSharedS3Prefix().stream()).toList();
   }
 
   private Optional<StackFinding> checkTemplateFileKey() {
-    if (!environment.setting("template_file").equals(Optional.of(DeployDefaults.BUILT_TEMPLATE))) {
+    if (!environment
+        .setting("template_file")
+        .equals(Optional.of(DeployDefaults.BUILT_TEMPLATE_PATH))) {
       return Optional.empty();
     }
     Path strayConfigFile = environment.file().resolveSibling(".aws-sam/build/samconfig.toml");
@@ -41,7 +43,7 @@ public record SamConfigCheck(SamEnvironment environment) {
 
   private Optional<StackFinding> checkSharedS3Prefix() {
     try {
-      for (SamEnvironment other : environment.environmentsThatAreSetUp()) {
+      for (SamConfigEnv other : environment.allFilledIn()) {
         if (!other.stackName().equals(environment.stackName())
             && packageLocation(other).equals(packageLocation(environment))) {
           return Optional.of(
@@ -62,12 +64,12 @@ public record SamConfigCheck(SamEnvironment environment) {
     }
   }
 
-  private static List<Optional<String>> packageLocation(SamEnvironment samEnvironment)
+  private static List<Optional<String>> packageLocation(SamConfigEnv samConfigEnv)
       throws InvalidInputException {
     return List.of(
-        samEnvironment.accountId(),
-        samEnvironment.region(),
-        samEnvironment.setting("s3_bucket"),
-        samEnvironment.setting("s3_prefix"));
+        samConfigEnv.accountId(),
+        samConfigEnv.region(),
+        samConfigEnv.setting("s3_bucket"),
+        samConfigEnv.setting("s3_prefix"));
   }
 }

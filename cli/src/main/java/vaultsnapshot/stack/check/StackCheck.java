@@ -11,12 +11,12 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import vaultsnapshot.core.errors.AwsErrorResponse;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.RecordJson;
-import vaultsnapshot.stack.AwsAccount;
+import vaultsnapshot.core.text.JsonMapper;
+import vaultsnapshot.stack.AwsClients;
 import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.DeployedFunction;
 import vaultsnapshot.stack.StackVersion;
-import vaultsnapshot.stack.samconfig.SamEnvironment;
+import vaultsnapshot.stack.samconfig.SamConfigEnv;
 
 /**
  * Checks a deployed stack for the {@code check} command. The setup check runs inside the backup
@@ -27,8 +27,8 @@ import vaultsnapshot.stack.samconfig.SamEnvironment;
  * @param usesPathStyle whether to use path-style S3 URLs
  */
 public record StackCheck(
-    BackupStack stack, Optional<SamEnvironment> environment, boolean usesPathStyle) {
-  public static final String ALARM_MAIL_CHECK = "alarm mail";
+    BackupStack stack, Optional<SamConfigEnv> environment, boolean usesPathStyle) {
+  public static final String EMAIL_CHECK_NAME = "alarm mail";
 
   /** The possible outcomes of a single check, ordered from worst to best. */
   public enum Result {
@@ -50,10 +50,10 @@ public record StackCheck(
      *
      * @param question the text that completes the sentence "Couldn't check whether ..."
      */
-    public static StackFinding unchecked(
+    public static StackFinding couldNotCheck(
         String check, String question, ExplainedException failure) {
       boolean denied =
-          failure.getCause() instanceof AwsServiceException error && AwsAccount.isDenial(error);
+          failure.getCause() instanceof AwsServiceException error && AwsClients.isDenial(error);
       return new StackFinding(
           denied ? Result.NOTE : Result.WARNING,
           check,
@@ -84,8 +84,8 @@ public record StackCheck(
     List<StackFinding> findings = new ArrayList<>(parseFindings(response));
     AlarmTopicCheck topicCheck = new AlarmTopicCheck(stack);
     findings.addAll(topicCheck.checkSubscription(/* checksUnsubscribeLink= */ true));
-    findings.addAll(topicCheck.checkKey());
-    findings.addAll(new AlarmHistory(stack).check());
+    findings.addAll(topicCheck.checkKmsKey());
+    findings.addAll(new AlarmPublishCheck(stack).check());
     ParameterCheck parameterCheck = new ParameterCheck(stack);
     findings.addAll(parameterCheck.checkSchedule());
     if (environment.isPresent()) {
@@ -94,16 +94,16 @@ public record StackCheck(
     }
     StackVersion version = StackVersion.of(stack, Json.text(response, "toolVersion"));
     if (version.isEarlyRelease()) {
-      new EarlyReleaseCheck(stack, usesPathStyle).run().ifPresent(findings::add);
+      new LegacyLifecycleCheck(stack, usesPathStyle).run().ifPresent(findings::add);
     }
     findings.sort(Comparator.comparing(StackFinding::result));
-    return new Report(Json.flag(response, "passed").orElse(false), findings, version);
+    return new Report(Json.bool(response, "passed").orElse(false), findings, version);
   }
 
   /** Identifies the findings of {@code status} that {@code check} would otherwise show twice. */
   public static boolean isAlarmDeliveryFinding(StackFinding finding) {
-    return finding.check().equals(ALARM_MAIL_CHECK)
-        || finding.check().equals(AlarmTopicCheck.CHECK_NAME);
+    return finding.check().equals(EMAIL_CHECK_NAME)
+        || finding.check().equals(AlarmTopicCheck.TOPIC_CHECK_NAME);
   }
 
   /** If the function failed, its response contains an error instead of checks. */
@@ -131,7 +131,7 @@ public record StackCheck(
   /** Parses a result. An unknown one, such as from a later version, counts as a warning. */
   private static Result parseResult(String jsonName) {
     return Stream.of(Result.values())
-        .filter(candidate -> RecordJson.jsonName(candidate).equals(jsonName))
+        .filter(candidate -> JsonMapper.kebabCase(candidate).equals(jsonName))
         .findFirst()
         .orElse(Result.WARNING);
   }

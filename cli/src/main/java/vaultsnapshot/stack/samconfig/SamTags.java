@@ -10,7 +10,7 @@ import vaultsnapshot.stack.samconfig.Toml.Token;
 
 /** Reads the {@code tags} setting of {@code sam deploy}. */
 public final class SamTags {
-  private static final String KEY = "tags";
+  private static final String SETTING = "tags";
   private static final String QUOTED = "\"[^\"]*+\"|'[^']*+'";
 
   /** Matches one of several tags in a string, such as {@code a=b} or {@code "c d"="e f"}. */
@@ -19,18 +19,18 @@ public final class SamTags {
 
   private SamTags() {}
 
-  public static Map<String, String> parseTags(SamEnvironment environment)
+  public static Map<String, String> parseTags(SamConfigEnv environment)
       throws InvalidInputException {
     // SAM can't read a table of tags either, although its own --save-params writes one.
-    if (environment.isTable(KEY)) {
-      throw unreadableTagsError(environment);
+    if (environment.isTomlTable(SETTING)) {
+      throw unreadableError(environment);
     }
     Map<String, String> tags = new LinkedHashMap<>();
-    for (Token token : environment.valueTokens(KEY).orElse(List.of())) {
+    for (Token token : environment.settingTokens(SETTING).orElse(List.of())) {
       if (token.isString()) {
-        tags.putAll(parse(token.text()).orElseThrow(() -> unreadableTagsError(environment)));
+        tags.putAll(parse(token.text()).orElseThrow(() -> unreadableError(environment)));
       } else if (!token.isListPunctuation()) {
-        throw unreadableTagsError(environment);
+        throw unreadableError(environment);
       }
     }
     return tags;
@@ -40,23 +40,21 @@ public final class SamTags {
     // As in SAM, a string with exactly one "=" is one tag, and may contain unquoted spaces.
     String[] keyAndValue = text.split("=", -1);
     if (keyAndValue.length == 2) {
-      return Optional.of(
-          Map.of(unquoteAndUnescape(keyAndValue[0]), unquoteAndUnescape(keyAndValue[1])));
+      return Optional.of(Map.of(decode(keyAndValue[0]), decode(keyAndValue[1])));
     }
     Map<String, String> tags = new LinkedHashMap<>();
     PAIR.matcher(text)
         .results()
-        .forEach(
-            pair -> tags.put(unquoteAndUnescape(pair.group(1)), unquoteAndUnescape(pair.group(2))));
+        .forEach(pair -> tags.put(decode(pair.group(1)), decode(pair.group(2))));
     String unparsedText = PAIR.matcher(text).replaceAll("");
     return unparsedText.isBlank() ? Optional.of(tags) : Optional.empty();
   }
 
-  private static String unquoteAndUnescape(String text) {
-    return SamEnvironment.unquote(text).replace("\\ ", " ");
+  private static String decode(String text) {
+    return SamConfigEnv.unquote(text).replace("\\ ", " ");
   }
 
-  private static InvalidInputException unreadableTagsError(SamEnvironment environment) {
+  private static InvalidInputException unreadableError(SamConfigEnv environment) {
     return new InvalidInputException(
         environment.file().toString(),
         "the tags of [%s] can't be read. Write them as a list, such as: tags = [\"team=platform\", \"cost center=42\"]"

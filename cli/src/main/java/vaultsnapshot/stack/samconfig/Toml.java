@@ -33,9 +33,9 @@ public final class Toml {
 
   // The following patterns match a statement's token kinds: s for a string, and w for a word. For
   // example, the kinds of a.b = ["x", 1] are w.w=[s,w].
-  private static final String KEY = "[sw](?:\\.[sw])*+";
-  private static final Pattern HEADER = Pattern.compile("\\[{1,2}" + KEY + "]{1,2}");
-  private static final Pattern PAIR = Pattern.compile(KEY + "=.+");
+  private static final String KEY_KINDS = "[sw](?:\\.[sw])*+";
+  private static final Pattern HEADER = Pattern.compile("\\[{1,2}" + KEY_KINDS + "]{1,2}");
+  private static final Pattern PAIR = Pattern.compile(KEY_KINDS + "=.+");
   private static final String END_OF_VALUE = "[sw\\]}]";
   private static final String START_OF_VALUE = "[sw\\[{]";
 
@@ -110,22 +110,22 @@ public final class Toml {
   /** Reads the tokens up to the next line break that is outside all brackets. */
   private Statement readStatement(int start) throws InvalidInputException {
     List<Token> tokens = new ArrayList<>();
-    Matcher tokenMatcher = TOKEN.matcher(text);
+    Matcher matcher = TOKEN.matcher(text);
     int depth = 0;
     int position = start;
     while (position < text.length()) {
-      if (!tokenMatcher.region(position, text.length()).lookingAt()) {
+      if (!matcher.region(position, text.length()).lookingAt()) {
         throw lineError(position, "has an unexpected character or quote, so it isn't valid TOML");
       }
-      boolean isLineBreak = tokenMatcher.group("newline") != null;
+      boolean isLineBreak = matcher.group("newline") != null;
       if (isLineBreak && depth == 0) {
         break;
       }
-      if (!isLineBreak && tokenMatcher.group("ignored") == null) {
-        tokens.add(new Token(position, tokenMatcher.end(), tokenMatcher.group()));
-        depth += changeOfDepth(tokenMatcher.group());
+      if (!isLineBreak && matcher.group("ignored") == null) {
+        tokens.add(new Token(position, matcher.end(), matcher.group()));
+        depth += changeOfDepth(matcher.group());
       }
-      position = tokenMatcher.end();
+      position = matcher.end();
     }
     if (depth != 0) {
       throw lineError(tokens.getFirst().start(), "has brackets that don't match");
@@ -164,10 +164,10 @@ public final class Toml {
       throw lineError(pair.start(), syntaxError);
     }
 
-    int equalsSignIndex = kinds.indexOf('=');
+    int equalsAt = kinds.indexOf('=');
     List<String> path =
-        Stream.concat(table.stream(), keyNames(tokens.subList(0, equalsSignIndex))).toList();
-    if (values.put(path, tokens.subList(equalsSignIndex + 1, tokens.size())) != null) {
+        Stream.concat(table.stream(), keyNames(tokens.subList(0, equalsAt))).toList();
+    if (values.put(path, tokens.subList(equalsAt + 1, tokens.size())) != null) {
       throw lineError(pair.start(), "repeats a key");
     }
   }
@@ -210,7 +210,7 @@ public final class Toml {
   }
 
   /** Returns a value exactly as it is written. */
-  String sourceOf(List<Token> value) {
+  String rawTextOf(List<Token> value) {
     return text.substring(value.getFirst().start(), value.getLast().end());
   }
 

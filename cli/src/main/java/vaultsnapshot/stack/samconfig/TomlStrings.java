@@ -9,7 +9,7 @@ final class TomlStrings {
   private static final Pattern ESCAPE =
       Pattern.compile("\\\\(u\\p{XDigit}{4}|U00(?:0\\p{XDigit}|10)\\p{XDigit}{4}|\\s++|.)");
 
-  private static final char DELETE = 0x7f;
+  private static final char ASCII_DEL = 0x7f;
 
   private TomlStrings() {}
 
@@ -17,7 +17,7 @@ final class TomlStrings {
     StringBuilder quoted = new StringBuilder("\"");
     for (int i = 0; i < text.length(); i++) {
       char character = text.charAt(i);
-      if (character < ' ' || character == DELETE) {
+      if (character < ' ' || character == ASCII_DEL) {
         quoted.append("\\u%04x".formatted((int) character));
       } else if (character == '"' || character == '\\') {
         quoted.append('\\').append(character);
@@ -31,10 +31,9 @@ final class TomlStrings {
   /** Removes a string's quotes, and resolves its escapes unless the quotes are single ones. */
   static String unquote(String source) {
     boolean isMultiLine = source.startsWith("\"\"\"") || source.startsWith("'''");
-    int quoteLength = isMultiLine ? 3 : 1;
+    int quotes = isMultiLine ? 3 : 1;
     // TOML drops a line break directly after the opening quotes.
-    String content =
-        source.substring(quoteLength, source.length() - quoteLength).replaceFirst("^\r?\n", "");
+    String content = source.substring(quotes, source.length() - quotes).replaceFirst("^\r?\n", "");
     if (source.startsWith("'")) {
       return content;
     }

@@ -1,4 +1,4 @@
-/** Reads and edits {@code samconfig.toml}. Start reading at {@code SamEnvironment}. */
+/** Reads and edits {@code samconfig.toml}. Start reading at {@code SamConfigEnv}. */
 @NullMarked
 package vaultsnapshot.stack.samconfig;
 

@@ -2,36 +2,35 @@ package vaultsnapshot.stack.setup;
 
 import java.util.Optional;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.stack.samconfig.SamEnvironment;
+import vaultsnapshot.stack.samconfig.SamConfigEnv;
 import vaultsnapshot.stack.samconfig.Toml;
 
 /** Adds the settings that {@code sam deploy} needs to a new environment in samconfig.toml. */
 public final class DeployDefaults {
-  public static final String BUILT_TEMPLATE = ".aws-sam/build/template.yaml";
+  public static final String BUILT_TEMPLATE_PATH = ".aws-sam/build/template.yaml";
 
   private DeployDefaults() {}
 
-  static SamEnvironment addTo(SamEnvironment environment, String region)
-      throws InvalidInputException {
+  static SamConfigEnv addTo(SamConfigEnv environment, String region) throws InvalidInputException {
     String stackName = SetupRequest.stackNameOrDefault(environment);
     // Save the Region explicitly. SAM doesn't read AWS_REGION, so it could otherwise deploy to a
     // different Region than the one with the Secrets Manager secret.
-    SamEnvironment edited =
+    SamConfigEnv edited =
         environment
-            .withVersionKey()
+            .withFileVersion()
             .withSettingIfAbsent("stack_name", stackName)
             .withSettingIfAbsent("region", region);
     if (edited.setting("capabilities").isEmpty()) {
-      edited = edited.withRawSetting("capabilities", Toml.quote("CAPABILITY_IAM"));
+      edited = edited.withTomlValue("capabilities", Toml.quote("CAPABILITY_IAM"));
     }
     // SAM requires exactly one of s3_bucket and resolve_s3.
     edited =
-        edited.withRawSetting("resolve_s3", String.valueOf(edited.setting("s3_bucket").isEmpty()));
-    if (!hasUniqueS3Prefix(edited)) {
-      edited = edited.withRawSetting("s3_prefix", Toml.quote(stackName));
+        edited.withTomlValue("resolve_s3", String.valueOf(edited.setting("s3_bucket").isEmpty()));
+    if (!hasUniquePrefix(edited)) {
+      edited = edited.withTomlValue("s3_prefix", Toml.quote(stackName));
     }
     if (edited.setting("template").isEmpty() && edited.setting("template_file").isEmpty()) {
-      edited = edited.withRawSetting("template", Toml.quote(BUILT_TEMPLATE));
+      edited = edited.withTomlValue("template", Toml.quote(BUILT_TEMPLATE_PATH));
     }
     return edited;
   }
@@ -40,12 +39,11 @@ public final class DeployDefaults {
    * The prefixes from the sample samconfig.toml don't count as unique, because a stack deployed
    * from another clone of the repository may use them.
    */
-  private static boolean hasUniqueS3Prefix(SamEnvironment environment)
-      throws InvalidInputException {
+  private static boolean hasUniquePrefix(SamConfigEnv environment) throws InvalidInputException {
     Optional<String> prefix = environment.setting("s3_prefix");
     return prefix.isPresent()
         && !prefix.get().matches("vault-snapshot(-staging)?")
-        && environment.environmentsThatAreSetUp().stream()
+        && environment.allFilledIn().stream()
             .noneMatch(other -> other.setting("s3_prefix").equals(prefix));
   }
 }

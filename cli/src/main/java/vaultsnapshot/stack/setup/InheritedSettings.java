@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.stack.TemplateDefaults;
-import vaultsnapshot.stack.samconfig.SamEnvironment;
+import vaultsnapshot.stack.samconfig.SamConfigEnv;
 import vaultsnapshot.stack.samconfig.Toml.Token;
 
 /**
@@ -18,9 +18,7 @@ import vaultsnapshot.stack.samconfig.Toml.Token;
  * @param copiedValues the values of the inherited settings and parameters, by name
  */
 public record InheritedSettings(
-    SamEnvironment source,
-    Map<String, String> copiedValues,
-    Map<Reason, List<String>> skippedNames) {
+    SamConfigEnv source, Map<String, String> copiedValues, Map<Reason, List<String>> skippedNames) {
   /**
    * The settings and parameters that are neither copied nor reported as skipped, because {@code
    * setup} chooses them for each stack or they have no effect on this template.
@@ -31,12 +29,12 @@ public record InheritedSettings(
           "region",
           "resolve_s3",
           "image_repositories",
-          SamEnvironment.OVERRIDES_KEY,
+          SamConfigEnv.OVERRIDES_KEY,
           "ClusterName",
           "VaultAddr",
-          SamEnvironment.SECRET_ARN_PARAMETER);
+          SamConfigEnv.SECRET_ARN_PARAMETER);
 
-  private static final Set<String> PORTABLE_SETTINGS =
+  private static final Set<String> CROSS_ACCOUNT_SETTINGS =
       Set.of(
           "capabilities",
           "template",
@@ -56,10 +54,7 @@ public record InheritedSettings(
 
   /** Copies or skips each of the source's settings that the new environment doesn't set itself. */
   static InheritedSettings of(
-      SamEnvironment source,
-      Set<String> alreadySetNames,
-      boolean isSameAccount,
-      boolean isSameRegion)
+      SamConfigEnv source, Set<String> alreadySetNames, boolean isSameAccount, boolean isSameRegion)
       throws InvalidInputException {
     Set<String> parameterNames = source.parameters().keySet();
     InheritedSettings result =
@@ -69,10 +64,9 @@ public record InheritedSettings(
     values.forEach((name, value) -> {
       // The permissions boundary is the only template parameter that is inherited.
       if (name.equals("s3_prefix")
-          || (parameterNames.contains(name)
-              && !name.equals(SamEnvironment.BOUNDARY_ARN_PARAMETER))) {
+          || (parameterNames.contains(name) && !name.equals(SamConfigEnv.BOUNDARY_ARN_PARAMETER))) {
         result.skip(name, Reason.PER_CLUSTER);
-      } else if (!isSameAccount && !PORTABLE_SETTINGS.contains(name)) {
+      } else if (!isSameAccount && !CROSS_ACCOUNT_SETTINGS.contains(name)) {
         result.skip(name, Reason.OTHER_ACCOUNT);
       } else if (!isSameRegion && REGIONAL_SETTINGS.contains(name)) {
         result.skip(name, Reason.OTHER_REGION);
@@ -88,7 +82,7 @@ public record InheritedSettings(
   }
 
   /** Returns the settings and parameters that differ from a new environment's defaults. */
-  private static Map<String, String> customValues(SamEnvironment source)
+  private static Map<String, String> customValues(SamConfigEnv source)
       throws InvalidInputException {
     Map<String, String> values = new TreeMap<>(source.parameters());
     values
@@ -101,37 +95,37 @@ public record InheritedSettings(
             "s3_prefix",
             SetupRequest.stackNameOrDefault(source),
             "template",
-            DeployDefaults.BUILT_TEMPLATE,
+            DeployDefaults.BUILT_TEMPLATE_PATH,
             "template_file",
-            DeployDefaults.BUILT_TEMPLATE);
+            DeployDefaults.BUILT_TEMPLATE_PATH);
     for (String name : source.settingNames()) {
-      if (source.isTable(name) && !NEVER_INHERITED.contains(name)) {
+      if (source.isTomlTable(name) && !NEVER_INHERITED.contains(name)) {
         throw new InvalidInputException(
             source.file().toString(),
             "the key '%s' in [%s] is a table, which setup can't copy to the new environment. Write it as a string of key=value pairs."
                 .formatted(name, source.environmentName()));
       }
       if (source.setting(name).filter(value -> !value.equals(defaults.get(name))).isPresent()) {
-        values.put(name, sourceWithoutComments(source.valueTokens(name).orElseThrow()));
+        values.put(name, toTomlText(source.settingTokens(name).orElseThrow()));
       }
     }
     values.keySet().removeAll(NEVER_INHERITED);
     return values;
   }
 
-  private static String sourceWithoutComments(List<Token> value) {
+  private static String toTomlText(List<Token> value) {
     return value.stream()
         .map(token -> token.kind().equals(",") ? ", " : token.source())
         .collect(Collectors.joining())
         .replaceFirst(", ]$", "]");
   }
 
-  SamEnvironment applyTo(SamEnvironment target) throws InvalidInputException {
-    SamEnvironment environment = target;
+  SamConfigEnv applyTo(SamConfigEnv target) throws InvalidInputException {
+    SamConfigEnv environment = target;
     for (Map.Entry<String, String> entry : copiedValues.entrySet()) {
       environment =
-          entry.getKey().equals(SamEnvironment.BOUNDARY_ARN_PARAMETER)
-              ? environment.withParameter(SamEnvironment.BOUNDARY_ARN_PARAMETER, entry.getValue())
+          entry.getKey().equals(SamConfigEnv.BOUNDARY_ARN_PARAMETER)
+              ? environment.withParameter(SamConfigEnv.BOUNDARY_ARN_PARAMETER, entry.getValue())
               : environment.withSettingFrom(entry.getKey(), source);
     }
     return environment;

@@ -33,9 +33,8 @@ public enum NetworkKind {
       return ONLY_IPV6;
     }
     // Treat the shared address space 100.64.0.0/10 as private, because VPCs and VPNs use it.
-    boolean isSharedAddressSpace =
-        address.getAddress()[0] == 100 && (address.getAddress()[1] & 0xC0) == 64;
-    return isSharedAddressSpace || address.isSiteLocalAddress() || address.isLinkLocalAddress()
+    boolean isShared = address.getAddress()[0] == 100 && (address.getAddress()[1] & 0xC0) == 64;
+    return isShared || address.isSiteLocalAddress() || address.isLinkLocalAddress()
         ? PRIVATE
         : PUBLIC;
   }

@@ -8,41 +8,40 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.stack.AwsAccount;
-import vaultsnapshot.stack.samconfig.SamEnvironment;
+import vaultsnapshot.stack.AwsClients;
+import vaultsnapshot.stack.samconfig.SamConfigEnv;
 
 /**
  * What {@link Setup} will do. The plan contains no credentials.
  *
  * @param environment the cluster's environment in samconfig.toml, before setup changes it
- * @param missingParts the resources to create. The other resources already exist with the right
+ * @param missingResources the resources to create. The other resources already exist with the right
  *     content
  * @param secretArn the ARN of the existing Secrets Manager secret, or empty if it must be created
  * @param changedParameters the template parameters to add or change in samconfig.toml, except for
  *     the ARN of a secret that doesn't exist yet
  * @param addresses the Vault addresses that the function will use
- * @param optionalNodeAddresses the addresses of individual Vault nodes, which the user can choose
- *     to add
- * @param addressesOfOtherEnvironments for each address that a new stack shares with another SAM
- *     environment, that environment's name
+ * @param offeredAddresses the addresses of individual Vault nodes, which the user can choose to add
+ * @param sharedAddresses for each address that a new stack shares with another SAM environment,
+ *     that environment's name
  * @param hasGatewayHeaders whether the secret has HTTP headers for a gateway in front of Vault, or
  *     will be created with the user's headers
- * @param unverifiedAddress the Vault address whose certificate the existing secret's CAs don't
+ * @param untrustedAddress the Vault address whose certificate the existing secret's CAs don't
  *     verify
  */
 public record SetupPlan(
     SetupRequest request,
-    SamEnvironment environment,
+    SamConfigEnv environment,
     DeployTarget target,
-    Set<LoginResource> missingParts,
+    Set<LoginResource> missingResources,
     Optional<String> secretArn,
     Map<String, String> changedParameters,
     List<URI> addresses,
-    List<URI> optionalNodeAddresses,
-    Map<URI, String> addressesOfOtherEnvironments,
+    List<URI> offeredAddresses,
+    Map<URI, String> sharedAddresses,
     boolean hasSubnets,
     boolean hasGatewayHeaders,
-    Optional<URI> unverifiedAddress) {
+    Optional<URI> untrustedAddress) {
   /**
    * The resources that the backup function needs to authenticate to Vault: an ACL policy, the
    * AppRole auth method, a role, and the Secrets Manager secret with the role's credentials.
@@ -59,42 +58,40 @@ public record SetupPlan(
     return SetupRequest.stackNameOrDefault(environment);
   }
 
-  public AwsAccount account() {
-    return target.account();
+  public AwsClients account() {
+    return target.aws();
   }
 
   /**
    * Returns whether this run ties the cluster to an AWS account, by creating the Secrets Manager
    * secret or by writing a new secret ARN to samconfig.toml.
    */
-  public boolean tiesClusterToAccount() {
-    return secretArn.isEmpty()
-        || changedParameters.containsKey(SamEnvironment.SECRET_ARN_PARAMETER);
+  public boolean selectsAccount() {
+    return secretArn.isEmpty() || changedParameters.containsKey(SamConfigEnv.SECRET_ARN_PARAMETER);
   }
 
   public boolean changesNothing() {
-    return missingParts.isEmpty() && changedParameters.isEmpty();
+    return missingResources.isEmpty() && changedParameters.isEmpty();
   }
 
   /** Returns a copy that appends the individual nodes' addresses to the VaultAddr parameter. */
   public SetupPlan withNodeAddresses() {
-    List<URI> allAddresses =
-        Stream.concat(addresses.stream(), optionalNodeAddresses.stream()).toList();
+    List<URI> all = Stream.concat(addresses.stream(), offeredAddresses.stream()).toList();
     Map<String, String> newParameters = new LinkedHashMap<>(changedParameters);
-    newParameters.put("VaultAddr", joinAddresses(allAddresses));
+    newParameters.put("VaultAddr", joinAddresses(all));
     return new SetupPlan(
         request,
         environment,
         target,
-        missingParts,
+        missingResources,
         secretArn,
         newParameters,
-        allAddresses,
-        /* optionalNodeAddresses= */ List.of(),
-        addressesOfOtherEnvironments,
+        all,
+        /* offeredAddresses= */ List.of(),
+        sharedAddresses,
         hasSubnets,
         hasGatewayHeaders,
-        unverifiedAddress);
+        untrustedAddress);
   }
 
   /** Returns a copy that also stores the user's custom HTTP headers in the new secret. */
@@ -103,15 +100,15 @@ public record SetupPlan(
         request,
         environment,
         target,
-        missingParts,
+        missingResources,
         secretArn,
         changedParameters,
         addresses,
-        optionalNodeAddresses,
-        addressesOfOtherEnvironments,
+        offeredAddresses,
+        sharedAddresses,
         hasSubnets,
         /* hasGatewayHeaders= */ true,
-        unverifiedAddress);
+        untrustedAddress);
   }
 
   public static String joinAddresses(List<URI> addresses) {

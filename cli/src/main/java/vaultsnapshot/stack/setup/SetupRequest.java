@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.stack.samconfig.SamEnvironment;
+import vaultsnapshot.stack.samconfig.SamConfigEnv;
 
 /**
  * The user's arguments to {@code setup}.
@@ -25,13 +25,13 @@ public record SetupRequest(
    * Reads samconfig.toml, and returns this cluster's existing SAM environment, or a new one for it.
    * Fails rather than return an environment that belongs to another cluster.
    */
-  public SamEnvironment readEnvironment() throws IOException {
-    SamEnvironment defaultEnvironment = SamEnvironment.read(samConfigFile);
-    List<String> matchingNames = new ArrayList<>();
-    for (SamEnvironment candidate : defaultEnvironment.environmentsThatAreSetUp()) {
+  public SamConfigEnv chooseEnvironment() throws IOException {
+    SamConfigEnv defaults = SamConfigEnv.read(samConfigFile);
+    List<String> matches = new ArrayList<>();
+    for (SamConfigEnv candidate : defaults.allFilledIn()) {
       // 'sam deploy --save-params' writes a table, and can drop parameters.
-      List<String> required = List.of("ClusterName", SamEnvironment.SECRET_ARN_PARAMETER);
-      if (candidate.isTable(SamEnvironment.OVERRIDES_KEY)
+      List<String> required = List.of("ClusterName", SamConfigEnv.SECRET_ARN_PARAMETER);
+      if (candidate.isTomlTable(SamConfigEnv.OVERRIDES_KEY)
           && !candidate.parameters().keySet().containsAll(required)) {
         throw new InvalidInputException(
             samConfigFile.toString(),
@@ -39,41 +39,38 @@ public record SetupRequest(
                 .formatted(candidate.environmentName()));
       }
       if (cluster.equals(candidate.parameters().get("ClusterName"))) {
-        matchingNames.add(candidate.environmentName());
+        matches.add(candidate.environmentName());
       }
     }
-    if (environmentName.isEmpty() && matchingNames.size() > 1) {
+    if (environmentName.isEmpty() && matches.size() > 1) {
       throw new InvalidInputException(
           samConfigFile.toString(),
           "the environments %s have the same ClusterName. Choose one with --config-env."
-              .formatted(matchingNames));
+              .formatted(matches));
     }
-    String newName =
-        isTaken(defaultEnvironment) ? cluster.replace('.', '-') : SamEnvironment.DEFAULT_NAME;
-    SamEnvironment chosenEnvironment =
-        defaultEnvironment.forEnvironment(
-            environmentName.orElse(matchingNames.isEmpty() ? newName : matchingNames.getFirst()));
-    if (!matchingNames.contains(chosenEnvironment.environmentName())
-        && isTaken(chosenEnvironment)) {
+    String newName = isTaken(defaults) ? cluster.replace('.', '-') : SamConfigEnv.DEFAULT_NAME;
+    SamConfigEnv chosen =
+        defaults.forEnvironment(
+            environmentName.orElse(matches.isEmpty() ? newName : matches.getFirst()));
+    if (!matches.contains(chosen.environmentName()) && isTaken(chosen)) {
       throw new InvalidInputException(
           samConfigFile.toString(),
           "the SAM environment [%s] or its stack '%s' belongs to another cluster, whose backups would stop if you reused it. Choose a new environment name with --config-env."
-              .formatted(
-                  chosenEnvironment.environmentName(), stackNameOrDefault(chosenEnvironment)));
+              .formatted(chosen.environmentName(), stackNameOrDefault(chosen)));
     }
-    return chosenEnvironment;
+    return chosen;
   }
 
   /** Returns whether an environment with this one's stack name is already set up. */
-  private static boolean isTaken(SamEnvironment environment) throws InvalidInputException {
-    return environment.environmentsThatAreSetUp().stream()
+  private static boolean isTaken(SamConfigEnv environment) throws InvalidInputException {
+    return environment.allFilledIn().stream()
         .anyMatch(
             candidate -> stackNameOrDefault(candidate).equals(stackNameOrDefault(environment)));
   }
 
-  static String stackNameOrDefault(SamEnvironment environment) {
+  static String stackNameOrDefault(SamConfigEnv environment) {
     String suffix =
-        environment.environmentName().equals(SamEnvironment.DEFAULT_NAME)
+        environment.environmentName().equals(SamConfigEnv.DEFAULT_NAME)
             ? ""
             : "-" + environment.environmentName();
     // CloudFormation allows no underscore in a stack's name.

@@ -19,11 +19,11 @@ import software.amazon.awssdk.services.cloudwatch.model.MetricStat;
 import software.amazon.awssdk.services.cloudwatch.model.StatusCode;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.telemetry.Metrics;
-import vaultsnapshot.stack.AwsAccount;
+import vaultsnapshot.stack.AwsClients;
 import vaultsnapshot.stack.BackupStack;
 
 /** A cluster's metrics in CloudWatch. In each of them, a higher value is worse. */
-public record ClusterMetrics(AwsAccount account, String cluster) {
+public record ClusterMetrics(AwsClients account, String cluster) {
   /** CloudWatch keeps hourly points for this many days. */
   public static final int HOURLY_RETENTION_DAYS = 455;
 
@@ -37,10 +37,10 @@ public record ClusterMetrics(AwsAccount account, String cluster) {
   private static final Duration MINUTE_POINTS_RETENTION = Duration.ofDays(14);
 
   /** A metric's maximum value during the period that starts at {@code time}. */
-  record Point(Instant time, double value) {}
+  record Datapoint(Instant time, double value) {}
 
   static ClusterMetrics of(BackupStack stack) {
-    return new ClusterMetrics(stack.account(), stack.cluster());
+    return new ClusterMetrics(stack.aws(), stack.clusterName());
   }
 
   public void recordRestoreTest(boolean passed) throws ExplainedException {
@@ -58,20 +58,20 @@ public record ClusterMetrics(AwsAccount account, String cluster) {
                 request -> request.namespace(Metrics.NAMESPACE).metricData(result)));
   }
 
-  Optional<Point> readLastPoint(String name, Instant now) throws ExplainedException {
+  Optional<Datapoint> readLastPoint(String name, Instant now) throws ExplainedException {
     return readLastPoint(metric(name), now);
   }
 
   /** Finds the last week with data, and narrows that down to the day, hour and minute. */
-  Optional<Point> readLastPoint(Metric metric, Instant now) throws ExplainedException {
+  Optional<Datapoint> readLastPoint(Metric metric, Instant now) throws ExplainedException {
     Instant end = now.truncatedTo(ChronoUnit.DAYS).plus(DAY);
     Instant start = end.minus(Duration.ofDays(HOURLY_RETENTION_DAYS));
-    Optional<Point> lastPoint = Optional.empty();
+    Optional<Datapoint> lastPoint = Optional.empty();
     for (Duration period : List.of(Duration.ofDays(7), DAY, HOUR, Duration.ofMinutes(1))) {
       if (period.compareTo(HOUR) < 0 && start.plus(MINUTE_POINTS_RETENTION).isBefore(now)) {
         break;
       }
-      List<Point> points = readPoints(metric, start, end, period);
+      List<Datapoint> points = readPoints(metric, start, end, period);
       if (points.isEmpty()) {
         break;
       }
@@ -83,14 +83,14 @@ public record ClusterMetrics(AwsAccount account, String cluster) {
   }
 
   /** Returns a point for each period that has data, the oldest first. */
-  List<Point> readPoints(String name, Instant start, Instant end, Duration period)
+  List<Datapoint> readPoints(String name, Instant start, Instant end, Duration period)
       throws ExplainedException {
     return readPoints(metric(name), start, end, period);
   }
 
-  private List<Point> readPoints(Metric metric, Instant start, Instant end, Duration period)
+  private List<Datapoint> readPoints(Metric metric, Instant start, Instant end, Duration period)
       throws ExplainedException {
-    MetricStat maximumStat =
+    MetricStat stat =
         MetricStat.builder()
             .metric(metric)
             .stat("Maximum")
@@ -98,8 +98,7 @@ public record ClusterMetrics(AwsAccount account, String cluster) {
             .build();
     GetMetricDataRequest request =
         GetMetricDataRequest.builder()
-            .metricDataQueries(
-                MetricDataQuery.builder().id("points").metricStat(maximumStat).build())
+            .metricDataQueries(MetricDataQuery.builder().id("points").metricStat(stat).build())
             .startTime(start)
             .endTime(end)
             .build();
@@ -112,9 +111,9 @@ public record ClusterMetrics(AwsAccount account, String cluster) {
   }
 
   /** Checks each result's status, because CloudWatch returns 200 even if a read failed. */
-  static List<Point> collectPoints(String name, List<GetMetricDataResponse> pages)
+  static List<Datapoint> collectPoints(String name, List<GetMetricDataResponse> pages)
       throws ExplainedException {
-    List<Point> points = new ArrayList<>();
+    List<Datapoint> points = new ArrayList<>();
     for (GetMetricDataResponse page : pages) {
       for (MetricDataResult result : page.metricDataResults()) {
         boolean hasNextPage =
@@ -125,11 +124,11 @@ public record ClusterMetrics(AwsAccount account, String cluster) {
                   .formatted(result.statusCodeAsString(), name));
         }
         for (int i = 0; i < result.timestamps().size(); i++) {
-          points.add(new Point(result.timestamps().get(i), result.values().get(i)));
+          points.add(new Datapoint(result.timestamps().get(i), result.values().get(i)));
         }
       }
     }
-    points.sort(Comparator.comparing(Point::time));
+    points.sort(Comparator.comparing(Datapoint::time));
     return points;
   }
 

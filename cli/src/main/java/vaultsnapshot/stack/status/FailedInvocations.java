@@ -6,7 +6,7 @@ import software.amazon.awssdk.arns.Arn;
 import software.amazon.awssdk.services.cloudwatch.model.Dimension;
 import software.amazon.awssdk.services.cloudwatch.model.Metric;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.stack.BackupStack;
 
 /**
@@ -21,7 +21,7 @@ record FailedInvocations(BackupStack stack, Instant now) {
     }
     try {
       String rule =
-          stack.readResourceId(ScheduleStatus.RULE_RESOURCE_TYPE, ScheduleStatus.BACKUP_RULE_ID);
+          stack.readResourceId(ScheduleReader.RULE_RESOURCE_TYPE, ScheduleReader.BACKUP_RULE_ID);
       Metric failureMetric =
           Metric.builder()
               .namespace("AWS/Events")
@@ -41,12 +41,12 @@ record FailedInvocations(BackupStack stack, Instant now) {
 
   private String advice(String rule, Instant time) {
     Arn ruleArn =
-        Arn.fromString(stack.id()).toBuilder().service("events").resource("rule/" + rule).build();
+        Arn.fromString(stack.arn()).toBuilder().service("events").resource("rule/" + rule).build();
     return "EventBridge last failed to invoke the function at %s, probably because it has lost its permission. Unless you have restored the permission since, run: aws lambda add-permission %s --function-name %s --statement-id backup-schedule --action lambda:InvokeFunction --principal events.amazonaws.com --source-arn %s"
         .formatted(
             time,
-            stack.account().cliOptions(),
-            Printable.shellWord(stack.backupFunctionName()),
-            Printable.shellWord(ruleArn.toString()));
+            stack.aws().awsCliFlags(),
+            TerminalText.shellQuote(stack.backupFunctionName()),
+            TerminalText.shellQuote(ruleArn.toString()));
   }
 }

@@ -11,7 +11,7 @@ import software.amazon.awssdk.services.cloudwatchlogs.model.FilterLogEventsRespo
 import software.amazon.awssdk.services.cloudwatchlogs.model.FilteredLogEvent;
 import software.amazon.awssdk.services.cloudwatchlogs.model.ResourceNotFoundException;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.check.StackCheck.Result;
 import vaultsnapshot.stack.check.StackCheck.StackFinding;
@@ -42,7 +42,7 @@ final class FunctionLog {
   private Instant searchStart;
   private boolean wasSearched;
   private Optional<LoggedError> error = Optional.empty();
-  private Optional<String> note = Optional.empty();
+  private Optional<String> searchNote = Optional.empty();
 
   FunctionLog(BackupStack stack, Kind kind) {
     this.stack = stack;
@@ -64,17 +64,19 @@ final class FunctionLog {
       try {
         error = search();
       } catch (ExplainedException failure) {
-        note = Optional.of(StackFinding.unchecked("log", "the log has an error", failure).text());
+        searchNote =
+            Optional.of(StackFinding.couldNotCheck("log", "the log has an error", failure).text());
       }
     }
     return error;
   }
 
   /** Adds the search's result, if any. A failure is only a note, so the exit code is unchanged. */
-  Health addSearchResultTo(Health column) {
+  StatusColumn withSearchResult(StatusColumn column) {
     List<StackFinding> findings = new ArrayList<>(column.findings());
-    note.ifPresent(text -> findings.add(new StackFinding(Result.NOTE, "log", text)));
-    return new Health(column.state(), column.time(), column.directProblems(), findings, error);
+    searchNote.ifPresent(text -> findings.add(new StackFinding(Result.NOTE, "log", text)));
+    return new StatusColumn(
+        column.label(), column.time(), column.directProblems(), findings, error);
   }
 
   private Optional<LoggedError> search() throws ExplainedException {
@@ -86,7 +88,7 @@ final class FunctionLog {
         kind == Kind.BACKUP ? stack.backupFunctionName() : stack.readAuditFunctionName();
     try {
       return stack
-          .account()
+          .aws()
           .call(
               CloudWatchLogsClient.builder(),
               "logs:FilterLogEvents",
@@ -95,7 +97,7 @@ final class FunctionLog {
       if (!(failure.getCause() instanceof ResourceNotFoundException)) {
         throw failure;
       }
-      note = Optional.of(recreateGroupAdvice(group));
+      searchNote = Optional.of(recreateGroupAdvice(group));
       return Optional.empty();
     }
   }
@@ -103,7 +105,7 @@ final class FunctionLog {
   /** Neither the functions' roles nor a deployment recreate a deleted log group. */
   private String recreateGroupAdvice(String group) {
     String options =
-        stack.account().cliOptions() + " --log-group-name " + Printable.shellWord(group);
+        stack.aws().awsCliFlags() + " --log-group-name " + TerminalText.shellQuote(group);
     return "The stack's log group was deleted. The functions publish their metrics through it, so alarms can fire although backups work, or miss a problem. To recreate it, run: aws logs create-log-group %1$s && aws logs put-retention-policy %1$s --retention-in-days %2$d"
         .formatted(options, RETENTION_DAYS);
   }
@@ -136,12 +138,12 @@ final class FunctionLog {
     } while (page.nextToken() != null && Instant.now().isBefore(deadline));
     boolean isComplete = page.nextToken() == null;
     if (!isComplete) {
-      note =
+      searchNote =
           Optional.of(
               "Only part of the log group %s was searched for errors. See \"Read the log\" in docs/operate/alarms.md."
                   .formatted(group));
     }
-    return ErrorEvent.bestForNewestFailure(events)
+    return ErrorEvent.explainNewestFailure(events)
         .map(event -> new LoggedError(event.time(), event.message(), isComplete));
   }
 }

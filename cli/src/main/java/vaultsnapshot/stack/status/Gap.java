@@ -6,7 +6,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import vaultsnapshot.stack.status.ClusterMetrics.Point;
+import vaultsnapshot.stack.status.ClusterMetrics.Datapoint;
 
 /**
  * A period in which backups were overdue, or in which no metrics show whether they were. Its start
@@ -35,10 +35,10 @@ public record Gap(Kind kind, Instant from, Instant to) {
    * Finds the gaps from {@code start} until now, oldest first. {@code ages} has the newest
    * snapshot's age in seconds, for each hour in which the age check ran.
    */
-  static List<Gap> find(List<Point> ages, Duration maxAge, Instant start, Instant now) {
-    List<Gap> overdueGaps = overdueGaps(ages, maxAge, now);
+  static List<Gap> find(List<Datapoint> ages, Duration maxAge, Instant start, Instant now) {
+    List<Gap> overdueGaps = findOverdue(ages, maxAge, now);
     List<Gap> gaps = new ArrayList<>(overdueGaps);
-    for (Gap noDataGap : noDataGaps(ages, start, now)) {
+    for (Gap noDataGap : findWithoutData(ages, start, now)) {
       if (overdueGaps.stream().noneMatch(overdueGap -> overdueGap.contains(noDataGap))) {
         gaps.add(noDataGap);
       }
@@ -47,10 +47,10 @@ public record Gap(Kind kind, Instant from, Instant to) {
     return gaps;
   }
 
-  private static List<Gap> overdueGaps(List<Point> ages, Duration maxAge, Instant now) {
+  private static List<Gap> findOverdue(List<Datapoint> ages, Duration maxAge, Instant now) {
     List<Gap> gaps = new ArrayList<>();
     boolean wasOverdue = false;
-    for (Point point : ages) {
+    for (Datapoint point : ages) {
       Duration age = Duration.ofSeconds(Math.round(point.value()));
       boolean isOverdue = age.compareTo(maxAge) > 0;
       if (isOverdue) {
@@ -73,10 +73,10 @@ public record Gap(Kind kind, Instant from, Instant to) {
     return gaps;
   }
 
-  static List<Gap> noDataGaps(List<Point> ages, Instant start, Instant now) {
+  static List<Gap> findWithoutData(List<Datapoint> ages, Instant start, Instant now) {
     List<Gap> gaps = new ArrayList<>();
     Instant noDataSince = start;
-    for (Point point : ages) {
+    for (Datapoint point : ages) {
       if (noDataSince.plus(MAX_TIME_WITHOUT_DATA).isBefore(point.time())) {
         gaps.add(new Gap(Kind.NO_DATA, noDataSince, point.time()));
       }

@@ -10,7 +10,7 @@ import java.util.Map;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.telemetry.Metrics;
 import vaultsnapshot.stack.BackupStack;
-import vaultsnapshot.stack.status.ClusterMetrics.Point;
+import vaultsnapshot.stack.status.ClusterMetrics.Datapoint;
 
 /**
  * The daily results of a cluster's backups, audits and restore tests. They come from CloudWatch
@@ -37,10 +37,10 @@ public record HealthHistory(String cluster, String maxAgeHours, List<Day> days, 
     LocalDate tomorrow = LocalDate.ofInstant(now, ZoneOffset.UTC).plusDays(1);
     Instant end = startOf(tomorrow);
     // Read hourly data points, because CloudWatch keeps no finer resolution beyond 63 days.
-    List<Point> ages =
+    List<Datapoint> ages =
         metrics.readPoints(Metrics.NEWEST_AGE_SECONDS, start, end, ClusterMetrics.HOUR);
     List<Gap> gaps = Gap.find(ages, stack.maxSnapshotAge(), start, now);
-    List<Gap> noDataGaps = Gap.noDataGaps(ages, start, now);
+    List<Gap> noDataGaps = Gap.findWithoutData(ages, start, now);
     Map<LocalDate, Result> backups = resultsByDay(ages, stack.maxSnapshotAge().toSeconds());
     Map<LocalDate, Result> audits = readDailyResults(metrics, Metrics.AUDIT_PROBLEMS, start, end);
     Map<LocalDate, Result> tests =
@@ -57,7 +57,7 @@ public record HealthHistory(String cluster, String maxAgeHours, List<Day> days, 
       Result test = tests.getOrDefault(date, Result.NO_DATA);
       days.add(new Day(date, backup, audit, test));
     }
-    return new HealthHistory(stack.cluster(), stack.parameter("MaxAgeHours"), days, gaps);
+    return new HealthHistory(stack.clusterName(), stack.parameter("MaxAgeHours"), days, gaps);
   }
 
   /** Returns whether the metrics prove that no backup was overdue. */
@@ -67,13 +67,14 @@ public record HealthHistory(String cluster, String maxAgeHours, List<Day> days, 
 
   private static Map<LocalDate, Result> readDailyResults(
       ClusterMetrics metrics, String name, Instant start, Instant end) throws ExplainedException {
-    List<Point> failures = metrics.readPoints(name, start, end, ClusterMetrics.DAY);
+    List<Datapoint> failures = metrics.readPoints(name, start, end, ClusterMetrics.DAY);
     return resultsByDay(failures, /* highestGoodValue= */ 0);
   }
 
-  private static Map<LocalDate, Result> resultsByDay(List<Point> points, long highestGoodValue) {
+  private static Map<LocalDate, Result> resultsByDay(
+      List<Datapoint> points, long highestGoodValue) {
     Map<LocalDate, Result> results = new HashMap<>();
-    for (Point point : points) {
+    for (Datapoint point : points) {
       LocalDate date = LocalDate.ofInstant(point.time(), ZoneOffset.UTC);
       if (Math.round(point.value()) > highestGoodValue) {
         results.put(date, Result.FAILED);

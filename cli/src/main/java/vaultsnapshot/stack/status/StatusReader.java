@@ -11,7 +11,7 @@ import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.stack.BackupStack;
-import vaultsnapshot.stack.status.ClusterMetrics.Point;
+import vaultsnapshot.stack.status.ClusterMetrics.Datapoint;
 import vaultsnapshot.stack.status.HealthProblem.Severity;
 
 /**
@@ -27,40 +27,41 @@ public record StatusReader(
     Instant now) {
   private static final Duration S3_TIMEOUT = Duration.ofMinutes(3);
 
-  public ClusterStatus read() throws InterruptedException {
+  public BackupStatus read() throws InterruptedException {
     try {
-      return readColumns();
+      return readOrThrow();
     } catch (ExplainedException failure) {
-      return ClusterStatus.unknown(
-          stack.cluster(), stack.name(), stack.account().region(), failure);
+      return BackupStatus.unknown(stack.clusterName(), stack.name(), stack.aws().region(), failure);
     }
   }
 
-  private ClusterStatus readColumns() throws ExplainedException, InterruptedException {
+  private BackupStatus readOrThrow() throws ExplainedException, InterruptedException {
     stack.requireUsable();
-    StorageSettings storage = new StorageSettings(stack.bucket(), stack.cluster(), usesPathStyle);
-    try (S3Client s3 = stack.account().newS3Client(storage)) {
+    StorageSettings storage =
+        new StorageSettings(stack.bucket(), stack.clusterName(), usesPathStyle);
+    try (S3Client s3 = stack.aws().newS3Client(storage)) {
       Bucket bucket = new Bucket(s3, storage, Instant.now().plus(S3_TIMEOUT));
       FunctionLog backupLog = new FunctionLog(stack, FunctionLog.Kind.BACKUP);
       FunctionLog auditLog = new FunctionLog(stack, FunctionLog.Kind.AUDIT);
-      BucketStatus bucketStatus =
-          new BucketStatus(
+      BucketStatusReader reader =
+          new BucketStatusReader(
               stack, new SnapshotCatalog(bucket), backupCommand, backupLog, auditLog, now);
-      Health lastBackup = Health.readOrUnknown(bucketStatus::readBackupHealth);
-      Health lastAudit = Health.readOrUnknown(bucketStatus::readAuditHealth);
+      StatusColumn lastBackup = StatusColumn.readOrUnknown(reader::readBackupHealth);
+      StatusColumn lastAudit = StatusColumn.readOrUnknown(reader::readAuditHealth);
       // Read the alarms after the bucket, which tells both logs when their function last succeeded.
-      Health alarms =
-          Health.readOrUnknown(new AlarmStatus(stack, lastBackup, backupLog, auditLog, now)::read);
-      return new ClusterStatus(
-          stack.cluster(),
+      StatusColumn alarms =
+          StatusColumn.readOrUnknown(
+              new AlarmReader(stack, lastBackup, backupLog, auditLog, now)::read);
+      return new BackupStatus(
+          stack.clusterName(),
           stack.name(),
-          stack.account().region(),
-          bucketStatus.readStackVersion(),
-          backupLog.addSearchResultTo(lastBackup),
-          Health.readOrUnknown(new ScheduleStatus(stack)::read),
-          auditLog.addSearchResultTo(lastAudit),
-          Health.readOrUnknown(bucketStatus::readReplicationHealth),
-          Health.readOrUnknown(this::readRestoreTestHealth),
+          stack.aws().region(),
+          reader.readStackVersion(),
+          backupLog.withSearchResult(lastBackup),
+          StatusColumn.readOrUnknown(new ScheduleReader(stack)::read),
+          auditLog.withSearchResult(lastAudit),
+          StatusColumn.readOrUnknown(reader::readReplicationHealth),
+          StatusColumn.readOrUnknown(this::readRestoreTestHealth),
           alarms,
           Stream.concat(stack.rollbackAdvice().stream(), sharedMetricsNote().stream()).toList());
     }
@@ -81,34 +82,34 @@ public record StatusReader(
    * Returns the status of the last restore test. If the stack doesn't set RestoreTestDays, tests
    * are optional, so a missing or old test is no problem, but a failed one is.
    */
-  private Health readRestoreTestHealth() throws ExplainedException {
+  private StatusColumn readRestoreTestHealth() throws ExplainedException {
     Optional<Duration> maxAge = stack.maxRestoreTestAge();
-    Optional<Point> lastPoint =
+    Optional<Datapoint> last =
         ClusterMetrics.of(stack).readLastPoint(ClusterMetrics.RESTORE_TEST_FAILED, now);
-    if (lastPoint.isEmpty()) {
+    if (last.isEmpty()) {
       return maxAge.isEmpty()
-          ? Health.good("never")
-          : Health.bad(
+          ? StatusColumn.good("never")
+          : StatusColumn.bad(
               "never",
               Severity.WARNING,
               "RestoreTestDays is set, but no restore test was recorded in CloudWatch. Schedule one as described in docs/operate/restore-test.md.");
     }
-    Instant time = lastPoint.get().time();
-    if (lastPoint.get().value() != 0) {
-      return Health.bad(
+    Instant time = last.get().time();
+    if (last.get().value() != 0) {
+      return StatusColumn.bad(
               "failed",
               Severity.WARNING,
               "The last restore test failed. Read the output of your last 'vault-snapshot open --record' run, fix the cause, and run the test again.")
           .withTime(time);
     }
     if (maxAge.isPresent() && time.plus(maxAge.get()).isBefore(now)) {
-      return Health.bad(
+      return StatusColumn.bad(
               "overdue",
               Severity.WARNING,
               "The last restore test is older than RestoreTestDays (%d). Check that your scheduled restore test job still runs (see docs/operate/restore-test.md)."
                   .formatted(maxAge.get().toDays()))
           .withTime(time);
     }
-    return Health.good("passed").withTime(time);
+    return StatusColumn.good("passed").withTime(time);
   }
 }

@@ -1,6 +1,6 @@
 /**
  * Reads whether a stack's backups are healthy, now and in the past. Does no terminal I/O. Start
- * reading at {@code StatusReader}, which returns a {@code ClusterStatus}. {@code HealthHistory} has
+ * reading at {@code StatusReader}, which returns a {@code BackupStatus}. {@code HealthHistory} has
  * the past days.
  */
 @NullMarked

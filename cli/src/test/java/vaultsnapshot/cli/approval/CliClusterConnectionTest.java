@@ -63,7 +63,7 @@ final class CliClusterConnectionTest {
           new CliClusterConnection(
               context, new ScriptInput(context.in()), vault.client(), gate, Optional.empty());
       PlannedChange overwrite =
-          Difference.of(Difference.State.WOULD_DESTROY_VALUE, List.of())
+          Difference.of(Difference.State.WOULD_OVERWRITE, List.of())
               .toPlannedChange(new FullPath("kv/a"), Optional.empty(), /* needsPause= */ false);
 
       assertThat(

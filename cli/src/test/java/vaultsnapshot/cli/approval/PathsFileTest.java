@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.support.Seed;
 
@@ -107,7 +107,7 @@ final class PathsFileTest {
       assertThat(
               PathsFile.parse(
                   "~ "
-                      + Printable.shellWord(path)
+                      + TerminalText.shellQuote(path)
                       + (random.nextBoolean() ? "  it's 'changed'" : "")))
           .map(RequestedPath::path)
           .containsExactly(path);
@@ -124,10 +124,10 @@ final class PathsFileTest {
       String margin = random.nextBoolean() ? space : "";
       String answer =
           paths.stream()
-              .map(Printable::shellWord)
+              .map(TerminalText::shellQuote)
               .collect(Collectors.joining(space, margin, margin));
 
-      assertThat(PathsFile.splitPaths(answer)).as(answer).isEqualTo(paths);
+      assertThat(PathsFile.splitWords(answer)).as(answer).isEqualTo(paths);
     }
   }
 

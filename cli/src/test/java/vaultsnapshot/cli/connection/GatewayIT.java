@@ -115,7 +115,7 @@ final class GatewayIT {
   void redirectOfAStandbyKeepsThePath() throws Exception {
     variables.put("VAULT_ADDR", GATEWAY.address("/any").toString());
     VaultSettings settings =
-        VaultVariables.settings(new Environment(variables, new InputProblems()));
+        VaultVariables.readSettings(new Environment(variables, new InputProblems()));
     try (VaultClient vault = new VaultClient(settings, Instant.now().plusSeconds(60))) {
       VaultSession session =
           vault.login(

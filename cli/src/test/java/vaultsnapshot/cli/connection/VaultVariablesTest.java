@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.account.AwsProfileChoice;
+import vaultsnapshot.account.AwsSessions;
 import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.ProxySettings;
@@ -100,7 +100,7 @@ final class VaultVariablesTest {
     Map<String, String> variables =
         Map.of("VAULT_ADDR", "https://vault.example.com", "VAULT_CACERT", file.toString());
     Environment environment = new Environment(variables, new InputProblems());
-    assertThat(VaultVariables.settings(environment).caCertificates()).hasSize(1);
+    assertThat(VaultVariables.readSettings(environment).caCertificates()).hasSize(1);
     assertThat(environment.problems().messages()).isEmpty();
   }
 
@@ -284,7 +284,7 @@ final class VaultVariablesTest {
     Map<String, String> variables =
         Map.of("HOME", "/nonexistent", "https_proxy", "socks5://127.0.0.1:1080");
     List<String> warnings = new ArrayList<>();
-    AwsProfileChoice aws = new AwsProfileChoice(variables);
+    AwsSessions aws = new AwsSessions(variables);
     aws.enableWarnings(InstantSource.system(), warnings::add);
 
     aws.session(Optional.empty(), "eu-west-1");
@@ -304,7 +304,7 @@ final class VaultVariablesTest {
             "HTTPS_PROXY", "proxy.example.com:3128",
             "NO_PROXY", "internal.example.com");
     ProxySettings proxy =
-        VaultVariables.settings(new Environment(variables, new InputProblems())).proxy();
+        VaultVariables.readSettings(new Environment(variables, new InputProblems())).proxy();
     assertThat(proxy.proxyFor(URI.create("https://vault.example.com")))
         .contains(URI.create("http://proxy.example.com:3128"));
     assertThat(proxy.proxyFor(URI.create("https://internal.example.com"))).isEmpty();

@@ -51,7 +51,7 @@ final class DiffCommandTest {
 
   @Test
   void otherClusterNeedsItsOwnKeys() {
-    List<String> others = Json.texts(OpenableSnapshots.json("namespaces-shares.json"), "keys");
+    List<String> others = Json.textList(OpenableSnapshots.json("namespaces-shares.json"), "keys");
 
     diff(
         Stream.concat(others.stream(), KEYS.stream()).toList(), "snapshot.snap", "namespaces.snap");

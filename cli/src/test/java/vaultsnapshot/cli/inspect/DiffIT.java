@@ -27,9 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
 import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
 import vaultsnapshot.support.commands.CommandLineProcess;
@@ -337,7 +337,7 @@ final class DiffIT {
                 .post(path + "update", Json.of("key", key, "nonce", answer.get("nonce")))
                 .dataOrBody();
       }
-      return Json.texts(answer, "keys_base64");
+      return Json.textList(answer, "keys_base64");
     }
 
     private static Result diffWithCluster(String snapshot) {
@@ -353,11 +353,11 @@ final class DiffIT {
   private static void collectSecrets(String file, Set<String> secrets) throws IOException {
     SealedSnapshot sealed =
         new SealedSnapshot(new PackedArchive(() -> Files.newInputStream(folder.resolve(file))));
-    try (OpenSnapshot snapshot =
+    try (UnsealedSnapshot snapshot =
             sealed.unseal(keys.stream().map(Base64.getDecoder()::decode).toList());
         EntryReader reader = new EntryReader(snapshot.archive().open())) {
-      while (reader.next("")) {
-        if (Keyring.isEncrypted(reader.value()) && !reader.key().equals("core/keyring")) {
+      while (reader.nextUnder("")) {
+        if (Keyring.looksEncrypted(reader.value()) && !reader.key().equals("core/keyring")) {
           byte[] content = snapshot.keyring().decrypt(reader.key(), reader.value());
           Json.parseObject(new String(content, StandardCharsets.UTF_8))
               .ifPresent(json -> collectSecrets("", json, secrets));

@@ -117,7 +117,7 @@ final class DiffLinesTest {
             Optional.empty(),
             Set.of())
         .printChanges(
-            new DiffPrinter.Interval(
+            new DiffPrinter.Comparison(
                 "a", "b", Instant.EPOCH, Instant.EPOCH, diff, Map.of(), Optional.empty()),
             "a");
 

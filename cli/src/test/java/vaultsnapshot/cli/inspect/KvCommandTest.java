@@ -141,7 +141,7 @@ final class KvCommandTest {
 
   private static int runWithNamespaces(TestCommandLine cli, String command, String path) {
     String file = OpenableSnapshots.file("namespaces.snap").toString();
-    List<String> key = Json.texts(OpenableSnapshots.json("namespaces-shares.json"), "keys");
+    List<String> key = Json.textList(OpenableSnapshots.json("namespaces-shares.json"), "keys");
     return cli.run(key, "kv", command, path, "--snapshot", file);
   }
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.MetadataDirective;
-import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.advice.ShellText;
 import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.support.Machine;
 import vaultsnapshot.support.Repository;
@@ -467,7 +467,7 @@ final class CommandLineIT {
     assertThat(listed.out()).as(listed.err()).contains(OF_PROD);
     assertThat(listed.err())
         .contains(
-            "list --history " + SafeText.quote(address + "vault backup/"),
+            "list --history " + ShellText.quote(address + "vault backup/"),
             "list --history " + address + "\n");
     assertThat(cli.run("verify", address + foreign).out()).startsWith("good  " + address + foreign);
     assertThat(cli.run("usage", "--without-keys", address + "raft.snap").exitCode()).isZero();

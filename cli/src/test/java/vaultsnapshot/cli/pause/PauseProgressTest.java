@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.support.commands.Contexts;
 import vaultsnapshot.support.fakes.SimulatedCluster;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 final class PauseProgressTest {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -25,10 +25,10 @@ final class PauseProgressTest {
   void deniedEndAsksForAnAdministrator() {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       cluster.deny("GET sys/quotas/");
-      DataApi api = DataApi.of(cluster.session(), "");
+      LogicalApi api = LogicalApi.of(cluster.session(), "");
 
       progress.onCannotEndPauseYet(
-          Optional.empty(), catchIOException(() -> ClientPause.readActive(api)));
+          Optional.empty(), catchIOException(() -> ClientPause.readCurrent(api)));
     }
 
     assertThat(out.toString(UTF_8))
@@ -38,7 +38,7 @@ final class PauseProgressTest {
 
   @Test
   void lengthOfThePauseIsShownEveryTenSeconds() {
-    IntStream.range(0, 30).mapToObj(Duration::ofSeconds).forEach(progress::onPausedFor);
+    IntStream.range(0, 30).mapToObj(Duration::ofSeconds).forEach(progress::onStillPaused);
 
     assertThat(out.toString(UTF_8).lines())
         .containsExactly(

@@ -7,7 +7,7 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.advice.ShellText;
 import vaultsnapshot.support.Seed;
 
 final class FieldPickerTest {
@@ -27,7 +27,7 @@ final class FieldPickerTest {
                       .collect(Collectors.joining()))
               .limit(3)
               .toList();
-      String answer = names.stream().map(SafeText::quote).collect(Collectors.joining(" "));
+      String answer = names.stream().map(ShellText::quote).collect(Collectors.joining(" "));
       assertThat(FieldPicker.parseFieldNames(answer, names)).as(answer).isEqualTo(names);
     }
   }

@@ -11,11 +11,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.cli.recover.SearchPolicy.Answered;
 import vaultsnapshot.cli.recover.SearchPolicy.Event;
-import vaultsnapshot.cli.recover.SearchPolicy.Exhausted;
+import vaultsnapshot.cli.recover.SearchPolicy.NoPlanFound;
 import vaultsnapshot.cli.recover.SearchPolicy.OlderRequested;
+import vaultsnapshot.cli.recover.SearchPolicy.PlanEnded;
 import vaultsnapshot.cli.recover.SearchPolicy.Planned;
 import vaultsnapshot.cli.recover.SearchPolicy.Result;
-import vaultsnapshot.cli.recover.SearchPolicy.Reviewed;
 import vaultsnapshot.cli.recover.SearchPolicy.Search;
 import vaultsnapshot.cli.recover.SearchPolicy.State;
 import vaultsnapshot.cli.recover.SearchPolicy.Step;
@@ -99,9 +99,9 @@ final class SearchPolicyTest {
           new Planned(text.contains("empty"), paths(text, "empty"), paths(text, "matching"), older);
       case "o" -> new OlderRequested(paths(text, "o"), older);
       case "yes", "no" -> new Answered(name.equals("yes"));
-      case "exhausted" -> new Exhausted();
+      case "exhausted" -> new NoPlanFound();
       default ->
-          new Reviewed(
+          new PlanEnded(
               Result.valueOf(name),
               paths(text, "absent"),
               paths(text, "matching"),

@@ -20,7 +20,7 @@ import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.login.VaultToken;
 import vaultsnapshot.recovery.cluster.NetworkSpeed;
-import vaultsnapshot.recovery.cluster.PollingClock;
+import vaultsnapshot.recovery.cluster.Poller;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.send.Restore;
 import vaultsnapshot.recovery.restore.send.RestoreEffect;
@@ -59,8 +59,7 @@ final class BalancedRestoreIT {
       production.admin().post("apps/later", Json.of("a", "b"));
       NetworkSpeed network = NetworkSpeed.measure(session, snapshot.length, InstantSource.system());
       Restore restore =
-          new Restore(
-              session, TargetCluster.read(session), network, _ -> {}, PollingClock.REAL_TIME);
+          new Restore(session, TargetCluster.read(session), network, _ -> {}, Poller.REAL_TIME);
       AtomicInteger uploads = new AtomicInteger();
 
       restore.apply(

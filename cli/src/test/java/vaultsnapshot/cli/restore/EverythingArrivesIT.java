@@ -199,7 +199,7 @@ final class EverythingArrivesIT {
   void limitAndChainOfACaComeBackOrAreNamed(Product from, Product to) {
     RecoveredCa ca = arrival(from, to).ca();
 
-    assertThat(Json.texts(ca.issuer(), "manual_chain")).hasSize(2);
+    assertThat(Json.textList(ca.issuer(), "manual_chain")).hasSize(2);
     if (losesLimitOfCa(from, to)) {
       assertThat(JsonPlan.parse(ca.result().out()).notes("pki/issuer/special"))
           .contains(OmissionReason.UNSUPPORTED_RESTRICTION.note("leaf_not_after_behavior"));

@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.context.CommandContext;
-import vaultsnapshot.cli.selection.CatalogConnection;
+import vaultsnapshot.cli.selection.BucketConnection;
 import vaultsnapshot.cli.selection.SnapshotInBucket;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.s3.BucketObject;
@@ -30,11 +30,11 @@ final class KeepLastSnapshotAdviceTest {
             Optional.empty(),
             false,
             Optional.empty());
-    CatalogConnection connection = new CatalogConnection(settings, bucket.bucket(settings).s3());
+    BucketConnection connection = new BucketConnection(settings, bucket.bucket(settings).s3());
     CommandContext context = Contexts.silent(Map.of());
 
     Optional<String> step =
-        KeepLastSnapshotAdvice.findStep(
+        KeepLastSnapshotAdvice.findAdvice(
             context, SnapshotInBucket.select(connection, "prod/20261122T020000Z.snap"));
 
     assertThat(step.orElseThrow())

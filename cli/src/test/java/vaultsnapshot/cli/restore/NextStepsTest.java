@@ -41,24 +41,24 @@ final class NextStepsTest {
     RevocationTexts texts =
         new RevocationTexts(
             Comparisons.of(ClusterComparison.SourceRelation.SAME_CLUSTER, "awskms", false).target(),
-            CommandRenderer.withoutInheritedSettings());
+            CommandRenderer.standalone());
 
     String steps =
         NextSteps.formatSteps(
             texts.revivedTokenSteps(
                 Optional.of(changes), listsAll ? ListLimit.UNLIMITED : new ListLimit(0)));
 
-    assertThat(steps).contains("valid again", token.path());
+    assertThat(steps).contains("valid again", token.issuingPath());
     assertThat(steps.lines().filter(line -> line.endsWith(token.id()))).hasSize(commands);
   }
 
   @Test
   void clientsGetCredentialsBeforeTheyRestart() {
-    String lockout = ClientTexts.lockoutStep("vault", CommandRenderer.withoutInheritedSettings());
+    String lockout = ClientSteps.lockoutStep("vault", CommandRenderer.standalone());
 
     assertThat(
             NextSteps.formatSteps(
-                ClientTexts.steps(Optional.empty(), lockout, ListLimit.UNLIMITED)))
+                ClientSteps.steps(Optional.empty(), lockout, ListLimit.UNLIMITED)))
         .containsSubsequence(
             "\n1. Stop the clients", "\n2. Give new credentials", "\n3. Restart Vault's clients");
   }

@@ -57,7 +57,7 @@ final class RateLimitIT {
 
   private VaultClient connect() {
     return new VaultClient(
-        VaultVariables.settings(new Environment(operator.variables(), new InputProblems())),
+        VaultVariables.readSettings(new Environment(operator.variables(), new InputProblems())),
         Instant.now().plus(Duration.ofMinutes(5)));
   }
 

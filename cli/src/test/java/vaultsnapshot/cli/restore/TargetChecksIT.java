@@ -277,7 +277,7 @@ final class TargetChecksIT {
           .assertExitCode(0);
 
       try (InputStream after = Files.newInputStream(Path.of(snapshot(target, "moved")))) {
-        assertThat(SnapshotOrigin.readBeginning(after).nonVoterIds()).containsExactly(nonVoter);
+        assertThat(SnapshotOrigin.fromArchiveStart(after).nonVoterIds()).containsExactly(nonVoter);
       }
     }
   }

@@ -39,9 +39,9 @@ final class EarlierRunsTest {
 
   private List<String> adviceFor(String text, Optional<Path> from) throws IOException {
     Files.writeString(Files.createDirectories(runs.resolve("run")).resolve("revert.txt"), text);
-    return EarlierRuns.remindersBetween(
+    return EarlierRuns.reminders(
         runs,
-        new EarlierRuns.Period("ours", NOON, NOON.plusSeconds(3600), from, selection),
+        new EarlierRuns.UndoScope("ours", NOON, NOON.plusSeconds(3600), from, selection),
         /* withCommands= */ true);
   }
 

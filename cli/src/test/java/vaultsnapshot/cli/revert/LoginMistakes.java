@@ -66,7 +66,7 @@ record LoginMistakes(OperatedCluster vault, String name) {
   }
 
   private boolean gets(String policy) {
-    return Json.texts(logIn(), "policies").contains(policy);
+    return Json.textList(logIn(), "policies").contains(policy);
   }
 
   /** Unlike a user's, a role's login costs no bcrypt. */
@@ -216,7 +216,7 @@ record LoginMistakes(OperatedCluster vault, String name) {
         .change(() -> vault.delete(entity()))
         .check(() -> logIn().get("entity_id"))
         .check(() -> gets("old"))
-        .check(() -> Json.texts(vault.read(group()), "member_entity_ids"));
+        .check(() -> Json.textList(vault.read(group()), "member_entity_ids"));
   }
 
   Mistake recreatedEntity() {
@@ -284,7 +284,7 @@ record LoginMistakes(OperatedCluster vault, String name) {
         () ->
             teams.stream()
                 .filter(team ->
-                    Json.texts(
+                    Json.textList(
                             vault.logIn(
                                 auth("login"),
                                 "{'role':'people','jwt':'%s'}",

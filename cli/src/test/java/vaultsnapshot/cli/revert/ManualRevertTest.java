@@ -15,8 +15,8 @@ import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.PlannedChange;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.support.plans.SamplePlans;
 import vaultsnapshot.support.snapshots.CraftedSnapshot;
@@ -28,7 +28,7 @@ final class ManualRevertTest {
   private static final String REVIEW = "review the access that it created: ";
   private static final String MAY_DENY = "Deleting it can lift a denial: ";
 
-  @AutoClose private static OpenSnapshot source;
+  @AutoClose private static UnsealedSnapshot source;
 
   @BeforeAll
   static void enableAuthMethods() throws IOException {

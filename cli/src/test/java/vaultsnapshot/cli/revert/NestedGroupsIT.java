@@ -214,8 +214,8 @@ final class NestedGroupsIT {
     assertThat(revert.skipped(Skip.Category.ADDED)).containsExactly(GROUPS + "crew");
     assertThat(vault.id("entity", "carol")).isEqualTo(newCarol);
     assertThat(vault.id("group", "fleet")).isEqualTo(newFleet);
-    assertThat(Json.texts(vault.read(GROUPS + "crew"), "member_entity_ids")).isEmpty();
-    assertThat(Json.texts(vault.read(GROUPS + "crew"), "parent_group_ids")).isEmpty();
+    assertThat(Json.textList(vault.read(GROUPS + "crew"), "member_entity_ids")).isEmpty();
+    assertThat(Json.textList(vault.read(GROUPS + "crew"), "parent_group_ids")).isEmpty();
   }
 
   @Test

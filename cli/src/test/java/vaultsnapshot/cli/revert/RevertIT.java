@@ -341,7 +341,7 @@ final class RevertIT {
     vault.delete("identity/entity/name/leaver");
     vault.write("kv/a", "{'value':'newer'}");
     Result run = vault.recover(from, "identity/entity/name/leaver", "kv/a", "--overwrite");
-    assertThat(Json.texts(vault.read("identity/group/name/admins"), "member_entity_ids"))
+    assertThat(Json.textList(vault.read("identity/group/name/admins"), "member_entity_ids"))
         .hasSize(1);
 
     String revert = revert(run, 0);
@@ -354,7 +354,8 @@ final class RevertIT {
         .contains("stays in identity/group/name/guests")
         .contains("but keeps what the earlier run created: identity/entity/name/leaver.");
 
-    assertThat(Json.texts(vault.read("identity/group/name/admins"), "member_entity_ids")).isEmpty();
+    assertThat(Json.textList(vault.read("identity/group/name/admins"), "member_entity_ids"))
+        .isEmpty();
   }
 
   @Test
@@ -894,13 +895,13 @@ final class RevertIT {
 
     Result revert = vault.undo(before, pathsOfRun(user));
 
-    assertThat(Json.texts(vault.read(user), "token_policies")).containsExactly("narrow");
+    assertThat(Json.textList(vault.read(user), "token_policies")).containsExactly("narrow");
     assertThat(revert.assertExitCode(3).output()).contains("keeps its current policies");
     vault
         .paste(PrintedCommand.allIn(revert.out()).getFirst(), "--confirm=127.0.0.1")
         .assertExitCode(0);
     assertThat(
-            Json.texts(
+            Json.textList(
                 vault.logIn("auth/userpass/login/lee", "{'password':'current'}"), "policies"))
         .contains("admin");
   }
@@ -939,7 +940,7 @@ final class RevertIT {
   }
 
   private static List<String> policiesOfRobot(JsonElement secretId) {
-    return Json.texts(
+    return Json.textList(
         vault.logIn("auth/robots/login", "{'role_id':'ci','secret_id':%s}".formatted(secretId)),
         "policies");
   }
@@ -964,7 +965,7 @@ final class RevertIT {
     Function<JsonElement, JsonObject> logIn =
         id -> vault.logIn("auth/leak/login", "{'role_id':'new','secret_id':%s}".formatted(id));
     assertThat(instructions()).containsSubsequence("first destroy", "To revert this run");
-    assertThat(Json.texts(logIn.apply(lasting), "policies")).contains("admin");
+    assertThat(Json.textList(logIn.apply(lasting), "policies")).contains("admin");
     assertThatThrownBy(() -> logIn.apply(leaked)).hasMessageContaining("invalid");
   }
 
@@ -999,8 +1000,7 @@ final class RevertIT {
   /** Returns the option that reverts a run's write, so that a test needs no pause to make it. */
   private String pathsOfRun(String path) throws IOException {
     return "--paths="
-        + Files.writeString(
-            home.resolve("paths"), "~ " + path + RevertSelection.REVERT_LINE_SUFFIX);
+        + Files.writeString(home.resolve("paths"), "~ " + path + RevertSelection.REVERT_MARKER);
   }
 
   @Test

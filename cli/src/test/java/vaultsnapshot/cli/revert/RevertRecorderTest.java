@@ -24,7 +24,7 @@ import vaultsnapshot.cli.plan.PlanReport.Operation;
 import vaultsnapshot.cli.revert.RevertRecorder.Writes;
 import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.support.plans.SamplePlans;
 
@@ -151,9 +151,9 @@ final class RevertRecorderTest {
         context, new RunFiles(context, this::download), report, Optional.empty(), runRecord, true);
   }
 
-  private void download(Task<OutputStream> file, String activity)
+  private void download(IoSupplier<OutputStream> file, String activity)
       throws IOException, InterruptedException {
-    try (OutputStream out = file.run()) {
+    try (OutputStream out = file.get()) {
       out.write(activity.getBytes(UTF_8));
     }
     if (downloadBreaks) {

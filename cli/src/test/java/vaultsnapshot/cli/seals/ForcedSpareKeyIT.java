@@ -58,7 +58,7 @@ final class ForcedSpareKeyIT {
   private Result verify(Map<String, String> variables) {
     return new CommandLineProcess(folder, variables)
         .answer(
-            Json.texts(RECORDED, "recovery_keys_base64"),
+            Json.textList(RECORDED, "recovery_keys_base64"),
             "verify",
             OpenableSnapshots.file("awskms.snap").toAbsolutePath().toString(),
             "--decrypt",

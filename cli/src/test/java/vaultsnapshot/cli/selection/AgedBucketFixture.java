@@ -36,7 +36,7 @@ abstract class AgedBucketFixture extends HistoryFixture {
   }
 
   private static Map<String, String> metadata(SnapshotName name) {
-    return Map.of("retention-days", "2,14,60,400", "taken-at", name.scheduledAt().toString());
+    return Map.of("retention-days", "2,14,60,400", "taken-at", name.timestamp().toString());
   }
 
   void tag(SnapshotName name, String value) {
@@ -51,7 +51,7 @@ abstract class AgedBucketFixture extends HistoryFixture {
     String listing =
         markers.entrySet().stream()
             .map(each ->
-                entry.formatted("Version", each.getKey().key(), each.getKey().scheduledAt())
+                entry.formatted("Version", each.getKey().key(), each.getKey().timestamp())
                     + entry.formatted("DeleteMarker", each.getKey().key(), each.getValue()))
             .collect(Collectors.joining("", "<ListVersionsResult>", "</ListVersionsResult>"));
     bucket.answering("GET .*versions.*", LoopbackServer.text(200, listing));

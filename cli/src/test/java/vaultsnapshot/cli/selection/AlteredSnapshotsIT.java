@@ -24,7 +24,7 @@ import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
-import vaultsnapshot.recovery.snapshot.seal.SealedMessage;
+import vaultsnapshot.recovery.snapshot.seal.SealedBlob;
 import vaultsnapshot.support.commands.CommandLineProcess;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.CommandRunner;
@@ -123,7 +123,7 @@ final class AlteredSnapshotsIT {
         .records()
         .compute(
             SealedSnapshot.ROOT_KEY_ENTRY,
-            (_, value) -> new SealedMessage(value).withContent(new byte[48], new byte[32]).bytes());
+            (_, value) -> new SealedBlob(value).encryptNew(new byte[48], new byte[32]).bytes());
     upload(forged.writeTo(folder.resolve("root-key.snap")));
 
     assertStopped(script(empty, "restore newest --new-cluster" + CONFIRM), ExitCode.PROBLEM_FOUND);

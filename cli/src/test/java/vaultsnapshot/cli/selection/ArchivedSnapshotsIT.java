@@ -62,7 +62,7 @@ final class ArchivedSnapshotsIT {
     put(between, "snapshot.snap", "DEEP_ARCHIVE");
     Result incomplete =
         cli.answer(OpenableSnapshots.shares(), "diff", "--since", "2025-12-24", "--json");
-    assertThat(Json.texts(Json.parseObject(incomplete.out()).orElseThrow(), "leftOut"))
+    assertThat(Json.textList(Json.parseObject(incomplete.out()).orElseThrow(), "leftOut"))
         .containsExactly(between);
     assertThat(incomplete.err().lines())
         .last()
@@ -107,7 +107,7 @@ FROM                  UNTIL                 CHANGES
     try (SnapshotHistory history = SnapshotHistory.open(context)) {
       OlderSnapshots.before(context, history, "s3://" + bucket + "/" + NEWER)
           .orElseThrow()
-          .search(entry -> keys.add(entry.name()));
+          .visitUntil(entry -> keys.add(entry.name()));
     }
     return keys;
   }

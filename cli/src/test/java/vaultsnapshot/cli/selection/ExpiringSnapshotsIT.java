@@ -169,7 +169,7 @@ final class ExpiringSnapshotsIT extends AgedBucketFixture {
     bucket.withoutKey(newest.key(), "KMS.KMSInvalidStateException");
     showAsDeleted(Map.of(monthly, now));
     assertThat(
-            Json.texts(
+            Json.textList(
                 Json.parseObject(cli(3, "list", "--json").out()).orElseThrow(), "deletedEarly"))
         .containsExactly(monthly.key());
   }
@@ -203,10 +203,10 @@ final class ExpiringSnapshotsIT extends AgedBucketFixture {
   @ParameterizedTest
   @CsvSource({"P2D, false", "P1D, true", "P2DT1S, true", "P2DT15H, false"})
   void markerAtMidnightStandsForItsWholeDay(Duration afterFirstMidnight, boolean isEarly) {
-    Instant midnight = expired.scheduledAt().truncatedTo(ChronoUnit.DAYS);
+    Instant midnight = expired.timestamp().truncatedTo(ChronoUnit.DAYS);
     showAsDeleted(Map.of(expired, midnight.plus(afterFirstMidnight)));
     assertThat(
-            Json.texts(
+            Json.textList(
                 Json.parseObject(cli(0, "list", "--json").out()).orElseThrow(), "deletedEarly"))
         .hasSize(isEarly ? 1 : 0);
   }

@@ -229,9 +229,9 @@ final class ExternalHistoryIT extends HistoryFixture {
     assertThatThrownBy(
             () -> {
               SnapshotHistory history = SnapshotHistory.open(context);
-              SnapshotHistory.Entry entry = history.get(0).orElseThrow();
+              SnapshotHistory.Entry entry = history.nthNewest(0).orElseThrow();
               Files.write(file, snapshot(0, 20));
-              history.select(entry);
+              history.snapshotOf(entry);
             })
         .hasMessageContaining("changed while this command ran");
   }
@@ -316,7 +316,7 @@ final class ExternalHistoryIT extends HistoryFixture {
         OlderSnapshots.before(context, SnapshotHistory.open(context), history() + "1.snap")
             .orElseThrow();
 
-    assertThat(older.newestFirst()).hasSize(1_000);
+    assertThat(older.entries()).hasSize(1_000);
     assertThat(older.firstBeyondLimit().orElseThrow().time()).isEqualTo(ago(1_002));
   }
 

@@ -480,7 +480,7 @@ final class HistoryIT {
         () -> Instant.now().isAfter(lastTime.plusSeconds(1)));
     byte[] snapshot = snapshot(api);
     try (ArchiveReader archive = new ArchiveReader(new ByteArrayInputStream(snapshot))) {
-      lastTime = archive.time();
+      lastTime = archive.takenAt();
     }
     return storeNext(snapshot);
   }

@@ -40,7 +40,7 @@ final class KeyPromptTest {
       KeyPrompt prompt = prompt(input, threshold);
 
       assertThat(prompt.ask(accepting(first))).isEqualTo(first.subList(0, threshold));
-      assertThat(input.readKeysBeforeAnswers(() -> prompt.ask(accepting(second))))
+      assertThat(input.runDeferringAnswer(() -> prompt.ask(accepting(second))))
           .isEqualTo(second.subList(0, threshold));
       assertThat(prompt.context().askYesOrNo("Apply?")).isTrue();
     }
@@ -68,7 +68,7 @@ final class KeyPromptTest {
         .toList();
   }
 
-  private static EnteredKeys.Opener<List<String>> accepting(List<String> shares) {
+  private static EnteredKeys.KeyAttempt<List<String>> accepting(List<String> shares) {
     return keys -> {
       List<String> entered = keys.stream().map(HexFormat.of()::formatHex).toList();
       if (!shares.containsAll(entered)) {
@@ -86,6 +86,6 @@ final class KeyPromptTest {
     PrintStream screen = new PrintStream(OutputStream.nullOutputStream(), true, UTF_8);
     return new KeyPrompt(
         new CommandContext(Map.of(), input, screen, screen, false, InstantSource.system()),
-        KeyRequest.unsealKeys(KeyRequest.Owner.SNAPSHOT, threshold));
+        KeyRequest.unsealKeys(KeyRequest.KeysOf.SNAPSHOT, threshold));
   }
 }

@@ -29,13 +29,13 @@ final class OlderSnapshotsTest {
     OlderSnapshots older =
         new OlderSnapshots(
             Contexts.printingTo(stream, Map.of()),
-            new CatalogHistory(
-                new CatalogConnection(FakeBucket.SETTINGS, bucket.catalog().bucket().s3())),
+            new BucketHistory(
+                new BucketConnection(FakeBucket.SETTINGS, bucket.catalog().bucket().s3())),
             0);
     assertThat(older.describeCountAndSize()).isEqualTo("5 older snapshots (10.0 kB)");
 
     List<String> read = new ArrayList<>();
-    older.search(entry -> {
+    older.visitUntil(entry -> {
       read.add(entry.name());
       return entry.name().contains("20261206");
     });

@@ -221,7 +221,7 @@ final class OneBadObjectIT extends AgedBucketFixture {
   void restoreIgnoresAnExpiredMatch() {
     bucket.remove(expired.receiptKey());
     showAsDeleted(Map.of(expired, ago(DAY)));
-    String time = expired.scheduledAt().plusSeconds(60).toString();
+    String time = expired.timestamp().plusSeconds(60).toString();
     assertThat(withKeys(0, "restore " + time + " --dry-run").err()).doesNotContain("deleted");
   }
 

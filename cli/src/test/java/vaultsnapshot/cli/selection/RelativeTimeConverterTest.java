@@ -24,7 +24,7 @@ final class RelativeTimeConverterTest {
       long count = random.nextInt(1_000_000);
       Map.of("m", 60, "h", 3600, "d", 86_400, "w", 604_800)
           .forEach((unit, seconds) ->
-              assertThat(SnapshotSelector.parseCutoff(converter.convert(count + unit)))
+              assertThat(SnapshotSelector.parseAsOfTime(converter.convert(count + unit)))
                   .contains(NOW.minusSeconds(count * seconds)));
     }
   }

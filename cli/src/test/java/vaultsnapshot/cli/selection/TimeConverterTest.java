@@ -44,7 +44,7 @@ final class TimeConverterTest {
       }
       String stamp = new SnapshotName("a", time, Optional.empty()).formatTime();
       assertThat(converter.convert(stamp)).isEqualTo(time);
-      assertThat(SnapshotSelector.parseCutoff(stamp))
+      assertThat(SnapshotSelector.parseAsOfTime(stamp))
           .as("a name selects only its snapshot")
           .isEmpty();
     }
@@ -59,6 +59,6 @@ final class TimeConverterTest {
   @ParameterizedTest
   @ValueSource(strings = {"2026-12-24 13:23 CET", "2026-12-24 13:23+01:00 UTC", "2026-12-24-1323"})
   void unclearZoneIsNoTime(String text) {
-    assertThat(TimeConverter.parseUpperBound(text)).isEmpty();
+    assertThat(TimeConverter.parseInclusiveEnd(text)).isEmpty();
   }
 }

@@ -8,8 +8,8 @@ final class DialogTest {
   @Test
   void onlyACheckedKeyMayLeaveTheScreen() {
     OutputState outputState = new OutputState();
-    outputState.markKeyChecked("");
-    outputState.markKeyChecked("arn:own");
+    outputState.trustSealKey("");
+    outputState.trustSealKey("arn:own");
 
     assertThat(outputState.textKindForSealKey("KMS key arn:own")).isEqualTo(TextKind.EXPLANATION);
     assertThat(outputState.textKindForSealKey("KMS key arn:forged/arn:own"))
@@ -18,11 +18,12 @@ final class DialogTest {
 
   @Test
   void explanationsStayIfThePromptHasNoDetails() {
-    assertThat(OutputMode.COMPACT.withoutDetails().printsOnScreen(TextKind.EXPLANATION)).isTrue();
+    assertThat(OutputMode.COMPACT.withoutDetails().shows(TextKind.EXPLANATION)).isTrue();
   }
 
   @Test
   void statusLineNeverWraps() {
-    assertThat(new Layout.Window(40, 10).cutToRow("Reading s3://bucket")).isEqualTo("Reading s");
+    assertThat(new Layout.TerminalSize(40, 10).truncate("Reading s3://bucket"))
+        .isEqualTo("Reading s");
   }
 }

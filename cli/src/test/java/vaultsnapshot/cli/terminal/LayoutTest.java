@@ -80,6 +80,6 @@ final class LayoutTest {
                 "s3://backups/prod/20261122T020000Z-before-restore.snap",
                 "https://vaults.a-very-long-name-of-a-company.example.com",
                 "pki/cert/3a-4b-5c-6d"))
-        .noneMatch(SecretsInArguments::hasSecret);
+        .noneMatch(ArgumentRedactor::looksSecret);
   }
 }

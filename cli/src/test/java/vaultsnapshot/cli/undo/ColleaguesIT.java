@@ -124,7 +124,7 @@ final class ColleaguesIT {
         .filteredOn(note -> note.is(SideEffect.REVERTS_WRITES))
         .singleElement()
         .satisfies(note ->
-            assertThat(note.values()).hasSize(1 + (int) note.number(0)).hasSizeGreaterThan(2));
+            assertThat(note.values()).hasSize(1 + (int) note.numberAt(0)).hasSizeGreaterThan(2));
     assertThat(plan.codes("secret/fields/once")).doesNotContain(SideEffect.REVERTS_WRITES);
     assertThat(
             script("recover secret/app/ --dry-run --snapshot " + start).assertExitCode(0).output())

@@ -48,7 +48,7 @@ final class Team {
     certificate = issue().get("certificate").getAsString();
     sshCa = vault.read(name + "-ssh/config/ca", "public_key");
     String method =
-        Json.texts(vault.read("identity/mfa/login-enforcement/" + name), "mfa_method_ids")
+        Json.textList(vault.read("identity/mfa/login-enforcement/" + name), "mfa_method_ids")
             .getFirst();
     String developer = vault.id("entity", name + "-developer");
     // An entity has one key for a method, and each test needs codes that no other has used.

@@ -119,7 +119,7 @@ final class UndoIT {
                 .assertExitCode(0)
                 .output())
         .doesNotContain("Pausing");
-    assertThat(Json.texts(vault.read(group), "policies")).containsExactly("a");
+    assertThat(Json.textList(vault.read(group), "policies")).containsExactly("a");
   }
 
   @Test
@@ -203,7 +203,8 @@ final class UndoIT {
     @Test
     void entityJoinsItsEditedGroupAgain() {
       assertThat(
-              Json.texts(vault.logIn("auth/userpass/login/rejoins", PASSWORD), "identity_policies"))
+              Json.textList(
+                  vault.logIn("auth/userpass/login/rejoins", PASSWORD), "identity_policies"))
           .containsExactly("later");
     }
 

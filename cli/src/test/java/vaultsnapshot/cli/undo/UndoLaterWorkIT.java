@@ -65,7 +65,7 @@ final class UndoLaterWorkIT {
   }
 
   private static List<String> list(String path, String field) {
-    return Json.texts(vault.read(path), field);
+    return Json.textList(vault.read(path), field);
   }
 
   /** Runs the command that a conflict shows. */
@@ -393,13 +393,14 @@ final class UndoLaterWorkIT {
     JsonPlan plan = JsonPlan.of(result, 0);
     assertThat(plan.flagged("access")).containsExactly(user);
     assertThat(plan.fields(user))
-        .contains(new FieldDiff.Elements("token_policies", List.of("admin"), List.of("dev")));
+        .contains(new FieldDiff.ListDiff("token_policies", List.of("admin"), List.of("dev")));
     assertThat(plan.codes(user)).contains(MergeSkipReason.KEPT_CREDENTIALS);
     assertThat(result.err())
         .containsSubsequence("Undone.", "passwords or keys of 1 item weren't reverted");
     vault.undo(with(incident, "--old-credentials", user)).assertExitCode(0);
 
-    assertThat(Json.texts(vault.logIn("auth/userpass/login/cy", "{'password':'old'}"), "policies"))
+    assertThat(
+            Json.textList(vault.logIn("auth/userpass/login/cy", "{'password':'old'}"), "policies"))
         .contains("dev");
   }
 

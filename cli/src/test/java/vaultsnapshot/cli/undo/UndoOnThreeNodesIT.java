@@ -224,13 +224,14 @@ final class UndoOnThreeNodesIT {
   @Test
   void userLosesTheAddedPolicyAndKeepsTheLaterPassword() {
     assertThat(
-            Json.texts(vault.logIn("auth/userpass/login/bob", "{'password':'later'}"), "policies"))
+            Json.textList(
+                vault.logIn("auth/userpass/login/bob", "{'password':'later'}"), "policies"))
         .containsExactly("default");
   }
 
   @Test
   void groupComesBackWithItsIdAndItsMember() {
-    assertThat(Json.texts(vault.logIn("auth/userpass/login/ann", PASSWORD), "identity_policies"))
+    assertThat(Json.textList(vault.logIn("auth/userpass/login/ann", PASSWORD), "identity_policies"))
         .containsExactly("dev");
     assertThat(vault.id("group", "dev")).isEqualTo(oldGroupId);
   }
@@ -275,7 +276,7 @@ final class UndoOnThreeNodesIT {
           "an answer",
           Duration.ofMinutes(1),
           () -> !api.statusOf("sys/auth").equals(Optional.of(307)));
-      assertThat(Json.texts(api.get("identity/entity/id/" + entity).data(), "group_ids"))
+      assertThat(Json.textList(api.get("identity/entity/id/" + entity).data(), "group_ids"))
           .containsExactly(group);
       api.get("identity/group/id/" + external);
     }

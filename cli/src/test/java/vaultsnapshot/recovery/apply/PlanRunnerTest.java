@@ -7,11 +7,11 @@ import static vaultsnapshot.recovery.apply.Phase.ENABLE_LOGINS;
 import static vaultsnapshot.recovery.apply.Phase.IDENTITIES;
 import static vaultsnapshot.recovery.apply.Phase.MEMBERSHIPS;
 import static vaultsnapshot.recovery.apply.Phase.MOUNT_MOVES;
-import static vaultsnapshot.recovery.apply.Phase.POLICIES;
+import static vaultsnapshot.recovery.apply.Phase.POLICY_TEXTS;
 import static vaultsnapshot.recovery.apply.Phase.REVOKE_ACCESS;
 import static vaultsnapshot.recovery.apply.Phase.ROLES;
-import static vaultsnapshot.recovery.apply.Phase.ROLE_POLICIES;
-import static vaultsnapshot.recovery.apply.Phase.SYSTEM;
+import static vaultsnapshot.recovery.apply.Phase.ROLE_POLICY_LISTS;
+import static vaultsnapshot.recovery.apply.Phase.SYS_SETTINGS;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.access.AccessChange;
-import vaultsnapshot.recovery.cluster.PollingClock;
+import vaultsnapshot.recovery.cluster.Poller;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.pause.PauseWriter;
@@ -45,7 +45,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /** Runs steps whose items are in memory. Paths that begin with {@code kv/} don't concern access. */
 final class PlanRunnerTest {
-  private static final AccessGain ADMIN_HOLDERS = AccessGain.ofAttached(Set.of("admin"));
+  private static final AccessGain ADMIN_HOLDERS = AccessGain.ofAttaching(Set.of("admin"));
   private static final AccessGain ADMIN_RIGHTS = AccessGain.NONE.withWidened(Set.of("admin"));
 
   private final Map<String, PlannedChange> changes = new HashMap<>();
@@ -88,7 +88,7 @@ final class PlanRunnerTest {
   private WriteProbe item(String path, Fault fault) {
     AtomicBoolean isSent = new AtomicBoolean();
     WriteProbe.ItemState pending =
-        new WriteProbe.Pending(() -> {
+        new WriteProbe.AsBefore(() -> {
           sent.add(path);
           isSent.set(true);
           switch (fault) {
@@ -103,9 +103,9 @@ final class PlanRunnerTest {
             ? pending
             : switch (fault) {
               case REJECTED, IGNORED -> pending;
-              case HALF_DONE -> WriteProbe.CHANGED;
+              case HALF_DONE -> WriteProbe.DRIFTED;
               case UNREADABLE -> throw new VaultException("403");
-              case NONE, LOST_RESPONSE, FOLLOW_UP, CTRL_C -> WriteProbe.DONE;
+              case NONE, LOST_RESPONSE, FOLLOW_UP, CTRL_C -> WriteProbe.AS_WANTED;
             };
   }
 
@@ -115,7 +115,7 @@ final class PlanRunnerTest {
 
   private PlanRunner runner(WriteStep... steps) {
     return new PlanRunner(
-        plan(steps), new PollingClock(() -> now, time -> now = now.plus(time)), progress::add);
+        plan(steps), new Poller(() -> now, time -> now = now.plus(time)), progress::add);
   }
 
   private RunResult run(WriteStep... steps) throws Exception {
@@ -126,7 +126,7 @@ final class PlanRunnerTest {
   private static List<String> lines(RunResult result) {
     return Stream.concat(
             result.writtenPaths().stream().map(path -> path.text() + " written"),
-            result.remaining().stream()
+            result.unresolved().stream()
                 .map(skip ->
                     skip.path().text()
                         + " "
@@ -141,11 +141,11 @@ final class PlanRunnerTest {
     List<Phase> order =
         List.of(
             REVOKE_ACCESS,
-            ROLE_POLICIES,
+            ROLE_POLICY_LISTS,
             DATA,
             MOUNT_MOVES,
-            SYSTEM,
-            POLICIES,
+            SYS_SETTINGS,
+            POLICY_TEXTS,
             IDENTITIES,
             MEMBERSHIPS,
             ROLES,
@@ -163,12 +163,13 @@ final class PlanRunnerTest {
   void changeWithSeveralStepsIsShownAndCountedOnce() throws Exception {
     PlannedChange group =
         Difference.MISSING
-            .withLiveValuesHashed("state")
+            .withLiveStateHash("state")
             .toPlannedChange(new FullPath("group"), Optional.empty(), false);
     changes.put("group", group);
     WriteStep[] steps = {step(REVOKE_ACCESS, "group"), step(MEMBERSHIPS, "group")};
 
-    assertThat(plan(steps).plan()).isEqualTo(new Plan(List.of(group), List.of(), List.of(), 0));
+    assertThat(plan(steps).reviewPlan())
+        .isEqualTo(new Plan(List.of(group), List.of(), List.of(), 0));
     assertThat(lines(run(steps))).containsExactly("group written");
     assertThat(progress).containsExactly(1);
   }
@@ -184,7 +185,7 @@ final class PlanRunnerTest {
   })
   void readDecidesTheResultAndWhatFollows(String fault, String policy, String role)
       throws Exception {
-    assertThat(lines(run(step(POLICIES, "policy", Fault.valueOf(fault)), step(ROLES, "role"))))
+    assertThat(lines(run(step(POLICY_TEXTS, "policy", Fault.valueOf(fault)), step(ROLES, "role"))))
         .containsExactlyInAnyOrder("policy " + policy, "role " + role);
   }
 
@@ -196,9 +197,9 @@ final class PlanRunnerTest {
             step(REVOKE_ACCESS, "group"),
             step(DATA, "kv/a"),
             step(MOUNT_MOVES, "kv/"),
-            step(SYSTEM, "quota"),
+            step(SYS_SETTINGS, "quota"),
             step(MEMBERSHIPS, "group"),
-            step(POLICIES, "team/policy"));
+            step(POLICY_TEXTS, "team/policy"));
 
     assertThat(sent).containsExactly("bob", "group", "kv/a", "kv/", "quota", "team/policy");
     assertThat(lines(result)).contains("group BLOCKED PARTLY_WRITTEN");
@@ -219,9 +220,9 @@ final class PlanRunnerTest {
                 run(
                     step(DATA, "kv/a", Fault.REJECTED),
                     step(DATA, "db/role", Fault.REJECTED),
-                    step(POLICIES, "policy"))))
+                    step(POLICY_TEXTS, "policy"))))
         .contains("policy written");
-    assertThat(lines(run(step(MOUNT_MOVES, "kv/", Fault.REJECTED), step(POLICIES, "policy"))))
+    assertThat(lines(run(step(MOUNT_MOVES, "kv/", Fault.REJECTED), step(POLICY_TEXTS, "policy"))))
         .contains("policy BLOCKED UNTOUCHED");
   }
 
@@ -232,7 +233,7 @@ final class PlanRunnerTest {
             WriteStep.ofCheck("", change("bob"), item("bob", Fault.NONE)),
             step(REVOKE_ACCESS, "bob"),
             step(DATA, "kv/a"),
-            WriteStep.ofCheck("", change("role"), () -> WriteProbe.CHANGED),
+            WriteStep.ofCheck("", change("role"), () -> WriteProbe.DRIFTED),
             step(ROLES, "role"));
 
     assertThat(sent).containsExactly("kv/a");
@@ -241,17 +242,17 @@ final class PlanRunnerTest {
 
   @Test
   void ownAccessGoesLastIfNoGrantDependsOnIt() throws Exception {
-    WriteStep own = step(POLICIES, "admin").withLockoutRiskIf(true, ADMIN_HOLDERS);
+    WriteStep own = step(POLICY_TEXTS, "admin").withLockoutRiskIf(true, ADMIN_HOLDERS);
 
     run(
         own,
         step(REVOKE_ACCESS, "early").withAccessGain(ADMIN_HOLDERS),
-        step(POLICIES, "web").withLockoutRiskIf(false, ADMIN_HOLDERS),
+        step(POLICY_TEXTS, "web").withLockoutRiskIf(false, ADMIN_HOLDERS),
         step(ROLES, "team/role").withAccessGain(ADMIN_HOLDERS),
-        step(ENABLE_LOGINS, "ann").withAccessGain(AccessGain.ofAttached(Set.of("web"))));
+        step(ENABLE_LOGINS, "ann").withAccessGain(AccessGain.ofAttaching(Set.of("web"))));
 
     assertThat(sent).containsExactly("early", "web", "team/role", "ann", "admin");
-    assertThat(plan(own).plan().notices())
+    assertThat(plan(own).reviewPlan().notices())
         .containsExactly(PlanNotice.AFFECTS_OWN_TOKEN.noteAbout(new FullPath("admin")));
   }
 
@@ -259,7 +260,9 @@ final class PlanRunnerTest {
   void ownAccessStillPrecedesTheGrantsThatDependOnIt() throws Exception {
     run(
         step(REVOKE_ACCESS, "membership").withLockoutRiskIf(true, ADMIN_RIGHTS),
-        step(POLICIES, "admin").withAccessGain(ADMIN_RIGHTS).withLockoutRiskIf(true, ADMIN_HOLDERS),
+        step(POLICY_TEXTS, "admin")
+            .withAccessGain(ADMIN_RIGHTS)
+            .withLockoutRiskIf(true, ADMIN_HOLDERS),
         step(IDENTITIES, "entity"),
         step(MEMBERSHIPS, "group"),
         step(ROLES, "role").withAccessGain(AccessGain.ANY_POLICY));
@@ -271,11 +274,11 @@ final class PlanRunnerTest {
   void ownGroupFollowsItsGainedPoliciesAndPrecedesItsLostOnes() throws Exception {
     AccessGain opsRights = AccessGain.NONE.withWidened(Set.of("ops"));
     run(
-        step(POLICIES, "ops").withAccessGain(opsRights),
-        step(Phase.OPERATOR_POLICIES, "admins")
+        step(POLICY_TEXTS, "ops").withAccessGain(opsRights),
+        step(Phase.OPERATOR_ATTACH, "admins")
             .withAccessGain(ADMIN_HOLDERS)
             .withLockoutRiskIf(true, opsRights),
-        step(POLICIES, "admin").withAccessGain(ADMIN_RIGHTS),
+        step(POLICY_TEXTS, "admin").withAccessGain(ADMIN_RIGHTS),
         step(IDENTITIES, "others"),
         step(REVOKE_ACCESS, "intruder"));
 
@@ -285,12 +288,14 @@ final class PlanRunnerTest {
   @Test
   void ownPolicyPrecedesADeniedWriteButNoRemovalOrMove() throws Exception {
     run(
-        step(POLICIES, "admin").withAccessGain(ADMIN_RIGHTS).withLockoutRiskIf(true, ADMIN_HOLDERS),
-        step(POLICIES, "web"),
-        step(DATA, "pki/role").markedAsDenied(),
-        step(MOUNT_MOVES, "kv/").markedAsDenied(),
-        step(ROLE_POLICIES, "role").markedAsDenied(),
-        step(REVOKE_ACCESS, "intruder").markedAsDenied());
+        step(POLICY_TEXTS, "admin")
+            .withAccessGain(ADMIN_RIGHTS)
+            .withLockoutRiskIf(true, ADMIN_HOLDERS),
+        step(POLICY_TEXTS, "web"),
+        step(DATA, "pki/role").asDeniedAtStart(),
+        step(MOUNT_MOVES, "kv/").asDeniedAtStart(),
+        step(ROLE_POLICY_LISTS, "role").asDeniedAtStart(),
+        step(REVOKE_ACCESS, "intruder").asDeniedAtStart());
 
     assertThat(sent).containsExactly("intruder", "role", "kv/", "admin", "pki/role", "web");
   }
@@ -298,8 +303,10 @@ final class PlanRunnerTest {
   @Test
   void deniedSecretDoesNotPutOwnPolicyBeforeOtherWrites() throws Exception {
     run(
-        step(POLICIES, "admin").withAccessGain(ADMIN_RIGHTS).withLockoutRiskIf(true, ADMIN_HOLDERS),
-        step(DATA, "kv/a").markedAsDenied(),
+        step(POLICY_TEXTS, "admin")
+            .withAccessGain(ADMIN_RIGHTS)
+            .withLockoutRiskIf(true, ADMIN_HOLDERS),
+        step(DATA, "kv/a").asDeniedAtStart(),
         step(ENABLE_LOGINS, "ann"));
 
     assertThat(sent).containsExactly("ann", "admin", "kv/a");
@@ -307,8 +314,8 @@ final class PlanRunnerTest {
 
   @Test
   void stepThatTakesTheLastPolicyGoesLast() {
-    PolicySources sources =
-        new PolicySources(
+    TokenPolicies sources =
+        new TokenPolicies(
             List.of("default"),
             "ann",
             Map.of("ann", Set.of(), "team", Set.of(), "admins", Set.of("admin")),
@@ -316,7 +323,7 @@ final class PlanRunnerTest {
     WriteStep removal =
         step(REVOKE_ACCESS, "team")
             .withLockoutRiskIf(true, ADMIN_RIGHTS)
-            .withOperatorChanges(
+            .withTokenChanges(
                 List.of(
                     new OperatorAccessChange(
                         "team", OperatorAccessChange.Kind.LEAVES_GROUP, "admins")));
@@ -343,16 +350,17 @@ final class PlanRunnerTest {
   void writeThatShowsAMomentLaterIsWritten(boolean losesResponse) throws Exception {
     WriteProbe.ItemState stale =
         item("policy", losesResponse ? Fault.LOST_RESPONSE : Fault.NONE).read();
-    WriteProbe standby = () -> now.isAfter(Instant.EPOCH.plusSeconds(1)) ? WriteProbe.DONE : stale;
+    WriteProbe standby =
+        () -> now.isAfter(Instant.EPOCH.plusSeconds(1)) ? WriteProbe.AS_WANTED : stale;
 
-    assertThat(lines(run(WriteStep.of(POLICIES, "", change("policy"), standby))))
+    assertThat(lines(run(WriteStep.of(POLICY_TEXTS, "", change("policy"), standby))))
         .containsExactly("policy written");
   }
 
   @Test
   void delayedWriteStillBlocksItsGrants() throws Exception {
     run(
-        step(POLICIES, "admin", Fault.REJECTED).withLockoutRiskIf(true, ADMIN_HOLDERS),
+        step(POLICY_TEXTS, "admin", Fault.REJECTED).withLockoutRiskIf(true, ADMIN_HOLDERS),
         step(ROLES, "role").withAccessGain(ADMIN_HOLDERS));
 
     assertThat(sent).containsExactly("admin");
@@ -387,7 +395,7 @@ final class PlanRunnerTest {
                 DATA,
                 "",
                 change("kv/c"),
-                writer -> assertThat(writer.failRestIfBlockedBy(new FullPath("kv/a"))).isTrue()));
+                writer -> assertThat(writer.failRestIfFailed(new FullPath("kv/a"))).isTrue()));
 
     assertThat(lines(result))
         .containsExactly("kv/a ERROR UNTOUCHED", "kv/b ERROR UNTOUCHED", "kv/c BLOCKED UNTOUCHED");
@@ -485,10 +493,10 @@ final class PlanRunnerTest {
   void deferredWritesKeepTheirOrderAndPrecedeGrants() throws Exception {
     run(
         step(ROLES, "role").withAccessGain(ADMIN_HOLDERS),
-        step(POLICIES, "admin").withAccessGain(ADMIN_RIGHTS),
-        step(SYSTEM, "quota").markedAsDenied(),
-        step(DATA, "pki/role").markedAsDenied(),
-        step(Phase.CHECK_UNCHANGED, "check").markedAsDenied(),
+        step(POLICY_TEXTS, "admin").withAccessGain(ADMIN_RIGHTS),
+        step(SYS_SETTINGS, "quota").asDeniedAtStart(),
+        step(DATA, "pki/role").asDeniedAtStart(),
+        step(Phase.PRECHECK, "check").asDeniedAtStart(),
         step(REVOKE_ACCESS, "intruder"));
 
     assertThat(sent).containsExactly("intruder", "check", "pki/role", "quota", "admin", "role");
@@ -497,8 +505,8 @@ final class PlanRunnerTest {
   @Test
   void evenADeniedPolicyPrecedesTheOwnGroupThatGainsIt() throws Exception {
     run(
-        step(Phase.OPERATOR_POLICIES, "admins").withAccessGain(ADMIN_HOLDERS),
-        step(POLICIES, "admin").withAccessGain(ADMIN_RIGHTS).markedAsDenied());
+        step(Phase.OPERATOR_ATTACH, "admins").withAccessGain(ADMIN_HOLDERS),
+        step(POLICY_TEXTS, "admin").withAccessGain(ADMIN_RIGHTS).asDeniedAtStart());
 
     assertThat(sent).containsExactly("admin", "admins");
   }
@@ -508,13 +516,13 @@ final class PlanRunnerTest {
     @Override
     public List<WriteStep> markDeniedSteps(List<WriteStep> steps) {
       return steps.stream()
-          .map(step -> step.phase() == DATA ? step.markedAsDenied() : step)
+          .map(step -> step.phase() == DATA ? step.asDeniedAtStart() : step)
           .toList();
     }
 
     @Override
-    public PolicySources readPolicySources() {
-      return new PolicySources(List.of("default"), "ann", Map.of("ann", policies), Map.of());
+    public TokenPolicies readPolicySources() {
+      return new TokenPolicies(List.of("default"), "ann", Map.of("ann", policies), Map.of());
     }
   }
 
@@ -524,14 +532,15 @@ final class PlanRunnerTest {
         plan(
             step(REVOKE_ACCESS, "ann")
                 .withLockoutRiskIf(true, ADMIN_RIGHTS)
-                .withOperatorChanges(
+                .withTokenChanges(
                     List.of(
                         new OperatorAccessChange(
                             "ann", OperatorAccessChange.Kind.LOSES_POLICY, "admin"))),
-            step(POLICIES, "admin").withAccessGain(ADMIN_RIGHTS));
+            step(POLICY_TEXTS, "admin").withAccessGain(ADMIN_RIGHTS));
 
-    assertThat(plan.orderedFor(new Ann(Set.of("admin"))).plan().isBlocked()).isTrue();
-    assertThat(plan.orderedFor(new Ann(Set.of("admin", "ops"))).plan().isBlocked()).isFalse();
+    assertThat(plan.avoidingLockout(new Ann(Set.of("admin"))).reviewPlan().isBlocked()).isTrue();
+    assertThat(plan.avoidingLockout(new Ann(Set.of("admin", "ops"))).reviewPlan().isBlocked())
+        .isFalse();
   }
 
   @Test
@@ -539,14 +548,14 @@ final class PlanRunnerTest {
     WritePlan plan =
         plan(
             step(DATA, "kv/a"),
-            step(Phase.OPERATOR_POLICIES, "ann")
-                .withOperatorChanges(
+            step(Phase.OPERATOR_ATTACH, "ann")
+                .withTokenChanges(
                     List.of(
                         new OperatorAccessChange(
                             "ann", OperatorAccessChange.Kind.GAINS_POLICY, "admin"))));
 
-    assertThat(plan.orderedFor(new Ann(Set.of())).steps())
+    assertThat(plan.avoidingLockout(new Ann(Set.of())).steps())
         .extracting(WriteStep::phase)
-        .containsExactly(Phase.OPERATOR_POLICIES, Phase.DEFERRED_DATA);
+        .containsExactly(Phase.OPERATOR_ATTACH, Phase.DEFERRED_DATA);
   }
 }

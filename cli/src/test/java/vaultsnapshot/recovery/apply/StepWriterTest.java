@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.recovery.cluster.PollingClock;
+import vaultsnapshot.recovery.cluster.Poller;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.pause.PauseWriter;
@@ -20,7 +20,7 @@ import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
-import vaultsnapshot.recovery.tasks.Receiver;
+import vaultsnapshot.recovery.tasks.IoConsumer;
 import vaultsnapshot.vault.SampleResponse;
 
 /** Checks what a run reports about one item, which it reads from a standby that lags a second. */
@@ -71,7 +71,7 @@ final class StepWriterTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void writeOfSomeoneElseIsNotTheRunsToRevert(boolean isAsWanted) throws Exception {
-    WriteProbe probe = () -> isAsWanted ? WriteProbe.DONE : WriteProbe.CHANGED;
+    WriteProbe probe = () -> isAsWanted ? WriteProbe.AS_WANTED : WriteProbe.DRIFTED;
 
     PlanRunner runner = run(writer -> assertThat(writer.tryWrite(probe)).isEqualTo(isAsWanted));
 
@@ -83,7 +83,7 @@ final class StepWriterTest {
   void failureHasTheErrorOfVault() throws Exception {
     PlanRunner runner = run(writer -> writer.tryWrite(item("DENIED", "old")));
 
-    assertThat(runner.result().remaining().getFirst().reasons().getFirst().valueAt(0))
+    assertThat(runner.result().unresolved().getFirst().reasons().getFirst().valueAt(0))
         .contains("permission denied")
         .doesNotContain("lost its leader");
   }
@@ -116,7 +116,7 @@ final class StepWriterTest {
     PlanRunner runner =
         run(writer -> {
           writer.tryWrite(item("ACCEPTED", "wanted"));
-          writer.reportOmissions(PATH, List.of(OmissionReason.MFA_SECRETS.note()));
+          writer.reportNotes(PATH, List.of(OmissionReason.MFA_SECRETS.note()));
         });
 
     assertThat(reasons(runner)).isEqualTo("MFA_SECRETS");
@@ -125,18 +125,18 @@ final class StepWriterTest {
   @Test
   void stepIncludesOnlyItsOwnPaths() throws Exception {
     run(writer ->
-        assertThat(Stream.of(PATH, OTHER).filter(writer::includes)).containsExactly(PATH));
+        assertThat(Stream.of(PATH, OTHER).filter(writer::isInStep)).containsExactly(PATH));
   }
 
   @Test
   void prerequisiteWithoutAFailureBlocksNothing() throws Exception {
-    run(writer -> assertThat(writer.failRestIfBlockedBy(OTHER)).isFalse());
+    run(writer -> assertThat(writer.failRestIfFailed(OTHER)).isFalse());
   }
 
   private WriteProbe item(String responses, String afterwards) {
     AtomicBoolean isSent = new AtomicBoolean();
     WriteProbe.ItemState old =
-        new WriteProbe.Pending(() -> {
+        new WriteProbe.AsBefore(() -> {
           isSent.set(true);
           for (String response : responses.split(" ", -1)) {
             SampleResponse.valueOf(response).receive();
@@ -144,27 +144,27 @@ final class StepWriterTest {
         });
     WriteProbe.ItemState after =
         switch (afterwards) {
-          case "wanted" -> WriteProbe.DONE;
+          case "wanted" -> WriteProbe.AS_WANTED;
           case "old" -> old;
-          default -> WriteProbe.CHANGED;
+          default -> WriteProbe.DRIFTED;
         };
     Instant visible = now.plusSeconds(afterwards.endsWith("at once") ? 0 : 1);
     return () -> isSent.get() && !now.isBefore(visible) ? after : old;
   }
 
-  private PlanRunner run(Receiver<StepWriter> body) throws Exception {
+  private PlanRunner run(IoConsumer<StepWriter> body) throws Exception {
     List<WriteStep> steps = List.of(new WriteStep(Phase.DATA, "", CHANGES, body));
     PlanRunner runner =
         new PlanRunner(
             new WritePlan(steps, PauseContent.NOTHING, List.of(), List.of(), 0, () -> {}),
-            new PollingClock(() -> now, time -> now = now.plus(time)),
+            new Poller(() -> now, time -> now = now.plus(time)),
             _ -> {});
     runner.run(PauseWriter.NONE);
     return runner;
   }
 
   private static String reasons(PlanRunner runner) {
-    return runner.result().remaining().stream()
+    return runner.result().unresolved().stream()
         .flatMap(skip -> skip.reasons().stream())
         .map(note -> note.code().name())
         .collect(Collectors.joining(" "));

@@ -20,7 +20,7 @@ import vaultsnapshot.core.vault.login.VaultToken;
 import vaultsnapshot.support.manual.Page;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.servers.vault.Product;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 import vaultsnapshot.vault.VaultVariables;
 
 /** Doesn't restore: on an overloaded machine, that could deadlock Vault despite the guard. */
@@ -38,14 +38,14 @@ final class AutopilotTickIT {
       Secret token = new Secret(auth.get("client_token").getAsString());
       VaultSession session =
           new VaultSession(client, client.findActiveNode(), VaultToken.fromUser(token));
-      AutopilotTick tick = new AutopilotTick(session, PollingClock.REAL_TIME);
+      AutopilotWatch tick = new AutopilotWatch(session, Poller.REAL_TIME);
 
       // A stall of the machine spoils one observation.
       assertThat(
-              PollingClock.REAL_TIME.pollUntil(
+              Poller.REAL_TIME.pollUntil(
                   Duration.ofMinutes(1), () -> tick.observeTickTime().isPresent()))
           .isTrue();
-      assertThat(DataApi.of(session, "").list("cubbyhole")).isEmpty();
+      assertThat(LogicalApi.of(session, "").list("cubbyhole")).isEmpty();
     }
   }
 
@@ -66,9 +66,9 @@ final class AutopilotTickIT {
               Json.of("rate", 3, "interval", "5s", "block_interval", "5s"));
 
       assertThat(
-              new AutopilotTick(
+              new AutopilotWatch(
                       session.withRateLimitWait(RateLimitWait.upTo(Duration.ofMinutes(1))),
-                      PollingClock.REAL_TIME)
+                      Poller.REAL_TIME)
                   .observeTickTime())
           .isEmpty();
 
@@ -79,7 +79,7 @@ final class AutopilotTickIT {
   private static VaultClient connect(LocalCluster cluster) {
     Map<String, String> variables = cluster.variables();
     return new VaultClient(
-        VaultVariables.settings(new Environment(variables, new InputProblems())),
+        VaultVariables.readSettings(new Environment(variables, new InputProblems())),
         Instant.now().plusSeconds(300));
   }
 }

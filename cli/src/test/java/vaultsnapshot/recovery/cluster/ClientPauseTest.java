@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.fakes.SimulatedCluster;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 final class ClientPauseTest {
   private static final String CONFIG = "sys/quotas/config";
@@ -24,7 +24,7 @@ final class ClientPauseTest {
   private static final String ADDED = "sys/quotas/rate-limit/vault-snapshot-pause";
 
   @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1);
-  private final DataApi api = DataApi.of(cluster.session(), "");
+  private final LogicalApi api = LogicalApi.of(cluster.session(), "");
   private Map<String, JsonObject> before;
 
   @BeforeEach
@@ -42,7 +42,7 @@ final class ClientPauseTest {
     assertThatThrownBy(() -> ClientPause.requireNotPaused(api))
         .hasMessageContainingAll("ann", "1970-01-01T00:00:00Z", "end-pause");
 
-    assertThat(ClientPause.readActive(api).orElseThrow().end(api).mayBePaused()).isFalse();
+    assertThat(ClientPause.readCurrent(api).orElseThrow().end(api).mayBePaused()).isFalse();
 
     assertThat(cluster.data()).isEqualTo(before);
   }
@@ -52,7 +52,7 @@ final class ClientPauseTest {
     ClientPause earlier = pause("ann");
     pause("bob").begin(api);
     assertThat(earlier.end(api).mayBePaused()).isTrue();
-    assertThat(ClientPause.readActive(api)).map(ClientPause::startedBy).hasValue("bob");
+    assertThat(ClientPause.readCurrent(api)).map(ClientPause::startedBy).hasValue("bob");
   }
 
   /** As Vault 1.5 does. */
@@ -92,7 +92,7 @@ final class ClientPauseTest {
     assertThat(pause.end(api).quotasNotReverted()).containsExactly(FIRST);
 
     assertThat(rates()).containsExactly(0.0001, 20.0);
-    assertThat(ClientPause.readActive(api)).as("for the next try").isPresent();
+    assertThat(ClientPause.readCurrent(api)).as("for the next try").isPresent();
 
     api.delete(FIRST);
     assertThat(pause.end(api).mayBePaused()).as("after the suggested deletion").isFalse();
@@ -107,9 +107,9 @@ final class ClientPauseTest {
         .put(
             CONFIG,
             Json.of("rate_limit_exempt_paths", List.of("cubbyhole/vault-snapshot", CONFIG, ADDED)));
-    assertThat(PauseState.endRestoredPause(api).mayBePaused()).isFalse();
+    assertThat(PauseState.endLeftoverPause(api).mayBePaused()).isFalse();
     assertThat(cluster.data()).doesNotContainKey(ADDED);
-    assertThat(ClientPause.readActive(api)).isEmpty();
+    assertThat(ClientPause.readCurrent(api)).isEmpty();
   }
 
   @Test
@@ -140,7 +140,7 @@ final class ClientPauseTest {
     pause.end(api);
 
     assertThat(rates()).containsExactly(11.0);
-    assertThat(Json.texts(cluster.data().get(CONFIG), "rate_limit_exempt_paths"))
+    assertThat(Json.textList(cluster.data().get(CONFIG), "rate_limit_exempt_paths"))
         .containsExactly("own/path", "other/path");
   }
 
@@ -148,7 +148,7 @@ final class ClientPauseTest {
   void batchTokenIsRefused() {
     cluster.data().put("auth/token/lookup-self", Json.of("type", "batch", "ttl", 3_600));
     assertThatThrownBy(
-            () -> ClientPause.requireCapableToken(cluster.session(), RateLimits.read(api)))
+            () -> ClientPause.requireTokenCanPause(cluster.session(), RateLimits.read(api)))
         .hasMessageContainingAll("batch token", "service token");
   }
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
@@ -31,7 +31,7 @@ final class StandbyCheckTest {
   void nodeWithoutTheEngineIsToldFromOneThatCantBeAsked() throws Exception {
     cluster.seal(2);
     assertThat(check())
-        .extracting(StandbyCheck.StandbyProblem::node, StandbyCheck.StandbyProblem::isResponding)
+        .extracting(StandbyCheck.StandbyProblem::label, StandbyCheck.StandbyProblem::isResponding)
         .containsExactly(
             tuple("node1 (" + cluster.address(1) + ")", true),
             tuple("node2 (" + cluster.address(2) + ")", false));
@@ -61,12 +61,12 @@ final class StandbyCheckTest {
   }
 
   private List<StandbyCheck.StandbyProblem> check() throws IOException, InterruptedException {
-    OpenSnapshot older =
+    UnsealedSnapshot older =
         OpenableSnapshots.sealed(OpenableSnapshots.read("before-disable.snap"))
-            .unsealWith(OpenableSnapshots.openBao());
+            .unsealWithKeysOf(OpenableSnapshots.openBao());
     NamespacedMount gone =
         new NamespacedMount("", older.namespace("").mountOf("gone/").orElseThrow());
     return new StandbyCheck(cluster.session(), target, cluster.polling())
-        .findProblems(List.of(StandbyCheck.ExpectedValue.of(gone)));
+        .findProblems(List.of(StandbyCheck.ExpectedValue.ofMountUuid(gone)));
   }
 }

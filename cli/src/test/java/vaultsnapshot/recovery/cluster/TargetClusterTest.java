@@ -81,6 +81,6 @@ final class TargetClusterTest {
   private static VaultClient connect(URI address) {
     Environment variables =
         new Environment(Map.of("VAULT_ADDR", address.toString()), new InputProblems());
-    return new VaultClient(VaultVariables.settings(variables), Instant.now().plusSeconds(60));
+    return new VaultClient(VaultVariables.readSettings(variables), Instant.now().plusSeconds(60));
   }
 }

@@ -18,10 +18,10 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 /** The group {@code dev} had the ID {@code old}. Now it has {@code new}, which items may name. */
 final class ReferenceCheckTest {
   private static final String GROUP = "identity/group/name/dev";
-  private static final ReferenceChange GETS_OLD_ID =
-      ReferenceChange.NONE.withItemIds(Set.of("new"), Set.of("old"));
-  private static final ReferenceChange NAMES_OLD_ID_AGAIN =
-      ReferenceChange.between(Set.of("new"), Set.of("old"));
+  private static final IdChanges GETS_OLD_ID =
+      IdChanges.NONE.withIdsBeforeAndAfter(Set.of("new"), Set.of("old"));
+  private static final IdChanges NAMES_OLD_ID_AGAIN =
+      IdChanges.between(Set.of("new"), Set.of("old"));
 
   @Test
   void workingReferenceIsNotReplacedByADeadOne() throws Exception {
@@ -30,7 +30,7 @@ final class ReferenceCheckTest {
             "mfa",
             List.of(
                 ItemProblem.BREAKS_REFERENCE.noteAbout(
-                    new FullPath(GROUP), IdOwner.Kind.IDENTITY)));
+                    new FullPath(GROUP), IdentifiedItem.Kind.IDENTITY)));
   }
 
   @Test
@@ -52,23 +52,25 @@ final class ReferenceCheckTest {
   @Test
   void missingItemComesBackWithItsDeadReferenceNamed() throws Exception {
     ReferenceCheck.Result result =
-        check(Map.of("mfa", ReferenceChange.between(Set.of(), Set.of("old", "never-an-id"))));
+        check(Map.of("mfa", IdChanges.between(Set.of(), Set.of("old", "never-an-id"))));
 
     assertThat(result.refusals()).isEmpty();
-    assertThat(result.deadReferences().get("mfa"))
+    assertThat(result.danglingReferences().get("mfa"))
         .containsExactly(
-            ItemProblem.DEAD_REFERENCE.noteAbout(new FullPath(GROUP), IdOwner.Kind.IDENTITY));
+            ItemProblem.DEAD_REFERENCE.noteAbout(
+                new FullPath(GROUP), IdentifiedItem.Kind.IDENTITY));
   }
 
-  private static ReferenceCheck.Result check(
-      Map<String, ReferenceChange> changes, String... namingNewId) throws Exception {
+  private static ReferenceCheck.Result check(Map<String, IdChanges> changes, String... namingNewId)
+      throws Exception {
     NamespacedMount identity =
         new NamespacedMount("", new Mount("mounts", Json.of("path", "identity/")));
-    IdOwner group = new IdOwner(IdOwner.Kind.IDENTITY, GROUP, identity, "group/id/old");
+    IdentifiedItem group =
+        new IdentifiedItem(IdentifiedItem.Kind.IDENTITY, GROUP, identity, "group/id/old");
     ItemIdLookup cluster =
         new ItemIdLookup() {
           @Override
-          public Optional<Boolean> has(String id, Optional<IdOwner> owner) {
+          public Optional<Boolean> checkExists(String id, Optional<IdentifiedItem> owner) {
             return Optional.of(id.equals("new"));
           }
 

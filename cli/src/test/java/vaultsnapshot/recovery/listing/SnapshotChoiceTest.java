@@ -121,7 +121,9 @@ final class SnapshotChoiceTest {
   }
 
   private Optional<String> newestAt(String time) throws Exception {
-    return new NewestSnapshot(catalog, notes::add).find(Instant.parse(time)).map(SnapshotName::key);
+    return new NewestSnapshotFinder(catalog, notes::add)
+        .find(Instant.parse(time))
+        .map(SnapshotName::key);
   }
 
   private List<SnapshotPage.Entry> page() throws Exception {
@@ -135,7 +137,7 @@ final class SnapshotChoiceTest {
     storeWithALateEvent();
     assertThat(
             new MetadataReader(catalog)
-                .selectTakenSince(Instant.parse("2026-11-22T05:00:00Z"), catalog.list()))
+                .selectTakenSince(Instant.parse("2026-11-22T05:00:00Z"), catalog.listNewestFirst()))
         .extracting(listed -> listed.name().key())
         .containsExactly("prod/20261122T020000Z.snap");
   }

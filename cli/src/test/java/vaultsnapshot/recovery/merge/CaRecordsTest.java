@@ -32,7 +32,7 @@ final class CaRecordsTest {
   void issuersKeysAndTheirDefaultsAreAlwaysRead(String record, boolean needed) {
     StoredItem item = SampleState.of(record).items().values().iterator().next();
 
-    assertThat(CaRecords.mustBeLoaded(item.parsedKey())).isEqualTo(needed);
+    assertThat(CaRecords.isCaRecord(item.parsedKey())).isEqualTo(needed);
   }
 
   @ParameterizedTest
@@ -50,18 +50,18 @@ final class CaRecordsTest {
           """)
   void missingIssuerReturnsToTheChainsOfTheOthers(String old, String now, String chains)
       throws IOException {
-    ThreeStates states = states("engine P p/ type:pki", "issuer I certificate=i; " + old, now, "=");
+    MergeInputs states = states("engine P p/ type:pki", "issuer I certificate=i; " + old, now, "=");
     StoredItem issuer = states.before.item("logical/pki/config/issuer/I").orElseThrow();
 
     List<String> changed =
         new CaRecords(states.before.items(), states.now.items())
-            .chainRepairsFor(issuer, issuer.path(), "pki").stream()
+            .caChainUpdatesFor(issuer, issuer.path(), "pki").stream()
                 .map(change -> new String(change.after().orElseThrow(), UTF_8))
                 .map(text -> JsonParser.parseString(text).getAsJsonObject())
                 .map(record ->
                     record.get("id").getAsString()
                         + "="
-                        + String.join("+", Json.texts(record, "ca_chain")))
+                        + String.join("+", Json.textList(record, "ca_chain")))
                 .toList();
 
     assertThat(String.join(" ", changed)).isEqualTo(chains);
@@ -75,7 +75,6 @@ final class CaRecordsTest {
             "key K private_key= public_key=a; key L private_key= public_key=" + publicKey);
     List<StoredItem> keys = List.copyOf(state.items().values());
 
-    assertThat(CaRecords.haveSameCertificateOrKey(keys.getFirst(), keys.getLast()))
-        .isEqualTo(isSame);
+    assertThat(CaRecords.haveSameKeyMaterial(keys.getFirst(), keys.getLast())).isEqualTo(isSame);
   }
 }

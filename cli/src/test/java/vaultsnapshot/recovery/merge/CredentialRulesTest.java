@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.support.plans.SampleMerge;
@@ -36,7 +36,7 @@ final class CredentialRulesTest {
   void roleOfARunGivesWayOnlyOnRequestAndWithoutLaterCredentials(
       String now, String options, String result) {
     String role = "item approle role/r ";
-    ThreeStates states =
+    MergeInputs states =
         states(role + "hmac_key=one role_id=old", role + "hmac_key=two role_id=run", role + now);
 
     assertThat(revert(states, options)).startsWith(result);
@@ -56,12 +56,12 @@ final class CredentialRulesTest {
     ClusterState old = SampleState.of("key K name=a private_key=old");
     ClusterState now = SampleState.of("key L name=a private_key=new");
 
-    assertThat(undo(new ThreeStates(old, now, now, UndoMode.of(isRun, endsNow)))).isEqualTo(result);
+    assertThat(undo(new MergeInputs(old, now, now, UndoMode.of(isRun, endsNow)))).isEqualTo(result);
   }
 
   @Test
   void oldPasswordDoesNotReplaceALaterAccount() {
-    ThreeStates states =
+    MergeInputs states =
         states(
             "login L l/ type:ldap",
             "item L config url=old bindpass=old",
@@ -74,7 +74,7 @@ final class CredentialRulesTest {
   @Test
   void revertReportsTheSigningKeysThatItKeeps() {
     String key = "item identity oidc_tokens/named_keys/k signing_key=";
-    ThreeStates states = states(key + "{key_id:old}", key + "{key_id:run}", "=");
+    MergeInputs states = states(key + "{key_id:old}", key + "{key_id:run}", "=");
 
     assertThat(revert(states, ""))
         .isEqualTo("KEPT_SIGNING_KEYS_AFTER_RUN identity/oidc/key/k (keys)");
@@ -84,8 +84,8 @@ final class CredentialRulesTest {
   @ParameterizedTest
   @CsvSource({"INCIDENT", "EARLIER_RUN"})
   void secretIdThatWasRevokedLaterStaysRevoked(UndoMode mode) throws IOException {
-    ThreeStates states =
-        new ThreeStates(
+    MergeInputs states =
+        new MergeInputs(
             roleWith("lost kept revoked"), roleWith("kept revoked"), roleWith("kept"), mode);
 
     WantedWrite.Item write =
@@ -94,7 +94,7 @@ final class CredentialRulesTest {
                 .wantedWrites()
                 .getFirst();
 
-    assertThat(write.wanted().orElseThrow().secretIdKeys(_ -> true))
+    assertThat(write.wanted().orElseThrow().secretIdStorageKeys(_ -> true))
         .map(key -> key.substring(key.lastIndexOf('/') + 1))
         .containsExactlyInAnyOrder("lost", "kept");
   }
@@ -110,8 +110,8 @@ final class CredentialRulesTest {
           kept revived later | KEPT_CREDENTIALS
           """)
   void revertKeepsSecretIdsThatWereIssuedAfterTheRun(String now, String result) throws IOException {
-    ThreeStates states =
-        new ThreeStates(roleWith("lost kept"), roleWith("kept revived"), roleWith(now));
+    MergeInputs states =
+        new MergeInputs(roleWith("lost kept"), roleWith("kept revived"), roleWith(now));
 
     assertThat(revert(states, OLD_CREDENTIALS)).startsWith(result);
   }
@@ -119,16 +119,16 @@ final class CredentialRulesTest {
   /** Returns a state with one role. Only an item that is read from a snapshot has secret IDs. */
   private static ClusterState roleWith(String secretIds) throws IOException {
     ClusterState state = SampleState.of("role r one 1");
-    MountState mount = state.mount("approle").orElseThrow();
+    MountState mount = state.activeMount("approle").orElseThrow();
     StoredItem role = state.items().values().iterator().next();
     CraftedSnapshot records =
         CraftedSnapshot.ofOpenBao()
-            .with("core/auth/approle", mount.mount().entry().tableEntry())
+            .with("core/auth/approle", mount.mount().tableEntry().json())
             .with(role.parsedKey().storageKey(), role.json());
     for (String id : SampleState.words(secretIds)) {
       records.with(role.secretIdPrefix().orElseThrow() + id, Json.of("secret_id_accessor", id));
     }
-    try (OpenSnapshot snapshot = records.open()) {
+    try (UnsealedSnapshot snapshot = records.open()) {
       Map<String, StoredItem> items =
           StoredItem.find(
               snapshot,

@@ -18,8 +18,8 @@ import vaultsnapshot.recovery.snapshot.items.ItemTable;
 
 final class FieldMergeTest {
   private static final FieldRules APP_ROLE =
-      ItemTable.findRow("auth/approle", "role/web").fieldRules();
-  private static final FieldRules LDAP = ItemTable.findRow("auth/ldap", "config").fieldRules();
+      ItemTable.recordTypeOf("auth/approle", "role/web").fieldRules();
+  private static final FieldRules LDAP = ItemTable.recordTypeOf("auth/ldap", "config").fieldRules();
   private static final int SAMPLES = 3_000;
 
   @ParameterizedTest
@@ -83,7 +83,7 @@ final class FieldMergeTest {
         FieldMerge.merge(LDAP, fields(from), fields(to), fields(now), oldCredentials);
 
     assertThat(result.fields()).isEqualTo(fields(afterwards));
-    assertThat(String.join(" ", result.fieldsBoundToPassword())).isEqualTo(bound);
+    assertThat(String.join(" ", result.blockedByPassword())).isEqualTo(bound);
   }
 
   /** Terraform compares the order too. */
@@ -111,7 +111,7 @@ final class FieldMergeTest {
       FieldMerge.Result second = FieldMerge.merge(LDAP, from, to, first.fields(), false);
       assertThat(second.needsWrite()).isFalse();
       assertThat(second.conflicts()).isEqualTo(first.conflicts());
-      assertThat(second.fieldsBoundToPassword()).isEqualTo(first.fieldsBoundToPassword());
+      assertThat(second.blockedByPassword()).isEqualTo(first.blockedByPassword());
     });
   }
 
@@ -127,10 +127,11 @@ final class FieldMergeTest {
       assertThat(LDAP.differingFields(written, to, now)).isSubsetOf("token_policies");
       assertThat(left)
           .containsExactlyInAnyOrderElementsOf(
-              Stream.concat(result.conflicts().stream(), result.fieldsBoundToPassword().stream())
+              Stream.concat(result.conflicts().stream(), result.blockedByPassword().stream())
                   .toList());
       for (String policy : List.of("a", "b")) {
-        Predicate<JsonObject> has = state -> Json.texts(state, "token_policies").contains(policy);
+        Predicate<JsonObject> has =
+            state -> Json.textList(state, "token_policies").contains(policy);
         assertThat(has.test(result.fields()))
             .isEqualTo(has.test(has.test(from) == has.test(to) ? now : from));
       }
@@ -210,7 +211,7 @@ final class FieldMergeTest {
         FieldMerge.mergeAuthItem(APP_ROLE, fields(from), fields(to), fields(now), false);
 
     assertThat(APP_ROLE.differingFields(result.fields(), fields(afterwards))).isEmpty();
-    assertThat(String.join(" ", result.settingsBlockingPolicies())).isEqualTo(settings);
+    assertThat(String.join(" ", result.policyRevertBlockers())).isEqualTo(settings);
   }
 
   @Test
@@ -218,7 +219,7 @@ final class FieldMergeTest {
     JsonObject old = Json.of("policies", "web");
     JsonObject now = Json.of("policies", "web,admin");
 
-    assertThat(FieldMerge.merge(FieldRules.forApiFormat(), old, now, now, false).fields())
+    assertThat(FieldMerge.merge(FieldRules.forApiJson(), old, now, now, false).fields())
         .isEqualTo(old);
   }
 }

@@ -133,7 +133,7 @@ final class IdentityMergeTest {
           entity A ann                 | KEPT_CREDENTIALS entity/ann (MFA secret)
           """)
   void revertKeepsMfaSecretsThatChangedAfterTheRun(String now, String result) {
-    ThreeStates states = states("entity A ann mfa:m:1", "entity A ann mfa:m:2", now);
+    MergeInputs states = states("entity A ann mfa:m:1", "entity A ann mfa:m:2", now);
 
     assertThat(SampleMerge.revert(states, "old-credentials:entity/ann")).isEqualTo(result);
   }

@@ -218,7 +218,7 @@ final class ItemMergeTest {
           """)
   void passwordOfARunGetsNoWiderPolicies(String now, String options, String result) {
     String user = "item L user/u ";
-    ThreeStates states =
+    MergeInputs states =
         states(
             "login L l/",
             user + "PasswordHash=old token_policies=many",
@@ -232,7 +232,7 @@ final class ItemMergeTest {
   @ParameterizedTest
   @CsvSource({"read, write auth/l/users/u", "deny, BOUND_TO_RUN_CREDENTIALS"})
   void passwordOfARunLosesOnlyPoliciesThatDenyNothing(String capability, String result) {
-    ThreeStates states =
+    MergeInputs states =
         states(
             "login L l/; policy p capabilities=[\"%s\"]".formatted(capability),
             "item L user/u PasswordHash=old token_policies=a",
@@ -277,7 +277,7 @@ final class ItemMergeTest {
   @Test
   void laterBindingGetsNoOldPolicies() {
     String user = "item U user/ann ";
-    ThreeStates states =
+    MergeInputs states =
         states(
             "login U u/",
             user + "token_policies=admin token_bound_cidrs=office",

@@ -155,7 +155,7 @@ final class MembershipMergeTest {
           group G g +no; policy no x | group G g +no @A; entity A a                             | G g +no; write sys/policies/acl/no Raw=x
           """)
   void revertKeepsTheDenialsOfWhatTheRunCreated(String from, String to, String result) {
-    ThreeStates states =
+    MergeInputs states =
         states(
             "policy no capabilities=[\"deny\"]; policy comment #policy=\"deny\"; group H h +no",
             from,
@@ -176,7 +176,7 @@ final class MembershipMergeTest {
 
   @Test
   void entityThatGetsItsOwnNameBackIsNoNamesake() {
-    ThreeStates states =
+    MergeInputs states =
         states("entity A ann; entity B bob; group G g @A @B", "entity B ann; group G g @B", "=");
 
     assertThat(undo(states, "path:group/g path:entity/bob"))

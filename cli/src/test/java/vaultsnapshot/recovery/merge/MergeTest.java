@@ -31,7 +31,7 @@ final class MergeTest {
           path:identity/group/                   | G g; LINK_LEFT_OUT group/g (entity/ann)
           """)
   void choiceLimitsWhatIsImpliedOnlyByExclusion(String options, String result) {
-    ThreeStates states =
+    MergeInputs states =
         states(
             "engine A a/; secret A s 1; secret A s/t 1; entity A ann; group G g @A",
             "engine A a/; group G g +admin",
@@ -53,8 +53,8 @@ final class MergeTest {
   void partOfAnEngineLiesInsideIt(String path, boolean isPart) {
     FullPath engine = new FullPath("a/");
 
-    assertThat(selection("path:" + path).selectsPartOf(engine)).isEqualTo(isPart);
-    assertThat(selection("exclude:" + path).excludesPartOf(engine)).isEqualTo(isPart);
+    assertThat(selection("path:" + path).selectsInside(engine)).isEqualTo(isPart);
+    assertThat(selection("exclude:" + path).excludesInside(engine)).isEqualTo(isPart);
   }
 
   @ParameterizedTest
@@ -68,7 +68,7 @@ final class MergeTest {
           path:n/identity | NAMESPACE_DELETED n/entity/ann
           """)
   void deletedNamespaceIsNamedOnceForAllThatItContained(String options, String result) {
-    ThreeStates states =
+    MergeInputs states =
         states("namespace n; engine A a/ in:n; secret A s 1; entity A ann in:n", "", "=");
 
     assertThat(undo(states, options)).isEqualTo(result);
@@ -116,7 +116,7 @@ final class MergeTest {
 
   @Test
   void textsContainNoValues() {
-    ThreeStates states =
+    MergeInputs states =
         states(
             "engine A a/ description=hunter2; secret A s hunter2 custom_metadata=hunter2; policy p hunter2",
             "engine A a/",

@@ -57,7 +57,7 @@ final class RecreatedIdentitiesTest {
 
   @Test
   void oneThatExistedBesideTheOriginalAfterTheIncidentIsNoCopy() {
-    ThreeStates states =
+    MergeInputs states =
         states("entity A ann; group G g @A", "entity A ann; entity B bob", "entity B ann");
 
     assertThat(undo(states))
@@ -79,8 +79,8 @@ final class RecreatedIdentitiesTest {
   void removalOfACopyBelongsToItsOriginal() {
     MergedIdentities merged = recover("entity A ann", "entity B ann", "overwrite old-ids");
 
-    assertThat(merged.writesByOriginal()).containsOnlyKeys("A");
-    assertThat(merged.writesByOriginal().get("A"))
+    assertThat(merged.writesById()).containsOnlyKeys("A");
+    assertThat(merged.writesById().get("A"))
         .extracting(write -> write.item().id())
         .containsExactlyInAnyOrder("A", "B");
   }
@@ -93,8 +93,8 @@ final class RecreatedIdentitiesTest {
             "entity B ann; group G g; group H h @B",
             "overwrite path:group/");
 
-    assertThat(merged.identitiesAfterMerge().get("G").orElseThrow().memberIds())
+    assertThat(merged.identitiesAfterMerge().get("G").orElseThrow().internalMemberIds())
         .containsExactly("B");
-    assertThat(merged.identitiesAfterMerge().get("H").orElseThrow().memberIds()).isEmpty();
+    assertThat(merged.identitiesAfterMerge().get("H").orElseThrow().internalMemberIds()).isEmpty();
   }
 }

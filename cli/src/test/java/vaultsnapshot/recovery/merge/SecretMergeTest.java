@@ -130,18 +130,18 @@ final class SecretMergeTest {
   void hashesShowWhichEntriesOfAValueDiffer() {
     SecretState secret = SampleState.of("secret A s -").secret("As").orElseThrow();
 
-    SecretState old = secret.withValue(Json.of("user", "ann", "password", "a"));
-    SecretState now = secret.withValue(Json.of("user", "ann", "password", "b"));
+    SecretState old = secret.withHashesOf(Json.of("user", "ann", "password", "a"));
+    SecretState now = secret.withHashesOf(Json.of("user", "ann", "password", "b"));
 
     assertThat(now.valueHash()).isNotEqualTo(old.valueHash());
-    assertThat(now.entryHashes().get("user")).isEqualTo(old.entryHashes().get("user"));
-    assertThat(now.entryHashes().get("password")).isNotEqualTo(old.entryHashes().get("password"));
+    assertThat(now.fieldHashes().get("user")).isEqualTo(old.fieldHashes().get("user"));
+    assertThat(now.fieldHashes().get("password")).isNotEqualTo(old.fieldHashes().get("password"));
   }
 
   @ParameterizedTest
   @CsvSource({"-, ''", "1, DELETED_LATER a/s"})
   void removalAfterARunConflictsOnlyWithAFormerValue(String former, String result) {
-    ThreeStates states =
+    MergeInputs states =
         states(
             "engine A a/",
             "secret A s %s version:1".formatted(former),
@@ -177,7 +177,7 @@ final class SecretMergeTest {
           secret A s - version:2 ends:5 | EDITED_LATER a/s (value)
           """)
   void deletionOfARunsVersionIsLaterWorkButItsExpiryIsNot(String now, String result) {
-    ThreeStates states =
+    MergeInputs states =
         states("engine A a/", "secret A s 1 version:1", "secret A s 2 version:2 ends:9", now);
 
     assertThat(SampleMerge.revert(states, "")).isEqualTo(result);
@@ -186,7 +186,7 @@ final class SecretMergeTest {
 
   @Test
   void revivedSecretKeepsItsLaterMetadata() {
-    ThreeStates states =
+    MergeInputs states =
         states(
             "engine A a/",
             "secret A s - max_versions=1",
@@ -229,7 +229,7 @@ final class SecretMergeTest {
           """)
   void onlyAnEditOutsideTheTimeWindowIsNoConflict(
       String to, String now, boolean isOutside, String result) {
-    ThreeStates states = states("engine A a/", "secret A s 1", to, now);
+    MergeInputs states = states("engine A a/", "secret A s 1", to, now);
     Map<FullPath, WriteTimes> times =
         Map.of(new FullPath("a/s"), new WriteTimes(List.of(Instant.EPOCH), isOutside));
 

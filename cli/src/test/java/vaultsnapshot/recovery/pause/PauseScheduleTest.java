@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.recovery.cluster.NetworkSpeed;
-import vaultsnapshot.recovery.cluster.WriteCounters.UnusableReason;
+import vaultsnapshot.recovery.cluster.WriteDetector.UnusableReason;
 import vaultsnapshot.recovery.snapshot.leases.Lease;
 import vaultsnapshot.support.Seed;
 

@@ -26,21 +26,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.recovery.cluster.AutopilotTick;
+import vaultsnapshot.recovery.cluster.AutopilotWatch;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.PauseState;
-import vaultsnapshot.recovery.cluster.PauseState.Clients;
+import vaultsnapshot.recovery.cluster.PauseState.ClientStatus;
 import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.restore.check.TargetWarning;
 import vaultsnapshot.recovery.restore.send.RestoreEffect;
 import vaultsnapshot.recovery.restore.send.RestoreStage;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
-import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.SealCipher;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 /** Each way in which a pause can end. The recorded snapshots differ by the engine {@code gone/}. */
 final class PausedRestoreTest {
@@ -55,7 +55,7 @@ final class PausedRestoreTest {
   private final Map<RestoreStage, Runnable> actions = new EnumMap<>(RestoreStage.class);
   private final List<Optional<Exception>> reported = new ArrayList<>();
   private final List<IOException> reasons = new ArrayList<>();
-  private final List<PauseActivity> disturbances = new ArrayList<>();
+  private final List<ClusterActivity> disturbances = new ArrayList<>();
   private volatile Duration pausedFor = Duration.ZERO;
   private byte[] archive = OpenableSnapshots.read("snapshot.snap");
   private Duration downloadTime = Duration.ZERO;
@@ -63,7 +63,7 @@ final class PausedRestoreTest {
 
   @BeforeAll
   static void readTime() throws Exception {
-    try (OpenSnapshot changed = OpenableSnapshots.openBaoWith(Map.of())) {
+    try (UnsealedSnapshot changed = OpenableSnapshots.openBaoWith(Map.of())) {
       takenAt = changed.takenAt();
     }
   }
@@ -183,7 +183,7 @@ final class PausedRestoreTest {
     cluster.running().put("id", "sys/monitor");
     PauseResult result = run(true);
     assertThatThrownBy(result::requireSuccess).hasMessageContaining("PUT sys/monitor");
-    assertThat(result.pauseState()).isEqualTo(PauseState.NONE);
+    assertThat(result.pauseState()).isEqualTo(PauseState.NOT_PAUSED);
     assertThat(stages).isEmpty();
   }
 
@@ -262,7 +262,7 @@ final class PausedRestoreTest {
 
   private List<Long> recordStopsAfter(Instant tick) {
     List<Long> stops = new CopyOnWriteArrayList<>();
-    cluster.becomeVault(tick, AutopilotTick.PERIOD);
+    cluster.becomeVault(tick, AutopilotWatch.PERIOD);
     cluster.onRestore(() -> {
       stops.add(millisFromTickToStop(tick));
       cluster.applySnapshot();
@@ -295,7 +295,7 @@ final class PausedRestoreTest {
         () -> actions.put(RestoreStage.SENDING, cluster::writeByItself));
     assertEnded(run(false), RestoreEffect.APPLIED);
     assertThat(disturbances)
-        .flatMap(PauseActivity::writeDescriptions)
+        .flatMap(ClusterActivity::writeDescriptions)
         .containsExactly("secret/ (1 request)");
   }
 
@@ -339,7 +339,7 @@ final class PausedRestoreTest {
     makeBusy(Map.of());
     cluster.onDownload(cluster::hideMetrics);
     assertEnded(run(false), RestoreEffect.UNCHANGED);
-    assertThat(disturbances).map(PauseActivity::unknownWriteCount).containsExactly(1L, 1L, 1L);
+    assertThat(disturbances).map(ClusterActivity::unexplainedWrites).containsExactly(1L, 1L, 1L);
   }
 
   @Test
@@ -377,7 +377,7 @@ final class PausedRestoreTest {
     cluster.data().put("sys/quotas/rate-limit/new", Json.of("path", "", "rate", 5));
     PauseResult result = run(plan, false);
     assertThatThrownBy(result::requireSuccess).hasMessageContaining("rate limits have changed");
-    assertThat(result.pauseState()).isEqualTo(PauseState.NONE);
+    assertThat(result.pauseState()).isEqualTo(PauseState.NOT_PAUSED);
   }
 
   @Test
@@ -396,7 +396,7 @@ final class PausedRestoreTest {
     });
     PauseResult result = run(false);
     assertThatThrownBy(result::requireSuccess).hasMessageContaining("still has its old data");
-    assertThat(result.pauseState().clients()).isEqualTo(Clients.PAUSE_ENDED);
+    assertThat(result.pauseState().status()).isEqualTo(ClientStatus.PAUSE_ENDED);
     assertThat(pausedFor).isBetween(Duration.ofSeconds(30), Duration.ofSeconds(35));
   }
 
@@ -498,25 +498,25 @@ final class PausedRestoreTest {
   private void assertEnded(PauseResult result, RestoreEffect effect) throws Exception {
     assertThat(result.effect()).as(result::toString).isEqualTo(effect);
     assertThat(cluster.restores()).isEqualTo(effect == RestoreEffect.UNCHANGED ? 0 : 1);
-    assertThat(result.pauseState().clients()).isEqualTo(Clients.PAUSE_ENDED);
-    assertThat(RateLimits.read(DataApi.of(cluster.session(), "")).quotasByPath()).isEmpty();
-    assertThat(ClientPause.readActive(DataApi.of(cluster.session(), ""))).isEmpty();
+    assertThat(result.pauseState().status()).isEqualTo(ClientStatus.PAUSE_ENDED);
+    assertThat(RateLimits.read(LogicalApi.of(cluster.session(), "")).quotasByPath()).isEmpty();
+    assertThat(ClientPause.readCurrent(LogicalApi.of(cluster.session(), ""))).isEmpty();
   }
 
   private PausePlan plan() throws IOException, InterruptedException {
     cluster.data().put("sys/plugins/catalog", Json.of("secret", List.of("kv")));
-    OpenSnapshot current =
-        OpenableSnapshots.sealed(archive)
-            .unseal(SealKeyUnwrapper.forKey(OpenableSnapshots.shamirKey()));
-    OpenSnapshot older =
-        OpenableSnapshots.sealed(OpenableSnapshots.read("before-disable.snap")).unsealWith(current);
+    UnsealedSnapshot current =
+        OpenableSnapshots.sealed(archive).unseal(SealCipher.forKey(OpenableSnapshots.shamirKey()));
+    UnsealedSnapshot older =
+        OpenableSnapshots.sealed(OpenableSnapshots.read("before-disable.snap"))
+            .unsealWithKeysOf(current);
     NamespacedMount gone =
         new NamespacedMount("", older.namespace("").mountOf("gone/").orElseThrow());
     return PausePlan.prepare(
-        new CurrentCluster(
+        new ClusterWithSnapshot(
             cluster.session(),
             cluster.target(),
-            RateLimits.read(DataApi.of(cluster.session(), "")),
+            RateLimits.read(LogicalApi.of(cluster.session(), "")),
             new SnapshotMounts(current),
             downloadTime,
             sizeBytes),
@@ -553,12 +553,12 @@ final class PausedRestoreTest {
     public void onPostponed(Duration time) {}
 
     @Override
-    public void onAttemptAborted(PauseActivity activity) {
+    public void onAttemptAborted(ClusterActivity activity) {
       disturbances.add(activity);
     }
 
     @Override
-    public void onPausedFor(Duration time) {
+    public void onStillPaused(Duration time) {
       pausedFor = time;
     }
 

@@ -26,13 +26,13 @@ final class RotationTest {
       })
   void eachFormSaysWhenItIsDue(String stored) throws Exception {
     assertThat(read(stored).scheduledAt()).hasValue(DUE);
-    assertThat(read(stored).mayRunBy(DUE.minusSeconds(1))).isFalse();
-    assertThat(read(stored).mayRunBy(DUE)).isTrue();
+    assertThat(read(stored).mayHaveRunBy(DUE.minusSeconds(1))).isFalse();
+    assertThat(read(stored).mayHaveRunBy(DUE)).isTrue();
   }
 
   @Test
   void roleWithoutATimeMayRotateAtAnyMoment() throws Exception {
-    assertThat(read("{'secret_key':'CANARY'}").mayRunBy(Instant.EPOCH)).isTrue();
+    assertThat(read("{'secret_key':'CANARY'}").mayHaveRunBy(Instant.EPOCH)).isTrue();
   }
 
   @Test

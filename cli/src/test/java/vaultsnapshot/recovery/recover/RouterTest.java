@@ -13,23 +13,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.recover.model.KvChoice;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest.RecoverOption;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
-import vaultsnapshot.recovery.recover.model.SecretChoice;
 import vaultsnapshot.recovery.recover.model.Selection;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 /** The way that each kind of path takes. The cluster has lost {@code auth/approle/}. */
 final class RouterTest {
   @AutoClose private static final SimulatedCluster VAULT = new SimulatedCluster(1);
 
-  @AutoClose private final OpenSnapshot snapshot = OpenableSnapshots.incident("before");
+  @AutoClose private final UnsealedSnapshot snapshot = OpenableSnapshots.incident("before");
 
   RouterTest() throws IOException {}
 
@@ -97,7 +97,7 @@ typo/app/db               |                   | absent: NOT_IN_SNAPSHOT
         RequestedPath.of(path, Optional.of("copy/").filter(_ -> options.contains("--to")));
     RecoveryRequest request =
         new RecoveryRequest(
-            DataApi.of(VAULT.session(), ""),
+            LogicalApi.of(VAULT.session(), ""),
             new Selection(
                 List.of(wanted),
                 options.contains("--exclude") ? List.of(path + "part") : List.of()),
@@ -105,7 +105,7 @@ typo/app/db               |                   | absent: NOT_IN_SNAPSHOT
             Selection.of(options.contains("--old-credentials") ? List.of(wanted) : List.of()),
             Optional.of(1L).filter(_ -> options.contains("--secret-version")),
             options.contains("--whole") ? Set.of(RecoverOption.WHOLE) : Set.of(),
-            SecretChoice.WHOLE_VALUE);
+            KvChoice.WHOLE_VALUE);
     try {
       return describe(
           new Router(request, new SnapshotMounts(snapshot), new Cluster()).routeOf(wanted));
@@ -125,7 +125,7 @@ typo/app/db               |                   | absent: NOT_IN_SNAPSHOT
       case Route.RecordsInPause _ -> "records";
       case Route.WholeMount _ -> "whole engine";
       case Route.Refused(Note reason) -> "refused: " + reason;
-      case Route.Absent(List<Note> reason) -> "absent: " + reason;
+      case Route.NotInSnapshot(List<Note> reason) -> "absent: " + reason;
     };
   }
 
@@ -137,11 +137,11 @@ typo/app/db               |                   | absent: NOT_IN_SNAPSHOT
 
     @Override
     public boolean hasMountAt(NamespacedMount engine) {
-      return !engine.pathText().equals("auth/approle/");
+      return !engine.fullPathText().equals("auth/approle/");
     }
 
     @Override
-    public boolean isAtOldPath(NamespacedMount engine) {
+    public boolean isAtOriginalPath(NamespacedMount engine) {
       return false;
     }
 
@@ -151,7 +151,7 @@ typo/app/db               |                   | absent: NOT_IN_SNAPSHOT
     }
 
     @Override
-    public boolean runsOlderVersionAndLacks(NamespacedMount engine, Optional<String> record) {
+    public boolean isOlderAndLacks(NamespacedMount engine, Optional<String> record) {
       return false;
     }
   }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
-import vaultsnapshot.recovery.restore.check.SourceClusterState;
+import vaultsnapshot.recovery.restore.check.RestorePurpose;
 import vaultsnapshot.support.plans.Comparisons;
 
 final class RestoreMethodTest {
@@ -29,12 +29,12 @@ final class RestoreMethodTest {
       ClusterComparison.SourceRelation source,
       String seal,
       boolean newCluster,
-      SourceClusterState sourceState,
+      RestorePurpose purpose,
       boolean mayUseKms,
       RestoreMethod expected)
       throws Exception {
     ClusterComparison comparison = Comparisons.of(source, seal, newCluster);
 
-    assertThat(RestoreMethod.choose(comparison, sourceState, _ -> mayUseKms)).isEqualTo(expected);
+    assertThat(RestoreMethod.choose(comparison, purpose, _ -> mayUseKms)).isEqualTo(expected);
   }
 }

@@ -14,8 +14,8 @@ import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.check.IncomingSnapshot;
 import vaultsnapshot.recovery.restore.check.TargetCheck;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.MountTableSize;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 import vaultsnapshot.support.snapshots.CraftedSnapshot;
@@ -50,7 +50,7 @@ final class VersionChecksTest {
   void vaultWithoutAHistoryOfVersionsIsNoRollback() throws Exception {
     CraftedSnapshot old = CraftedSnapshot.ofVault().without("core/versions/");
 
-    assertThatThrownBy(() -> check(old.origin().newestVersion(), "1.8.12", vault("1.15.3")))
+    assertThatThrownBy(() -> check(old.origin().highestVersionRun(), "1.8.12", vault("1.15.3")))
         .hasMessageContaining(
             "the cluster runs Vault 1.8.12, which is older. Upgrade the cluster first");
   }
@@ -80,9 +80,9 @@ final class VersionChecksTest {
             newest,
             Set.of(),
             simulated.plugins());
-    OpenSnapshot fresh = OpenableSnapshots.openBao();
+    UnsealedSnapshot fresh = OpenableSnapshots.openBao();
     IncomingSnapshot incoming =
-        new IncomingSnapshot.MadeForTarget(
+        new IncomingSnapshot.Rewritten(
             snapshot, MountTableSize.afterAdding(fresh, List.of()), fresh);
     return TargetCheck.runAll(cluster.session(), target, incoming).stream()
         .map(RestoreWarningTexts::riskAndAdvice)
@@ -90,10 +90,10 @@ final class VersionChecksTest {
   }
 
   private static ServerVersion vault(String number) {
-    return new ServerVersion(false, Optional.empty()).withReportedVersion(number);
+    return new ServerVersion(false, Optional.empty()).withNumber(number);
   }
 
   private static ServerVersion openBao(String number) {
-    return new ServerVersion(true, Optional.empty()).withReportedVersion(number);
+    return new ServerVersion(true, Optional.empty()).withNumber(number);
   }
 }

@@ -61,11 +61,11 @@ final class SavedPlanCheckTest {
   }
 
   private static PlannedChange create(String path, Note... notes) {
-    return change(Action.CREATE, path, 0).withNotes(List.of(notes));
+    return change(Action.CREATE, path, 0).plusNotes(List.of(notes));
   }
 
   private static PlannedChange update(String path, Note... notes) {
-    return change(Action.UPDATE, path, 1).withNotes(List.of(notes));
+    return change(Action.UPDATE, path, 1).plusNotes(List.of(notes));
   }
 
   private static PlannedChange role(String name, boolean pause, String... secretIds) {
@@ -115,10 +115,10 @@ final class SavedPlanCheckTest {
   }
 
   /** Returns the facts of a file that this version has saved with one change. */
-  private static ReviewedFacts reviewing(PlannedChange change) {
+  private static ReviewCheck reviewing(PlannedChange change) {
     Map<FullPath, String> macs = Map.of(change.path(), MACS.macOfChange(change));
     Optional<String> excludedMac = Optional.of(MACS.macOfExclusions(Set.of()));
-    return new ReviewedFacts(
+    return new ReviewCheck(
         new ApprovedPlan(plan(change), macs, Set.of(), Set.of(), excludedMac), MACS, true);
   }
 
@@ -131,7 +131,7 @@ final class SavedPlanCheckTest {
             fresh.skipped().stream().filter(each -> !leftOut.contains(each.path())).toList(),
             fresh.notices(),
             0);
-    return check(saved).findOutdatedReasons(fresh, coverage, limited).stream()
+    return check(saved).findBlockers(fresh, coverage, limited).stream()
         .map(skip -> skip.reasons().getFirst().code())
         .toList();
   }
@@ -153,7 +153,7 @@ final class SavedPlanCheckTest {
       String version, Action action, String field, boolean applies) throws Exception {
     isLegacy = version.equals("0.3");
     isOfVersion04 = version.equals("0.4");
-    FieldDiff unlisted = new FieldDiff.Elements(field, List.of(), List.of("any"));
+    FieldDiff unlisted = new FieldDiff.ListDiff(field, List.of(), List.of("any"));
 
     assertThat(covers(change(action, "role", 0), change(action, "role", 0, unlisted)))
         .isEqualTo(applies);
@@ -164,7 +164,7 @@ final class SavedPlanCheckTest {
     PlannedChange bare = change(Action.CREATE, "team", 0);
     PlannedChange fresh =
         change(Action.CREATE, "team", 0, new FieldDiff.Value("value", "none", "a"));
-    ReviewedFacts current = reviewing(fresh);
+    ReviewCheck current = reviewing(fresh);
 
     assertThat(covers(bare, fresh)).isTrue();
     assertThat(current.wasReviewed(fresh, fresh)).isTrue();
@@ -179,7 +179,7 @@ final class SavedPlanCheckTest {
     PlannedChange hidden =
         change(action, "config", 0, new FieldDiff.Sensitive(name, FieldDiff.Edit.ADD));
     PlannedChange fresh =
-        change(action, "config", 0, new FieldDiff.Elements(name, List.of(), List.of("admin")));
+        change(action, "config", 0, new FieldDiff.ListDiff(name, List.of(), List.of("admin")));
 
     assertThat(covers(hidden, fresh)).isTrue();
     assertThat(covers(bare, fresh)).isEqualTo(action == Action.CREATE);
@@ -208,7 +208,7 @@ final class SavedPlanCheckTest {
   void everyFieldAndListElementMustBeListed() throws Exception {
     BiFunction<List<String>, List<String>, PlannedChange> members =
         (removed, added) ->
-            change(Action.UPDATE, "a", 1, new FieldDiff.Elements("members", removed, added));
+            change(Action.UPDATE, "a", 1, new FieldDiff.ListDiff("members", removed, added));
     PlannedChange saved = members.apply(List.of("bob"), List.of("ann", "eve"));
 
     assertThat(covers(saved, members.apply(List.of(), List.of("eve")))).isTrue();
@@ -239,7 +239,7 @@ final class SavedPlanCheckTest {
     assertThat(
             covers(
                 update("a", SideEffect.IN_MOVED_MOUNT.noteAbout(KV)),
-                update("a", SideEffect.IN_MOVED_MOUNT.noteAbout(KV.resolve("b/")))))
+                update("a", SideEffect.IN_MOVED_MOUNT.noteAbout(KV.append("b/")))))
         .isFalse();
     assertThat(
             covers(
@@ -293,7 +293,7 @@ final class SavedPlanCheckTest {
   @Test
   void secretWithOnlyItsMetadataCountsAsMissing() throws Exception {
     PlannedChange bare =
-        change(Action.CREATE, "a", 7).withNotes(List.of(SideEffect.HAS_NO_VERSION.note()));
+        change(Action.CREATE, "a", 7).plusNotes(List.of(SideEffect.HAS_NO_VERSION.note()));
 
     assertThat(covers(create("a"), bare)).isTrue();
     assertThat(covers(bare, bare)).isTrue();
@@ -323,7 +323,7 @@ final class SavedPlanCheckTest {
         .isNotEmpty();
     assertThat(outdated(plan(whole, create("kv/a")), plan(create("kv/a")))).isEmpty();
     assertThat(covers(create("kv/"), create("kv/a"))).isTrue();
-    excluded = Set.of(KV.resolve("a"));
+    excluded = Set.of(KV.append("a"));
     assertThat(covers(whole, create("kv/a"))).isTrue();
   }
 
@@ -333,8 +333,8 @@ final class SavedPlanCheckTest {
         plan(
             update("moved/a"),
             change(Action.MOVE, "kv/", 1)
-                .withNotes(List.of(SideEffect.MOVES_MOUNT.noteAbout(new FullPath("moved/")))));
-    coverage = KV::contains;
+                .plusNotes(List.of(SideEffect.MOVES_MOUNT.noteAbout(new FullPath("moved/")))));
+    coverage = KV::covers;
 
     assertThat(outdated(saved, plan())).isEmpty();
     assertThat(outdated(saved, plan(update("kv/a")))).isNotEmpty();
@@ -376,7 +376,7 @@ final class SavedPlanCheckTest {
 
   @Test
   void changeThatOnlyTheLimitedPlanHasIsRefused() throws Exception {
-    assertThat(check(plan()).findOutdatedReasons(plan(), coverage, plan(create("a"))))
+    assertThat(check(plan()).findBlockers(plan(), coverage, plan(create("a"))))
         .singleElement()
         .matches(skip -> skip.hasReason(ItemProblem.NOT_IN_SAVED_PLAN));
   }
@@ -384,14 +384,14 @@ final class SavedPlanCheckTest {
   @Test
   void replacedMountMustBeListed() throws Exception {
     Plan plan = plan(create("kv/a"));
-    Plan replaced = plan.withNotices(List.of(PlanNotice.DIFFERENT_ENGINE.noteAbout(KV)));
-    Plan enabling = plan.withNotices(List.of(PlanNotice.ENABLES_ENGINE.noteAbout(KV, "command")));
+    Plan replaced = plan.plusNotices(List.of(PlanNotice.DIFFERENT_ENGINE.noteAbout(KV)));
+    Plan enabling = plan.plusNotices(List.of(PlanNotice.ENABLES_ENGINE.noteAbout(KV, "command")));
 
     assertThat(outdated(plan, replaced)).containsExactly(ItemProblem.CHANGED_SINCE_SAVED);
     assertThat(outdated(replaced, enabling)).isNotEmpty();
     assertThat(outdated(enabling, replaced)).isEmpty();
     assertThat(
-            outdated(plan, plan.withNotices(List.of(PlanNotice.AFFECTS_OWN_TOKEN.noteAbout(KV)))))
+            outdated(plan, plan.plusNotices(List.of(PlanNotice.AFFECTS_OWN_TOKEN.noteAbout(KV)))))
         .isEmpty();
   }
 
@@ -407,8 +407,8 @@ final class SavedPlanCheckTest {
     assertThat(outdated(saved, fresh)).isEmpty();
     assertThat(check(plan(update("kv/config"))).findUnlistedPaths(fresh).notInSavedPlan())
         .hasSize(2);
-    excluded = Set.of(KV.resolve("a/b"));
-    assertThat(check(saved).findUnlistedPaths(fresh)).isEqualTo(DroppedPaths.excluding(excluded));
+    excluded = Set.of(KV.append("a/b"));
+    assertThat(check(saved).findUnlistedPaths(fresh)).isEqualTo(DroppedPaths.ofExcluded(excluded));
   }
 
   @Test
@@ -438,7 +438,7 @@ final class SavedPlanCheckTest {
   void notesThatOlderFilesLackDoNotOutdateThem() throws Exception {
     Plan fresh =
         plan(update("group", SideEffect.LOSES_POLICIES.note("later")))
-            .withNotices(
+            .plusNotices(
                 List.of(
                     PlanNotice.KV_EXPIRY_CHANGED.noteAbout(KV),
                     PlanNotice.WAS_KV_V1.noteAbout(KV)));
@@ -469,7 +469,7 @@ final class SavedPlanCheckTest {
   }
 
   private static FieldDiff removing(String field, String... elements) {
-    return new FieldDiff.Elements(field, List.of(elements), List.of());
+    return new FieldDiff.ListDiff(field, List.of(elements), List.of());
   }
 
   @Test
@@ -496,7 +496,7 @@ final class SavedPlanCheckTest {
     Note loss = SideEffect.LOSES_VALUE.note();
     Plan fresh = plan(update("a", listed, loss));
 
-    assertThat(check(plan(update("a", listed))).findOutdatedReasons(fresh, coverage, fresh))
+    assertThat(check(plan(update("a", listed))).findBlockers(fresh, coverage, fresh))
         .flatExtracting(Skip::reasons)
         .containsExactly(ItemProblem.CHANGED_SINCE_SAVED.note(), loss);
   }
@@ -526,7 +526,7 @@ final class SavedPlanCheckTest {
     RunLimitedToSavedPlan<SampleRun> limited =
         RunLimitedToSavedPlan.of(new SampleRun(fresh, coverage, List.of()), check(saved));
 
-    assertThat(limited.run().plan()).isEqualTo(plan(update("listed")));
+    assertThat(limited.limitedRun().plan()).isEqualTo(plan(update("listed")));
     assertThat(limited.outdatedReasons()).isEmpty();
     assertThat(limited.unlistedPaths()).containsExactly(new FullPath("new"));
     assertThat(limited.unresolvedFailures())

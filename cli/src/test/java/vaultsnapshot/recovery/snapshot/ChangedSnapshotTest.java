@@ -9,8 +9,8 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.archive.DamagedArchiveException;
-import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
-import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.damage.DecryptionScan;
+import vaultsnapshot.recovery.snapshot.seal.SealCipher;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** Changes snapshots as an attacker would, with correct checksums. */
@@ -21,7 +21,7 @@ final class ChangedSnapshotTest {
   void recomputedChecksumsAreRefused() throws Exception {
     SealedSnapshot changed =
         sealed(OpenableSnapshots.changed(entries -> entries.remove(V1 + "x"), false));
-    assertThatThrownBy(() -> changed.unseal(SealKeyUnwrapper.forKey(shamirKey())))
+    assertThatThrownBy(() -> changed.unseal(SealCipher.forKey(shamirKey())))
         .isInstanceOf(DamagedArchiveException.class)
         .hasMessageContaining("changed after the cluster wrote it");
   }
@@ -39,18 +39,17 @@ final class ChangedSnapshotTest {
   /** Encrypts the new checksums too, so that only decrypting the entry can detect the change. */
   private static void assertThatValueIsRefused(Consumer<SortedMap<String, byte[]>> change)
       throws Exception {
-    try (OpenSnapshot intact =
+    try (UnsealedSnapshot intact =
         sealed(OpenableSnapshots.changed(entries -> {}, true))
-            .unseal(SealKeyUnwrapper.forKey(shamirKey()))) {
+            .unseal(SealCipher.forKey(shamirKey()))) {
       assertThat(OpenableSnapshots.secret(intact, "old/x").data().isEmpty()).isFalse();
     }
-    try (OpenSnapshot changed =
-        sealed(OpenableSnapshots.changed(change, true))
-            .unseal(SealKeyUnwrapper.forKey(shamirKey()))) {
+    try (UnsealedSnapshot changed =
+        sealed(OpenableSnapshots.changed(change, true)).unseal(SealCipher.forKey(shamirKey()))) {
       assertThatThrownBy(() -> OpenableSnapshots.secret(changed, "old/x"))
           .isInstanceOf(DamagedArchiveException.class)
           .hasMessageContaining(V1 + "x");
-      assertThatThrownBy(RecordCheck.of(changed)::requireIntact)
+      assertThatThrownBy(DecryptionScan.of(changed)::requireIntact)
           .isInstanceOf(DamagedArchiveException.class);
     }
   }

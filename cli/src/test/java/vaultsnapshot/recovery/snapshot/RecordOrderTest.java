@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.archive.ArchiveVerifier;
-import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.stream.TempFile;
 import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
 import vaultsnapshot.support.Seed;
 import vaultsnapshot.support.snapshots.ArchiveBuilder;
@@ -87,9 +87,9 @@ final class RecordOrderTest {
   }
 
   private SealedSnapshot readUnpacked(byte[] archive) throws IOException {
-    try (StagedFile file = StagedFile.createIn(folder)) {
+    try (TempFile file = TempFile.createIn(folder)) {
       UnpackedArchive unpacked = new UnpackedArchive(new ByteArrayInputStream(archive), file);
-      return new SealedSnapshot(() -> unpacked.startPass(_ -> {}, () -> {}));
+      return new SealedSnapshot(() -> unpacked.openPass(_ -> {}, () -> {}));
     }
   }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
-import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.SealCipher;
 import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
 import vaultsnapshot.support.snapshots.CraftedSnapshot;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
@@ -43,7 +43,7 @@ final class SealedSnapshotTest {
                   entries.put(entry, value.toByteArray());
                 },
                 true));
-    assertThatThrownBy(() -> snapshot.unseal(SealKeyUnwrapper.forKey(shamirKey())))
+    assertThatThrownBy(() -> snapshot.unseal(SealCipher.forKey(shamirKey())))
         .isInstanceOf(ExplainedException.class)
         .hasMessageContaining("comes from Vault Enterprise");
   }
@@ -63,22 +63,22 @@ final class SealedSnapshotTest {
   @Test
   void combinedKeyIsTheRootKeyOfClustersFromBeforeVault13() throws Exception {
     SealedSnapshot old = sealed(read(BEFORE_1_3));
-    try (OpenSnapshot opened = old.unseal(SealKeyUnwrapper.forKey(shamirKey()))) {
+    try (UnsealedSnapshot opened = old.unseal(SealCipher.forKey(shamirKey()))) {
       assertThat(OpenableSnapshots.secret(opened, "secret/app/db").data().toString())
           .contains("third");
     }
-    assertThatThrownBy(() -> old.unseal(SealKeyUnwrapper.forKey(new byte[32])))
+    assertThatThrownBy(() -> old.unseal(SealCipher.forKey(new byte[32])))
         .isInstanceOf(WrongKeyException.class);
   }
 
   @Test
   void otherClustersTakeSnapshotsFromBeforeVault13() throws IOException {
-    OpenSnapshot recorded = sealed(read(BEFORE_1_3)).unseal(SealKeyUnwrapper.forKey(shamirKey()));
+    UnsealedSnapshot recorded = sealed(read(BEFORE_1_3)).unseal(SealCipher.forKey(shamirKey()));
     // The file was made from a newer snapshot. Servers write this entry only with a root key.
-    OpenSnapshot old = new CraftedSnapshot(recorded).without("core/shamir-kek").open();
-    OpenSnapshot target = OpenableSnapshots.openBao();
+    UnsealedSnapshot old = new CraftedSnapshot(recorded).without("core/shamir-kek").open();
+    UnsealedSnapshot target = OpenableSnapshots.openBao();
     byte[] moved = Rewrites.archive(old, target, SnapshotRewriter.Purpose.MOVE);
-    SealKeyUnwrapper targetKey = SealKeyUnwrapper.forKey(target.sealKeys().aesKey().clone());
+    SealCipher targetKey = SealCipher.forKey(target.sealKeys().wrappingKey().clone());
     assertThat(sealed(moved).unseal(targetKey).mounts()).isEqualTo(old.mounts());
     assertThatThrownBy(() -> Rewrites.prepare(target, old, SnapshotRewriter.Purpose.MOVE))
         .hasMessageContaining("vault operator rekey");

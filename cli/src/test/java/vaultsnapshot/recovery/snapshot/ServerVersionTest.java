@@ -15,17 +15,19 @@ import vaultsnapshot.support.snapshots.OpenableSnapshots;
 final class ServerVersionTest {
   @Test
   void snapshotShowsItsServer() throws Exception {
-    assertThat(ServerVersion.of(OpenableSnapshots.openBao())).hasToString("OpenBao 2.7.2");
-    assertThat(ServerVersion.of(OpenableSnapshots.vault())).hasToString("Vault 1.15.3");
+    assertThat(ServerVersion.lastInstalled(OpenableSnapshots.openBao()))
+        .hasToString("OpenBao 2.7.2");
+    assertThat(ServerVersion.lastInstalled(OpenableSnapshots.vault())).hasToString("Vault 1.15.3");
   }
 
   @Test
   void onlyReleasesOfTheSameProductAreCompared() throws Exception {
-    ServerVersion openBao = ServerVersion.of(OpenableSnapshots.openBao());
-    assertThat(openBao.withReportedVersion("2.6.10").isOlderThan(openBao)).isTrue();
-    assertThat(openBao.withReportedVersion("2.7.10").isOlderThan(openBao)).isFalse();
-    assertThat(openBao.withReportedVersion("2.7.2+hsm").isOlderThan(openBao)).isFalse();
-    assertThat(ServerVersion.of(OpenableSnapshots.vault()).isOlderThan(openBao)).isFalse();
+    ServerVersion openBao = ServerVersion.lastInstalled(OpenableSnapshots.openBao());
+    assertThat(openBao.withNumber("2.6.10").isOlderThan(openBao)).isTrue();
+    assertThat(openBao.withNumber("2.7.10").isOlderThan(openBao)).isFalse();
+    assertThat(openBao.withNumber("2.7.2+hsm").isOlderThan(openBao)).isFalse();
+    assertThat(ServerVersion.lastInstalled(OpenableSnapshots.vault()).isOlderThan(openBao))
+        .isFalse();
   }
 
   /** Vault 1.15 has the same entries as OpenBao 2.0. The others are only in Vault 2.0. */
@@ -41,14 +43,14 @@ final class ServerVersionTest {
     SnapshotOrigin verified = new SnapshotOrigin();
     ArchiveVerifier.verify(new ByteArrayInputStream(snapshot.archive()), verified);
 
-    assertThat(ServerVersion.of(snapshot.open())).hasToString(expected);
-    assertThat(snapshot.origin().newestVersion()).hasToString(expected);
-    assertThat(verified.newestVersion()).hasToString(expected);
+    assertThat(ServerVersion.lastInstalled(snapshot.open())).hasToString(expected);
+    assertThat(snapshot.origin().highestVersionRun()).hasToString(expected);
+    assertThat(verified.highestVersionRun()).hasToString(expected);
   }
 
   @Test
   void hiddenVersionChangesNothing() throws Exception {
-    ServerVersion stored = ServerVersion.of(OpenableSnapshots.openBao());
-    assertThat(stored.withReportedVersion("")).isEqualTo(stored);
+    ServerVersion stored = ServerVersion.lastInstalled(OpenableSnapshots.openBao());
+    assertThat(stored.withNumber("")).isEqualTo(stored);
   }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
-import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.SealCipher;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
@@ -37,14 +37,14 @@ final class StoredFormsTest {
           """)
   void unknownJson(String key, String content) throws Exception {
     byte[] value = OpenableSnapshots.openBao().keyring().encrypt(key, content.getBytes(UTF_8));
-    OpenSnapshot snapshot =
+    UnsealedSnapshot snapshot =
         OpenableSnapshots.sealed(OpenableSnapshots.changed(all -> all.put(key, value), true))
-            .unseal(SealKeyUnwrapper.forKey(OpenableSnapshots.shamirKey()));
+            .unseal(SealCipher.forKey(OpenableSnapshots.shamirKey()));
     assertThatThrownBy(
             () -> {
               snapshot.mounts();
               snapshot.namespacePaths();
-              ServerVersion.of(snapshot);
+              ServerVersion.lastInstalled(snapshot);
             })
         .isInstanceOf(ExplainedException.class)
         .hasMessageContaining(key + "' is stored in a format")
@@ -54,11 +54,11 @@ final class StoredFormsTest {
 
   @Test
   void changedMetadataIsReadOrRefused() throws IOException {
-    Namespace root = OpenableSnapshots.openBao().namespace("");
+    NamespaceReader root = OpenableSnapshots.openBao().namespace("");
     KvMount mount = KvMount.of(root.mountOf("secret/").orElseThrow(), root).orElseThrow();
     byte[] intact;
-    try (EntryReader reader = root.openSnapshotReader()) {
-      assertThat(reader.next(mount.listingStoragePrefix())).isTrue();
+    try (EntryReader reader = root.openEntryReader()) {
+      assertThat(reader.nextUnder(mount.secretIndexPrefix())).isTrue();
       intact = root.decrypt(reader);
     }
     Random random = new Random(1);

@@ -24,14 +24,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.archive.DamagedArchiveException;
-import vaultsnapshot.core.archive.EntryLimit;
+import vaultsnapshot.core.archive.EntrySizeLimit;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.stream.TempFile;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvPathCipher;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
-import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.SealCipher;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.ParallelScan;
 import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
@@ -45,11 +45,11 @@ final class UnpackedSnapshotTest {
   /** A pass reports once for each 256 KiB that it reads, and after each jump. */
   private final AtomicInteger reports = new AtomicInteger();
 
-  private StagedFile file;
+  private TempFile file;
 
   @BeforeEach
   void createFile(@TempDir Path folder) throws IOException {
-    file = StagedFile.createIn(folder);
+    file = TempFile.createIn(folder);
   }
 
   @AfterEach
@@ -71,7 +71,7 @@ final class UnpackedSnapshotTest {
       String prefix = key.substring(0, Math.max(1, key.length() - random.nextInt(3)));
       List<String> found = new ArrayList<>();
       try (EntryReader reader = new EntryReader(archive.open())) {
-        while (reader.next(prefix)) {
+        while (reader.nextUnder(prefix)) {
           found.add(reader.key());
         }
       }
@@ -81,7 +81,7 @@ final class UnpackedSnapshotTest {
       ParallelScan.run(
           archive.open(),
           share -> {
-            while (share.next(prefix)) {
+            while (share.nextUnder(prefix)) {
               shared.add(share.key());
             }
           });
@@ -97,7 +97,7 @@ final class UnpackedSnapshotTest {
     IOException failure = new IOException("unreadable");
     ParallelScan.Worker worker =
         share -> {
-          while (share.next("")) {
+          while (share.nextUnder("")) {
             if (share.key().equals(failing)) {
               throw failure;
             }
@@ -106,7 +106,7 @@ final class UnpackedSnapshotTest {
 
     assertThatThrownBy(() -> ParallelScan.run(archive.open(), worker)).isSameAs(failure);
     try (EntryReader reader = new EntryReader(archive.open())) {
-      assertThat(reader.find("second")).isTrue();
+      assertThat(reader.seekTo("second")).isTrue();
     }
   }
 
@@ -115,8 +115,8 @@ final class UnpackedSnapshotTest {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     KvSnapshot.write(out, 10_000);
     SealedSnapshot sealed = new SealedSnapshot(unpack(out.toByteArray()));
-    try (OpenSnapshot opened =
-        sealed.unseal(SealKeyUnwrapper.forKey(OpenableSnapshots.shamirKey()))) {
+    try (UnsealedSnapshot opened =
+        sealed.unseal(SealCipher.forKey(OpenableSnapshots.shamirKey()))) {
       assertThat(reports).as("to open it").hasValueLessThan(8);
       assertThat(value(opened, KvSnapshot.path(0))).isEqualTo(KvSnapshot.VALUE);
       assertThat(reports).as("to read a secret").hasValueLessThan(24);
@@ -128,16 +128,17 @@ final class UnpackedSnapshotTest {
 
   @Test
   void namesAreEncryptedAsBothProductsDo() throws IOException {
-    for (OpenSnapshot snapshot : List.of(OpenableSnapshots.openBao(), OpenableSnapshots.vault())) {
-      Namespace root = snapshot.namespace("");
+    for (UnsealedSnapshot snapshot :
+        List.of(OpenableSnapshots.openBao(), OpenableSnapshots.vault())) {
+      NamespaceReader root = snapshot.namespace("");
       int compared = 0;
       for (Mount engine : root.mounts()) {
         for (KvMount mount :
             KvMount.of(engine, root).filter(KvMount::isVersioned).stream().toList()) {
-          try (EntryReader reader = root.openSnapshotReader()) {
-            for (; reader.next(mount.listingStoragePrefix()); compared++) {
+          try (EntryReader reader = root.openEntryReader()) {
+            for (; reader.nextUnder(mount.secretIndexPrefix()); compared++) {
               String name = KvMetadata.read(reader.key(), root.decrypt(reader)).name();
-              assertThat(KvPathCipher.of(root, mount).orElseThrow().metadataKey(name))
+              assertThat(KvPathCipher.of(root, mount).orElseThrow().storageKeyOf(name))
                   .as(name)
                   .isEqualTo(reader.key());
             }
@@ -150,7 +151,7 @@ final class UnpackedSnapshotTest {
 
   @Test
   void entryAboveTheLimitIsVerifiedButNeverHeld() throws IOException {
-    byte[] archive = archive(List.of(entry("logical/a/b", EntryLimit.MAX_BYTES)));
+    byte[] archive = archive(List.of(entry("logical/a/b", EntrySizeLimit.MAX_BYTES)));
     assertThat(ArchiveVerifier.verify(new ByteArrayInputStream(archive)).entryCount()).isEqualTo(1);
     assertThatThrownBy(() -> OpenableSnapshots.sealed(archive))
         .isInstanceOf(ExplainedException.class)
@@ -168,13 +169,13 @@ final class UnpackedSnapshotTest {
         .hasMessageContaining("state.bin");
   }
 
-  private static String value(OpenSnapshot snapshot, String path) throws Exception {
+  private static String value(UnsealedSnapshot snapshot, String path) throws Exception {
     return OpenableSnapshots.secret(snapshot, path).data().get("value").getAsString();
   }
 
   private SealedSnapshot.Archive unpack(byte[] archive) throws IOException {
     UnpackedArchive unpacked = new UnpackedArchive(new ByteArrayInputStream(archive), file);
-    return () -> unpacked.startPass(_ -> reports.incrementAndGet(), () -> {});
+    return () -> unpacked.openPass(_ -> reports.incrementAndGet(), () -> {});
   }
 
   private static byte[] entry(String key, int valueBytes) {

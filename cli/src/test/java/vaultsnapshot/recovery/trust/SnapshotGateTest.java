@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.selection.KeyDialog;
 import vaultsnapshot.cli.selection.TrustCheckPrompts;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 import vaultsnapshot.recovery.snapshot.unseal.SpareKeySource;
 import vaultsnapshot.support.commands.Contexts;
@@ -23,9 +23,9 @@ final class SnapshotGateTest {
 
   @Test
   void failedCheckOfTheSealKeyErasesTheKeysOfTheDecryptedSnapshot() throws IOException {
-    try (OpenSnapshot decrypted = OpenableSnapshots.openBao();
-        OpenSnapshot intact = OpenableSnapshots.openBao();
-        OpenSnapshot otherCluster = OpenableSnapshots.vault();
+    try (UnsealedSnapshot decrypted = OpenableSnapshots.openBao();
+        UnsealedSnapshot intact = OpenableSnapshots.openBao();
+        UnsealedSnapshot otherCluster = OpenableSnapshots.vault();
         SnapshotGate gate = gateThatDecryptsTo(decrypted)) {
       assertThat(decrypted.keyring().sharesKeyWith(intact.keyring())).isTrue();
 
@@ -38,14 +38,15 @@ final class SnapshotGateTest {
     }
   }
 
-  private SnapshotGate gateThatDecryptsTo(OpenSnapshot decrypted) {
+  private SnapshotGate gateThatDecryptsTo(UnsealedSnapshot decrypted) {
     SnapshotUnsealer unsealer =
         new SnapshotUnsealer(
             new KeyDialog(context),
             _ -> new SpareKeySource.FoundSpareKeys(List.of(), "none"),
-            NoAws.sealAccess()) {
+            NoAws.sealCredentials()) {
           @Override
-          public OpenSnapshot unsealOlder(SealedSnapshot older, OpenSnapshot newer) {
+          public UnsealedSnapshot unsealForComparison(
+              SealedSnapshot older, UnsealedSnapshot newer) {
             return decrypted;
           }
         };

@@ -12,13 +12,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.compare.IdIndexes;
+import vaultsnapshot.recovery.merge.MergeInputs;
 import vaultsnapshot.recovery.merge.MergeResult;
-import vaultsnapshot.recovery.merge.ThreeStates;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.plan.TimeWindow;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.support.plans.SampleMerge;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
@@ -27,8 +27,8 @@ import vaultsnapshot.support.snapshots.OpenableSnapshots;
 final class UndoRoutingTest {
   private static final String TRANSIT = "engine transit transit/ type:transit";
 
-  @AutoClose private final OpenSnapshot before = OpenableSnapshots.incident("before");
-  @AutoClose private final OpenSnapshot after = OpenableSnapshots.incident("after");
+  @AutoClose private final UnsealedSnapshot before = OpenableSnapshots.incident("before");
+  @AutoClose private final UnsealedSnapshot after = OpenableSnapshots.incident("after");
   private final SnapshotMounts older = new SnapshotMounts(before);
   private final SnapshotMounts fresh = new SnapshotMounts(after);
   private final UndoSelection everything = SampleMerge.selection("");
@@ -37,7 +37,7 @@ final class UndoRoutingTest {
 
   @Test
   void recordedIncidentPausesOnlyForWhatTheApiCannotWriteExactly() throws Exception {
-    ThreeStates states =
+    MergeInputs states =
         new Incident(before, after, "", true, TimeWindow.UNLIMITED, false)
             .readStates(fresh, new RateLimits(Json.of(), Map.of()));
 
@@ -79,19 +79,19 @@ final class UndoRoutingTest {
           """)
   void writeHasOneRouteAloneAndOneBesideAPause(
       String from, String to, String alone, String besidePause) throws Exception {
-    ThreeStates states = SampleMerge.states(TRANSIT, from, to, "=");
+    MergeInputs states = SampleMerge.states(TRANSIT, from, to, "=");
 
     List<PlannedWrite> writes = route(states);
     assertThat(writes).map(UndoRoutingTest::routeOf).containsExactly(alone);
 
-    assertThat(router(states).withAccessInPause(writes))
+    assertThat(router(states).moveAccessIntoPause(writes))
         .map(UndoRoutingTest::routeOf)
         .containsExactly(besidePause);
   }
 
   @Test
   void deletedEntityTakesTheOtherIdentitiesOfItsNamespaceIntoThePause() throws Exception {
-    ThreeStates states =
+    MergeInputs states =
         SampleMerge.states(
             "namespace team",
             "entity a ann; entity b bob +dev; entity c cat +dev in:team",
@@ -108,22 +108,22 @@ final class UndoRoutingTest {
 
   @Test
   void subgroupThatRejoinsWithoutAWriteIsAmongThePathsToRevert() throws Exception {
-    ThreeStates states =
+    MergeInputs states =
         SampleMerge.states("group O ops ^A; group D dev", "group A admins", "", "=");
 
     assertThat(route(states))
-        .flatMap(write -> write.difference().writtenPaths())
+        .flatMap(write -> write.difference().affectedPaths())
         .map(FullPath::text)
         .containsExactly("identity/group/name/admins", "identity/group/name/ops");
   }
 
-  private List<PlannedWrite> route(ThreeStates states) throws IOException, InterruptedException {
+  private List<PlannedWrite> route(MergeInputs states) throws IOException, InterruptedException {
     List<WantedWrite> wanted = MergeResult.of(states, everything).wantedWrites();
     return router(states)
         .route(wanted, new IdIndexes(older, () -> fresh), new ApiWritePlanner(fresh, wanted));
   }
 
-  private UndoRouter router(ThreeStates states) {
+  private UndoRouter router(MergeInputs states) {
     return new UndoRouter(older, fresh, states, everything);
   }
 

@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.RunResult.Status;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.plan.Skip.Category;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.support.plans.SampleMerge;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
@@ -43,8 +43,8 @@ final class VerdictTest {
 
   @BeforeAll
   static void compareRecordedSnapshots() throws IOException {
-    try (OpenSnapshot before = OpenableSnapshots.incident("before");
-        OpenSnapshot after = OpenableSnapshots.incident("after")) {
+    try (UnsealedSnapshot before = OpenableSnapshots.incident("before");
+        UnsealedSnapshot after = OpenableSnapshots.incident("after")) {
       noLaterChanges = SnapshotDiff.between(before, before, DiffScope.EVERYTHING);
       laterChanges = SnapshotDiff.between(before, after, DiffScope.EVERYTHING);
     }
@@ -86,7 +86,7 @@ final class VerdictTest {
     Plan refusing = Plan.of(List.of(), List.of(locked), List.of(), 0);
 
     assertLeaves(verdict("bad").resultOf(refusing, run()), locked);
-    assertThat(verdict("good").resultOf(refusing, run()).remaining()).isEmpty();
+    assertThat(verdict("good").resultOf(refusing, run()).unresolved()).isEmpty();
   }
 
   @Test
@@ -128,7 +128,7 @@ final class VerdictTest {
   }
 
   private static void assertLeaves(RunResult result, Skip... remaining) {
-    assertThat(result.remaining()).containsExactly(remaining);
+    assertThat(result.unresolved()).containsExactly(remaining);
     assertThat(result.status()).isEqualTo(Status.PARTIAL);
     assertThat(result.writtenPaths()).isEmpty();
   }

@@ -12,12 +12,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.stack.AwsAccount;
+import vaultsnapshot.stack.AwsClients;
 import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.TemplateDefaults;
 import vaultsnapshot.stack.check.StackCheck.Result;
 import vaultsnapshot.stack.check.StackCheck.StackFinding;
-import vaultsnapshot.stack.samconfig.SamEnvironment;
+import vaultsnapshot.stack.samconfig.SamConfigEnv;
 import vaultsnapshot.stack.samconfig.Toml;
 import vaultsnapshot.support.fakes.NoAws;
 import vaultsnapshot.support.template.Template;
@@ -27,7 +27,7 @@ final class ParameterCheckTest {
       "arn:aws:secretsmanager:eu-west-1:111111111111:secret:a-GhIjKl";
 
   static BackupStack stack(Map<String, String> parameters) {
-    AwsAccount account = new AwsAccount(NoAws.choice(), "eu-west-1", Optional.of("ops"));
+    AwsClients account = new AwsClients(NoAws.choice(), "eu-west-1", Optional.of("ops"));
     return new BackupStack(
         account,
         "stack",
@@ -124,9 +124,9 @@ final class ParameterCheckTest {
         .checkSchedule();
   }
 
-  private static SamEnvironment config(String parameters) throws Exception {
+  private static SamConfigEnv config(String parameters) throws Exception {
     String text = "[default.deploy.parameters]\nparameter_overrides = [" + parameters + "]\n";
-    return new SamEnvironment(
-        Path.of("samconfig.toml"), new Toml("samconfig.toml", text), SamEnvironment.DEFAULT_NAME);
+    return new SamConfigEnv(
+        Path.of("samconfig.toml"), new Toml("samconfig.toml", text), SamConfigEnv.DEFAULT_NAME);
   }
 }

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.stack.AwsAccount;
-import vaultsnapshot.stack.samconfig.SamEnvironment;
+import vaultsnapshot.stack.AwsClients;
+import vaultsnapshot.stack.samconfig.SamConfigEnv;
 import vaultsnapshot.stack.samconfig.Toml;
 import vaultsnapshot.stack.setup.InheritedSettings.Reason;
 import vaultsnapshot.support.fakes.NoAws;
@@ -18,8 +18,8 @@ import vaultsnapshot.support.fakes.NoAws;
 final class DeployTargetTest {
   private static final String ACCOUNT = "111122223333";
   private static final String OTHER = "444455556666";
-  private static final AwsAccount SHELL =
-      new AwsAccount(NoAws.choice(), "eu-west-1", Optional.empty());
+  private static final AwsClients SHELL =
+      new AwsClients(NoAws.choice(), "eu-west-1", Optional.empty());
   private static final String COMPANY =
       """
       [prod.global.parameters]
@@ -71,7 +71,7 @@ final class DeployTargetTest {
     DeployTarget target =
         target(
             COMPANY,
-            new AwsAccount(NoAws.choice(), "us-east-1", Optional.empty()),
+            new AwsClients(NoAws.choice(), "us-east-1", Optional.empty()),
             Optional.of(ACCOUNT));
     assertThat(target.inheritedSettings().orElseThrow().skippedNames())
         .containsEntry(Reason.OTHER_REGION, List.of("s3_bucket"));
@@ -102,7 +102,7 @@ final class DeployTargetTest {
     DeployTarget target =
         target(
             COMPANY + "[eu.deploy.parameters]\ntags = 'a=b'\ns3_prefix = 'ours'",
-            new AwsAccount(NoAws.choice(), "eu-west-1", Optional.of("typed")),
+            new AwsClients(NoAws.choice(), "eu-west-1", Optional.of("typed")),
             Optional.of(ACCOUNT));
     assertThat(target.tags()).isEqualTo(Map.of("a", "b"));
     assertThat(target.environment().setting("s3_prefix")).contains("ours");
@@ -127,13 +127,13 @@ final class DeployTargetTest {
 
   @Test
   void profileThatDiffersFromTheOptionIsReported() throws IOException {
-    AwsAccount typed = new AwsAccount(NoAws.choice(), "eu-west-1", Optional.of("other"));
+    AwsClients typed = new AwsClients(NoAws.choice(), "eu-west-1", Optional.of("other"));
     String table = "[eu.global.parameters]\n";
-    assertThat(target(table + "profile = 'prod'", typed, Optional.of(OTHER)).overriddenProfile())
+    assertThat(target(table + "profile = 'prod'", typed, Optional.of(OTHER)).savedProfileIfOther())
         .contains("prod");
-    assertThat(target(table + "profile = 'other'", typed, Optional.of(OTHER)).overriddenProfile())
+    assertThat(target(table + "profile = 'other'", typed, Optional.of(OTHER)).savedProfileIfOther())
         .isEmpty();
-    assertThat(target(COMPANY, SHELL, Optional.of(ACCOUNT)).overriddenProfile()).isEmpty();
+    assertThat(target(COMPANY, SHELL, Optional.of(ACCOUNT)).savedProfileIfOther()).isEmpty();
   }
 
   @Test
@@ -154,10 +154,10 @@ final class DeployTargetTest {
         .containsEntry("tags", "['a=#1', 'b=2']");
   }
 
-  private static DeployTarget target(String text, AwsAccount account, Optional<String> id)
+  private static DeployTarget target(String text, AwsClients account, Optional<String> id)
       throws IOException {
-    SamEnvironment environment =
-        new SamEnvironment(Path.of("samconfig.toml"), new Toml("samconfig.toml", text), "eu");
+    SamConfigEnv environment =
+        new SamConfigEnv(Path.of("samconfig.toml"), new Toml("samconfig.toml", text), "eu");
     return DeployTarget.of(environment, Set.of("AlarmEmail"), account, id);
   }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.cloudformation.CloudFormationClient;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.stack.samconfig.SamEnvironment;
+import vaultsnapshot.stack.samconfig.SamConfigEnv;
 import vaultsnapshot.support.SampleSamConfig;
 import vaultsnapshot.support.servers.aws.LocalAws;
 import vaultsnapshot.support.servers.function.SamCli;
@@ -63,7 +63,7 @@ final class SamDeployIT {
     build();
     run(
         "{ printf '\\n\\nnew@example.com\\n'; yes ''; } | sam deploy --guided --no-execute-changeset");
-    assertThat(SamEnvironment.read(file).parameters())
+    assertThat(SamConfigEnv.read(file).parameters())
         .isEqualTo(Map.of("AlarmEmail", "new@example.com", "Schedule", "rate(1 hour)"));
   }
 
@@ -71,14 +71,14 @@ final class SamDeployIT {
   void newEnvironmentDeploysFromAnEmptyFileAndSavesParameters() throws Exception {
     build();
     String bucket = LocalAws.shared().createUniqueBucket("artifacts");
-    SamEnvironment empty = SamEnvironment.read(Files.writeString(file, "")).forEnvironment("eu");
+    SamConfigEnv empty = SamConfigEnv.read(Files.writeString(file, "")).forEnvironment("eu");
     DeployDefaults.addTo(empty.withSettingIfAbsent("s3_bucket", bucket), LocalAws.REGION)
         .writeFile();
 
     run(
         "sam deploy --config-env eu --no-execute-changeset --save-params --parameter-overrides AlarmEmail=new@example.com");
 
-    assertThat(SamEnvironment.read(file).forEnvironment("eu").parameters())
+    assertThat(SamConfigEnv.read(file).forEnvironment("eu").parameters())
         .isEqualTo(Map.of("AlarmEmail", "new@example.com"));
     assertThat(LocalAws.shared().s3().listObjectsV2(list -> list.bucket(bucket)).contents())
         .singleElement()
@@ -87,7 +87,7 @@ final class SamDeployIT {
 
   private void build() throws IOException {
     Files.createDirectories(folder.resolve(".aws-sam/build"));
-    Files.writeString(folder.resolve(DeployDefaults.BUILT_TEMPLATE), TEMPLATE);
+    Files.writeString(folder.resolve(DeployDefaults.BUILT_TEMPLATE_PATH), TEMPLATE);
   }
 
   private void run(String command) throws Exception {

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.cloudwatch.model.GetMetricDataResponse;
 import software.amazon.awssdk.services.cloudwatch.model.MetricDataResult;
-import vaultsnapshot.stack.status.ClusterMetrics.Point;
+import vaultsnapshot.stack.status.ClusterMetrics.Datapoint;
 
 /** Answers from CloudWatch's API reference that LocalStack never gives. */
 final class ClusterMetricsTest {
@@ -18,7 +18,7 @@ final class ClusterMetricsTest {
   void pagesAreJoinedWithTheOldestPointFirst() throws Exception {
     GetMetricDataResponse first = page("PartialData", 2).toBuilder().nextToken("more").build();
     assertThat(ClusterMetrics.collectPoints("Age", List.of(first, page("Complete", 1))))
-        .extracting(Point::value)
+        .extracting(Datapoint::value)
         .containsExactly(1.0, 2.0);
   }
 

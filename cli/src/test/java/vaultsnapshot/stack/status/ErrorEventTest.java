@@ -61,7 +61,7 @@ final class ErrorEventTest {
   }
 
   private static String newest(ErrorEvent... events) {
-    return ErrorEvent.bestForNewestFailure(List.of(events)).orElseThrow().message();
+    return ErrorEvent.explainNewestFailure(List.of(events)).orElseThrow().message();
   }
 
   private static ErrorEvent at(int second, String json) {

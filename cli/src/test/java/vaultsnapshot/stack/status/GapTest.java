@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import vaultsnapshot.stack.status.ClusterMetrics.Point;
+import vaultsnapshot.stack.status.ClusterMetrics.Datapoint;
 
 final class GapTest {
   private static final Instant START = Instant.parse("2026-10-01T00:00:00Z");
@@ -35,10 +35,10 @@ final class GapTest {
       })
   void gapsComeFromAgesAndFromSilence(String ages, String expected) {
     List<String> hours = List.of(ages.split(" ", -1));
-    List<Point> points = new ArrayList<>();
+    List<Datapoint> points = new ArrayList<>();
     for (int i = 0; i < hours.size(); i++) {
       if (!hours.get(i).equals("-")) {
-        points.add(new Point(hour(i), Integer.parseInt(hours.get(i)) * 3600.0));
+        points.add(new Datapoint(hour(i), Integer.parseInt(hours.get(i)) * 3600.0));
       }
     }
     List<Gap> gaps = Gap.find(points, Duration.ofMinutes(195), START, hour(hours.size()));

@@ -18,7 +18,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.support.Machine;
 import vaultsnapshot.support.Unchecked;
 import vaultsnapshot.support.servers.InstalledTools;
@@ -98,7 +98,7 @@ public final class CommandLineProcess {
     all.putAll(environment);
     String command =
         Stream.concat(java(cache.option(), LocalAws.shared()).stream(), Stream.of(arguments))
-            .map(Printable::shellWord)
+            .map(TerminalText::shellQuote)
             .collect(Collectors.joining(" "));
     return Terminal.screenOf(new Terminal(folder, all).run("stty cols 100; " + command, answers));
   }
@@ -120,7 +120,7 @@ public final class CommandLineProcess {
   /** Returns a shell's command that starts the jar and trusts this LocalStack. */
   public static String inShell(LocalAws aws) {
     return java(StartUpCache.LARGE.option(), aws).stream()
-        .map(Printable::shellWord)
+        .map(TerminalText::shellQuote)
         .collect(Collectors.joining(" "));
   }
 

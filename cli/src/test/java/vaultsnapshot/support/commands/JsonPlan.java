@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.cli.plan.saved.PlanJson;
 import vaultsnapshot.cli.plan.saved.PlanReader;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Skip;
@@ -66,7 +66,7 @@ public record JsonPlan(JsonObject json) {
   public List<String> skipped(Skip.Category category) {
     return Stream.concat(
             Json.objects(json, "skipped").stream(), Json.objects(result(), "remaining").stream())
-        .filter(each -> text(each, "category").equals(RecordJson.jsonName(category)))
+        .filter(each -> text(each, "category").equals(JsonMapper.kebabCase(category)))
         .map(each -> text(each, "path"))
         .distinct()
         .toList();
@@ -110,7 +110,7 @@ public record JsonPlan(JsonObject json) {
         .flatMap(each ->
             Json.objects(each, each.has("comparedWithCurrent") ? "comparedWithCurrent" : "fields")
                 .stream())
-        .flatMap(field -> Json.texts(field, "removed").stream())
+        .flatMap(field -> Json.textList(field, "removed").stream())
         .toList();
   }
 
@@ -127,7 +127,7 @@ public record JsonPlan(JsonObject json) {
   }
 
   public List<String> written() {
-    return Json.texts(result(), "written");
+    return Json.textList(result(), "written");
   }
 
   private static Stream<JsonObject> at(String path, JsonObject parent, String list) {
@@ -137,8 +137,8 @@ public record JsonPlan(JsonObject json) {
   private static Note note(JsonObject note, String codeField) {
     return new Note(
         Objects.requireNonNull(CODES.get(text(note, codeField))),
-        Json.texts(note, "paths").stream().map(FullPath::new).toList(),
-        Json.texts(note, "values"));
+        Json.textList(note, "paths").stream().map(FullPath::new).toList(),
+        Json.textList(note, "values"));
   }
 
   private static String text(JsonObject object, String name) {

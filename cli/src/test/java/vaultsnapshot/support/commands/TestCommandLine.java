@@ -32,7 +32,7 @@ public final class TestCommandLine {
   private Path workingDirectory = SHARED_DIRECTORY;
   private final Map<String, String> variables = new HashMap<>(NoAws.VARIABLES);
   private boolean terminal;
-  private Layout.Streams layouts = Layout.Streams.PLAIN;
+  private Layout.StreamLayouts layouts = Layout.StreamLayouts.PLAIN;
   private InstantSource clock = InstantSource.system();
   private Consumer<String> listener = _ -> {};
   private final Output out = new Output();
@@ -70,7 +70,7 @@ public final class TestCommandLine {
 
   public static TestCommandLine compact(Map<String, String> variables, int columns) {
     TestCommandLine cli = onTerminal(variables);
-    cli.layouts = new Layout.Streams(new Layout(columns), new Layout(columns), true);
+    cli.layouts = new Layout.StreamLayouts(new Layout(columns), new Layout(columns), true);
     return cli;
   }
 
@@ -125,7 +125,7 @@ public final class TestCommandLine {
     return new Commands(
             new CommandContext(
                     variables, input, new SafeOutput(out), new SafeOutput(err), terminal, clock)
-                .with(layouts)
+                .withLayouts(layouts)
                 .withWorkingDirectory(workingDirectory))
         .run(arguments);
   }

@@ -125,7 +125,7 @@ final class ProductFeatures {
       data.works(
           "kv2/restricted",
           api ->
-              Json.flag(api.get("kv2/metadata/restricted").data(), "metadata_cas_required")
+              Json.bool(api.get("kv2/metadata/restricted").data(), "metadata_cas_required")
                   .orElse(false));
     }
   }

@@ -2,8 +2,8 @@ package vaultsnapshot.support.fakes;
 
 import java.util.Map;
 import java.util.Optional;
-import vaultsnapshot.account.AwsProfileChoice;
-import vaultsnapshot.recovery.snapshot.seal.SealAccess;
+import vaultsnapshot.account.AwsSessions;
+import vaultsnapshot.recovery.snapshot.seal.SealCredentials;
 
 /** AWS settings for tests that must not find the profiles or the role of this machine. */
 public final class NoAws {
@@ -12,11 +12,11 @@ public final class NoAws {
 
   private NoAws() {}
 
-  public static AwsProfileChoice choice() {
-    return new AwsProfileChoice(VARIABLES);
+  public static AwsSessions choice() {
+    return new AwsSessions(VARIABLES);
   }
 
-  public static SealAccess sealAccess() {
-    return new SealAccess(Map.of(), choice(), Optional::empty);
+  public static SealCredentials sealCredentials() {
+    return new SealCredentials(Map.of(), choice(), Optional::empty);
   }
 }

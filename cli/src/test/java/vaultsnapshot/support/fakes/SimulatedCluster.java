@@ -38,7 +38,7 @@ import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.login.VaultToken;
 import vaultsnapshot.recovery.cluster.ClusterContents;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
-import vaultsnapshot.recovery.cluster.PollingClock;
+import vaultsnapshot.recovery.cluster.Poller;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.origin.KeyFingerprints;
@@ -96,7 +96,7 @@ public final class SimulatedCluster implements AutoCloseable {
         new Environment(Map.of("VAULT_ADDR", address(0).toString()), new InputProblems());
     client =
         new VaultClient(
-            VaultVariables.settings(address), Instant.now().plus(Duration.ofMinutes(5)));
+            VaultVariables.readSettings(address), Instant.now().plus(Duration.ofMinutes(5)));
   }
 
   private HttpServer start(int node) {
@@ -167,11 +167,11 @@ public final class SimulatedCluster implements AutoCloseable {
   }
 
   /**
-   * Returns the simulated time. A pause of 200 ms, as in {@link PollingClock#pollUntil}, lasts a
-   * second longer, so that long waits need few requests.
+   * Returns the simulated time. A pause of 200 ms, as in {@link Poller#pollUntil}, lasts a second
+   * longer, so that long waits need few requests.
    */
-  public PollingClock polling() {
-    return new PollingClock(
+  public Poller polling() {
+    return new Poller(
         () -> now,
         duration -> {
           if (Thread.interrupted()) {
@@ -373,7 +373,7 @@ public final class SimulatedCluster implements AutoCloseable {
             send(
                 exchange,
                 200,
-                Json.of(Json.texts(json(body), "paths").getFirst(), List.of("root")));
+                Json.of(Json.textList(json(body), "paths").getFirst(), List.of("root")));
         case "sys/in-flight-req" ->
             send(exchange, showsRequests ? 200 : 403, showsRequests ? requests() : error());
         case "sys/storage/raft/autopilot/state" ->

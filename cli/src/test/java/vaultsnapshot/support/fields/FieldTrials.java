@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
 import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.Unchecked;
 import vaultsnapshot.support.servers.LocalCa;
@@ -33,15 +33,15 @@ public final class FieldTrials {
 
   private final List<ItemSample> samples =
       Json.objects(table("items"), "items").stream()
-          .map(line -> RecordJson.read(line, ItemSample.class))
+          .map(line -> JsonMapper.read(line, ItemSample.class))
           .toList();
   private final OpenApi api;
 
   public FieldTrials(BaoApi admin, PostgresServer database) {
     this.admin = admin;
     JsonObject catalog = admin.get("sys/plugins/catalog").data();
-    Json.texts(catalog, "auth").forEach(type -> enable("auth/" + type, "auth/" + type));
-    Stream.concat(Json.texts(catalog, "secret").stream(), Stream.of("database", "kv-v2"))
+    Json.textList(catalog, "auth").forEach(type -> enable("auth/" + type, "auth/" + type));
+    Stream.concat(Json.textList(catalog, "secret").stream(), Stream.of("database", "kv-v2"))
         .forEach(type -> enable(type, type));
     api = new OpenApi(admin);
     database.query("CREATE ROLE static LOGIN");

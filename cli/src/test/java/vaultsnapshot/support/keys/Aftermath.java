@@ -54,7 +54,7 @@ public record Aftermath(
                   "sys/generate-root/update",
                   Optional.of(Json.of("key", share, "nonce", attempt.get("nonce").getAsString())))
               .body();
-      if (Json.flag(status, "complete").orElse(false)) {
+      if (Json.bool(status, "complete").orElse(false)) {
         byte[] token = Base64.getDecoder().decode(status.get("encoded_token").getAsString());
         String otp = attempt.get("otp").getAsString();
         for (int i = 0; i < token.length; i++) {

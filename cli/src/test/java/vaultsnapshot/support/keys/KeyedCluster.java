@@ -164,7 +164,7 @@ public final class KeyedCluster implements AutoCloseable {
     for (String share : shares) {
       status = admin.put(path + "/update", Json.of("key", share, "nonce", nonce)).dataOrBody();
     }
-    return Json.texts(status, "keys_base64");
+    return Json.textList(status, "keys_base64");
   }
 
   public void restart() {

@@ -36,7 +36,7 @@ import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.simulation.AdviceJudge;
 import vaultsnapshot.support.simulation.ClusterView;
 import vaultsnapshot.support.simulation.Thing;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 import vaultsnapshot.vault.VaultVariables;
 
 /** A real cluster, and an operator who types commands for it. JSON has single quotes here. */
@@ -132,8 +132,8 @@ public final class OperatedCluster implements AutoCloseable {
   public void leavePause() throws IOException, InterruptedException {
     Environment environment = new Environment(variables(), new InputProblems());
     try (VaultClient client =
-        new VaultClient(VaultVariables.settings(environment), Instant.now().plusSeconds(60))) {
-      DataApi api = DataApi.of(client, new Secret(cluster.keys().rootToken()), "");
+        new VaultClient(VaultVariables.readSettings(environment), Instant.now().plusSeconds(60))) {
+      LogicalApi api = LogicalApi.of(client, new Secret(cluster.keys().rootToken()), "");
       ClientPause.of(RateLimits.read(api), "ann", Instant.now()).begin(api);
     }
   }

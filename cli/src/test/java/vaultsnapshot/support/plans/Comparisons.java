@@ -39,7 +39,7 @@ public final class Comparisons {
               new ClusterContents(Map.of("policies", List.of("app")), true, Set.of()),
               origin(sealOf).seal(),
               origin(sealOf).keyFingerprints(),
-              origin.newestVersion(),
+              origin.highestVersionRun(),
               Set.of(),
               simulated.plugins());
       String id = source == ClusterComparison.SourceRelation.OTHER_CLUSTER ? "other" : "id";
@@ -52,7 +52,7 @@ public final class Comparisons {
   }
 
   private static SnapshotOrigin origin(String name) throws IOException {
-    return SnapshotOrigin.readBeginning(
+    return SnapshotOrigin.fromArchiveStart(
         new ByteArrayInputStream(OpenableSnapshots.read(name + ".snap")));
   }
 }

@@ -1,15 +1,15 @@
 package vaultsnapshot.support.plans;
 
 import java.util.List;
-import vaultsnapshot.cli.approval.Interaction;
+import vaultsnapshot.cli.approval.PromptPolicy;
 
-/** Reads an {@link Interaction} from the names of its fields that are true. */
+/** Reads an {@link PromptPolicy} from the names of its fields that are true. */
 public final class Modes {
   private Modes() {}
 
-  public static Interaction of(String names) {
+  public static PromptPolicy of(String names) {
     List<String> given = List.of(names.split(" "));
-    return new Interaction(
+    return new PromptPolicy(
         given.contains("terminal"),
         given.contains("dryRun"),
         given.contains("yes"),

@@ -13,10 +13,10 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.merge.ClusterState;
 import vaultsnapshot.recovery.merge.IdentityMerge;
 import vaultsnapshot.recovery.merge.IdentityMergeOptions;
+import vaultsnapshot.recovery.merge.MergeInputs;
 import vaultsnapshot.recovery.merge.MergeResult;
 import vaultsnapshot.recovery.merge.MergedIdentities;
 import vaultsnapshot.recovery.merge.MountState;
-import vaultsnapshot.recovery.merge.ThreeStates;
 import vaultsnapshot.recovery.merge.UndoMode;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.merge.UnrevertedChange;
@@ -48,13 +48,13 @@ public final class SampleMerge {
 
   private SampleMerge() {}
 
-  public static ThreeStates states(String from, String to, String now) {
+  public static MergeInputs states(String from, String to, String now) {
     return states("", from, to, now);
   }
 
   /** Returns states that all have the things in {@code common} too. */
-  public static ThreeStates states(String common, String from, String to, String now) {
-    return new ThreeStates(
+  public static MergeInputs states(String common, String from, String to, String now) {
+    return new MergeInputs(
         SampleState.of(common + ";" + from),
         SampleState.of(common + ";" + to),
         SampleState.of(common + ";" + (now.equals("=") ? to : now)));
@@ -83,16 +83,16 @@ public final class SampleMerge {
   }
 
   /** Merges as the revert of a run does. */
-  public static String revert(ThreeStates states, String options) {
+  public static String revert(MergeInputs states, String options) {
     return undo(
-        new ThreeStates(states.before, states.after, states.now, UndoMode.EARLIER_RUN), options);
+        new MergeInputs(states.before, states.after, states.now, UndoMode.EARLIER_RUN), options);
   }
 
-  public static String undo(ThreeStates states) {
+  public static String undo(MergeInputs states) {
     return undo(states, "");
   }
 
-  public static String undo(ThreeStates states, String options) {
+  public static String undo(MergeInputs states, String options) {
     return describe(MergeResult.of(states, selection(options)));
   }
 
@@ -107,11 +107,11 @@ public final class SampleMerge {
             words.contains("overwrite"),
             words.contains("old-ids"),
             words.contains("other-cluster"));
-    ThreeStates states = states(snapshot, now, "=");
-    MountState engine = states.now.mount("identity").orElseThrow();
+    MergeInputs states = states(snapshot, now, "=");
+    MountState engine = states.now.activeMount("identity").orElseThrow();
     if (!scope.keepsOriginalIds()) {
       ClusterState current = forApi(states.now, engine);
-      states = new ThreeStates(forApi(states.before, engine), current, current);
+      states = new MergeInputs(forApi(states.before, engine), current, current);
     }
     return IdentityMerge.merge(states, engine, selection(options), scope);
   }
@@ -147,20 +147,20 @@ public final class SampleMerge {
   private static String describe(WantedWrite wanted) {
     String path = wanted.item().toString();
     return switch (wanted) {
-      case WantedWrite.WholeMount write ->
+      case WantedWrite.MountRecovery write ->
           join(
               "enable " + path,
-              write.successor().map(other -> "replacing " + other.uuid()).orElse(""),
+              write.occupant().map(other -> "replacing " + other.uuid()).orElse(""),
               write.waitsForMove() ? "after a move" : "");
-      case WantedWrite.Move write ->
-          "move " + write.current().pathText() + " to " + write.original().pathText();
+      case WantedWrite.MountMove write ->
+          "move " + write.current().fullPathText() + " to " + write.original().fullPathText();
       case WantedWrite.FollowUp _ -> throw new AssertionError("The merge of records has none");
       case WantedWrite.Settings write -> join("set " + path, changes(write));
       case WantedWrite.Quota write ->
           join(
               "write " + path,
               "rate=" + write.wanted().fields().get("rate").getAsString(),
-              write.limitedMount().map(engine -> "for " + engine.uuid()).orElse(""));
+              write.targetMount().map(engine -> "for " + engine.uuid()).orElse(""));
       case WantedWrite.Item write ->
           join(
               (write.current().isEmpty() ? "create " : "write ") + path,
@@ -171,7 +171,7 @@ public final class SampleMerge {
       case WantedWrite.KvSecret write ->
           join(
               (write.current().isEmpty() ? "create " : "write ") + path,
-              write.revertsValue() ? write.old().valueHash().orElse("-") : "",
+              write.revertsValue() ? write.original().valueHash().orElse("-") : "",
               describe(write.settings()));
       case WantedWrite.EntityOrGroup write ->
           write
@@ -216,9 +216,9 @@ public final class SampleMerge {
             Stream.of(identity.id(), identity.name(), identity.isDisabled() ? "disabled" : ""),
             identity.policies().stream().sorted().map("+"::concat),
             Stream.of(note(identity.metadata())),
-            identity.memberIds().stream().sorted().map("@"::concat),
+            identity.internalMemberIds().stream().sorted().map("@"::concat),
             identity.parentIds().stream().sorted().map("^"::concat),
-            identity.mergedIds().stream().map("<"::concat),
+            identity.mergedEntityIds().stream().map("<"::concat),
             identity.aliases().stream().map(SampleMerge::describe).sorted(),
             identity.mfaMethodIds().stream().map((oldMfaSecrets ? "old-mfa:" : "mfa:")::concat))
         .flatMap(words -> words)

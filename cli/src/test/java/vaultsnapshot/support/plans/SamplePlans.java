@@ -11,7 +11,7 @@ import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.PlanReport.Operation;
 import vaultsnapshot.cli.plan.suggest.SuggestedRecover;
 import vaultsnapshot.cli.plan.suggest.SuggestedUndo;
-import vaultsnapshot.cli.plan.suggest.Suggestions;
+import vaultsnapshot.cli.plan.suggest.Suggester;
 import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
@@ -73,7 +73,7 @@ public final class SamplePlans {
         Optional.of(new PlanReport.Downtime(5, List.of()))
             .filter(_ -> plan.changes().stream().anyMatch(PlannedChange::needsPause)),
         List.of(),
-        Suggestions.of(
+        Suggester.of(
             new CommandRenderer(
                 "./vault-snapshot",
                 "",
@@ -98,7 +98,7 @@ public final class SamplePlans {
             "path \"secret/data/payments/*\" {\n  capabilities = [\"read\"]\n}\n");
     AccessChange access =
         new AccessChange(
-            Optional.of(new AccessChange.Attachments(Map.of("role", 1), Optional.empty())),
+            Optional.of(new AccessChange.HolderCounts(Map.of("role", 1), Optional.empty())),
             List.of());
     return report(
         Operation.RECOVER,
@@ -123,19 +123,19 @@ public final class SamplePlans {
                     .withWriteTimes(new WriteTimes(List.of(at("13:31")), true)),
                 rotated("secret/svc-99/api")
                     .withWriteTimes(new WriteTimes(List.of(at("14:02")), true)),
-                rotated("legacy/db").withNotes(List.of(SideEffect.LOSES_VALUE.note())),
+                rotated("legacy/db").plusNotes(List.of(SideEffect.LOSES_VALUE.note())),
                 change(
                     Action.UPDATE,
                     "auth/approle/role/web",
                     new FieldDiff.Value("token_ttl", "24h", "1h"),
-                    new FieldDiff.Elements("token_policies", List.of("admin"), List.of("web")))));
+                    new FieldDiff.ListDiff("token_policies", List.of("admin"), List.of("web")))));
     Stream.of(
             "ann", "bob", "carol", "dave", "erin", "frank", "grace", "heidi", "ivan", "judy", "ken")
         .limit(size)
         .forEach(name ->
             changes.add(
                 change(Action.CREATE, "auth/userpass/users/" + name)
-                    .withNotes(List.of(SideEffect.WITH_CREDENTIALS.note()))));
+                    .plusNotes(List.of(SideEffect.WITH_CREDENTIALS.note()))));
     for (int i = 0; i < size; i++) {
       changes.add(change(Action.CREATE, "auth/approle/role/svc-" + i));
       changes.add(change(Action.CREATE, "secret/svc-" + i + "/db"));
@@ -179,7 +179,7 @@ public final class SamplePlans {
           change(
               Action.UPDATE,
               name,
-              new FieldDiff.Elements("bound_service_account_names", List.of("*"), List.of("app"))));
+              new FieldDiff.ListDiff("bound_service_account_names", List.of("*"), List.of("app"))));
     }
     return report(
         Operation.UNDO,

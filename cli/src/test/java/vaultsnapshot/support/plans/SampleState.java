@@ -18,11 +18,11 @@ import vaultsnapshot.recovery.merge.SecretState;
 import vaultsnapshot.recovery.snapshot.items.Autopilot;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
-import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.ItemRecord;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.Quotas;
-import vaultsnapshot.recovery.snapshot.items.RecordReader;
+import vaultsnapshot.recovery.snapshot.items.RecordParser;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
@@ -65,7 +65,7 @@ public final class SampleState {
   private final Map<String, MountState> engines = new TreeMap<>();
   private final Map<String, FullPath> namespaces = new TreeMap<>();
   private final Map<String, StoredItem> items = new TreeMap<>();
-  private final Map<String, ItemPart> parts = new TreeMap<>();
+  private final Map<String, ItemRecord> records = new TreeMap<>();
   private final Map<String, SecretState> secrets = new TreeMap<>();
   private final Map<String, List<Identity>> identities = new TreeMap<>();
   private final Map<String, FullPath> quotaPaths = new TreeMap<>();
@@ -87,7 +87,7 @@ public final class SampleState {
         state.engines,
         state.namespaces,
         state.items,
-        state.parts,
+        state.records,
         state.secrets,
         stores,
         state.quotaPaths);
@@ -220,22 +220,22 @@ public final class SampleState {
     MountState mounted = engines.get(uuid);
     NamespacedMount engine = mounted.mount();
     return new ParsedStorageKey(
-        ItemTable.findRow(ItemTable.kindOf(engine.entry()), name),
+        ItemTable.recordTypeOf(ItemTable.mountKindOf(engine.tableEntry()), name),
         engine.namespacePrefix(),
-        engine.pathText(),
+        engine.fullPathText(),
         mounted.storagePrefix(),
         name);
   }
 
   private void addCorePart(String name, JsonObject content) {
     addPart(
-        new ParsedStorageKey(ItemTable.findRow("", name), "", "sys/raw/", "", name),
+        new ParsedStorageKey(ItemTable.recordTypeOf("", name), "", "sys/raw/", "", name),
         content.toString().getBytes(UTF_8));
   }
 
   private void addPart(ParsedStorageKey parsedKey, byte[] content) {
-    RecordReader.read(parsedKey, content, Instant.EPOCH)
-        .forEach(part -> parts.put(part.id(), part));
+    RecordParser.parse(parsedKey, content, Instant.EPOCH)
+        .forEach(record -> records.put(record.id(), record));
   }
 
   private void addIdentity(List<String> words, Identity identity) {

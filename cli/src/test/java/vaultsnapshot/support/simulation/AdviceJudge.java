@@ -135,13 +135,14 @@ public record AdviceJudge(
   }
 
   private static List<Advice> adviceIn(JsonObject note, String codeField, String item) {
-    String texts = text(note, "message") + "\n" + String.join("\n", Json.texts(note, "remedies"));
+    String texts =
+        text(note, "message") + "\n" + String.join("\n", Json.textList(note, "remedies"));
     return PrintedCommand.allIn(texts).stream()
         .map(command ->
             new Advice(
                 text(note, codeField),
                 item,
-                Json.texts(note, "paths"),
+                Json.textList(note, "paths"),
                 command,
                 texts.contains(" anyway")))
         .toList();
@@ -203,7 +204,7 @@ public record AdviceJudge(
   /** The command must do nothing else. */
   private List<String> findExcess(Advice advice, JsonPlan second) {
     List<String> faults = new ArrayList<>();
-    List<String> excluded = Json.texts(first.json(), "excluded");
+    List<String> excluded = Json.textList(first.json(), "excluded");
     for (String path : second.changes().keySet()) {
       if (excluded.stream().anyMatch(exclusion -> isAtOrUnder(path, exclusion))) {
         faults.add("changes the excluded " + path);
@@ -272,7 +273,7 @@ public record AdviceJudge(
         && !second.fields(path).isEmpty()
         && second.fields(path).stream()
             .allMatch(field ->
-                field instanceof FieldDiff.Elements members
+                field instanceof FieldDiff.ListDiff members
                     && names.containsAll(members.added())
                     && names.containsAll(members.removed()));
   }
@@ -299,7 +300,7 @@ public record AdviceJudge(
   private boolean isRelink(JsonPlan second, String group, FieldDiff field) {
     String folder =
         field.name().equals("members") ? "identity/entity/name/" : "identity/group/name/";
-    return field instanceof FieldDiff.Elements links
+    return field instanceof FieldDiff.ListDiff links
         && links.name().matches("members|parent_groups")
         && links.removed().stream().map(folder::concat).allMatch(this::hadOtherId)
         && links.added().stream()
@@ -321,12 +322,12 @@ public record AdviceJudge(
   private static boolean onlyReturnsAliases(JsonPlan plan, String other, String named) {
     return plan.changes().containsKey(named)
         && plan.fields(other).size() == 1
-        && plan.fields(other).getFirst() instanceof FieldDiff.Elements lost
+        && plan.fields(other).getFirst() instanceof FieldDiff.ListDiff lost
         && lost.name().equals("aliases")
         && lost.added().isEmpty()
         && plan.fields(named).stream()
             .anyMatch(field ->
-                field instanceof FieldDiff.Elements gained
+                field instanceof FieldDiff.ListDiff gained
                     && gained.added().containsAll(lost.removed()));
   }
 
@@ -338,7 +339,7 @@ public record AdviceJudge(
   }
 
   private static boolean isAtOrUnder(String path, String named) {
-    return new FullPath(named).contains(new FullPath(path));
+    return new FullPath(named).covers(new FullPath(path));
   }
 
   private static String text(JsonObject object, String name) {

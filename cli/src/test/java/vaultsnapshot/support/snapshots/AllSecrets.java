@@ -10,7 +10,7 @@ import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 import vaultsnapshot.recovery.snapshot.kv.KvSecretReader;
 
 /** Chooses the newest version of each secret that isn't deleted. */
-public final class AllSecrets implements KvSecretReader.SecretFilter {
+public final class AllSecrets implements KvSecretReader.SecretSelector {
   private AllSecrets() {}
 
   /** Reads all secrets of an engine. */
@@ -22,7 +22,7 @@ public final class AllSecrets implements KvSecretReader.SecretFilter {
   }
 
   @Override
-  public boolean recordAndTestWanted(String name) {
+  public boolean visitAndSelect(String name) {
     return true;
   }
 

@@ -7,22 +7,22 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import vaultsnapshot.core.archive.ArchiveContent;
-import vaultsnapshot.core.stream.StagedFile;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.core.archive.ArchiveCursor;
+import vaultsnapshot.core.stream.TempFile;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
 
 /** An unpacked copy of a snapshot that counts how its entries are read. */
 public final class CountingArchive implements SealedSnapshot.Archive, Closeable {
-  private final StagedFile file;
+  private final TempFile file;
   private final UnpackedArchive unpacked;
   private final AtomicInteger entriesRead = new AtomicInteger();
   private final AtomicInteger splits = new AtomicInteger();
 
-  public CountingArchive(OpenSnapshot streamed, Path folder) throws IOException {
-    file = StagedFile.createIn(folder);
+  public CountingArchive(UnsealedSnapshot streamed, Path folder) throws IOException {
+    file = TempFile.createIn(folder);
     try (InputStream archive = ((PackedArchive) streamed.archive()).byteSource().open()) {
       unpacked = new UnpackedArchive(archive, file);
     }
@@ -38,8 +38,8 @@ public final class CountingArchive implements SealedSnapshot.Archive, Closeable 
   }
 
   @Override
-  public ArchiveContent open() {
-    return new Pass(unpacked.startPass(_ -> {}, () -> {}));
+  public ArchiveCursor open() {
+    return new Pass(unpacked.openPass(_ -> {}, () -> {}));
   }
 
   @Override
@@ -47,10 +47,10 @@ public final class CountingArchive implements SealedSnapshot.Archive, Closeable 
     file.close();
   }
 
-  private final class Pass implements ArchiveContent {
-    private final ArchiveContent content;
+  private final class Pass implements ArchiveCursor {
+    private final ArchiveCursor content;
 
-    Pass(ArchiveContent content) {
+    Pass(ArchiveCursor content) {
       this.content = content;
     }
 
@@ -66,13 +66,13 @@ public final class CountingArchive implements SealedSnapshot.Archive, Closeable 
     }
 
     @Override
-    public void skipIdenticalEntries(ArchiveContent other) throws IOException {
+    public void skipIdenticalEntries(ArchiveCursor other) throws IOException {
       content.skipIdenticalEntries(other instanceof Pass counting ? counting.content : other);
     }
 
     @Override
-    public Optional<ArchiveContent> split() {
-      Optional<ArchiveContent> rest = content.split();
+    public Optional<ArchiveCursor> splitOffHalf() {
+      Optional<ArchiveCursor> rest = content.splitOffHalf();
       rest.ifPresent(_ -> splits.incrementAndGet());
       return rest.map(Pass::new);
     }
@@ -83,8 +83,8 @@ public final class CountingArchive implements SealedSnapshot.Archive, Closeable 
     }
 
     @Override
-    public Instant time() {
-      return content.time();
+    public Instant takenAt() {
+      return content.takenAt();
     }
 
     @Override

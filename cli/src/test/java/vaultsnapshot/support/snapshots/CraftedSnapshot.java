@@ -11,24 +11,24 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.ArchiveWriter;
 import vaultsnapshot.recovery.snapshot.origin.SnapshotOrigin;
-import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.SealCipher;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /** Changes the records of a real snapshot into those of a server that the tests can't have. */
 public final class CraftedSnapshot {
-  private final OpenSnapshot original;
+  private final UnsealedSnapshot original;
   private final SortedMap<String, byte[]> records = new TreeMap<>();
   private final JsonObject meta;
 
-  public CraftedSnapshot(OpenSnapshot original) throws IOException {
+  public CraftedSnapshot(UnsealedSnapshot original) throws IOException {
     this.original = original;
     try (EntryReader reader = new EntryReader(original.archive().open())) {
-      meta = Json.parseObject(reader.archive().metaJson()).orElseThrow();
-      while (reader.next("")) {
+      meta = Json.parseObject(reader.archiveContent().metaJson()).orElseThrow();
+      while (reader.nextUnder("")) {
         records.put(reader.key(), reader.value());
       }
     }
@@ -110,11 +110,11 @@ public final class CraftedSnapshot {
   }
 
   public SnapshotOrigin origin() throws IOException {
-    return SnapshotOrigin.readBeginning(new ByteArrayInputStream(archive()));
+    return SnapshotOrigin.fromArchiveStart(new ByteArrayInputStream(archive()));
   }
 
-  public OpenSnapshot open() throws IOException {
+  public UnsealedSnapshot open() throws IOException {
     return OpenableSnapshots.sealed(archive())
-        .unseal(SealKeyUnwrapper.forKey(original.sealKeys().aesKey()));
+        .unseal(SealCipher.forKey(original.sealKeys().wrappingKey()));
   }
 }

@@ -20,12 +20,12 @@ public final class ForgedSnapshot {
 
   public ForgedSnapshot(Path original) throws IOException {
     try (EntryReader reader = new EntryReader(Files.newInputStream(original))) {
-      meta = Json.parseObject(reader.archive().metaJson()).orElseThrow();
-      while (reader.next("")) {
+      meta = Json.parseObject(reader.archiveContent().metaJson()).orElseThrow();
+      while (reader.nextUnder("")) {
         records.put(reader.key(), reader.value());
       }
-      reader.archive().readSums();
-      sealedSums = reader.archive().readSealedSums();
+      reader.archiveContent().readSums();
+      sealedSums = reader.archiveContent().readSealedSums();
     }
   }
 

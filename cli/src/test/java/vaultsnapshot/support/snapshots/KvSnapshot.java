@@ -17,8 +17,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.Namespace;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.ArchiveWriter;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvPathCipher;
@@ -49,7 +49,7 @@ public final class KvSnapshot {
 
   /** Writes an archive without compression, which {@link OpenableSnapshots#shares} open. */
   public static void write(OutputStream out, int secrets) throws IOException {
-    try (OpenSnapshot base = OpenableSnapshots.openBao()) {
+    try (UnsealedSnapshot base = OpenableSnapshots.openBao()) {
       write(out, base, secrets, 1);
     }
   }
@@ -58,21 +58,21 @@ public final class KvSnapshot {
    * Adds the secrets to another snapshot, all with their real names. Its engine needs a secret
    * already.
    */
-  public static void writeWithRealNames(OutputStream out, OpenSnapshot base, int secrets)
+  public static void writeWithRealNames(OutputStream out, UnsealedSnapshot base, int secrets)
       throws IOException {
     write(out, base, secrets, secrets);
   }
 
   /** Copies what {@link #write} has written, without the secret {@link #path path(0)}. */
   public static void writeWithoutFirst(OutputStream out, Path written) throws IOException {
-    try (OpenSnapshot base = OpenableSnapshots.openBao();
+    try (UnsealedSnapshot base = OpenableSnapshots.openBao();
         EntryReader reader = new EntryReader(Files.newInputStream(written))) {
       KvMount mount = mount(base);
       Set<String> removed =
           Set.of(
-              names(base).metadataKey(name(0)),
+              names(base).storageKeyOf(name(0)),
               KvVersionReader.dataStorageKey(mount, salt(base), name(0), 1));
-      var meta = Json.parseObject(reader.archive().metaJson()).orElseThrow();
+      var meta = Json.parseObject(reader.archiveContent().metaJson()).orElseThrow();
       long stateBytes = meta.get("Size").getAsLong() - sizeBytes(written, removed);
       meta.addProperty("Size", stateBytes);
       ArchiveWriter.write(
@@ -81,7 +81,7 @@ public final class KvSnapshot {
           meta.toString(),
           stateBytes,
           state -> {
-            while (reader.next("")) {
+            while (reader.nextUnder("")) {
               if (!removed.contains(reader.key())) {
                 state.write(entry(reader.key(), reader.value()));
               }
@@ -94,39 +94,39 @@ public final class KvSnapshot {
   private static long sizeBytes(Path archive, Set<String> keys) throws IOException {
     long bytes = 0;
     try (EntryReader reader = new EntryReader(Files.newInputStream(archive))) {
-      for (String key : EntryReader.inStoredOrder(keys)) {
-        bytes += reader.find(key) ? entry(key, reader.value()).length : 0;
+      for (String key : EntryReader.inArchiveOrder(keys)) {
+        bytes += reader.seekTo(key) ? entry(key, reader.value()).length : 0;
       }
     }
     return bytes;
   }
 
-  private static KvMount mount(OpenSnapshot base) throws IOException {
-    Namespace root = base.namespace("");
+  private static KvMount mount(UnsealedSnapshot base) throws IOException {
+    NamespaceReader root = base.namespace("");
     return KvMount.of(root.mountOf("secret/").orElseThrow(), root).orElseThrow();
   }
 
-  private static KvPathCipher names(OpenSnapshot base) throws IOException {
+  private static KvPathCipher names(UnsealedSnapshot base) throws IOException {
     return KvPathCipher.of(base.namespace(""), mount(base)).orElseThrow();
   }
 
-  private static String salt(OpenSnapshot base) throws IOException {
-    String key = mount(base).dataStoragePrefix() + "salt";
+  private static String salt(UnsealedSnapshot base) throws IOException {
+    String key = mount(base).rootStoragePrefix() + "salt";
     return new String(base.readRecords(Set.of(key)).get(key), UTF_8);
   }
 
-  private static void write(OutputStream out, OpenSnapshot base, int secrets, int realNames)
+  private static void write(OutputStream out, UnsealedSnapshot base, int secrets, int realNames)
       throws IOException {
     try (EntryReader reader = new EntryReader(base.archive().open())) {
       SortedMap<String, Supplier<byte[]>> entries = new TreeMap<>();
       long stateBytes = 0;
-      while (reader.next("")) {
+      while (reader.nextUnder("")) {
         byte[] value = reader.value();
         entries.put(reader.key(), () -> value);
         stateBytes += entry(reader.key(), value).length;
       }
       stateBytes += addSecrets(base, entries, secrets, realNames);
-      var meta = Json.parseObject(reader.archive().metaJson()).orElseThrow();
+      var meta = Json.parseObject(reader.archiveContent().metaJson()).orElseThrow();
       meta.addProperty("Size", stateBytes);
       ArchiveWriter.write(
           out,
@@ -144,7 +144,7 @@ public final class KvSnapshot {
 
   /** Returns the size of the new entries. */
   private static long addSecrets(
-      OpenSnapshot base, Map<String, Supplier<byte[]>> entries, int secrets, int realNames)
+      UnsealedSnapshot base, Map<String, Supplier<byte[]>> entries, int secrets, int realNames)
       throws IOException {
     KvMount mount = mount(base);
     KvPathCipher cipher = names(base);
@@ -157,10 +157,10 @@ public final class KvSnapshot {
     long bytes = 0;
     for (int i = 0; i < secrets; i++) {
       random.nextBytes(randomName);
-      String folder = folders.computeIfAbsent(i % FOLDERS, n -> cipher.metadataKey("team-" + n));
+      String folder = folders.computeIfAbsent(i % FOLDERS, n -> cipher.storageKeyOf("team-" + n));
       String key =
           i < realNames
-              ? cipher.metadataKey(name(i))
+              ? cipher.storageKeyOf(name(i))
               : folder + "/" + Base64.getUrlEncoder().encodeToString(randomName);
       String version = KvVersionReader.dataStorageKey(mount, salt, name(i), 1);
       byte[] metadata = metadata(name(i));

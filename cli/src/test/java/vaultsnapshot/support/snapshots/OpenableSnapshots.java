@@ -23,13 +23,13 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 import vaultsnapshot.recovery.snapshot.kv.KvSecretReader;
 import vaultsnapshot.recovery.snapshot.seal.KeyLine;
-import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.SealCipher;
 import vaultsnapshot.recovery.snapshot.seal.ShamirShares;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.support.Repository;
@@ -81,21 +81,21 @@ public final class OpenableSnapshots {
   }
 
   /** Opens {@code snapshot.snap}. */
-  public static OpenSnapshot openBao() throws IOException {
-    return sealed(read("snapshot.snap")).unseal(SealKeyUnwrapper.forKey(shamirKey()));
+  public static UnsealedSnapshot openBao() throws IOException {
+    return sealed(read("snapshot.snap")).unseal(SealCipher.forKey(shamirKey()));
   }
 
   /** Opens {@code snapshot.snap} with further records. */
-  public static OpenSnapshot openBaoWith(Map<String, JsonObject> records)
+  public static UnsealedSnapshot openBaoWith(Map<String, JsonObject> records)
       throws IOException, GeneralSecurityException {
-    return sealed(archiveWith(records)).unseal(SealKeyUnwrapper.forKey(shamirKey()));
+    return sealed(archiveWith(records)).unseal(SealCipher.forKey(shamirKey()));
   }
 
   /** Returns {@code snapshot.snap} with further records. */
   public static byte[] archiveWith(Map<String, JsonObject> records)
       throws IOException, GeneralSecurityException {
     Map<String, byte[]> encrypted = new HashMap<>();
-    try (OpenSnapshot plain = openBao()) {
+    try (UnsealedSnapshot plain = openBao()) {
       records.forEach((key, json) ->
           encrypted.put(
               key, plain.keyring().encrypt(key, json.toString().getBytes(StandardCharsets.UTF_8))));
@@ -103,7 +103,7 @@ public final class OpenableSnapshots {
     return changed(entries -> entries.putAll(encrypted), true);
   }
 
-  public static OpenSnapshot vault() throws IOException {
+  public static UnsealedSnapshot vault() throws IOException {
     return open("vault-1.15.3.snap", "vault-1.15.3.json");
   }
 
@@ -113,18 +113,18 @@ public final class OpenableSnapshots {
    *
    * @param time {@code before} or {@code after}
    */
-  public static OpenSnapshot incident(String time) throws IOException {
+  public static UnsealedSnapshot incident(String time) throws IOException {
     return open("accident-" + time + ".snap", "accident-shares.json");
   }
 
-  private static OpenSnapshot open(String snapshot, String shares) throws IOException {
+  private static UnsealedSnapshot open(String snapshot, String shares) throws IOException {
     String[] keys =
-        Json.texts(json(shares), "unseal_keys_b64").stream().limit(3).toArray(String[]::new);
-    return sealed(read(snapshot)).unseal(SealKeyUnwrapper.forKey(combine(keys)));
+        Json.textList(json(shares), "unseal_keys_b64").stream().limit(3).toArray(String[]::new);
+    return sealed(read(snapshot)).unseal(SealCipher.forKey(combine(keys)));
   }
 
   /** Reads the newest version of a secret in the root namespace. */
-  public static KvSecret secret(OpenSnapshot snapshot, String path)
+  public static KvSecret secret(UnsealedSnapshot snapshot, String path)
       throws IOException, InterruptedException {
     return new KvSecretReader(snapshot.namespace("")).read(path, Optional.empty());
   }
@@ -139,13 +139,13 @@ public final class OpenableSnapshots {
   public static byte[] withOtherKmsKey(boolean inRootKey, boolean inChecksums) throws IOException {
     ByteArrayOutputStream state = new ByteArrayOutputStream();
     try (EntryReader reader = new EntryReader(new ByteArrayInputStream(read("awskms.snap")))) {
-      while (reader.next("")) {
+      while (reader.nextUnder("")) {
         boolean change = inRootKey && reader.key().equals(SealedSnapshot.ROOT_KEY_ENTRY);
         byte[] key = reader.key().getBytes(StandardCharsets.UTF_8);
         state.writeBytes(SyntheticSnapshot.entry(key, otherAccount(reader.value(), change)));
       }
-      reader.archive().readSums();
-      byte[] sums = otherAccount(reader.archive().readSealedSums(), inChecksums);
+      reader.archiveContent().readSums();
+      byte[] sums = otherAccount(reader.archiveContent().readSealedSums(), inChecksums);
       return new ArchiveBuilder().state(state.toByteArray()).sealed(sums).build();
     }
   }
@@ -166,11 +166,11 @@ public final class OpenableSnapshots {
     SortedMap<String, byte[]> entries = new TreeMap<>();
     byte[] sealedSums;
     try (EntryReader reader = new EntryReader(new ByteArrayInputStream(read("snapshot.snap")))) {
-      while (reader.next("")) {
+      while (reader.nextUnder("")) {
         entries.put(reader.key(), reader.value());
       }
-      reader.archive().readSums();
-      sealedSums = reader.archive().readSealedSums();
+      reader.archiveContent().readSums();
+      sealedSums = reader.archiveContent().readSealedSums();
     }
     change.accept(entries);
     ArchiveBuilder archive = new ArchiveBuilder().state(SyntheticSnapshot.state(entries));

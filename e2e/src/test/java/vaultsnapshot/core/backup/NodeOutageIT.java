@@ -326,7 +326,7 @@ final class NodeOutageIT {
                 TestVaultClient.settings(
                     List.of(cluster.ca().certificate()), List.of(balancer.address())))) {
       probeNoticedSealedNode =
-          client.client().isBalancedPerRequest(TestVaultClient.activeNode(balancer.address()));
+          client.client().probeRequestBalancer(TestVaultClient.activeNode(balancer.address()));
     }
   }
 

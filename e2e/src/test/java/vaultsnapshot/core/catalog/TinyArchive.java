@@ -35,7 +35,7 @@ final class TinyArchive {
         ReceiptStatus.STORED,
         SAMPLE.toolVersion(),
         new Receipt.Run(
-            name.scheduledAt(),
+            name.timestamp(),
             run.takenAt(),
             run.attempts(),
             run.tokenRevoked(),

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.seal.SealCipher;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.snapshots.KvSnapshot;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
@@ -109,8 +109,7 @@ public final class AccidentBench {
     api.post("secret/data/kept", Json.of("data", Json.of("password", "1")));
     byte[] key = OpenableSnapshots.combine(cluster.unsealKeys().toArray(String[]::new));
     byte[] archive = Files.readAllBytes(cluster.snapshot("base.snap"));
-    try (OpenSnapshot base =
-            OpenableSnapshots.sealed(archive).unseal(SealKeyUnwrapper.forKey(key));
+    try (UnsealedSnapshot base = OpenableSnapshots.sealed(archive).unseal(SealCipher.forKey(key));
         OutputStream out = Files.newOutputStream(cluster.folder().resolve("from.snap"))) {
       KvSnapshot.writeWithRealNames(out, base, count);
     }

@@ -11,7 +11,7 @@ import java.util.Random;
 import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
 import vaultsnapshot.cli.pause.PauseProgress;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.MetricsInterval;
 import vaultsnapshot.recovery.restore.send.RestoreStage;
@@ -95,7 +95,7 @@ public final class LostWritesTrial {
       }
       Thread.sleep(10);
     }
-    System.out.printf("%d attempts, role back: %s%n", attempts, Task.await(command));
+    System.out.printf("%d attempts, role back: %s%n", attempts, IoSupplier.await(command));
     for (Write write : writes) {
       judge(write, accepted);
     }

@@ -99,7 +99,7 @@ public final class SearchBench {
       LocalAws.shared().putObject(BUCKET, key, file);
       if (age == 0) {
         System.out.printf(
-            "Each of the %d snapshots has %s.%n", SNAPSHOTS, Amounts.size(Files.size(file)));
+            "Each of the %d snapshots has %s.%n", SNAPSHOTS, Amounts.formatSize(Files.size(file)));
       }
       if (age > 0 && age < SNAPSHOTS - 1) {
         Files.delete(file);

@@ -80,7 +80,7 @@ public final class SlowRecoverBench {
     }
     Candidate.measure(Stream.concat(direct.stream(), distant.stream()).toList());
 
-    System.out.printf("The snapshot has %s.%n", Amounts.size(Files.size(snapshot)));
+    System.out.printf("The snapshot has %s.%n", Amounts.formatSize(Files.size(snapshot)));
     System.out.println(
         "| | on loopback | the link adds | peak memory on loopback | over the link |");
     System.out.println("|---|---:|---:|---:|---:|");

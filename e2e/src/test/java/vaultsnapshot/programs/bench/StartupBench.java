@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.programs.bench.SampleSnapshots.Command;
 import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.servers.WorkFolder;
@@ -53,7 +53,7 @@ public final class StartupBench {
   }
 
   private static String script(Path clone) {
-    return Printable.shellWord(clone.resolve("vault-snapshot").toString());
+    return TerminalText.shellQuote(clone.resolve("vault-snapshot").toString());
   }
 
   private static String cells(List<Candidate> pair, ToDoubleFunction<Cost> figure) {

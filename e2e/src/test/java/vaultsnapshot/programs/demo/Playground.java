@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.support.backup.Events;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.WorkFolder;
@@ -117,9 +117,9 @@ public final class Playground {
         bin.resolve("vault-snapshot"),
         "LC_ALL=C.UTF-8 exec %s -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Duser.home=%s -jar %s \"$@\"\n"
             .formatted(
-                Printable.shellWord(System.getProperty("java.home") + "/bin/java"),
-                Printable.shellWord(home.toString()),
-                Printable.shellWord(InstalledTools.commandLineJar().toString())));
+                TerminalText.shellQuote(System.getProperty("java.home") + "/bin/java"),
+                TerminalText.shellQuote(home.toString()),
+                TerminalText.shellQuote(InstalledTools.commandLineJar().toString())));
     return bin;
   }
 

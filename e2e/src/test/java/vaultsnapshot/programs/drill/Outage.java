@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import vaultsnapshot.stack.samconfig.SamEnvironment;
+import vaultsnapshot.stack.samconfig.SamConfigEnv;
 import vaultsnapshot.support.manual.Page;
 import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.aws.LocalAws;
@@ -83,8 +83,8 @@ final class Outage implements AutoCloseable {
     connectFunctions(LocalAws.REGION);
   }
 
-  SamEnvironment samConfig() throws IOException {
-    return SamEnvironment.read(host.file("project/samconfig.toml"));
+  SamConfigEnv samConfig() throws IOException {
+    return SamConfigEnv.read(host.file("project/samconfig.toml"));
   }
 
   void connectFunctions(String region) throws IOException, InterruptedException {

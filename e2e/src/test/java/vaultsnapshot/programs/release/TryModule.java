@@ -163,10 +163,10 @@ public final class TryModule {
 
   private void checkLoginAndTags(JsonObject outputs) throws IOException {
     JsonObject role = vault.admin().get("auth/" + STACK + "/role/snapshot").data();
-    assertThat(Json.texts(role, "bound_iam_principal_arn"))
+    assertThat(Json.textList(role, "bound_iam_principal_arn"))
         .containsExactly(text(outputs, "function_role_arn"));
-    assertThat(Json.flag(role, "token_no_default_policy")).contains(true);
-    List<String> policies = Json.texts(role, "token_policies");
+    assertThat(Json.bool(role, "token_no_default_policy")).contains(true);
+    List<String> policies = Json.textList(role, "token_policies");
     assertThat(policies).hasSize(1);
     String rules =
         text(vault.admin().get("sys/policies/acl/" + policies.getFirst()).data(), "policy");

@@ -215,7 +215,7 @@ public final class TryModuleChanges {
     softly.assertThat(project.type("terraform apply", 1)).contains(option);
     softly
         .assertThat(
-            Json.texts(
+            Json.textList(
                 vault.admin().get("auth/" + STACK + "/role/snapshot").data(),
                 "bound_iam_principal_arn"))
         .containsExactly(output("FunctionRoleArn"));

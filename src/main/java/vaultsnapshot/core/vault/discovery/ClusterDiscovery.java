@@ -60,7 +60,7 @@ public final class ClusterDiscovery {
     if (!mayLackLeader(survey)) {
       return survey.requireActiveNode();
     }
-    if (findForwardingStandby(survey).isEmpty()) {
+    if (probeStandbys(survey).isEmpty()) {
       throw survey.noLeaderError();
     }
     // A standby reaches a leader, which may have been elected during the search.
@@ -74,11 +74,11 @@ public final class ClusterDiscovery {
    */
   public ServingAddress chooseAddress() throws VaultException, InterruptedException {
     NodeSurvey survey = new NodeSurvey();
-    readStatuses(addresses, survey);
-    addresses.stream().filter(survey::hasTimedOut).forEach(transport::deprioritize);
+    askNodes(addresses, survey);
+    addresses.stream().filter(survey::hasTimedOut).forEach(transport::tryLast);
     survey.requireSingleCluster();
 
-    Optional<ServingAddress> unknownRoleAddress = findUnsealedWithUnknownRole(survey);
+    Optional<ServingAddress> unknownRoleAddress = findUnsealedAddress(survey);
     if (unknownRoleAddress.isPresent()) {
       return unknownRoleAddress.get();
     }
@@ -89,7 +89,7 @@ public final class ClusterDiscovery {
   /** Returns the failure of each address that would be unusable even if its node were active. */
   public Map<URI, VaultException> findUnusableAddresses() throws InterruptedException {
     NodeSurvey survey = new NodeSurvey();
-    readStatuses(addresses, survey);
+    askNodes(addresses, survey);
     return survey.failures();
   }
 
@@ -100,7 +100,7 @@ public final class ClusterDiscovery {
    * <p>The first configured address is preferred, even to a known leader. The others are chosen
    * only if no node has revealed its role.
    */
-  private Optional<ServingAddress> findUnsealedWithUnknownRole(NodeSurvey survey)
+  private Optional<ServingAddress> findUnsealedAddress(NodeSurvey survey)
       throws InterruptedException {
     List<URI> candidates = survey.nodes().isEmpty() ? addresses : List.of(addresses.getFirst());
     for (URI address : candidates) {
@@ -129,35 +129,33 @@ public final class ClusterDiscovery {
 
   /** Chooses the leader, or else a standby that forwards to it, or else one that redirects. */
   private NodeStatus chooseNode(NodeSurvey survey) throws VaultException, InterruptedException {
-    Optional<NodeStatus> servingNode =
-        survey.hasLeader() ? survey.leader() : findForwardingStandby(survey);
-    if (servingNode.isPresent()) {
-      return servingNode.get();
+    Optional<NodeStatus> serving = survey.hasLeader() ? survey.leader() : probeStandbys(survey);
+    if (serving.isPresent()) {
+      return serving.get();
     }
 
     // The wider search can add a leader, and standbys that haven't been probed yet.
     widenSearch(survey, /* skippedAddresses= */ Set.of());
-    if (mayLackLeader(survey) && findForwardingStandby(survey).isEmpty()) {
+    if (mayLackLeader(survey) && probeStandbys(survey).isEmpty()) {
       throw survey.noLeaderError();
     }
     // A standby that can't forward a request still redirects it to the leader.
     return Stream.concat(survey.leader().stream(), survey.nodes().stream())
         .filter(node -> addresses.contains(node.address()))
         .findFirst()
-        .orElseThrow(survey::noActiveNodeError);
+        .orElseThrow(survey::searchFailedError);
   }
 
   /** A rate limit can hide the leader, by rejecting its status requests. */
   private static boolean mayLackLeader(NodeSurvey survey) {
-    return survey.hasReachedCluster() && !survey.hasLeader() && !survey.wasRateLimited();
+    return survey.reachedNodeOrBalancer() && !survey.hasLeader() && !survey.wasRateLimited();
   }
 
   /**
    * Probes the standbys, and returns the first that seems to reach a leader. Records the others in
    * the survey, so that none is asked twice, and the error can list them.
    */
-  private Optional<NodeStatus> findForwardingStandby(NodeSurvey survey)
-      throws InterruptedException {
+  private Optional<NodeStatus> probeStandbys(NodeSurvey survey) throws InterruptedException {
     for (NodeStatus node : survey.nodes()) {
       if (!survey.isStandbyWithoutLeader(node.address())
           && !statusReader.isCutOffFromLeader(node.address())) {
@@ -170,7 +168,7 @@ public final class ClusterDiscovery {
 
   private NodeSurvey searchForLeader() throws VaultException, InterruptedException {
     NodeSurvey survey = new NodeSurvey();
-    Set<URI> skipped = readStatusesSkippingUnreachable(addresses, survey);
+    Set<URI> skipped = askUnlessUnreachable(addresses, survey);
     widenSearch(survey, skipped);
     return survey;
   }
@@ -184,14 +182,14 @@ public final class ClusterDiscovery {
   private void widenSearch(NodeSurvey survey, Set<URI> skippedAddresses)
       throws VaultException, InterruptedException {
     Set<URI> reportedLeaders = collectTrustedLeaders(survey);
-    Set<URI> skippedLeaders = readStatusesSkippingUnreachable(reportedLeaders, survey);
+    Set<URI> skippedLeaders = askUnlessUnreachable(reportedLeaders, survey);
     if (!survey.hasLeader()) {
       searchBehindBalancers(survey);
     }
     if (!survey.hasLeader()) {
-      Set<URI> skippedTargets = new LinkedHashSet<>(skippedAddresses);
-      skippedTargets.addAll(skippedLeaders);
-      readStatuses(skippedTargets, survey);
+      Set<URI> unasked = new LinkedHashSet<>(skippedAddresses);
+      unasked.addAll(skippedLeaders);
+      askNodes(unasked, survey);
     }
     survey.requireSingleCluster();
   }
@@ -202,18 +200,16 @@ public final class ClusterDiscovery {
    *
    * @return the targets that weren't asked
    */
-  private Set<URI> readStatusesSkippingUnreachable(Collection<URI> targets, NodeSurvey survey)
+  private Set<URI> askUnlessUnreachable(Collection<URI> targets, NodeSurvey survey)
       throws InterruptedException {
-    Set<URI> skippedTargets = new LinkedHashSet<>();
-    targets.stream().filter(transport::hasNeverResponded).forEach(skippedTargets::add);
-    readStatuses(
-        targets.stream().filter(address -> !skippedTargets.contains(address)).toList(), survey);
-    return skippedTargets;
+    Set<URI> unasked = new LinkedHashSet<>();
+    targets.stream().filter(transport::seemsUnreachable).forEach(unasked::add);
+    askNodes(targets.stream().filter(address -> !unasked.contains(address)).toList(), survey);
+    return unasked;
   }
 
   /** Asks all nodes at the same time, because each unreachable address takes a full timeout. */
-  private void readStatuses(Collection<URI> targets, NodeSurvey survey)
-      throws InterruptedException {
+  private void askNodes(Collection<URI> targets, NodeSurvey survey) throws InterruptedException {
     List<Callable<NodeStatus>> requests =
         targets.stream()
             .map(address -> (Callable<NodeStatus>) () -> statusReader.readStatus(address))
@@ -239,12 +235,12 @@ public final class ClusterDiscovery {
       VaultException firstFailure = survey.failures().get(address);
       boolean wasOutOfService = firstFailure instanceof VaultException.CannotServe;
       boolean failedTransiently = firstFailure != null && firstFailure.canRetry();
-      if (transport.hasNeverResponded(address) || (failedTransiently && !wasOutOfService)) {
+      if (transport.seemsUnreachable(address) || (failedTransiently && !wasOutOfService)) {
         // Each attempt at such an address could take a full timeout.
         continue;
       }
       try {
-        NodeStatus status = statusReader.readStatusThroughBalancer(address);
+        NodeStatus status = statusReader.reconnectToLeader(address);
         if (status.leadership().isLeader()) {
           survey.addNode(status);
           return;
@@ -279,7 +275,7 @@ public final class ClusterDiscovery {
         String leader = node.leadership().leaderAddress().get();
         String prefix = VaultOperation.LEADER.errorPrefix(node.address());
         try {
-          leaders.addAll(trustedHosts.requireTrustedLeader(prefix, node.address(), leader));
+          leaders.addAll(trustedHosts.requireTrustedRoutes(prefix, node.address(), leader));
         } catch (VaultException untrustedLeader) {
           // Behind a port forward, the fix is to forward to the leader, not to trust its address.
           if (!node.isStandbyBehindTunnel()) {

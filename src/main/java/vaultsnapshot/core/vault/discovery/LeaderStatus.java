@@ -18,13 +18,13 @@ public record LeaderStatus(boolean isLeader, Optional<String> leaderAddress, lon
   /** Returns empty if there is no applied Raft index, as when the node doesn't use Raft. */
   static Optional<LeaderStatus> parse(JsonObject json) {
     // A missing is_self means false, because a standby of OpenBao 2.6.1 omits the field.
-    boolean isLeader = Json.flag(json, "is_self").orElse(false);
+    boolean isLeader = Json.bool(json, "is_self").orElse(false);
     Optional<Long> appliedIndex = Json.wholeNumber(json, "raft_applied_index");
     if (appliedIndex.isEmpty()) {
       return Optional.empty();
     }
     Optional<String> leaderAddress =
-        Json.printableText(json, "leader_address").filter(address -> !address.isBlank());
+        Json.escapedText(json, "leader_address").filter(address -> !address.isBlank());
     return Optional.of(new LeaderStatus(isLeader, leaderAddress, appliedIndex.get()));
   }
 }

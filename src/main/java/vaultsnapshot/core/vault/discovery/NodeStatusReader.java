@@ -20,15 +20,15 @@ public record NodeStatusReader(RequestSender sender) {
 
   /** Throws unless the address leads to an unsealed active node or standby that uses Raft. */
   NodeStatus readStatus(URI address) throws VaultException, InterruptedException {
-    requireActiveOrStandby(address);
+    requireHealthy(address);
     // Call sys/leader last, so that the Raft index in its response is as recent as possible.
     return toStatus(address, requireUnsealedRaft(address), readLeaderStatus(address));
   }
 
   /** Reconnects until it reaches the active node, or else returns a standby's status. */
-  NodeStatus readStatusThroughBalancer(URI address) throws VaultException, InterruptedException {
-    LeaderStatus leadership = readLeaderStatusPreferringActive(address);
-    retryUntilNodeServes(() -> requireActiveOrStandby(address));
+  NodeStatus reconnectToLeader(URI address) throws VaultException, InterruptedException {
+    LeaderStatus leadership = pollForActiveNode(address);
+    retryUntilNodeServes(() -> requireHealthy(address));
     // A load balancer may pick a sealed node, which doesn't report its cluster's ID and name.
     return toStatus(address, retryUntilNodeServes(() -> requireUnsealedRaft(address)), leadership);
   }
@@ -49,7 +49,7 @@ public record NodeStatusReader(RequestSender sender) {
   boolean isCutOffFromLeader(URI standby) throws InterruptedException {
     VaultRequest request = VaultRequest.of(VaultOperation.FORWARDING);
     try {
-      int status = retryUntilNodeServes(() -> sender.sendForStatus(standby, request));
+      int status = retryUntilNodeServes(() -> sender.sendOnceForStatus(standby, request));
       return status == 307 || status >= 500;
     } catch (VaultException failure) {
       return failure.canRetry();
@@ -67,12 +67,12 @@ public record NodeStatusReader(RequestSender sender) {
    */
   private <T> T retryUntilNodeServes(StatusRequest<T> statusRequest)
       throws VaultException, InterruptedException {
-    for (int i = 1; i < HttpTransport.TRIES_THROUGH_BALANCER && sender.pin().isEmpty(); i++) {
+    for (int i = 1; i < HttpTransport.MAX_BALANCER_TRIES && sender.pin().isEmpty(); i++) {
       Instant start = Instant.now();
       try {
         return statusRequest.send();
       } catch (VaultException.CannotServe cannotServe) {
-        sender.transport().prepareRetryOnOtherNode(start);
+        sender.transport().waitAndDropConnections(start);
       }
     }
     return statusRequest.send();
@@ -118,8 +118,7 @@ public record NodeStatusReader(RequestSender sender) {
    * <p>Each connection through a load balancer, or to a DNS name with several IP addresses, can
    * lead to another node. The last connection stays open, so the next requests reach the same node.
    */
-  public LeaderStatus readLeaderStatusPreferringActive(URI address)
-      throws VaultException, InterruptedException {
+  public LeaderStatus pollForActiveNode(URI address) throws VaultException, InterruptedException {
     if (sender.pin().isPresent()) {
       // Don't search if requests are pinned to one node. They must not move to a new leader, and a
       // search would close the connections that are verified to reach the pinned node.
@@ -128,7 +127,7 @@ public record NodeStatusReader(RequestSender sender) {
     Instant searchDeadline = Instant.now().plus(MAX_SEARCH_TIME);
     Optional<LeaderStatus> standby = Optional.empty();
     for (int i = 1;
-        i < HttpTransport.TRIES_THROUGH_BALANCER && Instant.now().isBefore(searchDeadline);
+        i < HttpTransport.MAX_BALANCER_TRIES && Instant.now().isBefore(searchDeadline);
         i++) {
       Instant start = Instant.now();
       try {
@@ -140,7 +139,7 @@ public record NodeStatusReader(RequestSender sender) {
       } catch (VaultException failedTry) {
         // Keep trying, because the next connection may reach the leader.
       }
-      sender.transport().prepareRetryOnOtherNode(start);
+      sender.transport().waitAndDropConnections(start);
     }
     try {
       return readLeaderStatus(address);
@@ -151,7 +150,7 @@ public record NodeStatusReader(RequestSender sender) {
 
   public LeaderStatus readLeaderStatus(URI address) throws VaultException, InterruptedException {
     JsonObject leader = sender.sendForJson(address, VaultRequest.of(VaultOperation.LEADER));
-    if (sender.pin().isPresent() && !sender.pin().get().pinOrVerify(leader)) {
+    if (sender.pin().isPresent() && !sender.pin().get().pinOrMatch(leader)) {
       throw ActiveNodePin.noLongerActiveError(address);
     }
     return LeaderStatus.parse(leader)
@@ -161,13 +160,12 @@ public record NodeStatusReader(RequestSender sender) {
                 "raft_applied_index field, so the server is either too old (you need Vault 1.4.2 or later, or OpenBao) or isn't Vault"));
   }
 
-  private VaultResponse requireActiveOrStandby(URI address)
-      throws VaultException, InterruptedException {
+  private VaultResponse requireHealthy(URI address) throws VaultException, InterruptedException {
     VaultResponse response = sender.send(address, VaultRequest.of(VaultOperation.HEALTH));
     // Trust the status code only if the body is Vault's health JSON. Load balancers and rate limit
     // quotas send the same codes, such as 429 and 503, but without "initialized".
-    if (response.json().flatMap(json -> Json.flag(json, "initialized")).isEmpty()) {
-      if (response.status() >= 502 && response.status() <= 504 && !response.hasErrorList()) {
+    if (response.json().flatMap(json -> Json.bool(json, "initialized")).isEmpty()) {
+      if (response.status() >= 502 && response.status() <= 504 && !response.hasVaultErrors()) {
         throw new VaultException.NoTarget(response.toException());
       }
       response.requireSuccess();

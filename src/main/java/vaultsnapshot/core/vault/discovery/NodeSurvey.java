@@ -59,7 +59,7 @@ final class NodeSurvey {
   }
 
   /** Returns whether an unsealed node has responded, or a load balancer without healthy nodes. */
-  boolean hasReachedCluster() {
+  boolean reachedNodeOrBalancer() {
     return !nodes.isEmpty() || hasFailure(VaultException.NoTarget.class);
   }
 
@@ -82,7 +82,7 @@ final class NodeSurvey {
   }
 
   ActiveNode requireActiveNode() throws VaultException {
-    NodeStatus leaderNode = leader().orElseThrow(this::noActiveNodeError);
+    NodeStatus leaderNode = leader().orElseThrow(this::searchFailedError);
     SealStatus seal = leaderNode.seal();
     return new ActiveNode(
         leaderNode.address(),
@@ -133,7 +133,7 @@ final class NodeSurvey {
     }
   }
 
-  VaultException noActiveNodeError() {
+  VaultException searchFailedError() {
     List<String> reasons =
         Stream.concat(
                 nodes.stream().map(NodeStatus::describe),

@@ -31,17 +31,17 @@ public record SealStatus(
 
   /** Returns empty if {@code json} isn't a {@code sys/seal-status} response. */
   static Optional<SealStatus> parse(JsonObject json) {
-    return Json.flag(json, "sealed")
+    return Json.bool(json, "sealed")
         .map(sealed ->
             new SealStatus(
-                Json.flag(json, "initialized").orElse(true),
+                Json.bool(json, "initialized").orElse(true),
                 sealed,
                 type(json),
                 count(json, "n"),
                 count(json, "t"),
-                Json.printableText(json, "cluster_id").filter(id -> !id.isEmpty()),
+                Json.escapedText(json, "cluster_id").filter(id -> !id.isEmpty()),
                 text(json, "cluster_name"),
-                Json.printableText(json, "storage_type").filter(type -> !type.isEmpty()),
+                Json.escapedText(json, "storage_type").filter(type -> !type.isEmpty()),
                 text(json, "version")));
   }
 
@@ -51,12 +51,12 @@ public record SealStatus(
    */
   private static String type(JsonObject json) {
     String type = text(json, "type");
-    boolean hasRecoveryKeys = Json.flag(json, "recovery_seal").orElse(false);
+    boolean hasRecoveryKeys = Json.bool(json, "recovery_seal").orElse(false);
     return hasRecoveryKeys && type.equals("shamir") ? UNKNOWN_AUTO_UNSEAL : type;
   }
 
   private static String text(JsonObject json, String name) {
-    return Json.printableText(json, name).orElse("");
+    return Json.escapedText(json, name).orElse("");
   }
 
   private static int count(JsonObject json, String name) {

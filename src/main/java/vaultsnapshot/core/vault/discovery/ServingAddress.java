@@ -5,6 +5,6 @@ import java.net.URI;
 /**
  * A configured address that serves data requests, as the active node or by forwarding them.
  *
- * @param seal the status of an unsealed node at that address, which identifies its cluster
+ * @param sealStatus the status of an unsealed node at that address, which identifies its cluster
  */
-public record ServingAddress(URI address, SealStatus seal) {}
+public record ServingAddress(URI address, SealStatus sealStatus) {}

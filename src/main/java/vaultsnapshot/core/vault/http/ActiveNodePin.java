@@ -23,14 +23,14 @@ public final class ActiveNodePin {
   /** Empty until the first {@code sys/leader} response of an active node arrives. */
   private Optional<String> pinnedNodeIdentity = Optional.empty();
 
-  private int consecutiveCloses;
+  private int closesAfterCheck;
 
   /**
    * Returns whether a response of {@code sys/leader} comes from the pinned node. The first active
    * node that responds becomes the pinned node.
    */
-  public synchronized boolean pinOrVerify(JsonObject leaderJson) {
-    if (!Json.flag(leaderJson, "is_self").orElse(false)) {
+  public synchronized boolean pinOrMatch(JsonObject leaderJson) {
+    if (!Json.bool(leaderJson, "is_self").orElse(false)) {
       return false;
     }
     // Identify the node by its cluster address and the time at which it became active. Nodes can
@@ -52,7 +52,7 @@ public final class ActiveNodePin {
    * routes each request separately, so the caller's check for that kind of load balancer covers it.
    */
   synchronized boolean needsVerification(HttpClientConnection connection) {
-    boolean hasKeepAlive = consecutiveCloses < 3;
+    boolean hasKeepAlive = closesAfterCheck < 3;
     return hasKeepAlive && !verifiedConnections.contains(connection);
   }
 
@@ -63,8 +63,8 @@ public final class ActiveNodePin {
    */
   synchronized boolean verifyConnection(
       HttpClientConnection connection, JsonObject leaderJson, boolean staysOpen) {
-    boolean isPinnedNode = pinOrVerify(leaderJson);
-    consecutiveCloses = isPinnedNode && !staysOpen ? consecutiveCloses + 1 : 0;
+    boolean isPinnedNode = pinOrMatch(leaderJson);
+    closesAfterCheck = isPinnedNode && !staysOpen ? closesAfterCheck + 1 : 0;
     if (isPinnedNode && staysOpen) {
       verifiedConnections.add(connection);
     }

@@ -36,19 +36,17 @@ final class BufferedSocket extends Socket {
       super.connect(endpoint, timeoutMillis);
       return;
     }
-    URI proxyAddress = proxy.proxy().orElseThrow();
-    connectToProxy(proxyAddress, timeoutMillis);
+    URI proxyUri = proxy.proxyUrl().orElseThrow();
+    connectToProxy(proxyUri, timeoutMillis);
     int readTimeout = getSoTimeout();
     setSoTimeout(timeoutMillis);
-    new SocksHandshake(super.getInputStream(), getOutputStream())
-        .connect(target, proxy.credentials());
+    new SocksHandshake(super.getInputStream(), getOutputStream()).connect(target, proxy.userInfo());
     setSoTimeout(readTimeout);
   }
 
-  private void connectToProxy(URI proxyAddress, int timeoutMillis) throws IOException {
+  private void connectToProxy(URI proxyUri, int timeoutMillis) throws IOException {
     try {
-      super.connect(
-          new InetSocketAddress(proxyAddress.getHost(), proxyAddress.getPort()), timeoutMillis);
+      super.connect(new InetSocketAddress(proxyUri.getHost(), proxyUri.getPort()), timeoutMillis);
     } catch (ConnectException | SocketTimeoutException failure) {
       // The HTTP client's message would name only the target.
       throw new ConnectException("the proxy can't be reached: " + failure.getMessage());

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.config.ClientCertificate;
 import vaultsnapshot.core.config.VaultSettings;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 
 /**
  * Finds what is wrong with a certificate chain. Use it only to explain a failure: a chain with an
@@ -23,7 +23,7 @@ public final class CertificateProblems {
     return settings
         .clientCertificate()
         .flatMap(clientCertificate ->
-            matchesKey(clientCertificate)
+            leafMatchesKey(clientCertificate)
                 ? findValidityProblem(clientCertificate.chain())
                 : Optional.of(
                     displayName(clientCertificate.chain().getFirst())
@@ -35,7 +35,7 @@ public final class CertificateProblems {
 
   /** Returns which of the server's certificates isn't valid now, if that caused the failure. */
   static Optional<String> describeServerProblem(Throwable failure) {
-    return ServerTrust.rejectedChain(failure)
+    return ReportingTrustManager.findRejectedChain(failure)
         .flatMap(CertificateProblems::findValidityProblem)
         .map(problem ->
             "In the server's certificate chain, %s. Replace that certificate".formatted(problem));
@@ -58,7 +58,7 @@ public final class CertificateProblems {
     return Optional.empty();
   }
 
-  private static boolean matchesKey(ClientCertificate clientCertificate) {
+  private static boolean leafMatchesKey(ClientCertificate clientCertificate) {
     String algorithm =
         switch (clientCertificate.key().getAlgorithm()) {
           case "RSA" -> "SHA256withRSA";
@@ -83,6 +83,6 @@ public final class CertificateProblems {
     String subject = certificate.getSubjectX500Principal().getName();
     return subject.isEmpty()
         ? "serial number " + certificate.getSerialNumber().toString(16)
-        : "'" + Printable.escapeLine(subject) + "'";
+        : "'" + TerminalText.escapeLine(subject) + "'";
   }
 }

@@ -25,7 +25,7 @@ import vaultsnapshot.core.config.VaultAddressParser;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.errors.ConnectionHelp;
 import vaultsnapshot.core.errors.Failures;
-import vaultsnapshot.core.tasks.BoundedCall;
+import vaultsnapshot.core.tasks.DeadlineCall;
 
 /**
  * Turns errors of connections to Vault into exceptions that say what was observed. A message names
@@ -47,7 +47,7 @@ public record ConnectionErrorMapper(
     RESPONDED
   }
 
-  VaultException explain(IOException rawFailure) {
+  VaultException toException(IOException rawFailure) {
     IOException failure = withoutResponseData(rawFailure);
     String observation =
         operation.errorPrefix(address)
@@ -60,7 +60,7 @@ public record ConnectionErrorMapper(
     }
     String message = String.join(". ", sentences);
 
-    if (isTlsRefusal(failure)) {
+    if (isPermanentTlsError(failure)) {
       return new VaultException(message, failure);
     }
     VaultException connectionFailure =
@@ -78,7 +78,7 @@ public record ConnectionErrorMapper(
     String detail = String.valueOf(rootCauseOf(failure).getMessage()).replaceFirst("\\.$", "");
     return switch (failure) {
       case TlsSockets.ClosedSilently _ -> "the connection was closed before the TLS handshake";
-      case SSLException _ when isTlsRefusal(failure) -> "TLS failed: " + detail;
+      case SSLException _ when isPermanentTlsError(failure) -> "TLS failed: " + detail;
       case SSLException _ -> "the TLS connection broke (%s)".formatted(detail);
       case UnknownHostException _ ->
           "the name %s can't be resolved by DNS"
@@ -89,7 +89,7 @@ public record ConnectionErrorMapper(
               .formatted(String.valueOf(failure.getMessage()).replace(" [null]", ""));
       case SocketTimeoutException _ ->
           "no response within %s s".formatted(operation.timeout(settings).toSeconds());
-      case BoundedCall.TimedOut _ when !operation.transfersSnapshot() ->
+      case DeadlineCall.TimedOut _ when !operation.transfersSnapshot() ->
           "no response before the run timed out";
       case NoHttpResponseException _ -> "the server closed the connection without a response";
       case SocketException _ -> "the server closed the connection (%s)".formatted(detail);
@@ -98,7 +98,7 @@ public record ConnectionErrorMapper(
   }
 
   /** Returns whether TLS has failed in a way that another connection won't fix. */
-  private boolean isTlsRefusal(IOException failure) {
+  private boolean isPermanentTlsError(IOException failure) {
     Throwable root = rootCauseOf(failure);
     boolean isIoError = root instanceof IOException && !(root instanceof SSLException);
     boolean isInHandshake =
@@ -108,13 +108,12 @@ public record ConnectionErrorMapper(
 
   private Optional<String> adviceFor(IOException failure) {
     Throwable root = rootCauseOf(failure);
-    if (ServerTrust.rejectedChain(failure).isPresent()
+    if (ReportingTrustManager.findRejectedChain(failure).isPresent()
         || root instanceof SSLPeerUnverifiedException) {
-      return CertificateProblems.describeServerProblem(failure)
-          .or(() -> serverCertificateAdvice(failure));
+      return CertificateProblems.describeServerProblem(failure).or(() -> trustAdvice(failure));
     }
     if (failure instanceof ConnectException && proxy().isPresent()) {
-      Optional<String> variable = settings.proxy().vaultProxyVariable();
+      Optional<String> variable = settings.proxy().forcedByVariable();
       return Optional.of(
           variable.isPresent()
               ? "To connect without the proxy, unset " + variable.get()
@@ -132,7 +131,7 @@ public record ConnectionErrorMapper(
     return isHangingLogin(failure) ? Optional.of(AUDIT_DEVICES_ADVICE) : Optional.empty();
   }
 
-  private Optional<String> serverCertificateAdvice(IOException failure) {
+  private Optional<String> trustAdvice(IOException failure) {
     Throwable root = rootCauseOf(failure);
     // The JDK has no separate exception for a certificate that doesn't match the host name.
     if (root instanceof SSLPeerUnverifiedException
@@ -163,7 +162,7 @@ public record ConnectionErrorMapper(
     return progress == ConnectionProgress.RESPONDED
         && (operation == VaultOperation.LOGIN || operation == VaultOperation.LOOK_UP_WRAPPING)
         && !(failure instanceof ConnectTimeoutException)
-        && (failure instanceof SocketTimeoutException || failure instanceof BoundedCall.TimedOut);
+        && (failure instanceof SocketTimeoutException || failure instanceof DeadlineCall.TimedOut);
   }
 
   private static Throwable rootCauseOf(IOException failure) {

@@ -3,7 +3,7 @@ package vaultsnapshot.core.vault.http;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 
 /** The sentence that says which request got a 403, because Vault's own message doesn't. */
 public final class DeniedRequest {
@@ -23,7 +23,7 @@ public final class DeniedRequest {
         };
     String encodedPath = request.path().replaceFirst("^/v1/", "").replaceFirst("\\?.*", "");
     String path = URLDecoder.decode(encodedPath.replace("+", "%2B"), StandardCharsets.UTF_8);
-    return "%s%s '%s'".formatted(LABEL, verb, Printable.escapeLine(path));
+    return "%s%s '%s'".formatted(LABEL, verb, TerminalText.escapeLine(path));
   }
 
   /**

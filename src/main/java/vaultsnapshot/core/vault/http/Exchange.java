@@ -6,7 +6,7 @@ import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
 /** An HTTP request that can be aborted, and that records whether it may have reached a node. */
 final class Exchange extends HttpUriRequestBase {
   /** Volatile, because a worker thread sends the request. */
-  private volatile boolean mayHaveArrived;
+  private volatile boolean mayHaveBeenSent;
 
   private final URI address;
 
@@ -19,11 +19,11 @@ final class Exchange extends HttpUriRequestBase {
     return address;
   }
 
-  boolean mayHaveArrived() {
-    return mayHaveArrived;
+  boolean mayHaveBeenSent() {
+    return mayHaveBeenSent;
   }
 
-  void setMayHaveArrived(boolean value) {
-    mayHaveArrived = value;
+  void setMayHaveBeenSent(boolean value) {
+    mayHaveBeenSent = value;
   }
 }

@@ -71,7 +71,7 @@ public final class HttpTransport implements Closeable {
    * The maximum number of attempts to reach the active node through a load balancer. If the
    * balancer picks one of three nodes at random, this many succeed with 99.9% probability.
    */
-  public static final int TRIES_THROUGH_BALANCER = 20;
+  public static final int MAX_BALANCER_TRIES = 20;
 
   private static final Duration MAX_JITTER = Duration.ofMillis(500);
 
@@ -90,10 +90,10 @@ public final class HttpTransport implements Closeable {
   private final Map<URI, Boolean> hasRespondedByAddress = new ConcurrentHashMap<>();
 
   private final Set<URI> addressesAskingForCertificate = ConcurrentHashMap.newKeySet();
-  private final Set<URI> deprioritizedAddresses = ConcurrentHashMap.newKeySet();
+  private final Set<URI> tryLastAddresses = ConcurrentHashMap.newKeySet();
 
   /** {@link OpenResponse} adds each address at which Vault itself, not a gateway, responds. */
-  private final Set<URI> confirmedVaultAddresses = ConcurrentHashMap.newKeySet();
+  private final Set<URI> knownVaultAddresses = ConcurrentHashMap.newKeySet();
 
   /** Only data reads, writes and deletes count towards {@code parallelism}. */
   public HttpTransport(VaultSettings settings, int parallelism) {
@@ -102,7 +102,7 @@ public final class HttpTransport implements Closeable {
     this.settings = settings;
     this.connectTimeout = toTimeout(settings.timeouts().connect());
     this.connections =
-        new BufferedConnections()
+        new PoolBuilder()
             .setDnsResolver(new RotatingResolver())
             .setTlsSocketStrategy(
                 TlsSockets.newStrategy(settings, addressesAskingForCertificate::add))
@@ -152,22 +152,23 @@ public final class HttpTransport implements Closeable {
   /** Sends the request and waits for the response headers. */
   OpenResponse send(VaultRequest request, Exchange exchange, Optional<ActiveNodePin> pin)
       throws IOException, InterruptedException {
-    if (!request.operation().transfersData()) {
-      return sendNow(request, exchange, pin);
+    if (!request.operation().isDataRequest()) {
+      return sendWithPin(request, exchange, pin);
     }
     dataRequestPermits.acquire();
     try {
-      return sendNow(request, exchange, pin);
+      return sendWithPin(request, exchange, pin);
     } finally {
       dataRequestPermits.release();
     }
   }
 
   /** Reconnects until a pinned request finds a connection to its node. Others need one try. */
-  private OpenResponse sendNow(VaultRequest request, Exchange exchange, Optional<ActiveNodePin> pin)
+  private OpenResponse sendWithPin(
+      VaultRequest request, Exchange exchange, Optional<ActiveNodePin> pin)
       throws IOException, InterruptedException {
     URI address = exchange.address();
-    for (int i = 0; i < TRIES_THROUGH_BALANCER; i++) {
+    for (int i = 0; i < MAX_BALANCER_TRIES; i++) {
       Instant start = Instant.now();
       HttpClientContext context = HttpClientContext.create();
       context.setAttribute(RequestExecutor.EXCHANGE_ATTRIBUTE, exchange);
@@ -179,10 +180,10 @@ public final class HttpTransport implements Closeable {
         // Unlike the other methods, executeOpen returns before the body is read.
         ClassicHttpResponse response = client.executeOpen(null, exchange, context);
         hasRespondedByAddress.put(address, true);
-        VaultRequest redacting = request.withMoreSecrets(settings.headers().secrets());
-        return new OpenResponse(redacting, address, exchange, response, confirmedVaultAddresses);
+        VaultRequest redacting = request.alsoRedacting(settings.headers().secrets());
+        return new OpenResponse(redacting, address, exchange, response, knownVaultAddresses);
       } catch (RequestExecutor.UnprovenConnectionException unverifiedConnection) {
-        rotateAddressAndJitter(start);
+        rotateIpAndSleep(start);
       } catch (IllegalArgumentException invalidStatus) {
         // The HTTP client throws this for a response with status 000.
         throw new ClientProtocolException(invalidStatus);
@@ -197,27 +198,27 @@ public final class HttpTransport implements Closeable {
    * Returns whether to avoid an address that was tried but has never responded, because behind a
    * firewall each try takes a full timeout. Configured addresses count only if deprioritized.
    */
-  public boolean hasNeverResponded(URI address) {
+  public boolean seemsUnreachable(URI address) {
     boolean wasTriedInVain = Boolean.FALSE.equals(hasRespondedByAddress.get(address));
     boolean isOnlyAdvertised = !settings.addresses().contains(address);
-    return wasTriedInVain && (isOnlyAdvertised || deprioritizedAddresses.contains(address));
+    return wasTriedInVain && (isOnlyAdvertised || tryLastAddresses.contains(address));
   }
 
   /** Lets discovery ask a configured address last, until it responds. Backups never do this. */
-  public void deprioritize(URI address) {
-    deprioritizedAddresses.add(address);
+  public void tryLast(URI address) {
+    tryLastAddresses.add(address);
   }
 
-  ConnectionProgress progressOf(URI address) {
+  ConnectionProgress furthestStage(URI address) {
     if (hasRespondedByAddress.getOrDefault(address, false)) {
       return ConnectionProgress.RESPONDED;
     }
-    return hasAskedForCertificate(address)
+    return wasCertificateRequested(address)
         ? ConnectionProgress.ASKED_FOR_CERTIFICATE
         : ConnectionProgress.NONE;
   }
 
-  public boolean hasAskedForCertificate(URI address) {
+  public boolean wasCertificateRequested(URI address) {
     return addressesAskingForCertificate.contains(address);
   }
 
@@ -231,8 +232,8 @@ public final class HttpTransport implements Closeable {
   }
 
   /** Gives the next request a chance to reach another node than the last try did. */
-  public void prepareRetryOnOtherNode(Instant lastTryStart) throws InterruptedException {
-    rotateAddressAndJitter(lastTryStart);
+  public void waitAndDropConnections(Instant lastTryStart) throws InterruptedException {
+    rotateIpAndSleep(lastTryStart);
     closeIdleConnections();
   }
 
@@ -241,7 +242,7 @@ public final class HttpTransport implements Closeable {
    * of up to the last try's duration. Without that jitter, evenly spaced tries through a
    * round-robin load balancer with steady traffic can all reach the same standby.
    */
-  private void rotateAddressAndJitter(Instant lastTryStart) throws InterruptedException {
+  private void rotateIpAndSleep(Instant lastTryStart) throws InterruptedException {
     firstIpIndex.incrementAndGet();
     long millis = Duration.between(lastTryStart, Instant.now()).toMillis();
     Thread.sleep(
@@ -258,7 +259,7 @@ public final class HttpTransport implements Closeable {
     return RequestConfig.custom()
         .setResponseTimeout(toTimeout(request.operation().timeout(settings)))
         .setConnectionRequestTimeout(connectTimeout)
-        .setAuthenticationEnabled(settings.proxy().credentials().isPresent())
+        .setAuthenticationEnabled(settings.proxy().userInfo().isPresent())
         .build();
   }
 
@@ -266,7 +267,7 @@ public final class HttpTransport implements Closeable {
     return Timeout.ofMilliseconds(Math.max(1, duration.toMillis()));
   }
 
-  private final class BufferedConnections extends PoolingHttpClientConnectionManagerBuilder {
+  private final class PoolBuilder extends PoolingHttpClientConnectionManagerBuilder {
     @Override
     protected HttpClientConnectionOperator createConnectionOperator(
         @Nullable SchemePortResolver portResolver, DnsResolver dnsResolver, TlsSocketStrategy tls) {

@@ -19,15 +19,15 @@ import org.apache.hc.core5.http.io.entity.StringEntity;
 /**
  * An HTTP response whose body hasn't been read yet.
  *
- * @param confirmedVaultAddresses the client's shared set of addresses at which Vault itself, rather
+ * @param knownVaultAddresses the client's shared set of addresses at which Vault itself, rather
  *     than a gateway, has responded so far. It selects the advice if a gateway responds
  */
 public record OpenResponse(
     VaultRequest request,
     URI address,
-    HttpUriRequestBase exchange,
+    HttpUriRequestBase httpRequest,
     ClassicHttpResponse response,
-    Set<URI> confirmedVaultAddresses)
+    Set<URI> knownVaultAddresses)
     implements Closeable {
   /** Matches Vault's default limit for a request, and so for a secret. */
   private static final int MAX_BODY_MIB = 32;
@@ -59,10 +59,10 @@ public record OpenResponse(
       String body = new String(bodyBytes, StandardCharsets.UTF_8);
       VaultResponse fullResponse =
           new VaultResponse(request, address, status(), retryAfter(), sentBySuffix(), body);
-      if (!confirmedVaultAddresses.contains(address) && fullResponse.looksLikeVault()) {
-        confirmedVaultAddresses.add(address);
+      if (!knownVaultAddresses.contains(address) && fullResponse.looksLikeVault()) {
+        knownVaultAddresses.add(address);
       }
-      return fullResponse.requireFromVault(confirmedVaultAddresses.contains(address));
+      return fullResponse.requireFromVault(knownVaultAddresses.contains(address));
     } finally {
       close();
     }
@@ -70,14 +70,12 @@ public record OpenResponse(
 
   /** Takes a description of the response, such as "a web page". */
   public VaultException notFromVaultError(String description) {
-    boolean isConfirmed = confirmedVaultAddresses.contains(address);
-    return request
-        .operation()
-        .notFromVaultError(address, description + sentBySuffix(), isConfirmed);
+    boolean isKnown = knownVaultAddresses.contains(address);
+    return request.operation().notFromVaultError(address, description + sentBySuffix(), isKnown);
   }
 
   /** Returns the exception for a redirect that isn't a standby's. */
-  VaultException nonVaultRedirectError() {
+  VaultException foreignRedirectError() {
     // Show only the scheme, host and port, because the rest can contain a session's secrets.
     Matcher origin = ORIGIN.matcher(header("Location").orElse(""));
     String target = origin.lookingAt() ? " to " + request.redact(origin.group()) : "";
@@ -93,17 +91,17 @@ public record OpenResponse(
   }
 
   /** Throws if the node is sealed, uninitialized or removed. The body stays readable. */
-  OpenResponse requireServingNode() throws IOException {
+  OpenResponse requireInService() throws IOException {
     if (status() == 500 || status() == 503) {
-      VaultResponse error = peek();
-      if (error.cannotServe()) {
+      VaultResponse error = bufferBody();
+      if (error.isOutOfService()) {
         throw error.toException();
       }
     }
     return this;
   }
 
-  private VaultResponse peek() throws IOException {
+  private VaultResponse bufferBody() throws IOException {
     VaultResponse fullResponse = readAndClose();
     response.setEntity(new StringEntity(fullResponse.body(), StandardCharsets.UTF_8));
     return fullResponse;
@@ -119,14 +117,14 @@ public record OpenResponse(
     if (status() != 429) {
       return false;
     }
-    VaultResponse rejection = peek();
+    VaultResponse rejection = bufferBody();
     // For sys/health, a 429 without an "errors" field is a standby's normal status.
-    return !request.path().equals(VaultOperation.HEALTH.path()) || rejection.hasErrorList();
+    return !request.path().equals(VaultOperation.HEALTH.path()) || rejection.hasVaultErrors();
   }
 
   /** Closes the connection and unblocks a pending read. It is thread-safe and idempotent. */
   public void abort() {
-    exchange.abort();
+    httpRequest.abort();
   }
 
   /**

@@ -18,9 +18,9 @@ public final class RateLimitWait {
   private static final Duration LAST_TRY_RESERVE = Duration.ofSeconds(1);
 
   private final Duration maxWait;
-  private final Predicate<URI> isBlocked;
+  private final Predicate<URI> rejectsAll;
   private final Runnable onFirstWait;
-  private final AtomicBoolean hasWaited = new AtomicBoolean();
+  private final AtomicBoolean hasEverWaited = new AtomicBoolean();
 
   /**
    * Whether a request has waited for the whole time limit without success. From then on, rejected
@@ -32,13 +32,13 @@ public final class RateLimitWait {
    * Creates a retry policy that all requests of a client share.
    *
    * @param maxWait how long one request may keep retrying
-   * @param isBlocked the check whether a node's quota lets no request through at all, as during a
+   * @param rejectsAll the check whether a node's quota lets no request through at all, as during a
    *     pause, so that waiting is pointless. It is only called until a request has waited for the
    *     first time
    * @param onFirstWait runs once, before the first wait of any request
    */
-  public RateLimitWait(Duration maxWait, Predicate<URI> isBlocked, Runnable onFirstWait) {
-    this.isBlocked = isBlocked;
+  public RateLimitWait(Duration maxWait, Predicate<URI> rejectsAll, Runnable onFirstWait) {
+    this.rejectsAll = rejectsAll;
     this.maxWait = maxWait;
     this.onFirstWait = onFirstWait;
   }
@@ -51,23 +51,23 @@ public final class RateLimitWait {
     return new RateLimitWait(maxWait, _ -> false, () -> {});
   }
 
-  boolean hasWaited() {
-    return hasWaited.get();
+  boolean hasEverWaited() {
+    return hasEverWaited.get();
   }
 
   /** Returns whether to retry a request that has just received a 429. */
-  boolean shouldRetry(URI node, Instant firstTryStart, Instant deadline) {
+  boolean decideOnRetry(URI node, Instant firstTryStart, Instant deadline) {
     Instant now = Instant.now();
     if (!now.isBefore(firstTryStart.plus(maxWait))) {
       hasTimedOut = true;
     }
     return !hasTimedOut
         && now.plus(nextDelay(firstTryStart)).plus(LAST_TRY_RESERVE).isBefore(deadline)
-        && (hasWaited.get() || !isBlocked.test(node));
+        && (hasEverWaited.get() || !rejectsAll.test(node));
   }
 
   void sleepBeforeRetry(Instant firstTryStart) throws InterruptedException {
-    if (!hasWaited.getAndSet(true)) {
+    if (!hasEverWaited.getAndSet(true)) {
       onFirstWait.run();
     }
     Thread.sleep(nextDelay(firstTryStart));
@@ -75,8 +75,7 @@ public final class RateLimitWait {
 
   /** The delay grows with the time already waited, because Vault logs every rejection. */
   private static Duration nextDelay(Instant firstTryStart) {
-    long waitedMillis = Duration.between(firstTryStart, Instant.now()).toMillis();
-    return Duration.ofMillis(
-        Math.clamp(waitedMillis / 4, MIN_DELAY.toMillis(), MAX_DELAY.toMillis()));
+    long millis = Duration.between(firstTryStart, Instant.now()).toMillis();
+    return Duration.ofMillis(Math.clamp(millis / 4, MIN_DELAY.toMillis(), MAX_DELAY.toMillis()));
   }
 }

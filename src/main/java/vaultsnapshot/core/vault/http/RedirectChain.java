@@ -16,7 +16,7 @@ final class RedirectChain {
    * The number of requests after which a redirect back to the same address is no longer followed.
    * If api_addr is a load balancer, standbys redirect back to it, and it picks a node again.
    */
-  private static final int MAX_REQUESTS_TO_BALANCER = 10;
+  private static final int MAX_REQUESTS = 10;
 
   private final TrustedHosts trustedHosts;
 
@@ -30,32 +30,31 @@ final class RedirectChain {
 
   /** Returns the address for the next request, or throws if the redirect must not be followed. */
   URI nextAddress(OpenResponse redirect) throws VaultException {
-    URI target =
-        redirect.status() == 308 ? permanentRedirectTarget(redirect) : chooseTarget(redirect);
+    URI target = redirect.status() == 308 ? permanentTarget(redirect) : checkedTarget(redirect);
     visitedAddresses.add(target);
     return target;
   }
 
   /** Vault never sends a 308, so the advice about leaders and api_addr doesn't apply. */
-  private URI permanentRedirectTarget(OpenResponse redirect) throws VaultException {
+  private URI permanentTarget(OpenResponse redirect) throws VaultException {
     URI target;
     try {
-      target = chooseTarget(redirect);
+      target = checkedTarget(redirect);
     } catch (VaultException unusableTarget) {
-      throw redirect.nonVaultRedirectError();
+      throw redirect.foreignRedirectError();
     }
     if (visitedAddresses.contains(target)) {
-      throw redirect.nonVaultRedirectError();
+      throw redirect.foreignRedirectError();
     }
     return target;
   }
 
-  private URI chooseTarget(OpenResponse redirect) throws VaultException {
-    String messagePrefix = redirect.request().operation().errorPrefix(redirect.address());
-    String leader = requireLeaderAddress(redirect);
+  private URI checkedTarget(OpenResponse redirect) throws VaultException {
+    String prefix = redirect.request().operation().errorPrefix(redirect.address());
+    String leader = parseLeaderAddress(redirect);
     // A gateway can have one path prefix for each node, and the redirect doesn't say which is the
     // leader's. So pick a candidate that hasn't been tried yet.
-    List<URI> candidates = trustedLeaderAddresses(messagePrefix, redirect.address(), leader);
+    List<URI> candidates = trustedLeaderAddresses(prefix, redirect.address(), leader);
     URI target =
         candidates.stream()
             .filter(candidate -> !visitedAddresses.contains(candidate))
@@ -63,23 +62,23 @@ final class RedirectChain {
             .orElse(candidates.getLast());
 
     if (target.equals(redirect.address())) {
-      requireTriesLeftAtBalancer(messagePrefix);
+      requireTriesLeftAtBalancer(prefix);
     } else {
-      requireNoLoop(messagePrefix, target, candidates);
+      requireNoLoop(prefix, target, candidates);
     }
     return target;
   }
 
-  private void requireTriesLeftAtBalancer(String messagePrefix) throws VaultException {
-    if (visitedAddresses.size() >= MAX_REQUESTS_TO_BALANCER) {
+  private void requireTriesLeftAtBalancer(String prefix) throws VaultException {
+    if (visitedAddresses.size() >= MAX_REQUESTS) {
       throw VaultException.retryable(
               "%sonly standbys respond, and they redirect back to this address. %s"
-                  .formatted(messagePrefix, VaultErrorHints.BALANCER_ADVICE))
+                  .formatted(prefix, VaultErrorHints.BALANCER_ADVICE))
           .setOutcome(Outcome.REFUSED);
     }
   }
 
-  private void requireNoLoop(String messagePrefix, URI target, List<URI> candidates)
+  private void requireNoLoop(String prefix, URI target, List<URI> candidates)
       throws VaultException {
     Set<URI> addresses = new LinkedHashSet<>(visitedAddresses);
     // The limit doesn't apply to a gateway's path prefixes, because each of them must be tried.
@@ -87,13 +86,13 @@ final class RedirectChain {
     if (addresses.contains(target) || isTooLong) {
       throw VaultException.retryable(
               "%sthe nodes redirect to each other in a loop (%s). If this persists, set api_addr of every node to the node's own address"
-                  .formatted(messagePrefix, addresses))
+                  .formatted(prefix, addresses))
           .setOutcome(Outcome.REFUSED);
     }
   }
 
   /** Returns the leader's address in Vault's own redirect, and throws for any other redirect. */
-  static String requireLeaderAddress(OpenResponse redirect) throws VaultException {
+  static String parseLeaderAddress(OpenResponse redirect) throws VaultException {
     String path = redirect.request().path();
     String location = redirect.header("Location").orElse("");
     String leader = location.substring(0, Math.max(0, location.length() - path.length()));
@@ -101,7 +100,7 @@ final class RedirectChain {
     // 308 passes too, because it also keeps the method and the body. Reject a query,
     // because a login page's URL can end with that path too, as a parameter.
     if (redirect.status() < 307 || !location.endsWith(path) || leader.contains("?")) {
-      throw redirect.nonVaultRedirectError();
+      throw redirect.foreignRedirectError();
     }
     return leader;
   }
@@ -111,10 +110,10 @@ final class RedirectChain {
    * the node that was found to be active, so a redirect means that another node has become active,
    * or that a load balancer chose a standby.
    */
-  private List<URI> trustedLeaderAddresses(String messagePrefix, URI node, String leader)
+  private List<URI> trustedLeaderAddresses(String prefix, URI node, String leader)
       throws VaultException {
     try {
-      return trustedHosts.requireTrustedLeader(messagePrefix, node, leader);
+      return trustedHosts.requireTrustedRoutes(prefix, node, leader);
     } catch (VaultException untrustedLeader) {
       throw new VaultException.Redirected(untrustedLeader.getMessage());
     }

@@ -56,7 +56,7 @@ final class RequestExecutor extends HttpRequestExecutor {
   public ClassicHttpResponse execute(
       ClassicHttpRequest request,
       HttpClientConnection connection,
-      @Nullable HttpResponseInformationCallback informationCallback,
+      @Nullable HttpResponseInformationCallback callback,
       HttpContext context)
       throws IOException, HttpException {
     boolean opensTunnel = request.getMethod().equals("CONNECT");
@@ -64,23 +64,22 @@ final class RequestExecutor extends HttpRequestExecutor {
         && context.getAttribute(PIN_ATTRIBUTE)
             instanceof PinnedRequest(ActiveNodePin pin, String path)
         && pin.needsVerification(connection)) {
-      ClassicHttpResponse leaderMessage =
+      ClassicHttpResponse probe =
           super.execute(leaderRequest(request, path), connection, null, context);
-      if (leaderMessage.getCode() == 429 || leaderMessage.getCode() == 407) {
+      if (probe.getCode() == 429 || probe.getCode() == 407) {
         // Return the rejection of sys/leader as if it were the response to the actual request. The
         // caller then waits for the quota (429) or authenticates to the proxy (407), and retries.
-        return leaderMessage;
+        return probe;
       }
-      boolean staysOpen =
-          DefaultConnectionReuseStrategy.INSTANCE.keepAlive(null, leaderMessage, context);
-      if (!pin.verifyConnection(connection, jsonOf(leaderMessage), staysOpen)) {
+      boolean staysOpen = DefaultConnectionReuseStrategy.INSTANCE.keepAlive(null, probe, context);
+      if (!pin.verifyConnection(connection, jsonOf(probe), staysOpen)) {
         throw new UnprovenConnectionException();
       }
     }
     ClassicHttpResponse response =
         opensTunnel
-            ? super.execute(request, connection, informationCallback, context)
-            : send(request, connection, informationCallback, context);
+            ? super.execute(request, connection, callback, context)
+            : send(request, connection, callback, context);
     if (opensTunnel && isTunnelRefused(request, response)) {
       // The HTTP client would return the proxy's refusal as if it were Vault's response.
       throw new ConnectException("the proxy returned " + response.getCode());
@@ -92,7 +91,7 @@ final class RequestExecutor extends HttpRequestExecutor {
     }
     // Switch to the timeout for reading the body. The timeout for a snapshot's headers is much
     // longer, because Vault reads its whole database before it sends them.
-    connection.setSocketTimeout(HttpTransport.toTimeout(settings.timeouts().stall()));
+    connection.setSocketTimeout(HttpTransport.toTimeout(settings.timeouts().idle()));
     return response;
   }
 
@@ -100,17 +99,17 @@ final class RequestExecutor extends HttpRequestExecutor {
   private ClassicHttpResponse send(
       ClassicHttpRequest request,
       HttpClientConnection connection,
-      @Nullable HttpResponseInformationCallback informationCallback,
+      @Nullable HttpResponseInformationCallback callback,
       HttpContext context)
       throws IOException, HttpException {
     Exchange exchange = (Exchange) context.getAttribute(EXCHANGE_ATTRIBUTE);
-    exchange.setMayHaveArrived(true);
+    exchange.setMayHaveBeenSent(true);
     try {
-      return super.execute(request, connection, informationCallback, context);
+      return super.execute(request, connection, callback, context);
     } catch (SSLHandshakeException failure) {
       // In TLS 1.3, the client sends its request before the server has checked the client's
       // certificate. A server that then aborts the handshake has read none of the request.
-      exchange.setMayHaveArrived(!ConnectionErrorMapper.isTlsAlert(failure));
+      exchange.setMayHaveBeenSent(!ConnectionErrorMapper.isTlsAlert(failure));
       throw failure;
     }
   }
@@ -122,13 +121,13 @@ final class RequestExecutor extends HttpRequestExecutor {
   private static ClassicHttpRequest leaderRequest(ClassicHttpRequest request, String path) {
     String prefix = request.getPath().substring(0, request.getPath().length() - path.length());
     String leaderPath = prefix + VaultOperation.LEADER.path();
-    BasicClassicHttpRequest leaderMessage =
+    BasicClassicHttpRequest probe =
         new BasicClassicHttpRequest("GET", request.getScheme(), request.getAuthority(), leaderPath);
-    leaderMessage.setAbsoluteRequestUri(!request.getRequestUri().startsWith("/"));
-    leaderMessage.setHeaders(request.getHeaders());
+    probe.setAbsoluteRequestUri(!request.getRequestUri().startsWith("/"));
+    probe.setHeaders(request.getHeaders());
     List.of("Content-Length", "Content-Type", "Expect", "Connection", "X-Vault-Token")
-        .forEach(leaderMessage::removeHeaders);
-    return leaderMessage;
+        .forEach(probe::removeHeaders);
+    return probe;
   }
 
   private static JsonObject jsonOf(ClassicHttpResponse response) throws IOException {
@@ -143,7 +142,7 @@ final class RequestExecutor extends HttpRequestExecutor {
   private boolean isTunnelRefused(ClassicHttpRequest request, ClassicHttpResponse response) {
     boolean willLogInToProxy =
         response.getCode() == 407
-            && settings.proxy().credentials().isPresent()
+            && settings.proxy().userInfo().isPresent()
             && !request.containsHeader(HttpHeaders.PROXY_AUTHORIZATION);
     return response.getCode() >= 300 && !willLogInToProxy;
   }

@@ -11,7 +11,7 @@ import org.apache.hc.client5.http.config.RequestConfig;
 import org.apache.hc.core5.http.HttpEntity;
 import org.apache.hc.core5.http.HttpHeaders;
 import vaultsnapshot.core.config.VaultSettings;
-import vaultsnapshot.core.tasks.BoundedCall;
+import vaultsnapshot.core.tasks.DeadlineCall;
 import vaultsnapshot.core.vault.http.VaultException.Outcome;
 
 /**
@@ -44,7 +44,7 @@ public record RequestSender(
     return new RequestSender(transport, trustedHosts, deadline, replacement, pin);
   }
 
-  public RequestSender pinnedTo(Optional<ActiveNodePin> replacement) {
+  public RequestSender withPin(Optional<ActiveNodePin> replacement) {
     return new RequestSender(transport, trustedHosts, deadline, rateLimitWait, replacement);
   }
 
@@ -64,10 +64,10 @@ public record RequestSender(
   }
 
   /** Sends once, without redirects. Throws if the node is sealed, uninitialized or removed. */
-  public int sendForStatus(URI address, VaultRequest request)
+  public int sendOnceForStatus(URI address, VaultRequest request)
       throws VaultException, InterruptedException {
     Exchange exchange = transport.newExchange(address, request);
-    Reader<VaultResponse> reader = response -> response.requireServingNode().readAndClose();
+    Reader<VaultResponse> reader = response -> response.requireInService().readAndClose();
     return sendOnce(address, request, exchange, reader).response().status();
   }
 
@@ -102,10 +102,9 @@ public record RequestSender(
   public <T> T send(URI firstAddress, VaultRequest request, Reader<T> reader)
       throws VaultException, InterruptedException {
     Instant firstTryStart = Instant.now();
-    Reader<Optional<T>> rateLimitAwareReader =
-        skippingRateLimited(reader, firstTryStart, () -> true);
+    Reader<Optional<T>> optionalReader = emptyIfRateLimited(reader, firstTryStart, () -> true);
     while (true) {
-      Optional<T> value = sendRetryingOtherNodes(firstAddress, request, rateLimitAwareReader);
+      Optional<T> value = sendRetryingOtherNodes(firstAddress, request, optionalReader);
       if (value.isPresent()) {
         return value.get();
       }
@@ -114,13 +113,13 @@ public record RequestSender(
   }
 
   /** Returns a reader that returns nothing for a rate limit's 429 that is worth waiting for. */
-  private <T> Reader<Optional<T>> skippingRateLimited(
+  private <T> Reader<Optional<T>> emptyIfRateLimited(
       Reader<T> reader, Instant firstTryStart, BooleanSupplier isRepeatable) {
     return response -> {
       boolean willRetry =
           response.isRateLimited()
               && isRepeatable.getAsBoolean()
-              && rateLimitWait.shouldRetry(response.address(), firstTryStart, deadline);
+              && rateLimitWait.decideOnRetry(response.address(), firstTryStart, deadline);
       return willRetry ? Optional.empty() : Optional.of(reader.read(response));
     };
   }
@@ -134,20 +133,19 @@ public record RequestSender(
    */
   private <T> T sendRetryingOtherNodes(URI firstAddress, VaultRequest request, Reader<T> reader)
       throws VaultException, InterruptedException {
-    boolean mayUseAnyNode = pin.isEmpty() && !request.operation().isForOneNode();
-    Reader<T> nodeCheckingReader =
-        mayUseAnyNode ? response -> reader.read(response.requireServingNode()) : reader;
-    for (int attempt = 1; attempt < HttpTransport.TRIES_THROUGH_BALANCER; attempt++) {
+    boolean mayUseAnyNode = pin.isEmpty() && !request.operation().isNodeSpecific();
+    Reader<T> checkingReader =
+        mayUseAnyNode ? response -> reader.read(response.requireInService()) : reader;
+    for (int attempt = 1; attempt < HttpTransport.MAX_BALANCER_TRIES; attempt++) {
       Instant start = Instant.now();
       try {
-        return followRedirects(
-            firstAddress, request, nodeCheckingReader, transport::hasNeverResponded);
+        return followRedirects(firstAddress, request, checkingReader, transport::seemsUnreachable);
       } catch (VaultException.Redirected | VaultException.CannotServe nodeFailure) {
         boolean mayRepeat = mayUseAnyNode || nodeFailure instanceof VaultException.Redirected;
         if (!mayRepeat || !Instant.now().isBefore(deadline)) {
           throw nodeFailure;
         }
-        transport.prepareRetryOnOtherNode(start);
+        transport.waitAndDropConnections(start);
       }
     }
     // No retry follows the last attempt, so it takes what it gets: the reader sees even a sealed
@@ -211,10 +209,10 @@ public record RequestSender(
       BooleanSupplier isBodyUnread)
       throws VaultException, InterruptedException {
     Instant firstTryStart = Instant.now();
-    Reader<Optional<VaultResponse>> rateLimitAwareReader =
-        skippingRateLimited(reader, firstTryStart, isBodyUnread);
+    Reader<Optional<VaultResponse>> optionalReader =
+        emptyIfRateLimited(reader, firstTryStart, isBodyUnread);
     while (true) {
-      Optional<VaultResponse> response = uploadOnce(address, request, body, rateLimitAwareReader);
+      Optional<VaultResponse> response = uploadOnce(address, request, body, optionalReader);
       if (response.isPresent()) {
         return response.get();
       }
@@ -228,7 +226,7 @@ public record RequestSender(
     exchange.setEntity(body);
     exchange.setConfig(
         RequestConfig.copy(exchange.getConfig()).setExpectContinueEnabled(true).build());
-    if (rateLimitWait.hasWaited()) {
+    if (rateLimitWait.hasEverWaited()) {
       // Send "Connection: close", because on a keep-alive connection Vault consumes part of the
       // body before it responds with 429, which prevents a retry. Do so only once a quota has been
       // hit, because behind a load balancer, a new connection may lead to another node.
@@ -242,9 +240,9 @@ public record RequestSender(
     // Only Vault's own redirect proves that no node has processed the upload.
     OpenResponse redirect = reply.response();
     if (redirect.status() != 307) {
-      throw redirect.nonVaultRedirectError();
+      throw redirect.foreignRedirectError();
     }
-    RedirectChain.requireLeaderAddress(redirect);
+    RedirectChain.parseLeaderAddress(redirect);
     throw new VaultException.Redirected(
         "%sthe node redirected the request, so it is no longer the leader. Run the command again. %s"
             .formatted(request.operation().errorPrefix(address), VaultErrorHints.BALANCER_ADVICE));
@@ -254,18 +252,16 @@ public record RequestSender(
       URI address, VaultRequest request, Exchange exchange, Reader<T> reader)
       throws VaultException, InterruptedException {
     try {
-      return BoundedCall.run(
+      return DeadlineCall.run(
           () -> toReply(transport.send(request, exchange, pin), reader), deadline, exchange::abort);
     } catch (IOException failure) {
-      VaultException explainedFailure =
+      VaultException explained =
           failure instanceof VaultException vaultFailure
               ? vaultFailure
               : new ConnectionErrorMapper(
-                      settings(), address, request.operation(), transport.progressOf(address))
-                  .explain(failure);
-      throw exchange.mayHaveArrived()
-          ? explainedFailure
-          : explainedFailure.setOutcome(Outcome.NOT_SENT);
+                      settings(), address, request.operation(), transport.furthestStage(address))
+                  .toException(failure);
+      throw exchange.mayHaveBeenSent() ? explained : explained.setOutcome(Outcome.NOT_SENT);
     }
   }
 

@@ -45,10 +45,10 @@ public final class TlsSockets {
   /** {@code onCertificateRequest} receives each address that asks for a client certificate. */
   static TlsSocketStrategy newStrategy(VaultSettings settings, Consumer<URI> onCertificateRequest) {
     SSLContext context = newSslContext(settings.caCertificates(), settings.clientCertificate());
-    TlsSocketStrategy jvmVerifierStrategy =
+    TlsSocketStrategy jvmStrategy =
         new DefaultClientTlsStrategy(context, HostnameVerificationPolicy.BUILTIN, null);
     // The JVM's verification rejects every host name with an underscore, unlike Apache's.
-    TlsSocketStrategy apacheVerifierStrategy =
+    TlsSocketStrategy apacheStrategy =
         new DefaultClientTlsStrategy(
             context, HostnameVerificationPolicy.CLIENT, new DefaultHostnameVerifier());
     return (socket, host, port, attachment, httpContext) -> {
@@ -57,8 +57,7 @@ public final class TlsSockets {
       long bytesBeforeHandshake = ((BufferedSocket) socket).receivedBytes();
       URI address =
           ((Exchange) httpContext.getAttribute(RequestExecutor.EXCHANGE_ATTRIBUTE)).address();
-      TlsSocketStrategy strategy =
-          serverName.contains("_") ? apacheVerifierStrategy : jvmVerifierStrategy;
+      TlsSocketStrategy strategy = serverName.contains("_") ? apacheStrategy : jvmStrategy;
       try {
         return ScopedValue.where(
                 ReportingKeyManager.ON_CERTIFICATE_REQUEST,
@@ -81,10 +80,10 @@ public final class TlsSockets {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       KeyStore trustStore = caCertificates.isEmpty() ? null : trustStore(caCertificates);
-      TrustManager verifier = trustManagers(trustStore)[0];
+      TrustManager trustManager = trustManagers(trustStore)[0];
       context.init(
           new KeyManager[] {new ReportingKeyManager(keyManager(clientCertificate))},
-          new TrustManager[] {new ServerTrust((X509ExtendedTrustManager) verifier)},
+          new TrustManager[] {new ReportingTrustManager((X509ExtendedTrustManager) trustManager)},
           null);
       return context;
     } catch (GeneralSecurityException | IOException impossible) {

@@ -26,10 +26,10 @@ import vaultsnapshot.core.config.VaultSettings;
 public record TrustedHosts(VaultSettings settings) {
 
   /**
-   * Returns the {@link #addressesFor} of the leader's {@code address} that {@code node} reports.
-   * Throws if that address is invalid or its host isn't trusted.
+   * Returns the {@link #routesTo} of the leader's {@code address} that {@code node} reports. Throws
+   * if that address is invalid or its host isn't trusted.
    */
-  public List<URI> requireTrustedLeader(String messagePrefix, URI node, String address)
+  public List<URI> requireTrustedRoutes(String prefix, URI node, String address)
       throws VaultException {
     URI leader;
     try {
@@ -39,18 +39,18 @@ public record TrustedHosts(VaultSettings settings) {
       String quoted = address.contains("@") ? "" : address + " ";
       throw new VaultException(
           "%sthe leader's address %s%s. Correct api_addr in the leader's configuration"
-              .formatted(messagePrefix, quoted, unusableAddress.getMessage()));
+              .formatted(prefix, quoted, unusableAddress.getMessage()));
     }
     if (!leader.getScheme().equals(node.getScheme())) {
       throw new VaultException(
           "%sthe leader's address %s is not %s. Correct api_addr in the leader's configuration"
-              .formatted(messagePrefix, leader, node.getScheme()));
+              .formatted(prefix, leader, node.getScheme()));
     }
-    List<URI> leaderAddresses = addressesFor(leader);
+    List<URI> leaderAddresses = routesTo(leader);
     if (!isTrusted(leaderAddresses.getFirst())) {
       throw new VaultException(
           "%sthe request wasn't sent to the leader %s, because the CLI and the function only trust hosts that you have configured. If this node belongs to your cluster, add %s to VAULT_ADDR (a comma-separated list). For the function, add it to the stack parameter VaultAddr, or its host to allowed_hosts in the Secrets Manager secret"
-              .formatted(messagePrefix, leader, leader));
+              .formatted(prefix, leader, leader));
     }
     return leaderAddresses;
   }
@@ -61,14 +61,14 @@ public record TrustedHosts(VaultSettings settings) {
    * redirects drop the path of api_addr, and many clusters don't set a path there. The result is
    * then all configured addresses that add a path to it.
    */
-  public List<URI> addressesFor(URI reportedAddress) {
+  public List<URI> routesTo(URI reportedAddress) {
     URI address = normalized(reportedAddress);
     List<URI> gatewayAddresses =
         settings.addresses().stream()
             .filter(configuredAddress -> configuredAddress.toString().startsWith(address + "/"))
             .toList();
-    boolean isRoot = address.getRawPath().isEmpty() && !settings.addresses().contains(address);
-    return isRoot && !gatewayAddresses.isEmpty() ? gatewayAddresses : List.of(reportedAddress);
+    boolean lacksPrefix = address.getRawPath().isEmpty() && !settings.addresses().contains(address);
+    return lacksPrefix && !gatewayAddresses.isEmpty() ? gatewayAddresses : List.of(reportedAddress);
   }
 
   private static URI normalized(URI address) {
@@ -85,7 +85,7 @@ public record TrustedHosts(VaultSettings settings) {
     if (settings.proxy().sendsPlaintextOffHost(address)) {
       return false;
     }
-    if (!address.getRawPath().isEmpty() || !addressesFor(target).contains(target)) {
+    if (!address.getRawPath().isEmpty() || !routesTo(target).contains(target)) {
       return settings.addresses().contains(address);
     }
     if (target.getScheme().equals("http")) {

@@ -101,7 +101,7 @@ public final class VaultErrorHints {
     return switch (status) {
       case 403 ->
           "The token's policy in the root namespace needs: %s. If the policy is correct, check whether the token has expired, has reached its use limit, belongs to a child namespace, or isn't valid for this IP address (token_bound_cidrs)"
-              .formatted(operation.policyRule());
+              .formatted(operation.requiredRule());
       case 404 ->
           "The server doesn't have this API endpoint. Check VAULT_ADDR and the server's version"
               + (operation.path().contains("/raft/")
@@ -119,7 +119,7 @@ public final class VaultErrorHints {
   }
 
   /** Returns advice on an error that doesn't come from Vault's API. */
-  static String gatewayAdvice(VaultOperation operation, URI address, int status, String body) {
+  static String nonApiAdvice(VaultOperation operation, URI address, int status, String body) {
     if (body.contains(PLAIN_HTTP_ERROR)) {
       return address.getScheme().equals("http")
           ? "Use https:// in VAULT_ADDR"
@@ -138,12 +138,12 @@ public final class VaultErrorHints {
   }
 
   /** Adapts the advice for a 403, because 'vault login' only helps with a CLI user's token. */
-  static String adaptToTokenOrigin(String hint, VaultRequest.TokenOrigin origin) {
+  static String adaptToOrigin(String hint, VaultRequest.TokenOrigin origin) {
     String cause = hint.equals(INVALID_TOKEN_ADVICE) ? INVALID_TOKEN_CAUSES : hint;
     return switch (origin) {
       case USER -> hint;
       case LOGIN -> cause;
-      case SECRET ->
+      case STORED ->
           cause
               + ". Vault also revokes a token when its parent expires. To replace the token, store a new one as 'token' in the Secrets Manager secret. You can create one with: "
               + CREATE_TOKEN_COMMAND;

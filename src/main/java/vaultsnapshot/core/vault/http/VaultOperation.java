@@ -69,7 +69,7 @@ public enum VaultOperation {
   }
 
   /** Such a request concerns the node that receives it, so it must not be retried on another. */
-  boolean isForOneNode() {
+  boolean isNodeSpecific() {
     return switch (this) {
       case HEALTH, SEAL_STATUS, LEADER, RUNNING_REQUESTS, METRICS -> true;
       case INITIALIZE, UNSEAL, JOIN, BOOTSTRAP -> true;
@@ -78,7 +78,7 @@ public enum VaultOperation {
   }
 
   /** A recovery can send thousands of these requests. */
-  boolean transfersData() {
+  boolean isDataRequest() {
     return this == READ_SECRET || this == WRITE_SECRET || this == DELETE;
   }
 
@@ -89,8 +89,7 @@ public enum VaultOperation {
       case HEALTH, SEAL_STATUS, LEADER, FORWARDING -> Duration.ofSeconds(10);
       // A joining node waits for the leader's challenge before it responds.
       case JOIN, BOOTSTRAP -> Duration.ofMinutes(2);
-      default ->
-          transfersSnapshot() ? settings.timeouts().firstByte() : settings.timeouts().stall();
+      default -> transfersSnapshot() ? settings.timeouts().firstByte() : settings.timeouts().idle();
     };
   }
 
@@ -100,18 +99,17 @@ public enum VaultOperation {
   }
 
   /** Returns the Vault policy rule, in HCL, that allows this operation. */
-  String policyRule() {
+  String requiredRule() {
     return "path \"" + path + "\" { capabilities = [\"" + joinedCapabilities + "\"] }";
   }
 
   /** {@code hasVaultResponded} says whether Vault has responded at this address before. */
-  VaultException notFromVaultError(
-      URI address, String responseDescription, boolean hasVaultResponded) {
+  VaultException notFromVaultError(URI address, String description, boolean hasVaultResponded) {
     return new VaultException(
         "%sthe response (%s) doesn't come from Vault%s. %s"
             .formatted(
                 errorPrefix(address),
-                responseDescription,
+                description,
                 hasVaultResponded ? ", although earlier responses at this address did" : "",
                 ConnectionHelp.SEE_TROUBLESHOOTING));
   }

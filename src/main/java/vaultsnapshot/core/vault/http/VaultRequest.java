@@ -12,7 +12,7 @@ import vaultsnapshot.core.config.Secret;
  * A Vault API request, without the address of the node to which it is sent.
  *
  * @param path the path including {@code /v1}, percent-encoded
- * @param secrets the values in the body or the headers that are redacted from error messages
+ * @param toRedact the values in the body or the headers that are redacted from error messages
  */
 public record VaultRequest(
     VaultOperation operation,
@@ -20,7 +20,7 @@ public record VaultRequest(
     Optional<Secret> token,
     TokenOrigin tokenOrigin,
     Optional<JsonObject> body,
-    List<Secret> secrets) {
+    List<Secret> toRedact) {
   private static final String REDACTED = "(redacted)";
   private static final Pattern UNICODE_ESCAPE = Pattern.compile("\\\\+u([0-9a-fA-F]{4})");
 
@@ -29,7 +29,7 @@ public record VaultRequest(
     /** The CLI's user. */
     USER,
     /** The Secrets Manager secret. */
-    SECRET,
+    STORED,
     /** The function's own login. */
     LOGIN
   }
@@ -48,7 +48,7 @@ public record VaultRequest(
   }
 
   public VaultRequest withToken(Secret value, TokenOrigin origin) {
-    return new VaultRequest(operation, path, Optional.of(value), origin, body, secrets);
+    return new VaultRequest(operation, path, Optional.of(value), origin, body, toRedact);
   }
 
   /** Sets the body, and replaces the values to redact from errors with {@code bodySecrets}. */
@@ -57,8 +57,8 @@ public record VaultRequest(
         operation, path, token, tokenOrigin, Optional.of(json), List.of(bodySecrets));
   }
 
-  VaultRequest withMoreSecrets(List<Secret> moreSecrets) {
-    List<Secret> allSecrets = Stream.concat(secrets.stream(), moreSecrets.stream()).toList();
+  VaultRequest alsoRedacting(List<Secret> moreSecrets) {
+    List<Secret> allSecrets = Stream.concat(toRedact.stream(), moreSecrets.stream()).toList();
     return new VaultRequest(operation, path, token, tokenOrigin, body, allSecrets);
   }
 
@@ -69,7 +69,7 @@ public record VaultRequest(
    */
   String redact(String text) {
     List<String> secretValues =
-        Stream.concat(token.stream(), secrets.stream())
+        Stream.concat(token.stream(), toRedact.stream())
             .map(Secret::value)
             .filter(value -> !value.isEmpty())
             // Remove duplicates: a value such as "e" also occurs in "(redacted)", so each repeated
@@ -80,16 +80,16 @@ public record VaultRequest(
     for (String value : secretValues) {
       redactedText = redactedText.replace(value, REDACTED);
     }
-    String unescapedText = withoutEscapes(redactedText);
+    String unescapedText = normalize(redactedText);
     return secretValues.stream()
-            .map(VaultRequest::withoutEscapes)
+            .map(VaultRequest::normalize)
             .anyMatch(value -> !value.isEmpty() && unescapedText.contains(value))
         ? REDACTED
         : redactedText;
   }
 
   /** Removes escapes and whitespace, so that a secret matches even after repeated JSON escaping. */
-  private static String withoutEscapes(String text) {
+  private static String normalize(String text) {
     String decoded =
         UNICODE_ESCAPE
             .matcher(text)

@@ -15,7 +15,7 @@ import vaultsnapshot.core.vault.http.VaultException.Outcome;
  *
  * @param address the node that responded, after redirects
  * @param retryAfter the delay in the Retry-After header; zero if there is no such header
- * @param senderSuffix a text such as ", sent by nginx" if the Server header names a gateway, or
+ * @param sentBySuffix a text such as ", sent by nginx" if the Server header names a gateway, or
  *     else empty
  */
 public record VaultResponse(
@@ -23,7 +23,7 @@ public record VaultResponse(
     URI address,
     int status,
     Duration retryAfter,
-    String senderSuffix,
+    String sentBySuffix,
     String body) {
   private static final int MAX_ERROR_LENGTH = 1_000;
 
@@ -32,7 +32,7 @@ public record VaultResponse(
       Set.of(500, 502, 503, 504, 520, 521, 522, 523, 524, 530);
 
   /** The statuses with which a gateway asks for a login, or rejects an unknown path. */
-  private static final Set<Integer> GATEWAY_REJECTION_STATUSES = Set.of(401, 403, 404, 405, 407);
+  private static final Set<Integer> GATEWAY_STATUSES = Set.of(401, 403, 404, 405, 407);
 
   /**
    * Throws if a gateway responded instead of Vault. Without this check, a gateway's login page
@@ -42,11 +42,10 @@ public record VaultResponse(
   VaultResponse requireFromVault(boolean hasVaultResponded) throws VaultException {
     boolean isWebPage =
         status / 100 == 2 && !body.isBlank() && !body.stripLeading().startsWith("{");
-    boolean isRejection =
-        GATEWAY_REJECTION_STATUSES.contains(status) && !hasErrorList() && !isNotFound();
+    boolean isRejection = GATEWAY_STATUSES.contains(status) && !hasVaultErrors() && !isNotFound();
     VaultOperation operation = request.operation();
     if ((isWebPage || isRejection) && operation != VaultOperation.WEB_PAGE) {
-      String description = (isWebPage ? "a web page" : "status " + status) + senderSuffix;
+      String description = (isWebPage ? "a web page" : "status " + status) + sentBySuffix;
       throw operation.notFromVaultError(address, description, hasVaultResponded).setStatus(status);
     }
     return this;
@@ -54,7 +53,7 @@ public record VaultResponse(
 
   /** Such a response shows that the address leads to Vault. */
   boolean looksLikeVault() {
-    return hasErrorList() || (status == 200 && json().isPresent());
+    return hasVaultErrors() || (status == 200 && json().isPresent());
   }
 
   /** Throws if this is an error, or if the request awaits approval by a control group. */
@@ -81,26 +80,26 @@ public record VaultResponse(
 
   public VaultException toException() {
     if (isNonVaultError()) {
-      return toException(VaultErrorHints.gatewayAdvice(request.operation(), address, status, body));
+      return toException(VaultErrorHints.nonApiAdvice(request.operation(), address, status, body));
     }
     // Select the hint from the unredacted errors too, because redacting a short secret, such as
     // "of", can remove the words that a hint is matched on.
-    String unredactedErrors = String.join("; ", Json.texts(json().orElse(Json.of()), "errors"));
-    String hint =
-        VaultErrorHints.adviceFor(request.operation(), status, describeErrors() + unredactedErrors);
+    String rawErrors = String.join("; ", Json.textList(json().orElse(Json.of()), "errors"));
+    String advice =
+        VaultErrorHints.adviceFor(request.operation(), status, describeErrors() + rawErrors);
     return toException(
-        status == 403 ? VaultErrorHints.adaptToTokenOrigin(hint, request.tokenOrigin()) : hint);
+        status == 403 ? VaultErrorHints.adaptToOrigin(advice, request.tokenOrigin()) : advice);
   }
 
   /** Returns whether this is an error, but neither one of Vault's nor a node's health status. */
   private boolean isNonVaultError() {
     return status >= 400
-        && !hasErrorList()
+        && !hasVaultErrors()
         && !isNotFound()
         && json().filter(json -> json.has("initialized")).isEmpty();
   }
 
-  public VaultException toException(String hint) {
+  public VaultException toException(String advice) {
     String messageWithoutAdvice =
         "%sreturned %s: %s"
             .formatted(request.operation().errorPrefix(address), status, describeErrors());
@@ -108,10 +107,10 @@ public record VaultResponse(
         status == 403
             ? messageWithoutAdvice + ". " + DeniedRequest.describe(request)
             : messageWithoutAdvice;
-    return exceptionForStatus(hint.isEmpty() ? description : description + ". " + hint)
+    return exceptionForStatus(advice.isEmpty() ? description : description + ". " + advice)
         .setStatus(status)
         .setMessageWithoutAdvice(messageWithoutAdvice)
-        .setOutcome(isRefusal() ? Outcome.REFUSED : Outcome.UNKNOWN);
+        .setOutcome(provesNotApplied() ? Outcome.REFUSED : Outcome.UNKNOWN);
   }
 
   /**
@@ -119,15 +118,16 @@ public record VaultResponse(
    * show that. Nor does "internal error", which Vault also returns if it has processed a request,
    * but can't write the response to the audit log.
    */
-  private boolean isRefusal() {
-    return (hasErrorList() || isNotFound()) && !(status == 500 && body.contains("internal error"));
+  private boolean provesNotApplied() {
+    return (hasVaultErrors() || isNotFound())
+        && !(status == 500 && body.contains("internal error"));
   }
 
   private VaultException exceptionForStatus(String message) {
     if (status == 403) {
       return new VaultException.PermissionDenied(message);
     }
-    if (cannotServe()) {
+    if (isOutOfService()) {
       return new VaultException.CannotServe(message, /* canRetry= */ true);
     }
     if (status == 429) {
@@ -159,21 +159,22 @@ public record VaultResponse(
    * 404 has a list of errors or, for a deleted version of a KV v2 secret, the version's metadata.
    */
   public boolean isNotFound() {
-    return status == 404 && (hasErrorList() || json().filter(json -> json.has("data")).isPresent());
+    return status == 404
+        && (hasVaultErrors() || json().filter(json -> json.has("data")).isPresent());
   }
 
   /**
    * Returns whether Vault itself reports that the node is sealed or removed. An uninitialized node
    * reports that it is sealed, as does a removed one that the active node has rejected.
    */
-  boolean cannotServe() {
+  boolean isOutOfService() {
     return ((status == 503 && body.contains("Vault is sealed"))
             || (status == 500 && body.contains("node is not in HA cluster membership")))
-        && hasErrorList();
+        && hasVaultErrors();
   }
 
   /** Vault's {@code errors} list, even if empty, shows that an error isn't a load balancer's. */
-  public boolean hasErrorList() {
+  public boolean hasVaultErrors() {
     // Some gateways send an "errors" field too, but with objects in it instead of strings.
     return json()
         .filter(json -> json.has("errors") && Json.objects(json, "errors").isEmpty())
@@ -183,7 +184,7 @@ public record VaultResponse(
   /** Returns Vault's error messages in quotes and in one line, without the request's secrets. */
   private String describeErrors() {
     String errors =
-        Json.texts(json().orElseGet(JsonObject::new), "errors").stream()
+        Json.textList(json().orElseGet(JsonObject::new), "errors").stream()
             // Redact both before and after toOneLine, because it rewrites characters, and a secret
             // may match only the original text or only the rewritten text.
             .map(error -> request.redact(toOneLine(request.redact(error))))
@@ -194,7 +195,7 @@ public record VaultResponse(
     }
     if (errors.isEmpty()) {
       return isNonVaultError()
-          ? "an error that doesn't come from Vault" + senderSuffix
+          ? "an error that doesn't come from Vault" + sentBySuffix
           : "no error message from Vault";
     }
     boolean isTooLong = errors.length() > MAX_ERROR_LENGTH;

@@ -22,7 +22,7 @@ import software.amazon.awssdk.regions.Region;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.secret.Login;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
 
 /**
  * Creates the body of an {@code aws} login: a signed GetCallerIdentity request. Vault sends it to
@@ -50,7 +50,7 @@ public final class AwsIamLoginRequest {
         "iam_http_request_method", "POST",
         "iam_request_url", base64(request.getUri().toString()),
         "iam_request_body", base64(REQUEST_BODY),
-        "iam_request_headers", base64(RecordJson.toObject(request.headers()).toString()));
+        "iam_request_headers", base64(JsonMapper.toObject(request.headers()).toString()));
   }
 
   /**
@@ -58,26 +58,22 @@ public final class AwsIamLoginRequest {
    * STS returns all signed headers, and Vault repeats them in its error.
    */
   static Secret[] secretsIn(JsonObject body) {
-    String encodedHeaders = body.get("iam_request_headers").getAsString();
-    String headersJson =
-        new String(Base64.getDecoder().decode(encodedHeaders), StandardCharsets.UTF_8);
+    String encoded = body.get("iam_request_headers").getAsString();
+    String headersJson = new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8);
     JsonObject headers = Json.parseObject(headersJson).orElseThrow();
     Stream<String> secretValues =
         Stream.of("Authorization", "X-Amz-Security-Token")
-            .flatMap(name -> Json.texts(headers, name).stream())
+            .flatMap(name -> Json.textList(headers, name).stream())
             .flatMap(value -> Stream.of(value, value.replaceFirst(".*Signature=", "")));
-    return Stream.concat(Stream.of(encodedHeaders), secretValues)
-        .map(Secret::new)
-        .toArray(Secret[]::new);
+    return Stream.concat(Stream.of(encoded), secretValues).map(Secret::new).toArray(Secret[]::new);
   }
 
   /** Vault 1.6 or later and OpenBao accept all headers that the AWS SDK's signer adds. */
   private static SdkHttpRequest sign(
       Login.Aws login, AwsCredentialsIdentity credentials, Instant now) {
     // Without a Region, the request goes to the global endpoint, which is signed for us-east-1.
-    URI globalEndpoint = URI.create("https://sts.amazonaws.com");
-    URI endpoint =
-        login.stsRegion().map(AwsIamLoginRequest::regionalEndpoint).orElse(globalEndpoint);
+    URI global = URI.create("https://sts.amazonaws.com");
+    URI endpoint = login.stsRegion().map(AwsIamLoginRequest::regionalEndpoint).orElse(global);
     SdkHttpRequest.Builder request =
         SdkHttpRequest.builder()
             .method(SdkHttpMethod.POST)

@@ -35,15 +35,15 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
   /** A {@link Login.Token} needs no login, and is only checked not to be a wrapping token. */
   public VaultToken logIn(URI address, Login login) throws VaultException, InterruptedException {
     if (login instanceof Login.Token tokenLogin) {
-      requireUnwrapped(address, tokenLogin.token());
+      rejectWrapped(address, tokenLogin.token());
       return VaultToken.fromUser(tokenLogin.token());
     }
-    Attempt attempt = prepareAttempt(login);
+    PreparedLogin attempt = prepare(login);
     VaultResponse response;
     try {
       response = sender.send(address, attempt.request());
     } catch (VaultException failure) {
-      throw login instanceof Login.Aws ? StsFailure.explainTimeout(failure) : failure;
+      throw login instanceof Login.Aws ? StsFailure.explainIfTimeout(failure) : failure;
     }
     if (response.status() != 200) {
       Optional<VaultException> stsError =
@@ -77,17 +77,17 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
   }
 
   private Optional<String> findCertificateProblem(URI address) {
-    return sender.transport().hasAskedForCertificate(address)
+    return sender.transport().wasCertificateRequested(address)
         ? CertificateProblems.describeClientProblem(sender.settings())
         : Optional.of(
             "The server didn't ask for a client certificate, so none was sent. "
                 + ConnectionHelp.SEE_TROUBLESHOOTING);
   }
 
-  private static String refusalAdvice(Login login, Attempt attempt, VaultResponse response) {
-    if (login instanceof Login.Aws aws && !aws.blankCredentialKeys().isEmpty()) {
+  private static String refusalAdvice(Login login, PreparedLogin attempt, VaultResponse response) {
+    if (login instanceof Login.Aws aws && !aws.blankLoginFields().isEmpty()) {
       return "The Secrets Manager secret has no value for %s, so the function tried the aws auth method. Store the credentials, or set 'method' to aws if you use that method"
-          .formatted(String.join(", ", aws.blankCredentialKeys()));
+          .formatted(String.join(", ", aws.blankLoginFields()));
     }
     String whatToCheck =
         attempt.whatToCheck()
@@ -113,7 +113,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
   }
 
   /** This lookup doesn't consume a response-wrapping token, but any other request would. */
-  private void requireUnwrapped(URI address, Secret token)
+  private void rejectWrapped(URI address, Secret token)
       throws VaultException, InterruptedException {
     JsonObject body = Json.of("token", token.value());
     VaultRequest request = VaultRequest.of(VaultOperation.LOOK_UP_WRAPPING).withBody(body, token);
@@ -124,15 +124,15 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
   }
 
   /** A login request, and the advice if Vault refuses it, worded to follow "Check ". */
-  private record Attempt(VaultRequest request, String whatToCheck) {}
+  private record PreparedLogin(VaultRequest request, String whatToCheck) {}
 
-  private Attempt prepareAttempt(Login login) throws VaultException {
+  private PreparedLogin prepare(Login login) throws VaultException {
     return switch (login) {
       case Login.Token _ ->
           throw new IllegalArgumentException(
               "Internal error: vault-snapshot tried to log in to Vault although it already has a token");
       case Login.AppRole(String mount, String roleId, Optional<Secret> secretId) ->
-          new Attempt(
+          new PreparedLogin(
               loginRequest(mount, "")
                   .withBody(
                       Json.of("role_id", roleId, "secret_id", secretId.map(Secret::value)),
@@ -141,20 +141,20 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
                   ? "secret_id in the Secrets Manager secret. Its value looks like a wrapping token. Run 'vault unwrap TOKEN', and store the secret_id that it returns"
                   : "role_id and secret_id in the Secrets Manager secret. The secret_id may be revoked, used up, expired, or bound to other IP addresses. To store a new one, follow \"Rotate the credentials\" in docs/setup/login.md");
       case Login.Userpass(String mount, String user, Secret password) ->
-          passwordAttempt(mount, user, password);
+          withPassword(mount, user, password);
       case Login.Ldap(String mount, String user, Secret password) ->
-          passwordAttempt(mount, user, password);
+          withPassword(mount, user, password);
       case Login.Cert cert ->
-          new Attempt(
+          new PreparedLogin(
               loginRequest(cert.mount(), "").withBody(Json.of("name", cert.role())),
               "that the auth method trusts client_cert, and that no load balancer terminates TLS in front of Vault");
       case Login.Jwt(String mount, Optional<String> role, Secret jwt) ->
-          new Attempt(
+          new PreparedLogin(
               loginRequest(mount, "").withBody(Json.of("role", role, "jwt", jwt.value()), jwt),
               "that the JWT hasn't expired, and that its audience and subject match the Vault role");
       case Login.Aws aws -> {
         JsonObject body = awsSigner.apply(aws);
-        yield new Attempt(
+        yield new PreparedLogin(
             loginRequest(aws.mount(), "").withBody(body, AwsIamLoginRequest.secretsIn(body)),
             "that the Vault role's bound_iam_principal_arn contains the function's IAM role, and that server_id in the Secrets Manager secret matches the auth mount's iam_server_id_header_value. Terraform may also have created this cluster's role in another cluster, if several instances of the module share one Vault provider. Give each instance its own provider (docs/setup/terraform.md). "
                 + regionAdvice(aws));
@@ -172,9 +172,9 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
             "If Vault uses a regional STS endpoint, set sts_region in the Secrets Manager secret to that endpoint's Region");
   }
 
-  private Attempt passwordAttempt(String mount, String user, Secret password)
+  private PreparedLogin withPassword(String mount, String user, Secret password)
       throws VaultException {
-    return new Attempt(
+    return new PreparedLogin(
         loginRequest(mount, user).withBody(Json.of("password", password.value()), password),
         "username and password in the Secrets Manager secret. After five wrong passwords Vault locks the user for some time");
   }

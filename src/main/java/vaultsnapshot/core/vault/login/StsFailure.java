@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import vaultsnapshot.core.tasks.BoundedCall;
+import vaultsnapshot.core.tasks.DeadlineCall;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultResponse;
@@ -32,10 +32,10 @@ final class StsFailure {
    * Adds the likely cause to a login's timeout, and returns other failures unchanged. If a firewall
    * drops Vault's packets to STS, Vault can keep trying for longer than the client waits.
    */
-  static VaultException explainTimeout(VaultException failure) {
+  static VaultException explainIfTimeout(VaultException failure) {
     Throwable cause = failure.getCause();
     return failure.outcome() == VaultException.Outcome.UNKNOWN
-            && (cause instanceof SocketTimeoutException || cause instanceof BoundedCall.TimedOut)
+            && (cause instanceof SocketTimeoutException || cause instanceof DeadlineCall.TimedOut)
         ? VaultException.connectionFailed(
             "%s. %s. If Vault can reach STS, check whether one of its audit devices is blocked"
                 .formatted(
@@ -50,7 +50,7 @@ final class StsFailure {
     if (response.status() == 504) {
       return Optional.of(response.toException(STS_UNREACHABLE_ADVICE));
     }
-    String errors = String.join("; ", Json.texts(response.json().orElse(Json.of()), "errors"));
+    String errors = String.join("; ", Json.textList(response.json().orElse(Json.of()), "errors"));
     // Vault retries STS's 429 and 5xx responses, and then reports them like a failed connection.
     if (errors.contains("error making request")) {
       String advice =

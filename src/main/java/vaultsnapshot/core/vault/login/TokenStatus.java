@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.core.vault.http.VaultErrorHints;
 
 /**
@@ -18,10 +18,10 @@ import vaultsnapshot.core.vault.http.VaultErrorHints;
  * @param ttl the token's remaining lifetime; zero if it never expires, which is only possible for
  *     root tokens
  * @param isPeriodic whether renewals can keep the token valid forever
- * @param renewingRole the token role whose period, if it has one, keeps the token valid. The lookup
+ * @param tokenRole the token role whose period, if it has one, keeps the token valid. The lookup
  *     omits a role's period
  * @param namespace the path of the token's namespace, without a trailing slash
- * @param path the endpoint that issued the token, relative to its namespace
+ * @param creationPath the endpoint that issued the token, relative to its namespace
  * @param entityId the ID of the token's entity; empty if it has none
  * @param identityPolicies the policies that the token has through its entity and groups
  */
@@ -29,14 +29,14 @@ public record TokenStatus(
     long remainingUses,
     Duration ttl,
     boolean isPeriodic,
-    Optional<String> renewingRole,
+    Optional<String> tokenRole,
     boolean isBatch,
     boolean isOrphan,
     Instant createdAt,
     Optional<String> accessor,
     Optional<String> displayName,
     String namespace,
-    String path,
+    String creationPath,
     String entityId,
     List<String> policies,
     List<String> identityPolicies) {
@@ -52,21 +52,21 @@ public record TokenStatus(
         numberOrZero(data, "num_uses"),
         Duration.ofSeconds(numberOrZero(data, "ttl")),
         numberOrZero(data, "period") > 0 && numberOrZero(data, "explicit_max_ttl") == 0,
-        Json.printableText(data, "role")
+        Json.escapedText(data, "role")
             .filter(role ->
                 !role.isEmpty()
-                    && Json.flag(data, "renewable").orElse(false)
+                    && Json.bool(data, "renewable").orElse(false)
                     && numberOrZero(data, "explicit_max_ttl") == 0),
         Json.text(data, "type").orElse("").equals("batch"),
-        Json.flag(data, "orphan").orElse(false),
+        Json.bool(data, "orphan").orElse(false),
         Instant.ofEpochSecond(numberOrZero(data, "creation_time")),
         Json.text(data, "accessor"),
-        Json.printableText(data, "display_name"),
+        Json.escapedText(data, "display_name"),
         Json.text(data, "namespace_path").orElse("").replaceFirst("/$", ""),
         Json.text(data, "path").orElse(""),
         Json.text(data, "entity_id").orElse(""),
-        Json.texts(data, "policies"),
-        Json.texts(data, "identity_policies"));
+        Json.textList(data, "policies"),
+        Json.textList(data, "identity_policies"));
   }
 
   public boolean expires() {
@@ -92,22 +92,22 @@ public record TokenStatus(
   }
 
   /** Returns why backups that reuse this token will eventually stop, if so, and what to do. */
-  public Optional<String> reuseProblem() {
+  public Optional<String> expiryWarning() {
     if (hasUseLimit()) {
       return Optional.of(
           "The Vault token in the Secrets Manager secret has a limited number of uses left. Backups will stop when it reaches that limit. "
               + PERIODIC_TOKEN_ADVICE);
     }
     boolean mayExpire = expires() && !isPeriodic;
-    if (mayExpire && renewingRole.isEmpty()) {
+    if (mayExpire && tokenRole.isEmpty()) {
       return Optional.of(
           "The Vault token in the Secrets Manager secret will expire, which will stop backups. "
               + PERIODIC_TOKEN_ADVICE);
     }
     if (mayExpire && isOrphan) {
-      return renewingRole.map(role ->
+      return tokenRole.map(role ->
           "The Vault token in the Secrets Manager secret expires, which stops backups, unless its token role has a period. Check token_period with: vault read "
-              + Printable.shellWord("auth/token/roles/" + role));
+              + TerminalText.shellQuote("auth/token/roles/" + role));
     }
     return isOrphan
         ? Optional.empty()

@@ -16,7 +16,7 @@ public record VaultToken(Secret value, Kind kind) {
     /** A token that the user gave to the CLI, which doesn't revoke it. */
     FROM_USER,
     /** A token in the Secrets Manager secret. Every backup reuses it, so it isn't revoked. */
-    FROM_SECRET
+    STORED
   }
 
   public static VaultToken fromUser(Secret value) {
@@ -27,7 +27,7 @@ public record VaultToken(Secret value, Kind kind) {
     return switch (kind) {
       case SERVICE, USE_LIMITED, BATCH -> TokenOrigin.LOGIN;
       case FROM_USER -> TokenOrigin.USER;
-      case FROM_SECRET -> TokenOrigin.SECRET;
+      case STORED -> TokenOrigin.STORED;
     };
   }
 }

@@ -118,7 +118,7 @@ final class ClusterDiscoveryTest {
     FakeVault standby = closeables.add(FakeVault.start()).asStandbyOf(leader.address());
     standby.answer(LEADER, leaderStatus(false, leader.address().toString(), 140));
     ActiveNode found = client(leader.address(), standby.address()).findActiveNode();
-    assertThat(found.raftAppliedIndex()).isEqualTo(140);
+    assertThat(found.highestRaftIndex()).isEqualTo(140);
   }
 
   @Test
@@ -129,7 +129,7 @@ final class ClusterDiscoveryTest {
 
     ActiveNode found = client(leader.address(), formerLeader.address()).findActiveNode();
 
-    assertThat(found.raftAppliedIndex()).isEqualTo(135);
+    assertThat(found.highestRaftIndex()).isEqualTo(135);
   }
 
   @Test
@@ -139,7 +139,7 @@ final class ClusterDiscoveryTest {
     cutOff.answer(LEADER, leaderStatus(true, cutOff.address().toString(), 90));
     ActiveNode found = client(cutOff.address(), leader.address()).findActiveNode();
     assertThat(found.address()).isEqualTo(leader.address());
-    assertThat(found.raftAppliedIndex()).isEqualTo(135);
+    assertThat(found.highestRaftIndex()).isEqualTo(135);
   }
 
   @Test
@@ -247,8 +247,8 @@ final class ClusterDiscoveryTest {
     TestVaultClient client = client(leader.address());
     ActiveNode found = client.findActiveNode();
     leader.answer(LEADER, leaderStatus(true, "", 150), leaderStatus(false, "", 150));
-    assertThat(client.client().requireStillActive(found).raftAppliedIndex()).isEqualTo(150);
-    assertThatThrownBy(() -> client.client().requireStillActive(found))
+    assertThat(client.client().recheckActiveNode(found).highestRaftIndex()).isEqualTo(150);
+    assertThatThrownBy(() -> client.client().recheckActiveNode(found))
         .is(TEMPORARY)
         .hasMessageContaining("no longer the leader");
   }

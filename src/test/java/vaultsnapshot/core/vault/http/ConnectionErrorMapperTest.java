@@ -58,7 +58,7 @@ final class ConnectionErrorMapperTest {
     URI address = URI.create("https://vault:8200");
     return new ConnectionErrorMapper(
             TestVaultClient.settings(address), address, operation, progress)
-        .explain(failure);
+        .toException(failure);
   }
 
   @Test

@@ -20,9 +20,9 @@ final class RateLimitWaitTest {
 
   @Test
   void noRequestWaitsAfterOneHasWaitedInVain() {
-    assertThat(wait.shouldRetry(NODE, now, deadline)).isTrue();
-    assertThat(wait.shouldRetry(NODE, now.minus(Duration.ofDays(1)), deadline)).isFalse();
-    assertThat(wait.shouldRetry(NODE, now, deadline)).isFalse();
+    assertThat(wait.decideOnRetry(NODE, now, deadline)).isTrue();
+    assertThat(wait.decideOnRetry(NODE, now.minus(Duration.ofDays(1)), deadline)).isFalse();
+    assertThat(wait.decideOnRetry(NODE, now, deadline)).isFalse();
   }
 
   @Test
@@ -47,7 +47,7 @@ final class RateLimitWaitTest {
 
   @Test
   void waitEndsBeforeTheDeadlineSoThatTheErrorNamesTheQuota() {
-    assertThat(wait.shouldRetry(NODE, now, now.plusSeconds(1))).isFalse();
-    assertThat(RateLimitWait.none().shouldRetry(NODE, now, deadline)).isFalse();
+    assertThat(wait.decideOnRetry(NODE, now, now.plusSeconds(1))).isFalse();
+    assertThat(RateLimitWait.none().decideOnRetry(NODE, now, deadline)).isFalse();
   }
 }

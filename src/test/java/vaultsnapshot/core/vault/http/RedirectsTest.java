@@ -208,7 +208,7 @@ final class RedirectsTest {
         .hasMessageStartingWith(standby.address() + " (snapshot): ")
         .hasMessageContaining(reason)
         .hasMessageNotContaining("user:word");
-    assertThat(standby.requests(SNAPSHOT)).hasSizeBetween(1, HttpTransport.TRIES_THROUGH_BALANCER);
+    assertThat(standby.requests(SNAPSHOT)).hasSizeBetween(1, HttpTransport.MAX_BALANCER_TRIES);
     assertThat(leader.requests()).isEmpty();
   }
 

@@ -77,7 +77,7 @@ final class TrustedHostsTest {
     TrustedHosts hosts =
         new TrustedHosts(
             TestVaultClient.settings(URI.create("https://tools.example.com:443/vault")));
-    assertThat(hosts.addressesFor(reported)).containsExactly(located);
+    assertThat(hosts.routesTo(reported)).containsExactly(located);
     assertThat(hosts.isTrusted(reported)).isEqualTo(isTrustedAsReported);
   }
 

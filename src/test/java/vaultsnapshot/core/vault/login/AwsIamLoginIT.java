@@ -217,7 +217,7 @@ final class AwsIamLoginIT {
             deadline())) {
       VaultSession session = vault.login(vault.findActiveNode(), login);
       List<String> capabilities = session.readCapabilities("sys/storage/raft/snapshot");
-      assertThat(session.end()).isInstanceOf(SessionEndResult.Revoked.class);
+      assertThat(session.revokeOrRenew()).isInstanceOf(SessionEndResult.Revoked.class);
       return capabilities;
     }
   }

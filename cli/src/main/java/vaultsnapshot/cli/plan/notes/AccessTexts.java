@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.advice.ShellText;
 import vaultsnapshot.cli.terminal.ListLimit;
 import vaultsnapshot.cli.terminal.OutputMode;
 import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.text.Amounts;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.access.SecretId;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
@@ -23,59 +23,55 @@ public final class AccessTexts {
   private AccessTexts() {}
 
   /** Says who has a changed policy, and which AppRole secret IDs become valid again. */
-  public static List<String> describe(FullPath path, AccessChange accessChange, boolean listsAll) {
-    return describe(path, accessChange, listsAll, OutputMode.COMPLETE);
+  public static List<String> describe(FullPath path, AccessChange change, boolean listsAll) {
+    return describe(path, change, listsAll, OutputMode.FULL);
   }
 
   public static List<String> describe(
-      FullPath path, AccessChange accessChange, boolean listsAll, OutputMode outputMode) {
+      FullPath path, AccessChange change, boolean listsAll, OutputMode outputMode) {
     List<String> lines = new ArrayList<>();
-    accessChange.attachments().ifPresent(each -> lines.add(describe(each, outputMode)));
+    change.holderCounts().ifPresent(each -> lines.add(describe(each, outputMode)));
     List<String> secretIds =
-        accessChange.secretIds().stream().map(secretId -> describe(secretId, path)).toList();
+        change.secretIds().stream().map(secretId -> describe(secretId, path)).toList();
     lines.addAll(listsAll ? secretIds : new ListLimit(MAX_LISTED_SECRET_IDS).shorten(secretIds));
     return lines;
   }
 
-  private static String describe(AccessChange.Attachments attachments, OutputMode outputMode) {
-    String countsText =
-        attachments.counts().entrySet().stream()
-            .map(kindCount ->
-                Amounts.count(kindCount.getValue(), Printable.escapeLine(kindCount.getKey())))
+  private static String describe(AccessChange.HolderCounts holderCounts, OutputMode outputMode) {
+    String counts =
+        holderCounts.counts().entrySet().stream()
+            .map(count ->
+                Amounts.pluralize(count.getValue(), TerminalText.escapeLine(count.getKey())))
             .collect(Collectors.joining(", "));
-    if (attachments.gap().isEmpty()) {
+    if (holderCounts.gap().isEmpty()) {
       return "currently attached to "
-          + (countsText.isEmpty() ? "no role, user, entity or group" : countsText);
+          + (counts.isEmpty() ? "no role, user, entity or group" : counts);
     }
-    String lowerBoundText =
-        countsText.isEmpty()
-            ? "attachments unknown"
-            : "currently attached to at least " + countsText;
-    boolean showsExplanations = outputMode.printsOnScreen(TextKind.EXPLANATION);
-    return switch (attachments.gap().get()) {
+    String lowerBound =
+        counts.isEmpty() ? "attachments unknown" : "currently attached to at least " + counts;
+    boolean explains = outputMode.shows(TextKind.EXPLANATION);
+    return switch (holderCounts.gap().get()) {
       case DEFAULT_POLICY -> "attached to nearly every token";
       case PERMISSION_DENIED ->
-          lowerBoundText
-              + (showsExplanations
-                  ? " (your token can't read all roles, users, entities and groups)"
-                  : "");
+          lowerBound
+              + (explains ? " (your token can't read all roles, users, entities and groups)" : "");
       case NEEDS_SNAPSHOT ->
-          lowerBoundText
-              + (showsExplanations
-                  ? " (there may be more; add --exact --dry-run to count them all)"
-                  : "");
+          lowerBound
+              + (explains ? " (there may be more; add --exact --dry-run to count them all)" : "");
     };
   }
 
   private static String describe(SecretId secretId, FullPath itemPath) {
     return "secret ID%s becomes valid again: accessor %s, created at %s%s"
         .formatted(
-            secretId.role().equals(itemPath.text()) ? "" : " of " + SafeText.quote(secretId.role()),
-            SafeText.quote(secretId.accessor()),
-            Printable.escapeLine(secretId.createdAt()),
+            secretId.role().equals(itemPath.text())
+                ? ""
+                : " of " + ShellText.quote(secretId.role()),
+            ShellText.quote(secretId.accessor()),
+            TerminalText.escapeLine(secretId.createdAt()),
             secretId.metadata().isEmpty()
                 ? ""
-                : ", metadata " + SafeText.quote(secretId.metadata()));
+                : ", metadata " + ShellText.quote(secretId.metadata()));
   }
 
   public static Optional<String> destroySecretIdsAdvice(
@@ -95,7 +91,7 @@ public final class AccessTexts {
     return Optional.of(
         "%s became valid again. To destroy an unwanted secret ID, take its accessor from the plan and run:\n  vault write %s secret_id_accessor=ACCESSOR"
             .formatted(
-                Amounts.count(roles.size(), "secret ID"),
-                SafeText.quote(role + "/secret-id-accessor/destroy")));
+                Amounts.pluralize(roles.size(), "secret ID"),
+                ShellText.quote(role + "/secret-id-accessor/destroy")));
   }
 }

@@ -6,14 +6,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.advice.ShellText;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
-import vaultsnapshot.cli.plan.suggest.Suggestions;
+import vaultsnapshot.cli.plan.suggest.Suggester;
 import vaultsnapshot.cli.terminal.OutputMode;
 import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
-import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 
@@ -41,7 +41,7 @@ public final class MergeSkipTexts {
           "it was deleted and recreated in the period being undone, and edited since; reverting it would lose that edit";
       case NEW_MOUNT_EDITED, NEW_KV_MOUNT_EDITED ->
           "it was replaced by a new mount in the period being undone, and reverting it would hide later changes to "
-              + renderer.abbreviatedPaths();
+              + renderer.firstTenPaths();
       case ENGINE_DISABLED -> "its mount was disabled after the period being undone";
       case ENGINE_ELSEWHERE ->
           "its mount %s is now in another namespace".formatted(renderer.quotedPaths());
@@ -65,15 +65,15 @@ public final class MergeSkipTexts {
           "key versions below %s were trimmed, so Vault can't decrypt their ciphertexts"
               .formatted(renderer.quotedValues());
       case NAME_TAKEN ->
-          renderer.referencedPath().equals(renderer.item())
+          renderer.relatedPath().equals(renderer.itemPath())
               ? "a different item now has its name"
               : renderer.quotedPaths() + " now has its old name or path";
       case ALIAS_TAKEN ->
           "its original alias isn't recovered, because %s now has a conflicting alias for %s"
               .formatted(
-                  renderer.referencedPath().equals(renderer.item())
+                  renderer.relatedPath().equals(renderer.itemPath())
                       ? "it"
-                      : renderer.quotedReferencedPath(),
+                      : renderer.quotedRelatedPath(),
                   renderer.quotedLastPath());
       case CYCLE ->
           "not added back to %s: that would create a membership cycle"
@@ -81,8 +81,8 @@ public final class MergeSkipTexts {
       case LINK_TO_NAMESAKE ->
           "the group membership isn't recovered, because %s was deleted and replaced by a different %s with the same name"
               .formatted(
-                  renderer.quotedReferencedPath(),
-                  isEntity(renderer.referencedPath()) ? "entity" : "group");
+                  renderer.quotedRelatedPath(),
+                  isEntity(renderer.relatedPath()) ? "entity" : "group");
       case UNKNOWN_RECORD ->
           "the CLI doesn't know what this kind of storage entry is for, so it can't tell whether reverting it is safe";
       case AUDIT_DEVICE ->
@@ -92,14 +92,14 @@ public final class MergeSkipTexts {
       case NAMESPACE_CHANGED -> "Namespace settings must be reverted manually.";
       case NAMESPACE_LOCKED ->
           "The namespace is locked. Unlock it, then retry:\n  bao namespace unlock "
-              + SafeText.quote(renderer.referencedPath().text().replaceFirst("/$", ""));
+              + ShellText.quote(renderer.relatedPath().text().replaceFirst("/$", ""));
       case DAMAGED_IN_SNAPSHOT ->
           "This path can't be compared, because a snapshot has a damaged record there. Recover it from an older snapshot.";
       case DAMAGED_IN_CLUSTER ->
           "This path can't be compared, because the running cluster has a damaged record there. See docs/recover/damaged-records.md.";
       case OWN_KEYS ->
           "The namespace has its own unseal keys, so only 'restore' can recover it from a snapshot. "
-              + Namespace.LIVE_VERSION_ADVICE;
+              + NamespaceReader.SEPARATE_KEYRING_ADVICE;
       case FIXED_RECORD ->
           "Reverting this storage entry alone could make newer data unreadable, because it may hold a salt or an engine's internal key. Use 'recover --whole' for the entire mount, or 'restore' for the entire cluster.";
       case INCOMPLETE_ENGINE ->
@@ -111,7 +111,7 @@ public final class MergeSkipTexts {
           "not reverted: it was only written outside your times (%s), and has been edited again since"
               .formatted(renderer.quotedValues());
       case KEPT_CREDENTIALS ->
-          renderer.note().keepsCredentials()
+          renderer.note().saysCredentialsKept()
               ? "keeps its current %s. Only if the current credentials are wrong, %s"
                   .formatted(renderer.unquotedValues(), oldCredentialsAdvice(renderer))
               : "was rotated, and keeps its new key versions so that recent data stays readable";
@@ -147,21 +147,21 @@ public final class MergeSkipTexts {
   }
 
   /** For each conflict of a skipped path, says how to revert it anyway, and how to exclude it. */
-  public static List<String> remedies(List<NoteRenderer> reasonRenderers) {
-    return remedies(reasonRenderers, OutputMode.COMPLETE);
+  public static List<String> remedies(List<NoteRenderer> reasons) {
+    return remedies(reasons, OutputMode.FULL);
   }
 
-  public static List<String> remedies(List<NoteRenderer> reasonRenderers, OutputMode outputMode) {
+  public static List<String> remedies(List<NoteRenderer> reasons, OutputMode outputMode) {
     Set<String> revertRemedies = new LinkedHashSet<>();
     Set<String> excludeRemedies = new LinkedHashSet<>();
-    for (NoteRenderer renderer : reasonRenderers) {
+    for (NoteRenderer renderer : reasons) {
       if (renderer.note().code() instanceof MergeSkipReason reason
           && reason.kind() == MergeSkipReason.Kind.CONFLICT) {
         revertRemedies.add(revertAdvice(reason, renderer));
         excludeRemedies.add(excludeAdvice(reason, renderer));
       }
     }
-    return outputMode.printsOnScreen(TextKind.EXPLANATION)
+    return outputMode.shows(TextKind.EXPLANATION)
         ? Stream.concat(revertRemedies.stream(), excludeRemedies.stream()).toList()
         : List.copyOf(revertRemedies);
   }
@@ -177,31 +177,31 @@ public final class MergeSkipTexts {
   private static String excludeAdvice(MergeSkipReason reason, NoteRenderer renderer) {
     if (reason == MergeSkipReason.LINK_TO_NAMESAKE) {
       // Excluding the replacement entity or group skips only the membership, and not the item.
-      FullPath replacement = renderer.referencedPath();
+      FullPath replacement = renderer.relatedPath();
       return "To skip the membership" + excludeClause(replacement, List.of(replacement), renderer);
     }
     return "To keep it as is"
-        + excludeClause(renderer.item(), renderer.itemsSharingMessage(), renderer);
+        + excludeClause(renderer.itemPath(), renderer.groupedItems(), renderer);
   }
 
   private static String excludeClause(FullPath path, List<FullPath> all, NoteRenderer renderer) {
     String caveat =
-        renderer.suggestions().hasChangesBelow(path)
+        renderer.suggester().hasChangesBelow(path)
             ? ", along with every path under it (revert those first if you need them)"
             : "";
-    return caveat + ", add: " + renderer.suggestions().repeatOption("--exclude", all);
+    return caveat + ", add: " + renderer.suggester().optionPerPath("--exclude", all);
   }
 
   private static String revertAdvice(MergeSkipReason reason, NoteRenderer renderer) {
-    Suggestions suggestions = renderer.suggestions();
-    List<FullPath> items = renderer.itemsSharingMessage();
+    Suggester suggester = renderer.suggester();
+    List<FullPath> items = renderer.groupedItems();
     return switch (reason) {
       case LINK_TO_NAMESAKE ->
           "To add the membership anyway, run this afterwards:" + addMemberCommand(renderer);
       case UNKNOWN_RECORD ->
           REVERT_ANYWAY_PREFIX
               + (renderer.isUndo()
-                  ? suggestions.undoUpToNowAdvice(items)
+                  ? suggester.undoUpToNowAdvice(items)
                   : renderer.recoverAdvice(Flag.OVERWRITE));
       case BOUND_TO_PASSWORD, BOUND_TO_RUN_CREDENTIALS ->
           "To revert both the settings and the password or key, " + oldCredentialsAdvice(renderer);
@@ -217,44 +217,44 @@ public final class MergeSkipTexts {
       case NEW_KV_MOUNT_EDITED ->
           "To add the lost secrets to the new mount, keeping its values and without downtime, %s\n%s"
               .formatted(
-                  suggestions.recoverAdvice(command -> command.recoverSnapshotPaths(items)),
+                  suggester.variantAdvice(command -> command.asRecoverOfSources(items)),
                   replaceMountAdvice(renderer));
       case ENGINE_DISABLED ->
-          "To recover the mount anyway, " + suggestions.undoUpToNowAdvice(renderer.note().paths());
+          "To recover the mount anyway, " + suggester.undoUpToNowAdvice(renderer.note().paths());
       // Suggest an undo of the same period, not up to now. Only the name conflicts, so once it is
       // free, the item can keep its later edits.
       case NAME_TAKEN ->
-          renderer.referencedPath().isPrefix()
+          renderer.relatedPath().endsWithSlash()
               ? "To revert it anyway, move %s, point its clients to the new path, and %s"
-                  .formatted(renderer.quotedPaths(), suggestions.undoUpToNowAdvice(items))
+                  .formatted(renderer.quotedPaths(), suggester.undoUpToNowAdvice(items))
               : "To revert it anyway, rename or delete %s, and %s"
                   .formatted(
-                      renderer.quotedPaths(), suggestions.undoAdvice(items, command -> command));
+                      renderer.quotedPaths(), suggester.undoAdvice(items, command -> command));
       case ALIAS_TAKEN ->
           "To revert it anyway, look up the conflicting alias's ID, and delete that alias:%s\nThen %s%s"
               .formatted(
-                  suggestions.commandRenderer().deleteAliasLines(renderer.referencedPath()),
-                  suggestions.undoAdvice(items, command -> command),
+                  suggester.commandRenderer().deleteAliasLines(renderer.relatedPath()),
+                  suggester.undoAdvice(items, command -> command),
                   ProblemTexts.ALIAS_WARNING);
       case CREATED_AGAIN, SUCCESSOR_EDITED ->
-          replaceRecreatedPrefix(renderer) + suggestions.undoUpToNowAdvice(items);
+          replaceRecreatedPrefix(renderer) + suggester.undoUpToNowAdvice(items);
       case CYCLE ->
           "To revert it anyway, remove the subgroup membership that causes the cycle, and "
-              + suggestions.undoUpToNowAdvice(items);
+              + suggester.undoUpToNowAdvice(items);
       case ENGINE_ELSEWHERE ->
           "To revert it anyway, move the mount back to its original path, and "
-              + suggestions.undoUpToNowAdvice(items);
-      default -> REVERT_ANYWAY_PREFIX + suggestions.undoUpToNowAdvice(items);
+              + suggester.undoUpToNowAdvice(items);
+      default -> REVERT_ANYWAY_PREFIX + suggester.undoUpToNowAdvice(items);
     };
   }
 
   private static String replaceRecreatedPrefix(NoteRenderer renderer) {
-    if (RequestedPath.of(renderer.item().text()).isIdentity()) {
+    if (RequestedPath.of(renderer.itemPath().text()).isIdentity()) {
       // The original can't replace it while a later membership or policy refers to its new ID.
       return "To keep both, rename the new one%s\nThen repeat this 'undo' for the same period.\nTo revert it anyway, remove any references to the new one, and "
           .formatted(renderer.renameIdentityAdvice());
     }
-    boolean isAuthMethod = renderer.item().text().matches("(.*/)?auth/.+/");
+    boolean isAuthMethod = renderer.itemPath().text().matches("(.*/)?auth/.+/");
     return isAuthMethod
         ? "To revert it anyway, the new auth method must make room. To see how, and whose logins that affects, "
         : REVERT_ANYWAY_PREFIX;
@@ -262,47 +262,47 @@ public final class MergeSkipTexts {
 
   private static String replaceMountAdvice(NoteRenderer renderer) {
     return "To recover the original mount anyway, and move the new one aside, "
-        + renderer.suggestions().undoUpToNowAdvice(renderer.itemsSharingMessage());
+        + renderer.suggester().undoUpToNowAdvice(renderer.groupedItems());
   }
 
   /** The command reads the current members first, because Vault's API replaces the whole list. */
   private static String addMemberCommand(NoteRenderer renderer) {
-    FullPath group = renderer.note().path(1);
+    FullPath group = renderer.note().pathAt(1);
     FullPath member = renderer.note().lastPath();
     return "\n  "
         + "vault read -format=json %1$s | jq --arg id \"$(vault read -field=id %2$s)\" '{%3$s: (.data.%3$s + [$id])}' | vault write %1$s -"
             .formatted(
-                renderer.suggestions().quotedPath(group),
-                renderer.suggestions().quotedPath(member),
+                renderer.suggester().quotedPath(group),
+                renderer.suggester().quotedPath(member),
                 isEntity(member) ? "member_entity_ids" : "member_group_ids");
   }
 
   private static boolean isEntity(FullPath path) {
-    return IdentityPath.parseIfByName(path.text())
+    return IdentityPath.parseNamePath(path.text())
         .filter(identity -> identity.kind().equals("entity"))
         .isPresent();
   }
 
   private static String destroySecretIdsCommands(NoteRenderer renderer) {
-    FullPath path = new FullPath(renderer.item().text() + "/secret-id-accessor/destroy");
-    String endpoint = renderer.suggestions().quotedPath(path);
+    FullPath path = new FullPath(renderer.itemPath().text() + "/secret-id-accessor/destroy");
+    String endpoint = renderer.suggester().quotedPath(path);
     return renderer.note().values().stream()
-        .map(accessor -> endpoint + " secret_id_accessor=" + SafeText.quote(accessor))
+        .map(accessor -> endpoint + " secret_id_accessor=" + ShellText.quote(accessor))
         .map(arguments -> renderer.vaultCommand("write", arguments))
         .collect(Collectors.joining());
   }
 
   private static String oldCredentialsAdvice(NoteRenderer renderer) {
-    return renderer.suggestions().oldCredentialsAdvice(renderer.itemsSharingMessage());
+    return renderer.suggester().oldCredentialsAdvice(renderer.groupedItems());
   }
 
   private static String readVersionAdvice(NoteRenderer renderer) {
-    Suggestions suggestions = renderer.suggestions();
-    return suggestions
+    Suggester suggester = renderer.suggester();
+    return suggester
         .commandRenderer()
         .kvGetVersionLine(
-            renderer.item(), renderer.note().lastValue(), suggestions.snapshotArgument())
+            renderer.itemPath(), renderer.note().lastValue(), suggester.snapshotArgument())
         .map("run:"::concat)
-        .orElse("use 'kv get' with --secret-version and " + suggestions.snapshotOption());
+        .orElse("use 'kv get' with --secret-version and " + suggester.snapshotOption());
   }
 }

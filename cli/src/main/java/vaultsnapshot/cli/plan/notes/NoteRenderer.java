@@ -3,14 +3,14 @@ package vaultsnapshot.cli.plan.notes;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.advice.ShellText;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
-import vaultsnapshot.cli.plan.suggest.Suggestions;
+import vaultsnapshot.cli.plan.suggest.Suggester;
 import vaultsnapshot.cli.selection.TrustCheckTexts;
 import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.text.Amounts;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.cluster.UrlPaths;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
@@ -28,27 +28,27 @@ import vaultsnapshot.recovery.snapshot.names.IdentityPath;
  * helpers for such messages. Each {@code ...Advice} method returns the end of a sentence, such as
  * "run: ...". <em>Related</em> paths are those that the note refers to, such as a missing mount.
  *
- * @param item the path under which the note is listed
- * @param itemsSharingMessage the paths of all items that share this message, so that one suggested
- *     command repairs them all
+ * @param itemPath the path under which the note is listed
+ * @param groupedItems the paths of all items that share this message, so that one suggested command
+ *     repairs them all
  */
 public record NoteRenderer(
     PlanReport.Operation operation,
-    Suggestions suggestions,
-    FullPath item,
-    List<FullPath> itemsSharingMessage,
+    Suggester suggester,
+    FullPath itemPath,
+    List<FullPath> groupedItems,
     Note note) {
 
   public NoteRenderer(
-      PlanReport.Operation operation, Suggestions suggestions, FullPath item, Note note) {
-    this(operation, suggestions, item, List.of(item), note);
+      PlanReport.Operation operation, Suggester suggester, FullPath itemPath, Note note) {
+    this(operation, suggester, itemPath, List.of(itemPath), note);
   }
 
-  public NoteRenderer(PlanReport report, FullPath item, Note note) {
-    this(report.operation(), report.suggestions(), item, note);
+  public NoteRenderer(PlanReport report, FullPath itemPath, Note note) {
+    this(report.operation(), report.suggester(), itemPath, note);
   }
 
-  public static String renderNotice(PlanReport report, Note notice) {
+  public static String renderPlanNote(PlanReport report, Note notice) {
     return new NoteRenderer(report, new FullPath(""), notice).text();
   }
 
@@ -69,35 +69,34 @@ public record NoteRenderer(
       // The row already lists the fields that change.
       return "keeps all other fields and the metadata";
     }
-    return note.keepsCredentials() ? "keeps its current " + unquotedValues() : text();
+    return note.saysCredentialsKept() ? "keeps its current " + unquotedValues() : text();
   }
 
   String recoverAdvice(Flag... flags) {
-    return suggestions.recoverItemsAdvice(itemsSharingMessage, flags);
+    return suggester.recoverItemsAdvice(groupedItems, flags);
   }
 
-  String recoverReferencedAdvice(Flag... flags) {
-    return suggestions.recoverAdvice(
-        command -> command.recoverSnapshotPaths(note.paths(), flags), flags);
+  String recoverRelatedAdvice(Flag... flags) {
+    return suggester.variantAdvice(
+        command -> command.asRecoverOfSources(note.paths(), flags), flags);
   }
 
   /** Says how to recover the related paths in addition to the requested ones. */
-  String includeReferencedAdvice() {
-    return suggestions.recoverAdvice(command -> command.including(note.paths()));
+  String addRelatedAdvice() {
+    return suggester.variantAdvice(command -> command.covering(note.paths()));
   }
 
   String copyKeyAdvice(String suffix) {
-    return suggestions.hasOtherTargetPath()
+    return suggester.hasToOption()
         ? "choose a new name with --to."
-        : suggestions
-            .renderDerivedCommand(command -> command.recoverTo(item, item.resolve(suffix)))
+        : suggester
+            .renderVariant(command -> command.asRecoverTo(itemPath, itemPath.append(suffix)))
             .map("run:"::concat)
-            .orElse(
-                "run 'recover' for that key with --to NEW_PATH " + suggestions.snapshotOption());
+            .orElse("run 'recover' for that key with --to NEW_PATH " + suggester.snapshotOption());
   }
 
   String vaultCommand(String subcommand, String arguments) {
-    return suggestions.commandRenderer().namespacedVaultLine(subcommand, arguments);
+    return suggester.commandRenderer().vaultLine(subcommand, arguments);
   }
 
   boolean isUndo() {
@@ -105,70 +104,69 @@ public record NoteRenderer(
   }
 
   String quotedItemPath() {
-    return suggestions().quotedPath(item);
+    return suggester().quotedPath(itemPath);
   }
 
-  FullPath referencedPath() {
-    return note.path(0);
+  FullPath relatedPath() {
+    return note.pathAt(0);
   }
 
-  String quotedReferencedPath() {
-    return suggestions.quotedPath(referencedPath());
+  String quotedRelatedPath() {
+    return suggester.quotedPath(relatedPath());
   }
 
   String quotedLastPath() {
-    return suggestions.quotedPath(note.lastPath());
+    return suggester.quotedPath(note.lastPath());
   }
 
   String quotedPaths() {
-    return note.paths().stream().map(suggestions()::quotedPath).collect(Collectors.joining(", "));
+    return note.paths().stream().map(suggester()::quotedPath).collect(Collectors.joining(", "));
   }
 
   String quotedValues() {
-    return SafeText.quoteAndJoin(note.values());
+    return ShellText.quoteAndJoin(note.values());
   }
 
   String quotedFieldNames() {
-    return SafeText.quoteAndJoin(
-        note.values().stream().map(ApiFields::apiNameOfPlanField).toList());
+    return ShellText.quoteAndJoin(note.values().stream().map(ApiFields::apiNameOf).toList());
   }
 
-  String abbreviatedValues() {
-    return InputProblems.joinFirstTen(note.values().stream().map(SafeText::quote).toList(), ", ");
+  String firstTenValues() {
+    return InputProblems.joinFirstTen(note.values().stream().map(ShellText::quote).toList(), ", ");
   }
 
-  String abbreviatedPaths() {
+  String firstTenPaths() {
     return InputProblems.joinFirstTen(
-        note.paths().stream().map(suggestions::quotedPath).toList(), ", ");
+        note.paths().stream().map(suggester::quotedPath).toList(), ", ");
   }
 
   /** Ends a sentence, with a command if one works. Vault renames identities only by their ID. */
   String renameIdentityAdvice() {
-    Optional<IdentityPath> identityPath = IdentityPath.parseIfByName(item.text());
+    Optional<IdentityPath> identityPath = IdentityPath.parseNamePath(itemPath.text());
     if (identityPath.isEmpty()
-        || itemsSharingMessage.size() != 1
-        || !UrlPaths.worksInCommand(item.text())) {
+        || groupedItems.size() != 1
+        || !UrlPaths.worksInVaultCli(itemPath.text())) {
       return ".";
     }
     IdentityPath identity = identityPath.get();
     String readIdCommand = vaultCommand("read -field=id", quotedItemPath()).strip();
     String idPathPrefix =
-        suggestions.quotedPath(new FullPath(identity.mountPath() + identity.kind() + "/id/"));
-    String nameArgument = SafeText.quote("name=" + identity.name().orElseThrow() + "-new");
+        suggester.quotedPath(new FullPath(identity.mountPath() + identity.kind() + "/id/"));
+    String nameArgument = ShellText.quote("name=" + identity.name().orElseThrow() + "-new");
     String arguments = "%s\"$(%s)\" %s".formatted(idPathPrefix, readIdCommand, nameArgument);
     return ":" + vaultCommand("write", arguments);
   }
 
   /** Use only for values that can't come from the cluster, such as the CLI's own field names. */
   String unquotedValues() {
-    return Printable.escapeLine(String.join(", ", note.values()));
+    return TerminalText.escapeLine(String.join(", ", note.values()));
   }
 
   String quotedValue(int index) {
-    return SafeText.quote(note.valueAt(index));
+    return ShellText.quote(note.valueAt(index));
   }
 
-  String countWithNoun(int index, String noun) {
-    return Amounts.count(note.number(index), noun);
+  String countAt(int index, String noun) {
+    return Amounts.pluralize(note.numberAt(index), noun);
   }
 }

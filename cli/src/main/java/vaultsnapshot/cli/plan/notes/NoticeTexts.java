@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
-import vaultsnapshot.cli.plan.suggest.Suggestions;
+import vaultsnapshot.cli.plan.suggest.Suggester;
 import vaultsnapshot.cli.terminal.OutputMode;
 import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.text.Amounts;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
@@ -31,7 +31,7 @@ public final class NoticeTexts {
 
   static String message(PlanNotice code, NoteRenderer renderer) {
     Note note = renderer.note();
-    Suggestions suggestions = renderer.suggestions();
+    Suggester suggester = renderer.suggester();
     return switch (code) {
       case WIDER_THAN_REQUESTED ->
           WIDER_PERIOD_WARNING
@@ -40,11 +40,12 @@ public final class NoticeTexts {
           "This plan reverts an earlier run. It keeps what that run created, and passwords that were set since.";
       case CREATED_ACCESS_MAY_WIDEN ->
           "Warning: This revert changes access, but keeps what the earlier run created: %s. Users can gain access that they never had. After it succeeds, see docs/recover/revert.md#finish-by-hand"
-              .formatted(renderer.abbreviatedPaths());
+              .formatted(renderer.firstTenPaths());
       case SERVER_UPGRADED ->
           "The server was upgraded from %s to %s in this period, so the plan may list changes that the upgrade itself made. Use --exclude to keep those changes."
               .formatted(
-                  Printable.escapeLine(note.valueAt(0)), Printable.escapeLine(note.lastValue()));
+                  TerminalText.escapeLine(note.valueAt(0)),
+                  TerminalText.escapeLine(note.lastValue()));
 
       case UNPROVEN_CLUSTER_ID ->
           "Warning: The snapshot claims this cluster's ID, but has none of this cluster's keys. Unless a restore replaced those keys, the snapshot is forged, so don't apply this plan.";
@@ -53,14 +54,14 @@ public final class NoticeTexts {
           "This plan recovers an outdated copy of %s. A later snapshot has a more recent copy. To use that copy, skip the path now with --exclude, then %s"
               .formatted(
                   renderer.quotedPaths(),
-                  suggestions.undoAdvice(
+                  suggester.undoAdvice(
                       note.paths(), undo -> undo.withPeriod(note.valueAt(0), undo.toArgument())));
       case OUTDATED_ITEMS ->
           "Warning: This plan recreates %s with older values than a plan that you skipped. To get the newer values, exclude those paths here, and then %s"
-              .formatted(renderer.abbreviatedPaths(), skippedPlanAdvice(renderer));
+              .formatted(renderer.firstTenPaths(), skippedPlanAdvice(renderer));
       case ITEMS_LEFT_BEHIND ->
           "Warning: Unlike a plan that you skipped, this plan doesn't recreate %s. To recover that too, %s"
-              .formatted(renderer.abbreviatedPaths(), skippedPlanAdvice(renderer));
+              .formatted(renderer.firstTenPaths(), skippedPlanAdvice(renderer));
       case OVERWRITE_ASSUMED -> OVERWRITE_WARNING;
       case VERSION_CHOSEN_BY_DATE ->
           "Version %s is from Vault's history. It was chosen by date, and nothing was compared with the snapshot. Answer n to do that, which needs the keys."
@@ -69,7 +70,7 @@ public final class NoticeTexts {
           "The entities, groups and CAs that this plan recreates get new IDs. Policies, MFA enforcements and OIDC assignments that use the old IDs won't apply to them.";
       case EXACT_KEEPS_IDS ->
           "To keep the original IDs, which needs brief downtime and an administrator's token, "
-              + suggestions.addOptionAdvice(Flag.EXACT);
+              + suggester.addOptionAdvice(Flag.EXACT);
       case ENABLES_ENGINE ->
           "No secrets engine was found at %s, so this plan enables one. That is equivalent to:%s"
               .formatted(renderer.quotedPaths(), "\n  " + renderer.unquotedValues());
@@ -77,20 +78,19 @@ public final class NoticeTexts {
           "The mount has moved to %s since the snapshot. This plan uses that path, so clients that still read the old path won't get these items."
               .formatted(renderer.quotedPaths());
       case DIFFERENT_ENGINE ->
-          suggestions.isOtherCluster()
+          suggester.isFromOtherCluster()
               ? "This plan writes the items to this cluster's own engine at %s."
                   .formatted(renderer.quotedPaths())
               : "The original secrets engine at %s has been replaced by a new one (or moved where your token can't see it). This plan writes the items to the new engine."
                   .formatted(renderer.quotedPaths());
       case KV_EXPIRY_CHANGED ->
           "Warning: %s differs from the snapshot: its delete_version_after makes recovered secrets expire. If that is a mistake, revert the config, and then recover the secrets again. To revert it, %s"
-              .formatted(renderer.quotedPaths(), renderer.recoverReferencedAdvice(Flag.OVERWRITE));
+              .formatted(renderer.quotedPaths(), renderer.recoverRelatedAdvice(Flag.OVERWRITE));
       case WAS_KV_V1 ->
           "%s was KV v1, but is KV v2 now, which has different API paths. Vault can't downgrade a mount. If your clients need v1, recover a copy, and swap the mounts with 'vault secrets move'. The copy lacks later writes. To create it, %s"
               .formatted(
-                  renderer.quotedReferencedPath(),
-                  suggestions.recoverMountElsewhereAdvice(
-                      renderer.referencedPath(), note.lastPath()));
+                  renderer.quotedRelatedPath(),
+                  suggester.recoverMountElsewhereAdvice(renderer.relatedPath(), note.lastPath()));
       case WITHOUT_KV_HISTORY ->
           partialRecoveryMessage("older versions and soft-deleted secrets", renderer);
       case WITHOUT_PKI_HISTORY ->
@@ -108,22 +108,22 @@ public final class NoticeTexts {
       case DATABASE_PASSWORDS ->
           "If a database's root password has changed since the snapshot, Vault will have the old one: afterwards, write the current password to MOUNT/config/NAME. Static role passwords will be rotated.";
       case ADDED_SINCE, ISSUED_SINCE ->
-          summarizeKeptItems(suggestions, List.of(note), OutputMode.COMPLETE).orElse("");
+          summarizeKeptItems(suggester, List.of(note), OutputMode.FULL).orElse("");
       case CREDENTIALS_CHANGED_SINCE ->
           "These items keep their current passwords or keys, which differ from those in the snapshot that you reverted to: "
-              + renderer.abbreviatedPaths();
+              + renderer.firstTenPaths();
       case TOKENS_REVOKED ->
           "%s disappeared, counting logouts and backups. 'undo' can't revive tokens."
-              .formatted(renderer.countWithNoun(0, "unexpired token"));
+              .formatted(renderer.countAt(0, "unexpired token"));
       case ALREADY_MOUNTED ->
           "%s is already mounted, so --whole doesn't replace it. This plan compares its items one by one instead."
               .formatted(renderer.quotedPaths());
       case POLICIES_MISSING ->
           "Warning: This plan can lock users out, because it replaces their current policies with ones that don't exist: %s. To recover them too, %s"
-              .formatted(renderer.quotedPaths(), renderer.includeReferencedAdvice());
+              .formatted(renderer.quotedPaths(), renderer.addRelatedAdvice());
       case RESTRICTIONS_MISSING ->
           "Warning: This plan recreates users or AppRoles without their entities, which were disabled or had a deny rule: %s. Recover those entities too, or the restrictions no longer apply."
-              .formatted(renderer.abbreviatedPaths());
+              .formatted(renderer.firstTenPaths());
       case AFFECTS_OWN_TOKEN ->
           "Warning: These changes could take access away from your own token: %s. The CLI can't tell which policy you depend on, so you could be locked out before the command finishes. To be safe, use a token with a POLICY that allows these writes, and that this plan doesn't change. An administrator with 'sudo' on auth/token/create can create it with 'vault token create -orphan -policy=POLICY -ttl=1h'."
               .formatted(renderer.quotedPaths());
@@ -144,7 +144,7 @@ public final class NoticeTexts {
           case PlanNotice.WIDER_THAN_REQUESTED -> WIDER_PERIOD_WARNING;
           case PlanNotice.TOKENS_REVOKED ->
               "%s disappeared. 'undo' can't revive tokens."
-                  .formatted(Amounts.count(notice.number(0), "unexpired token"));
+                  .formatted(Amounts.pluralize(notice.numberAt(0), "unexpired token"));
           case PlanNotice.NEW_IDS ->
               "Recreated entities, groups and CAs get new IDs, which breaks references to them.";
           case PlanNotice.WHOLE_MOUNTS ->
@@ -169,17 +169,17 @@ public final class NoticeTexts {
 
   /** Combines a result's notices about the items, secret IDs and tokens that an undo has kept. */
   public static Optional<String> summarizeKeptItems(
-      Suggestions suggestions, List<Note> notices, OutputMode outputMode) {
+      Suggester suggester, List<Note> notices, OutputMode outputMode) {
     List<String> counts = new ArrayList<>();
     List<String> nounsToRevoke = new ArrayList<>();
-    Optional<Note> addedItemsNotice =
+    Optional<Note> addedItems =
         notices.stream().filter(note -> note.is(PlanNotice.ADDED_SINCE)).findFirst();
-    addedItemsNotice.ifPresent(
-        note -> counts.add(Amounts.count(note.paths().size(), "newer item")));
+    addedItems.ifPresent(note -> counts.add(Amounts.pluralize(note.paths().size(), "newer item")));
     for (Note note : notices) {
       for (int i = 0; i < ISSUED_CREDENTIAL_NOUNS.size(); i++) {
-        if (note.is(PlanNotice.ISSUED_SINCE) && note.number(i) > 0) {
-          counts.add(Amounts.count(note.number(i), "newer " + ISSUED_CREDENTIAL_NOUNS.get(i)));
+        if (note.is(PlanNotice.ISSUED_SINCE) && note.numberAt(i) > 0) {
+          counts.add(
+              Amounts.pluralize(note.numberAt(i), "newer " + ISSUED_CREDENTIAL_NOUNS.get(i)));
           nounsToRevoke.add(ISSUED_CREDENTIAL_NOUNS.get(i) + "s");
         }
       }
@@ -189,7 +189,7 @@ public final class NoticeTexts {
     }
     String keptSummary =
         "Kept %s.".formatted(String.join(", ", counts).replaceFirst("(.*), ", "$1 and "));
-    if (!outputMode.printsOnScreen(TextKind.EXPLANATION)) {
+    if (!outputMode.shows(TextKind.EXPLANATION)) {
       return Optional.of(keptSummary);
     }
 
@@ -197,47 +197,47 @@ public final class NoticeTexts {
     if (!nounsToRevoke.isEmpty()) {
       steps.add("revoke those " + String.join(" and ", nounsToRevoke));
     }
-    if (addedItemsNotice.isPresent()) {
-      steps.add(reviewItemsAdvice(suggestions));
+    if (addedItems.isPresent()) {
+      steps.add(reviewItemsAdvice(suggester));
     }
-    String end = addedItemsNotice.isPresent() ? "" : ".";
+    String end = addedItems.isPresent() ? "" : ".";
     return Optional.of(keptSummary + " After an attack, " + String.join(", and ", steps) + end);
   }
 
   /** Returns the advice that a compact result leaves to the details of an undo's plan. */
-  public static String afterAttackAdvice(Suggestions suggestions) {
+  public static String afterAttackAdvice(Suggester suggester) {
     return "'undo' keeps newer items, secret IDs and tokens. After an attack, revoke those secret IDs and tokens, and "
-        + reviewItemsAdvice(suggestions);
+        + reviewItemsAdvice(suggester);
   }
 
-  private static String reviewItemsAdvice(Suggestions suggestions) {
-    String from = suggestions.snapshotArgument();
+  private static String reviewItemsAdvice(Suggester suggester) {
+    String from = suggester.snapshotArgument();
     return "review the items:"
-        + suggestions.commandRenderer().diffLine(from, Optional.empty(), List.of());
+        + suggester.commandRenderer().diffCommandLine(from, Optional.empty(), List.of());
   }
 
   private static String skippedPlanAdvice(NoteRenderer renderer) {
     Note note = renderer.note();
-    return renderer.suggestions().recoverFromSnapshotAdvice(note.valueAt(0), note.paths());
+    return renderer.suggester().recoverFromSnapshotAdvice(note.valueAt(0), note.paths());
   }
 
   private static String partialRecoveryMessage(String lostParts, NoteRenderer renderer) {
     String lossMessage =
         "%s will be recovered without %s.".formatted(renderer.quotedPaths(), lostParts);
-    return renderer.suggestions().hasOtherTargetPath()
-            || renderer.suggestions().isOtherCluster()
+    return renderer.suggester().hasToOption()
+            || renderer.suggester().isFromOtherCluster()
             || renderer.note().isInOtherNamespace()
         ? lossMessage
         : lossMessage
             + "\nA complete recovery needs --whole (brief downtime; works only in the cluster that took the snapshot). The mount must be missing or empty for that. If it has newer data that you want to keep, apply this plan. Otherwise, cancel it, and "
-            + renderer.recoverReferencedAdvice(Flag.WHOLE);
+            + renderer.recoverRelatedAdvice(Flag.WHOLE);
   }
 
   private static String excludeFailedAdvice(NoteRenderer renderer) {
     List<FullPath> failedPaths = renderer.note().paths();
     return renderer
-        .suggestions()
-        .renderDerivedCommand(command -> command.excluding(failedPaths))
-        .orElse("\n  " + renderer.suggestions().repeatOption("--exclude", failedPaths));
+        .suggester()
+        .renderVariant(command -> command.excluding(failedPaths))
+        .orElse("\n  " + renderer.suggester().optionPerPath("--exclude", failedPaths));
   }
 }

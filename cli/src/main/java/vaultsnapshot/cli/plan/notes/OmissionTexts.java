@@ -12,10 +12,10 @@ final class OmissionTexts {
       case ADDED -> "created after the snapshot that you are reverting to";
       case DIFFERS -> "differs from the snapshot; add --overwrite to revert it";
       case UNCOMPARED ->
-          renderer.suggestions().hasOtherTargetPath()
+          renderer.suggester().hasToOption()
               ? "not copied, because Vault's API can't write it"
               : "not compared, because that takes a snapshot of the cluster. If you suspect a change, pass this path by itself to 'recover' with "
-                  + renderer.suggestions().snapshotOption();
+                  + renderer.suggester().snapshotOption();
       case SCHEDULED_DELETION ->
           "matches the snapshot, but Vault will delete it at %s (delete_version_after)"
               .formatted(renderer.quotedValues());
@@ -44,19 +44,19 @@ final class OmissionTexts {
               + renderer.recoverAdvice(Flag.EXACT, Flag.OVERWRITE);
       case MFA_SECRETS ->
           "its MFA secrets aren't compared or recovered. Reverting them takes --exact --overwrite --old-credentials "
-              + renderer.suggestions().snapshotOption();
+              + renderer.suggester().snapshotOption();
       case CYCLIC_SUBGROUPS ->
           "doesn't regain these subgroups, because that would create a membership cycle: %s. To add them back, remove the newer membership that puts this group inside them, directly or through other groups, and recover this group again with --overwrite %s"
-              .formatted(renderer.quotedPaths(), renderer.suggestions().snapshotOption());
+              .formatted(renderer.quotedPaths(), renderer.suggester().snapshotOption());
       case ISSUER_ID ->
           "gets a new issuer ID. These roles still use the old ID, and can't issue certificates: %s. To recover them too, %s"
-              .formatted(renderer.quotedPaths(), renderer.includeReferencedAdvice());
+              .formatted(renderer.quotedPaths(), renderer.addRelatedAdvice());
       case ISSUER_REPLACED ->
           "this role's certificates will be signed by a different CA, which has taken over the name %s. To use the original CA, rename the new one, then recover the original"
               .formatted(renderer.quotedValues());
       case ISSUER_NOT_RECOVERED ->
           "its CA no longer exists, so certificate requests will fail or use the current default CA. To recover %s too, %s"
-              .formatted(renderer.quotedPaths(), renderer.includeReferencedAdvice());
+              .formatted(renderer.quotedPaths(), renderer.addRelatedAdvice());
     };
   }
 }

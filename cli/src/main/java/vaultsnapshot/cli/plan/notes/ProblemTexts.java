@@ -4,15 +4,15 @@ import java.text.Normalizer;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.advice.ShellText;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
-import vaultsnapshot.cli.plan.suggest.Suggestions;
+import vaultsnapshot.cli.plan.suggest.Suggester;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
-import vaultsnapshot.recovery.compare.IdOwner;
+import vaultsnapshot.recovery.compare.IdentifiedItem;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.NoteValues.RetainedVersionValues;
+import vaultsnapshot.recovery.plan.NoteValues.RetainedVersionNote;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 import vaultsnapshot.recovery.snapshot.paths.PathCorrections;
@@ -29,15 +29,15 @@ final class ProblemTexts {
 
   static String message(ItemProblem code, NoteRenderer renderer) {
     Note note = renderer.note();
-    Suggestions suggestions = renderer.suggestions();
+    Suggester suggester = renderer.suggester();
     return switch (code) {
       case ERROR -> note.valueAt(0);
       case NOT_IN_SNAPSHOT -> "%s isn't in this snapshot.".formatted(renderer.quotedItemPath());
       case PATH_SYNTAX ->
-          PathCorrections.hasWildcard(renderer.item().text())
+          PathCorrections.hasWildcard(renderer.itemPath().text())
               ? "Wildcards aren't supported. Type each path as 'vault-snapshot diff' prints it, or a parent path with a final slash."
               : "Type the path as 'vault-snapshot diff' prints it."
-                  + (renderer.item().isPrefix()
+                  + (renderer.itemPath().endsWithSlash()
                       ? ""
                       : " End it with a slash to select everything below it.");
       case SIMILAR_PATHS -> similarPathsMessage(renderer);
@@ -45,7 +45,7 @@ final class ProblemTexts {
           "Did you mean %s?"
               .formatted(
                   note.paths().stream()
-                      .map(suggestions::quotedPath)
+                      .map(suggester::quotedPath)
                       .collect(Collectors.joining(" or ")));
       case PART_OF_ITEM ->
           "%s can only be recovered as part of %s. Use that path."
@@ -56,13 +56,13 @@ final class ProblemTexts {
           "Tokens and their cubbyholes can't be recovered individually. Let their clients log in again, or 'restore' the whole cluster.";
       case ONLY_DELETED_SECRETS ->
           "%s has %s, all deleted before the snapshot was taken. Choose an earlier snapshot."
-              .formatted(renderer.quotedItemPath(), renderer.countWithNoun(0, "secret"));
+              .formatted(renderer.quotedItemPath(), renderer.countAt(0, "secret"));
       case IS_NAMESPACE ->
           note.paths().isEmpty()
               ? "This is a namespace. Specify the mounts or items in it."
               : "This namespace doesn't exist, or your token can't use it. "
                   + DELETED_NAMESPACE_ADVICE
-                  + renderer.recoverReferencedAdvice();
+                  + renderer.recoverRelatedAdvice();
       case NAMESPACE_UNAVAILABLE ->
           "This path's namespace doesn't exist, or your token can't use it. "
               + DELETED_NAMESPACE_ADVICE
@@ -73,7 +73,7 @@ final class ProblemTexts {
           "Nothing under this path can be recovered on its own. Use 'recover --whole' for the entire mount, or 'restore' for the entire cluster.";
       case SSH_CA_IS_ISSUER ->
           "OpenBao stores this CA as an issuer, so 'recover' can't select it by this path. To revert the change to the CA, "
-              + suggestions.interactiveUndoAdvice(renderer.referencedPath());
+              + suggester.interactiveUndoAdvice(renderer.relatedPath());
       case NEEDS_OVERWRITE ->
           "The current value differs from the snapshot. To replace it, "
               + renderer.recoverAdvice(Flag.OVERWRITE);
@@ -94,7 +94,7 @@ final class ProblemTexts {
                       "kv undelete -versions=" + renderer.quotedValue(0),
                       renderer.quotedItemPath()));
       case LIVE_VERSION_MISSING ->
-          note.paths().contains(renderer.item())
+          note.paths().contains(renderer.itemPath())
               ? "Vault has no secret at this path. Check the path. If the secret was deleted, omit --live-version to recover it from a snapshot."
               : "Vault doesn't have version %s of this secret, or it is destroyed. To list the versions, run:%s"
                   .formatted(
@@ -102,12 +102,12 @@ final class ProblemTexts {
                       renderer.vaultCommand("kv metadata get", renderer.quotedItemPath()));
       case MOUNT_MISSING ->
           "Nothing is mounted at %s. To recover the mount too, %s"
-              .formatted(renderer.quotedPaths(), renderer.includeReferencedAdvice());
+              .formatted(renderer.quotedPaths(), renderer.addRelatedAdvice());
       case MOUNT_REPLACED ->
-          suggestions.isOtherCluster()
+          suggester.isFromOtherCluster()
               ? "This item can only be recovered in the cluster that took the snapshot. Check VAULT_ADDR."
               : "This item can't be recovered on its own, because its original mount isn't in this cluster. A new mount at the same path won't work, since it has different internal keys. To recover the entire mount instead, "
-                  + renderer.recoverReferencedAdvice(Flag.WHOLE);
+                  + renderer.recoverRelatedAdvice(Flag.WHOLE);
       case MOUNT_IN_OTHER_NAMESPACE ->
           "This item's mount has moved to another namespace since the snapshot. Move the mount back, then retry.";
       case MOUNT_PATH_TAKEN ->
@@ -115,7 +115,7 @@ final class ProblemTexts {
               .formatted(renderer.quotedPaths());
       case DISPLACES_LOGINS ->
           "Warning: If you move or disable the current auth method, the credentials of its roles and users may stop working at this path: "
-              + renderer.abbreviatedPaths();
+              + renderer.firstTenPaths();
       case MOUNT_TYPE_CHANGED ->
           "The mount was %s and is now %s. Vault can't change a mount's type back. If you need the old type, enable a new mount and copy the data to it."
               .formatted(renderer.quotedValue(0), renderer.quotedValue(1));
@@ -140,7 +140,7 @@ final class ProblemTexts {
               .formatted(
                   renderer.quotedValues(),
                   renderer.isUndo()
-                      ? suggestions.addOptionAdvice(Flag.EXACT)
+                      ? suggester.addOptionAdvice(Flag.EXACT)
                       : renderer.recoverAdvice(Flag.EXACT, Flag.OVERWRITE));
       case DIFFERENT_KEY -> keyConflictMessage(renderer);
       case KEY_TRIMMED ->
@@ -149,8 +149,7 @@ final class ProblemTexts {
       case ACCOUNT_KEPT ->
           "The change to %s isn't reverted, because the old settings may not work with the current password or key. To revert both the settings and the password or key, %s"
               .formatted(
-                  renderer.quotedValues(),
-                  suggestions.oldCredentialsAdvice(renderer.itemsSharingMessage()));
+                  renderer.quotedValues(), suggester.oldCredentialsAdvice(renderer.groupedItems()));
       case ROLE_ID_TAKEN ->
           "This role's original role_id now belongs to another role. Give that role a new role_id, then retry.";
       case LIBRARY_ACCOUNT_TAKEN ->
@@ -163,7 +162,7 @@ final class ProblemTexts {
               + renderer.vaultCommand("patch", renderer.quotedItemPath() + " issuer_name=NEW_NAME");
       case ISSUER_MISSING ->
           "The cluster no longer has the CA that this item uses. To recover %s too, %s"
-              .formatted(renderer.quotedPaths(), renderer.includeReferencedAdvice());
+              .formatted(renderer.quotedPaths(), renderer.addRelatedAdvice());
       case ISSUER_REVOKED ->
           "This CA was revoked after the snapshot, and revocations are never reverted. Issue a new CA certificate instead.";
       case REVOKED_BY_PARENT ->
@@ -173,7 +172,7 @@ final class ProblemTexts {
           "The original was deleted, and a different entity or group now has its name. To keep both, rename the new one"
               + renderer.renameIdentityAdvice()
               + "\nThen "
-              + suggestions.retryAdvice()
+              + suggester.retryAdvice()
               + "\nTo replace the new one with the original, "
               + renderer.recoverAdvice(Flag.EXACT, Flag.OVERWRITE);
       case ENTITY_MISSING ->
@@ -190,12 +189,13 @@ final class ProblemTexts {
               .formatted(renderer.quotedPaths(), originalIdAdvice(renderer, "the referenced item"));
       case DEPENDENCY_MISSING ->
           "This item doesn't work without %s, which no longer exists. To recover that path too, %s"
-              .formatted(renderer.quotedPaths(), renderer.includeReferencedAdvice());
+              .formatted(renderer.quotedPaths(), renderer.addRelatedAdvice());
       case ID_IN_USE ->
           "Recovery would change this item's ID back to the original, and break the references to it in %s. If the snapshot has those items, recover them in the same command. Otherwise, remove those references first.%s"
               .formatted(
                   renderer.quotedPaths(),
-                  isGroup(renderer.item()) && note.paths().stream().anyMatch(ProblemTexts::isGroup)
+                  isGroup(renderer.itemPath())
+                          && note.paths().stream().anyMatch(ProblemTexts::isGroup)
                       ? " A subgroup that leaves this group also loses this group's deny rules, which can open access."
                       : "");
       case TOKEN_LOSES_ENTITY ->
@@ -234,14 +234,14 @@ final class ProblemTexts {
       case DELETE_AND_RETRY ->
           "This run couldn't finish creating the item, and a second run would skip an incomplete one. Delete the item if it exists, then run 'recover' again:"
               + renderer.vaultCommand("delete", renderer.quotedPaths())
-              + suggestions.renderDerivedCommand(SuggestedCommand::withAddedFlags).orElse("");
+              + suggester.renderVariant(SuggestedCommand::repeatedWith).orElse("");
       case UNDELETE_MANUALLY ->
           "Run 'undo' again first. Only if that succeeds and the version is still scheduled for deletion, cancel the deletion with:"
               + renderer.vaultCommand(
                   "write",
                   renderer.quotedPaths()
                       + " versions="
-                      + SafeText.quote(String.join(",", note.values())));
+                      + ShellText.quote(String.join(",", note.values())));
       case RETRY_WITH_OVERWRITE ->
           "If a second run skips this path, " + renderer.recoverAdvice(Flag.OVERWRITE);
       case CHANGED_SINCE_SAVED -> "no longer matches the saved plan";
@@ -252,11 +252,11 @@ final class ProblemTexts {
   }
 
   private static String similarPathsMessage(NoteRenderer renderer) {
-    boolean listsAll = renderer.note().number(0) == 0;
+    boolean listsAll = renderer.note().numberAt(0) == 0;
     String others = listsAll ? "" : ", and " + renderer.quotedValues() + " more";
     String message = "The snapshot has: " + renderer.quotedPaths() + others;
     if (renderer.note().paths().stream()
-        .anyMatch(path -> differsOnlyInNormalization(path, renderer.item()))) {
+        .anyMatch(path -> differsInEncodingOnly(path, renderer.itemPath()))) {
       return message
           + ". The accents in the path that you entered are encoded differently, so copy the path from this message.";
     }
@@ -264,7 +264,7 @@ final class ProblemTexts {
   }
 
   private static String keyConflictMessage(NoteRenderer renderer) {
-    if (renderer.suggestions().hasOtherTargetPath()) {
+    if (renderer.suggester().hasToOption()) {
       return "A different key already has this name. Choose a new name with --to.";
     }
     if (renderer.note().values().contains(ItemProblem.IN_OTHER_MOUNT)) {
@@ -277,15 +277,15 @@ final class ProblemTexts {
             renderer.isUndo()
                 ? "The current key is renamed and kept"
                 : "This permanently deletes the current key",
-            renderer.suggestions().oldCredentialsAdvice(renderer.itemsSharingMessage()));
+            renderer.suggester().oldCredentialsAdvice(renderer.groupedItems()));
   }
 
   private static String aliasConflictMessage(NoteRenderer renderer) {
     return "The original alias can't be recovered, because %s now has a conflicting alias for %s. Look up that alias's ID, delete the alias, and retry:%s%s"
         .formatted(
-            renderer.quotedReferencedPath(),
+            renderer.quotedRelatedPath(),
             renderer.quotedLastPath(),
-            renderer.suggestions().commandRenderer().deleteAliasLines(renderer.referencedPath()),
+            renderer.suggester().commandRenderer().deleteAliasLines(renderer.relatedPath()),
             ALIAS_WARNING);
   }
 
@@ -293,55 +293,55 @@ final class ProblemTexts {
     if (renderer.isUndo()) {
       return "Recover %s, with the original ID.".formatted(itemsPhrase);
     }
-    IdOwner.Kind kind = renderer.note().enumConstant(0, IdOwner.Kind.class);
-    if (kind == IdOwner.Kind.ROLE) {
+    IdentifiedItem.Kind kind = renderer.note().enumConstant(0, IdentifiedItem.Kind.class);
+    if (kind == IdentifiedItem.Kind.ROLE) {
       // Describe the options instead of suggesting a command. They depend on whether the role still
       // exists, which the plan doesn't know.
       return "Recover %s, with %s. If the role exists with another role ID, that also takes --overwrite --old-credentials."
-          .formatted(itemsPhrase, renderer.suggestions().snapshotOption());
+          .formatted(itemsPhrase, renderer.suggester().snapshotOption());
     }
-    Flag idPreservingFlag = kind == IdOwner.Kind.LOGIN_METHOD ? Flag.WHOLE : Flag.EXACT;
+    Flag idFlag = kind == IdentifiedItem.Kind.LOGIN_METHOD ? Flag.WHOLE : Flag.EXACT;
     String advice = "To recover %s, with the original ID, ".formatted(itemsPhrase);
     if (renderer.note().is(ItemProblem.DEAD_REFERENCE)) {
       return advice
-          + (idPreservingFlag == Flag.WHOLE
-              ? renderer.recoverReferencedAdvice(idPreservingFlag)
-              : renderer.recoverReferencedAdvice(idPreservingFlag, Flag.OVERWRITE));
+          + (idFlag == Flag.WHOLE
+              ? renderer.recoverRelatedAdvice(idFlag)
+              : renderer.recoverRelatedAdvice(idFlag, Flag.OVERWRITE));
     }
-    Flag[] flags = {idPreservingFlag, Flag.OVERWRITE};
+    Flag[] flags = {idFlag, Flag.OVERWRITE};
     Function<SuggestedCommand, Optional<SuggestedCommand>> recoverBoth =
         command ->
             command
-                .recoverItems(renderer.itemsSharingMessage(), flags)
-                .flatMap(itemsCommand -> itemsCommand.including(renderer.note().paths()));
-    return advice + renderer.suggestions().recoverAdvice(recoverBoth, flags);
+                .asRecoverOfItems(renderer.groupedItems(), flags)
+                .flatMap(itemsCommand -> itemsCommand.covering(renderer.note().paths()));
+    return advice + renderer.suggester().variantAdvice(recoverBoth, flags);
   }
 
   private static String retainedVersionAdvice(NoteRenderer renderer) {
-    RetainedVersionValues retainedVersion = RetainedVersionValues.of(renderer.note());
-    String version = SafeText.quote(retainedVersion.version());
+    RetainedVersionNote retained = RetainedVersionNote.of(renderer.note());
+    String version = ShellText.quote(retained.version());
     return "You may not need the snapshot: Vault still has version %s of this secret, which was written before the snapshot was taken. To get that version back, run the following, then check that the value is the one you want:%s%s"
         .formatted(
             version,
-            retainedVersion.needsUndelete()
+            retained.needsUndelete()
                 ? renderer.vaultCommand(
                     "kv undelete -versions=" + version, renderer.quotedItemPath())
                 : "",
-            retainedVersion.needsRollback()
+            retained.needsRollback()
                 ? renderer.vaultCommand(
                     "kv rollback -version=" + version, renderer.quotedItemPath())
                 : "");
   }
 
   /** macOS often decomposes accents (NFD), and Vault doesn't normalize paths. */
-  private static boolean differsOnlyInNormalization(FullPath path1, FullPath path2) {
+  private static boolean differsInEncodingOnly(FullPath path1, FullPath path2) {
     return !path1.equals(path2)
         && Normalizer.normalize(path1.text(), Normalizer.Form.NFC)
             .equals(Normalizer.normalize(path2.text(), Normalizer.Form.NFC));
   }
 
   private static boolean isGroup(FullPath path) {
-    return IdentityPath.parseIfByName(path.text())
+    return IdentityPath.parseNamePath(path.text())
         .filter(identity -> identity.kind().equals("group"))
         .isPresent();
   }

@@ -1,7 +1,7 @@
 package vaultsnapshot.cli.plan.notes;
 
 import java.util.List;
-import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.advice.ShellText;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 
@@ -24,7 +24,7 @@ final class SideEffectTexts {
               .formatted(renderer.quotedValues());
       case HAS_LATER_VERSIONS ->
           "was written %s since the recovered version, so a later one may have newer values"
-              .formatted(renderer.countWithNoun(0, "time"));
+              .formatted(renderer.countAt(0, "time"));
       case FROM_LIVE_VERSION ->
           "uses version %s (written %s)"
               .formatted(renderer.quotedValue(0), renderer.quotedValue(1));
@@ -61,7 +61,7 @@ final class SideEffectTexts {
           "cancels the deletion that delete_version_after set for version "
               + renderer.quotedValues();
       case SHARED_PATH ->
-          IdentityPath.parseIfByName(renderer.item().text()).isPresent()
+          IdentityPath.parseNamePath(renderer.itemPath().text()).isPresent()
               ? "overwrites the existing entity or group with the same name"
               : "this is the engine's configuration endpoint, not a secret";
       case EXPIRES_AT -> "expires at " + renderer.quotedValues();
@@ -72,14 +72,13 @@ final class SideEffectTexts {
           "unrecognized storage entry; if it is a single-use credential that has been used, recovering it makes it valid again";
       case WITH_SECRET_IDS ->
           "with %s, which will work again even if destroyed or used up after the snapshot"
-              .formatted(renderer.countWithNoun(0, "secret ID"));
+              .formatted(renderer.countAt(0, "secret ID"));
       case WITH_CREDENTIALS -> "with its credentials from the snapshot";
       case REPLACES_CREDENTIALS ->
           "reverts its %s; the current credentials may stop working"
               .formatted(renderer.unquotedValues());
       case REFILLS_CREDENTIALS -> "recovers its erased " + renderer.unquotedValues();
-      case INVALIDATES_SECRET_IDS ->
-          "invalidates " + renderer.countWithNoun(0, "current secret ID");
+      case INVALIDATES_SECRET_IDS -> "invalidates " + renderer.countAt(0, "current secret ID");
       case DESTROYS_KEY ->
           "permanently deletes the current key, so anything it encrypted or signed becomes unusable";
       case OVERDUE_KEY -> "the recovered key is overdue, so Vault will rotate it within a minute";
@@ -112,13 +111,13 @@ final class SideEffectTexts {
       case WHOLE_MOUNT -> "entire %s mount".formatted(renderer.quotedValues());
       case WITH_ITEMS -> "includes " + renderer.quotedValues();
       case WITHOUT_ITEMS ->
-          "without %s that you didn't select".formatted(renderer.countWithNoun(0, "item"));
+          "without %s that you didn't select".formatted(renderer.countAt(0, "item"));
       case REPLACES_EMPTY_MOUNT ->
           "replaces the current, empty %s mount and its settings"
               .formatted(renderer.quotedValues());
       case MOVES_MOUNT_ASIDE -> "the current mount moves to " + renderer.quotedPaths();
       case MOVES_ITEMS_ASIDE ->
-          "clients no longer find these current items here: " + renderer.abbreviatedValues();
+          "clients no longer find these current items here: " + renderer.firstTenValues();
       case MOVES_MOUNT -> "moves back from " + renderer.quotedPaths();
       case REVOKES_LEASES ->
           "revokes its leases and tokens"
@@ -137,8 +136,8 @@ final class SideEffectTexts {
     List<String> times = renderer.note().values().stream().skip(1).toList();
     return "was written %s since the recovered version (%s%s), and all of those writes are reverted"
         .formatted(
-            renderer.countWithNoun(0, "time"),
-            times.size() < renderer.note().number(0) ? "most recently " : "",
-            SafeText.quoteAndJoin(times));
+            renderer.countAt(0, "time"),
+            times.size() < renderer.note().numberAt(0) ? "most recently " : "",
+            ShellText.quoteAndJoin(times));
   }
 }

@@ -18,7 +18,7 @@ import vaultsnapshot.cli.plan.policy.PolicyFormatter.Rule;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Layout.Colour;
 import vaultsnapshot.cli.terminal.Line;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 
 /** Compares two versions of a policy: rule by rule for text, and line by line for JSON. */
 public final class PolicyDiff {
@@ -29,7 +29,7 @@ public final class PolicyDiff {
    * time grows with the square of the number of edits, so larger policies are shown as entirely
    * replaced.
    */
-  private static final int MAX_LINES = 20_000;
+  private static final int MAX_ELEMENTS = 20_000;
 
   private static final Pattern BLOCK_START = Pattern.compile("\\s*\"?(path|rule)\\b");
 
@@ -45,19 +45,19 @@ public final class PolicyDiff {
     if (oldLines.equals(newLines)) {
       return oldPolicy.equals(newPolicy) ? List.of() : List.of("  (only line endings differ)");
     }
-    if (oldLines.size() + newLines.size() > MAX_LINES) {
+    if (oldLines.size() + newLines.size() > MAX_ELEMENTS) {
       addWithMarker(diff, "- ", oldLines);
       addWithMarker(diff, "+ ", newLines);
       return diff;
     }
-    int nextOldIndex = 0;
+    int next = 0;
     for (AbstractDelta<String> delta : deltas(oldLines, newLines)) {
-      addWithMarker(diff, "  ", oldLines.subList(nextOldIndex, delta.getSource().getPosition()));
+      addWithMarker(diff, "  ", oldLines.subList(next, delta.getSource().getPosition()));
       addWithMarker(diff, "- ", delta.getSource().getLines());
       addWithMarker(diff, "+ ", delta.getTarget().getLines());
-      nextOldIndex = delta.getSource().getPosition() + delta.getSource().size();
+      next = delta.getSource().getPosition() + delta.getSource().size();
     }
-    addWithMarker(diff, "  ", oldLines.subList(nextOldIndex, oldLines.size()));
+    addWithMarker(diff, "  ", oldLines.subList(next, oldLines.size()));
     return withoutDistantLines(sortRemovalsFirst(diff));
   }
 
@@ -67,7 +67,7 @@ public final class PolicyDiff {
     Optional<List<Rule>> newRules = PolicyFormatter.splitIntoRules(newPolicy);
     if (oldRules.isEmpty()
         || newRules.isEmpty()
-        || oldRules.get().size() + newRules.get().size() > MAX_LINES) {
+        || oldRules.get().size() + newRules.get().size() > MAX_ELEMENTS) {
       return diffLines(oldPolicy, newPolicy);
     }
     List<String> removedRules = new ArrayList<>();
@@ -91,7 +91,7 @@ public final class PolicyDiff {
   }
 
   private static List<String> linesOf(List<Rule> rules) {
-    return rules.stream().map(rule -> Printable.escapeLine(rule.line())).toList();
+    return rules.stream().map(rule -> TerminalText.escapeLine(rule.line())).toList();
   }
 
   /** Finds an unchanged rule with another layout, or a difference in the first indentation. */
@@ -112,7 +112,7 @@ public final class PolicyDiff {
   }
 
   private static void addWithMarker(List<String> diff, String marker, List<String> lines) {
-    lines.forEach(line -> diff.add(marker + Printable.escapeLine(line.replace("\t", "  "))));
+    lines.forEach(line -> diff.add(marker + TerminalText.escapeLine(line.replace("\t", "  "))));
   }
 
   /** Sorts each run of changed lines in place. */
@@ -158,7 +158,7 @@ public final class PolicyDiff {
       String indent, String oldPolicy, String newPolicy, Layout layout) {
     int maxColumns =
         layout.isPlain() ? Integer.MAX_VALUE : Math.max(layout.width() - indent.length() - 2, 2);
-    List<Line> renderedLines = new ArrayList<>();
+    List<Line> rendered = new ArrayList<>();
     for (String line : diffRules(oldPolicy, newPolicy)) {
       Colour colour =
           switch (line.charAt(0)) {
@@ -167,10 +167,10 @@ public final class PolicyDiff {
             default -> Colour.NONE;
           };
       for (String part : splitToWidth(line.substring(2), maxColumns)) {
-        renderedLines.add(new Line((indent + line.substring(0, 2) + part).stripTrailing(), colour));
+        rendered.add(new Line((indent + line.substring(0, 2) + part).stripTrailing(), colour));
       }
     }
-    return renderedLines;
+    return rendered;
   }
 
   private static List<String> splitToWidth(String text, int columns) {

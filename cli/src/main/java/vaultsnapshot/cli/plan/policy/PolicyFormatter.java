@@ -40,7 +40,7 @@ final class PolicyFormatter {
   }
 
   /** Returns the start of a formatted rule, up to the end of its path. */
-  static Optional<String> prefixThroughPath(String rule) {
+  static Optional<String> ruleHeader(String rule) {
     Matcher path = PATH.matcher(rule);
     return path.lookingAt() ? Optional.of(path.group()) : Optional.empty();
   }
@@ -49,9 +49,9 @@ final class PolicyFormatter {
     // In a JSON policy, the rules are inside the top-level object and its "path" object.
     int ruleDepth = policy.stripLeading().startsWith("{") ? 2 : 0;
     int depth = 0;
-    String previousToken = "";
-    for (Matcher tokenMatcher = TOKEN.matcher(policy); tokenMatcher.find(); ) {
-      String token = tokenMatcher.group();
+    String previous = "";
+    for (Matcher matcher = TOKEN.matcher(policy); matcher.find(); ) {
+      String token = matcher.group();
       if (Set.of("\"", "<", "/").contains(token)) {
         return Optional.empty();
       }
@@ -59,26 +59,26 @@ final class PolicyFormatter {
         // Give each comment a line of its own. Inside a rule's line, it could be mistaken for part
         // of the rule, or seem to comment out the rest.
         rules.add(new Rule(token.strip(), token));
-        ruleStart = line.isEmpty() ? tokenMatcher.end() : ruleStart;
+        ruleStart = line.isEmpty() ? matcher.end() : ruleStart;
       } else if (token.equals(",") && line.isEmpty()) {
-        ruleStart = tokenMatcher.end();
+        ruleStart = matcher.end();
       } else {
-        append(previousToken, token);
+        append(previous, token);
         depth += token.equals("{") ? 1 : token.equals("}") ? -1 : 0;
         if (depth <= ruleDepth
-            && (token.equals("{") || token.equals("}") || previousToken.equals("="))) {
-          finishRule(tokenMatcher.end());
+            && (token.equals("{") || token.equals("}") || previous.equals("="))) {
+          finishRule(matcher.end());
         }
-        previousToken = token;
+        previous = token;
       }
     }
     finishRule(policy.length());
     return Optional.of(rules);
   }
 
-  private void append(String previousToken, String token) {
+  private void append(String previous, String token) {
     boolean omitsSpace =
-        line.isEmpty() || previousToken.equals("[") || Set.of("]", ",", ":").contains(token);
+        line.isEmpty() || previous.equals("[") || Set.of("]", ",", ":").contains(token);
     line.append(omitsSpace ? "" : " ").append(token);
   }
 

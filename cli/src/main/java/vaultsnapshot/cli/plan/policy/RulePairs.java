@@ -39,7 +39,7 @@ final class RulePairs {
   static List<String> pairedDiffLines(List<String> removedRules, List<String> addedRules) {
     Map<String, Deque<Integer>> addedIndexesByPath = new HashMap<>();
     for (int i = 0; i < addedRules.size(); i++) {
-      Optional<String> path = PolicyFormatter.prefixThroughPath(addedRules.get(i));
+      Optional<String> path = PolicyFormatter.ruleHeader(addedRules.get(i));
       if (path.isPresent()) {
         addedIndexesByPath.computeIfAbsent(path.get(), _ -> new ArrayDeque<>()).add(i);
       }
@@ -48,12 +48,12 @@ final class RulePairs {
     BitSet pairedIndexes = new BitSet();
     for (String oldRule : removedRules) {
       Optional<Integer> partnerIndex =
-          PolicyFormatter.prefixThroughPath(oldRule).map(addedIndexesByPath::get).map(Deque::poll);
+          PolicyFormatter.ruleHeader(oldRule).map(addedIndexesByPath::get).map(Deque::poll);
       if (partnerIndex.isPresent()) {
         pairedIndexes.set(partnerIndex.get());
         String newRule = addedRules.get(partnerIndex.get());
-        lines.add("- " + withoutCommonValues(oldRule, newRule));
-        lines.add("+ " + withoutCommonValues(newRule, oldRule));
+        lines.add("- " + shortenLongLists(oldRule, newRule));
+        lines.add("+ " + shortenLongLists(newRule, oldRule));
       } else {
         lines.add("- " + oldRule);
       }
@@ -66,7 +66,7 @@ final class RulePairs {
     return lines;
   }
 
-  private static String withoutCommonValues(String rule, String otherRule) {
+  private static String shortenLongLists(String rule, String otherRule) {
     // Show the rule in full if more than its lists has changed. The same values can then have a new
     // meaning, such as denied instead of allowed parameters.
     if (!withEmptyLists(rule).equals(withEmptyLists(otherRule))) {

@@ -15,14 +15,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import vaultsnapshot.cli.advice.CommandRenderer;
-import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.advice.ShellText;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.suggest.Exclusions;
 import vaultsnapshot.cli.plan.suggest.RecoverArguments;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand;
 import vaultsnapshot.cli.plan.suggest.SuggestedRecover;
 import vaultsnapshot.cli.plan.suggest.SuggestedUndo;
-import vaultsnapshot.cli.plan.suggest.Suggestions;
+import vaultsnapshot.cli.plan.suggest.Suggester;
 import vaultsnapshot.cli.plan.suggest.UndoArguments;
 import vaultsnapshot.cli.plan.text.PlanRenderer;
 import vaultsnapshot.cli.plan.text.PlanTimes;
@@ -31,7 +31,7 @@ import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
 import vaultsnapshot.core.text.TextDecoder;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Plan;
@@ -85,7 +85,7 @@ public record PlanFile(
   }
 
   private static PlanFile of(JsonObject json) {
-    Header header = RecordJson.read(json, Header.class);
+    Header header = JsonMapper.read(json, Header.class);
     Optional<JsonObject> request = Json.object(json, "request");
     if (!hasExpectedSnapshots(header, request)) {
       throw new JsonParseException("the snapshots don't fit the request");
@@ -124,9 +124,9 @@ public record PlanFile(
     return new PlanReport(
         header.command(),
         header.cluster(),
-        /* clusterName= */ Optional.empty(),
+        /* storedClusterName= */ Optional.empty(),
         header.snapshots(),
-        RecordJson.read(windowJson, TimeWindow.class),
+        JsonMapper.read(windowJson, TimeWindow.class),
         plan,
         // Drop the warnings. They are free text, and describe the cluster as it was back then.
         header.downtime().map(downtime -> new PlanReport.Downtime(downtime.seconds(), List.of())),
@@ -134,14 +134,14 @@ public record PlanFile(
         suggestionsFor(header, json, plan));
   }
 
-  private static Suggestions suggestionsFor(Header header, JsonObject json, Plan plan) {
-    return new Suggestions(
-        CommandRenderer.withoutInheritedSettings(header.cluster().namespace()),
+  private static Suggester suggestionsFor(Header header, JsonObject json, Plan plan) {
+    return new Suggester(
+        CommandRenderer.standalone(header.cluster().namespace()),
         header.snapshotLocation(),
         Json.object(json, "request").map(request -> commandOf(header, request)),
-        plan.changedAndFailedPaths().sorted().toList(),
+        plan.changeAndFailurePaths().sorted().toList(),
         /* canSuggestInteractiveUndo= */ false,
-        /* isOtherCluster= */ false);
+        /* isFromOtherCluster= */ false);
   }
 
   private static SuggestedCommand commandOf(Header header, JsonObject request) {
@@ -150,16 +150,16 @@ public record PlanFile(
     // The header lists all exclusions. Those that aren't from --exclude were made at the prompt.
     Set<FullPath> promptOnlyPaths = new HashSet<>();
     header.excluded().forEach(path -> promptOnlyPaths.add(new FullPath(path)));
-    Json.texts(request, "exclude").forEach(path -> promptOnlyPaths.remove(new FullPath(path)));
+    Json.textList(request, "exclude").forEach(path -> promptOnlyPaths.remove(new FullPath(path)));
     return switch (header.command()) {
       case RECOVER ->
           SuggestedRecover.of(
-              RecordJson.read(request, RecoverArguments.class),
+              JsonMapper.read(request, RecoverArguments.class),
               header.snapshotLocation(),
               promptOnlyPaths);
       case UNDO ->
           SuggestedUndo.of(
-              RecordJson.read(request, UndoArguments.class),
+              JsonMapper.read(request, UndoArguments.class),
               snapshots.getFirst(),
               snapshots.stream().skip(1).findFirst(),
               Exclusions.of(/* commandLinePaths= */ Set.of(), promptOnlyPaths));
@@ -167,15 +167,15 @@ public record PlanFile(
   }
 
   /** Parses a saved plan's arguments as {@code --plan} does. A run's record has none. */
-  public <T extends Record> Optional<T> parseRequest(Class<T> type, String errorPrefix)
+  public <T extends Record> Optional<T> parseArguments(Class<T> type, String errorPrefix)
       throws InvalidInputException {
     return parseOrRefuse(
         errorPrefix,
-        () -> Json.object(json, "request").map(request -> RecordJson.read(request, type)));
+        () -> Json.object(json, "request").map(request -> JsonMapper.read(request, type)));
   }
 
   public List<Line> render(Layout layout, Instant now) {
-    List<Line> lines = new ArrayList<>(savedByLines(layout, now));
+    List<Line> lines = new ArrayList<>(authorLines(layout, now));
     lines.addAll(new PlanRenderer(report, layout, now).renderAllDetails());
     lines.addAll(resultLines(layout, /* listsAll= */ true));
     return lines;
@@ -184,24 +184,24 @@ public record PlanFile(
   /** Fits the plan on one screen, shortened as at the approval prompt. */
   public List<Line> renderOverview(List<Line> leadingLines, Layout layout, Instant now) {
     List<Line> lines = new ArrayList<>(leadingLines);
-    lines.addAll(savedByLines(layout, now));
+    lines.addAll(authorLines(layout, now));
     List<Line> resultLines = resultLines(layout, /* listsAll= */ false);
     int rows =
-        layout.window().rows() - Line.height(lines, layout) - Line.height(resultLines, layout);
+        layout.terminal().rows() - Line.height(lines, layout) - Line.height(resultLines, layout);
     Layout remainingLayout =
-        new Layout(layout.width(), new Layout.Window(rows, layout.window().columns()));
-    lines.addAll(new PlanRenderer(report, remainingLayout, now).renderFolded("press Enter"));
+        new Layout(layout.width(), new Layout.TerminalSize(rows, layout.terminal().columns()));
+    lines.addAll(new PlanRenderer(report, remainingLayout, now).renderToFit("press Enter"));
     lines.addAll(resultLines);
     return lines;
   }
 
-  private List<Line> savedByLines(Layout layout, Instant now) {
+  private List<Line> authorLines(Layout layout, Instant now) {
     if (savedOrStartedAt.isEmpty()) {
       return List.of();
     }
     String label = result.isPresent() ? "Started: " : "Saved:   ";
     String time = PlanTimes.formatWithAge(savedOrStartedAt.get(), now);
-    String author = user.map(name -> ", by " + SafeText.quote(name)).orElse("");
+    String author = user.map(name -> ", by " + ShellText.quote(name)).orElse("");
     return Line.wrap("", label + " " + time + author, Layout.Colour.NONE, layout);
   }
 
@@ -212,7 +212,7 @@ public record PlanFile(
       // A killed run leaves the empty result that was saved when it started.
       boolean wasKilled = runResult.equals(RunResult.of(RunResult.Status.UNFINISHED));
       lines.add(Line.EMPTY);
-      String status = RecordJson.jsonName(runResult.status());
+      String status = JsonMapper.kebabCase(runResult.status());
       String warning = wasKilled ? ". Any part of the plan may have been written." : "";
       lines.add(new Line("Result: " + status + warning, Layout.Colour.BOLD));
       lines.addAll(renderer.summaryLines());
@@ -252,13 +252,12 @@ public record PlanFile(
   static <T> T parseOrRefuse(String errorPrefix, Supplier<T> reader) throws InvalidInputException {
     try {
       return reader.get();
-    } catch (Note.InvalidArgument parseFailure) {
-      throw invalidFileError(
-          errorPrefix, parseFailure.getMessage() + ". Create a new plan with --out");
+    } catch (Note.InvalidArgument failure) {
+      throw invalidFileError(errorPrefix, failure.getMessage() + ". Create a new plan with --out");
     } catch (JsonParseException
         | DateTimeException
         | ArithmeticException
-        | UnsupportedOperationException parseFailure) {
+        | UnsupportedOperationException failure) {
       throw invalidFileError(
           errorPrefix, "a field in the file is missing or invalid. Create a new plan with --out");
     }

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
 import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.access.SecretId;
 import vaultsnapshot.recovery.plan.FieldDiff;
@@ -55,7 +55,7 @@ public final class PlanReader {
       List<NoteJson> notes,
       List<Instant> writtenOutside,
       List<Instant> writtenAt,
-      Optional<AccessChange.Attachments> attachments,
+      Optional<AccessChange.HolderCounts> attachments,
       List<SecretId> secretIds) {
     @Override
     public String toString() {
@@ -88,7 +88,7 @@ public final class PlanReader {
 
   /** Throws {@link JsonParseException} if a field is missing or invalid. */
   static Plan parsePlan(JsonObject json) {
-    Document document = RecordJson.read(json, Document.class);
+    Document document = JsonMapper.read(json, Document.class);
     return new Plan(
         document.changes().stream().map(PlanReader::parseChange).toList(),
         parseSkips(document.skipped()),
@@ -97,7 +97,7 @@ public final class PlanReader {
   }
 
   static RunResult parseResult(JsonObject json) {
-    Result result = RecordJson.read(json, Result.class);
+    Result result = JsonMapper.read(json, Result.class);
     return new RunResult(
         result.status(),
         result.written().stream().map(FullPath::new).toList(),
@@ -162,14 +162,14 @@ public final class PlanReader {
 
   public static FieldDiff parseField(JsonObject json) {
     if (json.has("sensitive")) {
-      return RecordJson.read(json, FieldDiff.Sensitive.class);
+      return JsonMapper.read(json, FieldDiff.Sensitive.class);
     }
     if (json.has("diff")) {
-      return RecordJson.read(json, FieldDiff.PolicyDocument.class);
+      return JsonMapper.read(json, FieldDiff.PolicyDocument.class);
     }
     return json.has("added")
-        ? RecordJson.read(json, FieldDiff.Elements.class)
-        : RecordJson.read(json, FieldDiff.Value.class);
+        ? JsonMapper.read(json, FieldDiff.ListDiff.class)
+        : JsonMapper.read(json, FieldDiff.Value.class);
   }
 
   private static List<Note> parseNotes(List<NoteJson> entries) {

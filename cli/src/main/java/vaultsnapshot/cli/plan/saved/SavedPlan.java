@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.advice.ShellText;
 import vaultsnapshot.cli.plan.PlanReport;
-import vaultsnapshot.cli.terminal.SecretsInArguments;
+import vaultsnapshot.cli.terminal.ArgumentRedactor;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.saved.ApprovedPlan;
 import vaultsnapshot.recovery.saved.PlanMacs;
@@ -28,24 +28,24 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 /**
  * A plan that {@code --out} saved to a file, to be reviewed and later applied with {@code --plan}.
  *
- * @param request the original command's arguments as JSON, from which {@code --plan} recomputes the
- *     plan
+ * @param arguments the original command's arguments as JSON, from which {@code --plan} recomputes
+ *     the plan
  */
 public record SavedPlan(
     PlanReport.Operation operation,
     PlanReport.Cluster cluster,
     List<PlanReport.Snapshot> snapshots,
     ApprovedPlan approvedPlan,
-    JsonObject request) {
+    JsonObject arguments) {
 
   private static final String PLAN_OPTION = "--plan";
 
-  private record Macs(List<Mac> changes, Optional<String> excludedMac) {}
+  private record StoredMacs(List<Mac> changes, Optional<String> excludedMac) {}
 
   private record Mac(String path, String mac) {}
 
   public static void write(
-      Path file, PlanReport report, JsonObject request, PlanMacs macs, Instant now)
+      Path file, PlanReport report, JsonObject arguments, PlanMacs macs, Instant now)
       throws ExplainedException {
     requireWritable(file);
     JsonObject json = new PlanJson(report).planDocument();
@@ -56,13 +56,13 @@ public record SavedPlan(
     json.addProperty("excludedMac", macs.macOfExclusions(report.excludedPaths()));
     json.addProperty("savedBy", System.getProperty("user.name", ""));
     json.addProperty("savedAt", now.truncatedTo(ChronoUnit.SECONDS).toString());
-    json.add("request", request);
+    json.add("request", arguments);
     JsonFile.write(file, json);
   }
 
   /** An existing file must be empty or a plan, so a wrong tab completion can't destroy a key. */
   public static void requireWritable(Path file) throws InvalidInputException {
-    if (SecretsInArguments.hasSecret(file.toString())) {
+    if (ArgumentRedactor.looksSecret(file.toString())) {
       throw new InvalidInputException(
           "Can't save the plan", "the file name looks like a token or a key. Choose another name");
     }
@@ -88,7 +88,7 @@ public record SavedPlan(
     }
   }
 
-  public static SavedPlan read(Path file, PlanReport.Operation expectedOperation)
+  public static SavedPlan read(Path file, PlanReport.Operation expected)
       throws InvalidInputException {
     PlanFile planFile = PlanFile.read(file, PLAN_OPTION);
     if (!planFile.json().has("request")) {
@@ -98,17 +98,17 @@ public record SavedPlan(
     }
     SavedPlan savedPlan =
         PlanFile.parseOrRefuse(PLAN_OPTION, () -> of(planFile.report(), planFile.json()));
-    if (savedPlan.operation != expectedOperation) {
+    if (savedPlan.operation != expected) {
       throw invalidFileError(
           "%s is a plan for '%s'. Apply it with that command"
-              .formatted(file, RecordJson.jsonName(savedPlan.operation)));
+              .formatted(file, JsonMapper.kebabCase(savedPlan.operation)));
     }
 
     return savedPlan;
   }
 
   private static SavedPlan of(PlanReport report, JsonObject json) {
-    Macs storedMacs = RecordJson.read(json, Macs.class);
+    StoredMacs storedMacs = JsonMapper.read(json, StoredMacs.class);
     JsonObject request =
         Json.object(json, "request")
             .orElseThrow(() -> new JsonParseException("the request is invalid"));
@@ -126,13 +126,15 @@ public record SavedPlan(
             report.plan(),
             macs,
             Set.copyOf(report.excludedPaths()),
-            Json.texts(request, "exclude").stream().map(FullPath::new).collect(Collectors.toSet()),
+            Json.textList(request, "exclude").stream()
+                .map(FullPath::new)
+                .collect(Collectors.toSet()),
             storedMacs.excludedMac()),
         request);
   }
 
-  public <T extends Record> T parseRequest(Class<T> type) throws InvalidInputException {
-    return PlanFile.parseOrRefuse(PLAN_OPTION, () -> RecordJson.read(request, type));
+  public <T extends Record> T parseArguments(Class<T> type) throws InvalidInputException {
+    return PlanFile.parseOrRefuse(PLAN_OPTION, () -> JsonMapper.read(arguments, type));
   }
 
   /**
@@ -147,15 +149,15 @@ public record SavedPlan(
       throw invalidFileError(
           "the plan is for another cluster: %s (ID %s). VAULT_ADDR points to %s (ID %s). Check VAULT_ADDR"
               .formatted(
-                  SafeText.quote(cluster.address()),
-                  SafeText.quote(cluster.id()),
+                  ShellText.quote(cluster.address()),
+                  ShellText.quote(cluster.id()),
                   actual.address(),
-                  SafeText.quote(actual.id())));
+                  ShellText.quote(actual.id())));
     }
     if (!cluster.namespace().equals(actual.namespace())) {
       throw invalidFileError(
           "the plan is for another namespace. Set VAULT_NAMESPACE="
-              + SafeText.quote(cluster.namespace())
+              + ShellText.quote(cluster.namespace())
               + ", and BAO_NAMESPACE too if you use it");
     }
   }
@@ -165,7 +167,7 @@ public record SavedPlan(
       if (!actual.get(i).sha256().equals(snapshots.get(i).sha256())) {
         throw invalidFileError(
             "%s is not the snapshot that the plan was made from: its SHA-256 differs. Create a new plan with --out"
-                .formatted(SafeText.quote(actual.get(i).location())));
+                .formatted(ShellText.quote(actual.get(i).location())));
       }
     }
   }

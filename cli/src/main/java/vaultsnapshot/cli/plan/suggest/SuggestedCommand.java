@@ -3,7 +3,7 @@ package vaultsnapshot.cli.plan.suggest;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.advice.CliCommand;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
@@ -25,7 +25,7 @@ public sealed interface SuggestedCommand extends CliCommand
     OLD_CREDENTIALS;
 
     String option() {
-      return "--" + RecordJson.jsonName(this);
+      return "--" + JsonMapper.kebabCase(this);
     }
   }
 
@@ -33,25 +33,25 @@ public sealed interface SuggestedCommand extends CliCommand
   String snapshotArgument();
 
   /** With no flags, returns the same command, if arguments alone can repeat the run. */
-  Optional<SuggestedCommand> withAddedFlags(Flag... additions);
+  Optional<SuggestedCommand> repeatedWith(Flag... additions);
 
   Optional<SuggestedCommand> excluding(List<FullPath> additions);
 
   /** Returns a {@code recover} command for only these paths, which are paths in the snapshot. */
-  Optional<SuggestedCommand> recoverSnapshotPaths(List<FullPath> paths, Flag... flags);
+  Optional<SuggestedCommand> asRecoverOfSources(List<FullPath> paths, Flag... flags);
 
   /**
    * Returns a {@code recover} command for only these items, given by the paths that the plan lists.
    * Those can differ from their paths in the snapshot, for example after a mount has moved.
    */
-  default Optional<SuggestedCommand> recoverItems(List<FullPath> items, Flag... flags) {
-    return recoverSnapshotPaths(items, flags);
+  default Optional<SuggestedCommand> asRecoverOfItems(List<FullPath> items, Flag... flags) {
+    return asRecoverOfSources(items, flags);
   }
 
   /** Adds the paths to this command if possible, or else recovers only those paths. */
-  default Optional<SuggestedCommand> including(List<FullPath> missingPaths) {
-    return recoverSnapshotPaths(missingPaths);
+  default Optional<SuggestedCommand> covering(List<FullPath> missingPaths) {
+    return asRecoverOfSources(missingPaths);
   }
 
-  Optional<SuggestedCommand> recoverTo(FullPath item, FullPath target);
+  Optional<SuggestedCommand> asRecoverTo(FullPath item, FullPath target);
 }

@@ -23,7 +23,7 @@ import vaultsnapshot.cli.terminal.Line;
  */
 final class FoldedSections {
   private static final int MAX_GROUPS = 12;
-  private static final int MAX_FOOTER_ROWS = 10;
+  private static final int MAX_FOOTER_LINES = 10;
 
   /** The small groups of all sections get to list their item names before any larger group. */
   private static final int MAX_SMALL_GROUP_ROWS = 12;
@@ -62,25 +62,24 @@ final class FoldedSections {
   static List<Line> fit(List<Section> sections, Layout layout, int maxHeight, String hint) {
     if (sections.stream().mapToInt(section -> section.rows().size()).sum()
         <= Math.max(maxHeight, 0)) {
-      List<Line> all = Section.renderUnfolded(sections, layout);
+      List<Line> all = Section.renderInFull(sections, layout);
       if (all.isEmpty() || Line.height(all, layout) <= maxHeight) {
         return all;
       }
     }
     List<Line> hintLines = Line.wrap("", hint, Colour.NONE, layout);
-    FoldedSections foldedSections =
-        withMostGroupsThatFit(sections, layout, maxHeight - hintLines.size());
-    foldedSections.distributeFreeLines();
-    return Stream.concat(foldedSections.lines().stream(), hintLines.stream()).toList();
+    FoldedSections folded = withMostGroupsThatFit(sections, layout, maxHeight - hintLines.size());
+    folded.distributeFreeLines();
+    return Stream.concat(folded.lines().stream(), hintLines.stream()).toList();
   }
 
   /** Groups the rows as finely as the height allows, or as coarsely as possible if nothing fits. */
   private static FoldedSections withMostGroupsThatFit(
       List<Section> sections, Layout layout, int maxHeight) {
     for (int maxGroups = MAX_GROUPS; maxGroups > 0; maxGroups--) {
-      FoldedSections foldedSections = new FoldedSections(sections, layout, maxHeight, maxGroups);
-      if (foldedSections.freeLines() >= 0) {
-        return foldedSections;
+      FoldedSections folded = new FoldedSections(sections, layout, maxHeight, maxGroups);
+      if (folded.freeLines() >= 0) {
+        return folded;
       }
     }
     return new FoldedSections(sections, layout, maxHeight, 0);
@@ -93,26 +92,26 @@ final class FoldedSections {
     List<RowGroup> all = Stream.concat(riskyGroups.stream(), otherGroups.stream()).toList();
 
     // Tiny and small groups come first in every section, so that a bulk change can't hide them.
-    expand(filterGroups(all, FoldedSections::isTiny), Detail.SUMMARIES);
-    showFooters();
+    expand(filterGroups(all, FoldedSections::isTiny), Detail.ONE_LINE_EACH);
+    addFooters();
     expand(filterGroups(all, FoldedSections::isSmall), Detail.NAMES);
-    expand(filterGroups(all, FoldedSections::hasIndividualChanges), Detail.SUMMARIES);
+    expand(filterGroups(all, FoldedSections::hasIndividualChanges), Detail.ONE_LINE_EACH);
 
     // Then the risky sections get as much detail as fits.
     expand(
-        filterGroups(riskyGroups, group -> hasIndividualChanges(group) || group.isPolicy()),
+        filterGroups(riskyGroups, group -> hasIndividualChanges(group) || group.holdsPolicies()),
         Detail.EVERYTHING);
     expand(riskyGroups, Detail.NAMES);
     expand(riskyGroups, Detail.EVERYTHING);
-    showTruncatedGroups(riskyGroups);
+    addTruncatedGroups(riskyGroups);
 
     // The other sections get the rest. Once their items are named, a risky group that had room
     // only for its names gets a chance at summaries.
     expand(otherGroups, Detail.NAMES);
-    expand(riskyGroups, Detail.SUMMARIES);
-    expand(otherGroups, Detail.SUMMARIES);
+    expand(riskyGroups, Detail.ONE_LINE_EACH);
+    expand(otherGroups, Detail.ONE_LINE_EACH);
     expand(otherGroups, Detail.EVERYTHING);
-    showTruncatedGroups(otherGroups);
+    addTruncatedGroups(otherGroups);
   }
 
   private static boolean isTiny(RowGroup group) {
@@ -137,11 +136,11 @@ final class FoldedSections {
    * Adds the notes that each section's rows share, where there is room. A note that ends in a
    * command with many paths can fill the screen, so long notes are cut down to the reason.
    */
-  private void showFooters() {
+  private void addFooters() {
     for (int i = 0; i < sections.size(); i++) {
       Section section = sections.get(i);
       List<Line> footer = section.footer(layout);
-      if (Line.height(footer, layout) > Math.min(freeLines(), MAX_FOOTER_ROWS)
+      if (Line.height(footer, layout) > Math.min(freeLines(), MAX_FOOTER_LINES)
           && !footer.isEmpty()) {
         footer = section.withReasonOnly().footer(layout);
       }
@@ -152,7 +151,7 @@ final class FoldedSections {
   }
 
   /** Uses the remaining room for the beginning of each group that is too long to show in full. */
-  private void showTruncatedGroups(List<RowGroup> candidates) {
+  private void addTruncatedGroups(List<RowGroup> candidates) {
     for (RowGroup group : candidates) {
       // A truncated group shows only names, which loses detail if it has already grown.
       // A single row can always show more of its details.

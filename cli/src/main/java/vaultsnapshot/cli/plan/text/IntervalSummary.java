@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.core.text.Amounts;
-import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.Change.Kind;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
@@ -18,11 +18,11 @@ import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
  * A summary of the changes from one readable snapshot to the next, for a terminal.
  *
  * @param firstChanges the first few changes, with deletions before other changes
- * @param gaps descriptions of what couldn't be compared, such as "2 unreadable snapshots". If there
- *     are any, changes may be missing from the summary
+ * @param uncompared descriptions of what couldn't be compared, such as "2 unreadable snapshots". If
+ *     there are any, changes may be missing from the summary
  */
 public record IntervalSummary(
-    List<Change> firstChanges, Map<Kind, Long> countsByKind, List<String> gaps) {
+    List<Change> firstChanges, Map<Kind, Long> countsByKind, List<String> uncompared) {
   private static final int MAX_NAMED_PATHS = 3;
   private static final int MAX_LINES = 10;
   private static final int LINES_KEPT_FOR_ADDED = 3;
@@ -35,53 +35,52 @@ public record IntervalSummary(
 
   /** Summarizes two snapshots, between which lie {@code unreadableCount} unreadable ones. */
   public static IntervalSummary of(SnapshotDiff diff, int unreadableCount) {
-    List<String> gaps = new ArrayList<>(ofUnreadable(unreadableCount).gaps());
+    List<String> gaps = new ArrayList<>(ofUnreadable(unreadableCount).uncompared());
     if (!diff.unreadableItems().isEmpty()) {
-      gaps.add(Amounts.count(diff.unreadableItems().size(), "damaged item"));
+      gaps.add(Amounts.pluralize(diff.unreadableItems().size(), "damaged item"));
     }
     List<Change> changes = diff.changes();
     // Added items are only named if they can block clients, or there are no other changes, because
     // users look for what was lost.
     boolean hasOnlyAdded = changes.stream().allMatch(change -> change.kind() == Kind.ADDED);
-    List<Change> sortedChanges =
+    List<Change> sorted =
         changes.stream()
             .filter(change -> hasOnlyAdded || mayBreakClients(change))
             .sorted(ORDER)
             .toList();
     return new IntervalSummary(
-        hasOnlyAdded ? sortedChanges.stream().limit(MAX_LINES).toList() : shorten(sortedChanges),
+        hasOnlyAdded ? sorted.stream().limit(MAX_LINES).toList() : shorten(sorted),
         changes.stream().collect(Collectors.groupingBy(Change::kind, Collectors.counting())),
         gaps);
   }
 
   /** Keeps room for a few added items that can block clients, which may be the outage's cause. */
-  private static List<Change> shorten(List<Change> sortedChanges) {
-    List<Change> addedChanges =
-        sortedChanges.stream().filter(change -> change.kind() == Kind.ADDED).toList();
-    int room = MAX_LINES - Math.min(addedChanges.size(), LINES_KEPT_FOR_ADDED);
-    Stream<Change> others = sortedChanges.stream().filter(change -> change.kind() != Kind.ADDED);
-    return Stream.concat(others.limit(room), addedChanges.stream()).limit(MAX_LINES).toList();
+  private static List<Change> shorten(List<Change> sorted) {
+    List<Change> added = sorted.stream().filter(change -> change.kind() == Kind.ADDED).toList();
+    int room = MAX_LINES - Math.min(added.size(), LINES_KEPT_FOR_ADDED);
+    Stream<Change> others = sorted.stream().filter(change -> change.kind() != Kind.ADDED);
+    return Stream.concat(others.limit(room), added.stream()).limit(MAX_LINES).toList();
   }
 
   private static boolean mayBreakClients(Change change) {
-    return change.kind() != Kind.ADDED || LockoutKind.ofPath(change.path()).isPresent();
+    return change.kind() != Kind.ADDED || ClientRestriction.ofPath(change.path()).isPresent();
   }
 
   /** Counts the unreadable snapshots before the first readable one, or after the last. */
   public static IntervalSummary ofUnreadable(int count) {
     List<String> gaps =
-        count == 0 ? List.of() : List.of(Amounts.count(count, "unreadable snapshot"));
+        count == 0 ? List.of() : List.of(Amounts.pluralize(count, "unreadable snapshot"));
     return new IntervalSummary(List.of(), Map.of(), gaps);
   }
 
   public boolean isCertainlyUnchanged() {
-    return countsByKind.isEmpty() && gaps.isEmpty();
+    return countsByKind.isEmpty() && uncompared.isEmpty();
   }
 
   /** Returns one line, with as many paths as fit after {@code indent} columns, but at least one. */
   public String text(Layout layout, int indent) {
     int namedCount = Math.min(firstChanges.size(), MAX_NAMED_PATHS);
-    while (namedCount > 1 && indent + text(namedCount).length() > layout.window().columns()) {
+    while (namedCount > 1 && indent + text(namedCount).length() > layout.terminal().columns()) {
       namedCount--;
     }
     return text(namedCount);
@@ -103,48 +102,46 @@ public record IntervalSummary(
     List<String> lastParts = parts.subList(namedCount - 1, parts.size());
     String lastLine = String.join(", ", lastParts);
     lines.addAll(
-        indent + lastLine.length() <= layout.window().columns() ? List.of(lastLine) : lastParts);
+        indent + lastLine.length() <= layout.terminal().columns() ? List.of(lastLine) : lastParts);
     return List.copyOf(lines);
   }
 
   private List<String> parts(int namedCount) {
-    List<Change> namedChanges = firstChanges.subList(0, namedCount);
-    List<String> parts =
-        new ArrayList<>(namedChanges.stream().map(IntervalSummary::describe).toList());
-    List<String> remainingCounts = new ArrayList<>();
+    List<Change> named = firstChanges.subList(0, namedCount);
+    List<String> parts = new ArrayList<>(named.stream().map(IntervalSummary::describe).toList());
+    List<String> counts = new ArrayList<>();
     for (Kind kind : KIND_ORDER) {
-      long namedOfKind = namedChanges.stream().filter(change -> change.kind() == kind).count();
+      long namedOfKind = named.stream().filter(change -> change.kind() == kind).count();
       long others = countsByKind.getOrDefault(kind, 0L) - namedOfKind;
       if (others > 0) {
-        remainingCounts.add(
-            others + (namedOfKind > 0 ? " more " : " ") + RecordJson.jsonName(kind));
+        counts.add(others + (namedOfKind > 0 ? " more " : " ") + JsonMapper.kebabCase(kind));
       }
     }
-    if (!remainingCounts.isEmpty()) {
-      parts.add("and " + String.join(", ", remainingCounts));
+    if (!counts.isEmpty()) {
+      parts.add("and " + String.join(", ", counts));
     }
-    gaps.forEach(gap -> parts.add("? " + gap));
+    uncompared.forEach(gap -> parts.add("? " + gap));
     return parts;
   }
 
   private static String describe(Change change) {
-    return pathWithMarker(change) + (change.createdAgain() ? " (created again)" : "");
+    return pathWithSign(change) + (change.createdAgain() ? " (created again)" : "");
   }
 
-  public static String pathWithMarker(Change change) {
+  public static String pathWithSign(Change change) {
     return switch (change.kind()) {
           case ADDED -> "+ ";
           case CHANGED -> "~ ";
           case DELETED -> "- ";
         }
-        + Printable.shellWord(change.path());
+        + TerminalText.shellQuote(change.path());
   }
 
   /** Returns the line that counts the intervals that a table omits because they have no changes. */
   public static String describeHiddenIntervals(long count, boolean areOthersShown) {
     return "%s %s no changes."
         .formatted(
-            Amounts.count(count, areOthersShown ? "other interval" : "interval"),
+            Amounts.pluralize(count, areOthersShown ? "other interval" : "interval"),
             count == 1 ? "has" : "have");
   }
 }

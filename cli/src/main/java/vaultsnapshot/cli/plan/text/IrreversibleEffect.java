@@ -66,23 +66,23 @@ enum IrreversibleEffect {
 
   /** Returns up to two lines: what won't return, and what stays. */
   static List<String> describe(PlanReport report, boolean listsPaths) {
-    Map<Outcome, List<String>> labelsByOutcome = new EnumMap<>(Outcome.class);
+    Map<Outcome, List<String>> labels = new EnumMap<>(Outcome.class);
     for (IrreversibleEffect effect : values()) {
       List<String> paths =
           report.plan().changes().stream()
               .filter(effect::appliesTo)
-              .map(change -> report.suggestions().quotedPath(change.path()))
+              .map(change -> report.suggester().quotedPath(change.path()))
               .toList();
       if (!paths.isEmpty()) {
         // The rows already mark the created items, of which there can be thousands.
         String details = effect == CREATED_ITEMS ? "+" : InputProblems.joinFirstTen(paths, ", ");
         String pathsSuffix = effect == CREATED_ITEMS || listsPaths ? " (" + details + ")" : "";
-        labelsByOutcome
+        labels
             .computeIfAbsent(effect.outcome, _ -> new ArrayList<>())
             .add(effect.label + pathsSuffix);
       }
     }
-    return labelsByOutcome.entrySet().stream()
+    return labels.entrySet().stream()
         .map(entry ->
             "What %s even if you revert: %s."
                 .formatted(

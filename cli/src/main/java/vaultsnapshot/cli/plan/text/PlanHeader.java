@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.advice.ShellText;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.notes.NoteRenderer;
@@ -13,13 +13,13 @@ import vaultsnapshot.cli.terminal.Layout.Colour;
 import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.cli.terminal.OutputMode;
 import vaultsnapshot.cli.terminal.TextKind;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.plan.SnapshotWarning;
 
 /**
  * The first lines of a plan: its cluster, its snapshots, and warnings about those snapshots.
  *
- * @param snapshotsShownWithLocation the snapshots whose locations the header shows
+ * @param locatedSnapshots the snapshots whose locations the header shows
  * @param explanations the background that the command didn't print while it ran, to keep its output
  *     short
  * @param printedWarnings the warnings that the plan's reader has already seen
@@ -29,7 +29,7 @@ record PlanHeader(
     Layout layout,
     Instant now,
     OutputMode outputMode,
-    List<PlanReport.Snapshot> snapshotsShownWithLocation,
+    List<PlanReport.Snapshot> locatedSnapshots,
     List<String> explanations,
     Set<String> printedWarnings) {
 
@@ -37,18 +37,16 @@ record PlanHeader(
 
   /** Returns a header that doesn't depend on what a command has printed before it. */
   static PlanHeader standalone(PlanReport report, Layout layout, Instant now) {
-    return new PlanHeader(report, layout, now, OutputMode.COMPLETE, List.of(), List.of(), Set.of());
+    return new PlanHeader(report, layout, now, OutputMode.FULL, List.of(), List.of(), Set.of());
   }
 
   /** Adds what the command hasn't printed so far. The details view passes a fuller output mode. */
   static PlanHeader of(PlanReport report, CommandContext context, OutputMode outputMode) {
     List<String> explanations =
-        outputMode.printsOnScreen(TextKind.EXPLANATION)
-            ? context.outputState().details()
-            : List.of();
+        outputMode.shows(TextKind.EXPLANATION) ? context.outputState().heldDetails() : List.of();
     // Warnings go to standard error, so the reader of a redirected plan hasn't seen them.
     Set<String> printedWarnings =
-        context.layouts().shareDestination() ? context.outputState().printedWarnings() : Set.of();
+        context.layouts().areMerged() ? context.outputState().printedWarnings() : Set.of();
     return new PlanHeader(
         report,
         context.layouts().out(),
@@ -62,11 +60,11 @@ record PlanHeader(
   /** Returns the snapshots whose location the user has neither typed nor been shown. */
   private static List<PlanReport.Snapshot> snapshotsWithUnseenLocation(
       PlanReport report, CommandContext context) {
-    if (context.outputMode().printsOnScreen(TextKind.SNAPSHOT_IN_USE)) {
+    if (context.outputMode().shows(TextKind.CHOSEN_SNAPSHOT)) {
       return List.of();
     }
     return report.snapshots().stream()
-        .filter(snapshot -> !context.outputState().wasTyped(snapshot.location()))
+        .filter(snapshot -> !context.outputState().isInCommandLine(snapshot.location()))
         .toList();
   }
 
@@ -83,24 +81,24 @@ record PlanHeader(
 
   private String describeCluster() {
     PlanReport.Cluster cluster = report.cluster();
-    String name = report.clusterName().orElse(cluster.name());
+    String name = report.storedClusterName().orElse(cluster.name());
 
-    String details = Printable.escapeLine(cluster.address());
-    boolean hasSecondName = !cluster.name().isEmpty() && !cluster.name().equals(name);
-    if (hasSecondName && outputMode.printsOnScreen(TextKind.EXPLANATION)) {
-      details = SafeText.quote(cluster.name()) + ", " + details;
+    String details = TerminalText.escapeLine(cluster.address());
+    boolean hasOtherName = !cluster.name().isEmpty() && !cluster.name().equals(name);
+    if (hasOtherName && outputMode.shows(TextKind.EXPLANATION)) {
+      details = ShellText.quote(cluster.name()) + ", " + details;
     }
     String namespaceSuffix =
         cluster.namespace().isEmpty()
             ? ""
-            : ", only namespace " + SafeText.quote(cluster.namespace());
-    return "Cluster:  %s (%s)%s\n".formatted(SafeText.quote(name), details, namespaceSuffix);
+            : ", only namespace " + ShellText.quote(cluster.namespace());
+    return "Cluster:  %s (%s)%s\n".formatted(ShellText.quote(name), details, namespaceSuffix);
   }
 
   private List<String> unseenSnapshotWarnings() {
     return report.plan().notices().stream()
         .filter(SnapshotWarning::isSnapshotWarning)
-        .map(notice -> NoteRenderer.renderNotice(report, notice))
+        .map(notice -> NoteRenderer.renderPlanNote(report, notice))
         .filter(warning -> !printedWarnings.contains(warning))
         .toList();
   }
@@ -110,34 +108,33 @@ record PlanHeader(
     if (report.snapshots().isEmpty()) {
       return wrap("Source:   the secret's version history in this cluster");
     }
-    PlanReport.Snapshot firstSnapshot = report.snapshots().getFirst();
-    PlanReport.Snapshot lastSnapshot = report.snapshots().getLast();
+    PlanReport.Snapshot first = report.snapshots().getFirst();
+    PlanReport.Snapshot last = report.snapshots().getLast();
     if (report.operation() == PlanReport.Operation.RECOVER) {
       return linesWithLocation(
-          "Snapshot: " + PlanTimes.formatWithAge(firstSnapshot.takenAt(), now), firstSnapshot, "");
+          "Snapshot: " + PlanTimes.formatWithAge(first.takenAt(), now), first, "");
     }
-    String fromText = "Reverts:  changes from " + PlanTimes.formatWithZone(firstSnapshot.takenAt());
+    String fromText = "Reverts:  changes from " + PlanTimes.formatWithZone(first.takenAt());
     if (report.snapshots().size() == 1) {
-      return linesWithLocation(fromText, firstSnapshot, " to now");
+      return linesWithLocation(fromText, first, " to now");
     }
-    String toText = "to " + PlanTimes.formatWithZone(lastSnapshot.takenAt());
-    if (snapshotsShownWithLocation.isEmpty()) {
+    String toText = "to " + PlanTimes.formatWithZone(last.takenAt());
+    if (locatedSnapshots.isEmpty()) {
       return wrap(fromText + " " + toText);
     }
-    List<Line> lines = new ArrayList<>(linesWithLocation(fromText, firstSnapshot, ""));
-    lines.addAll(linesWithLocation(INDENT + toText, lastSnapshot, ""));
+    List<Line> lines = new ArrayList<>(linesWithLocation(fromText, first, ""));
+    lines.addAll(linesWithLocation(INDENT + toText, last, ""));
     return lines;
   }
 
   private List<Line> linesWithLocation(
       String textBefore, PlanReport.Snapshot snapshot, String textAfter) {
-    if (!snapshotsShownWithLocation.contains(snapshot)) {
+    if (!locatedSnapshots.contains(snapshot)) {
       return wrap(textBefore + textAfter);
     }
-    String locationAndSuffix = "(" + Printable.escapeLine(snapshot.location()) + ")" + textAfter;
-    String separator =
-        textBefore.length() + locationAndSuffix.length() < layout.width() ? " " : "\n" + INDENT;
-    return wrap(textBefore + separator + locationAndSuffix);
+    String suffix = "(" + TerminalText.escapeLine(snapshot.location()) + ")" + textAfter;
+    String separator = textBefore.length() + suffix.length() < layout.width() ? " " : "\n" + INDENT;
+    return wrap(textBefore + separator + suffix);
   }
 
   private List<Line> wrap(String text) {

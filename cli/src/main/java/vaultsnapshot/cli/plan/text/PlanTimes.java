@@ -8,7 +8,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.advice.ShellText;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.recovery.plan.TimeWindow;
@@ -29,7 +29,7 @@ public final class PlanTimes {
     try {
       return formatWithZone(Instant.parse(time));
     } catch (DateTimeException notATimestamp) {
-      return SafeText.quote(time);
+      return ShellText.quote(time);
     }
   }
 
@@ -48,7 +48,7 @@ public final class PlanTimes {
   /** Describes an interval that starts on the day in a plan's header. */
   public static String describeInterval(Instant start, Instant end) {
     return "between %s and %s"
-        .formatted(formatOmittingSameDate(start, start), formatOmittingSameDate(end, start));
+        .formatted(formatRelativeTo(start, start), formatRelativeTo(end, start));
   }
 
   /** Describes the times outside a window, as in "outside 13:40-13:45" or "before 13:40". */
@@ -65,31 +65,31 @@ public final class PlanTimes {
   }
 
   private static String formatWindowBound(Instant time, TimeWindow window) {
-    return formatOmittingSameDate(time, window.start().orElse(time)).replaceFirst(":00$", "");
+    return formatRelativeTo(time, window.start().orElse(time)).replaceFirst(":00$", "");
   }
 
   record WriteTime(Instant time, String text) {}
 
   static List<WriteTime> formatWriteTimes(List<Instant> times, PlanReport report) {
     // A date is omitted if the user has typed it, or else if the plan's header shows it.
-    Optional<Instant> typedTime = report.window().start().or(report.window()::end);
+    Optional<Instant> typedTime = report.incident().start().or(report.incident()::end);
     Instant referenceTime =
         typedTime
             .or(() -> report.snapshots().stream().map(PlanReport.Snapshot::takenAt).findFirst())
             .orElse(Instant.EPOCH);
     return times.stream()
         .sorted()
-        .map(time -> new WriteTime(time, formatOmittingSameDate(time, referenceTime)))
+        .map(time -> new WriteTime(time, formatRelativeTo(time, referenceTime)))
         .toList();
   }
 
   /** Shortens an ISO time on the day of {@code referenceTime}. Other text stays as it is. */
-  static String withoutDate(String text, Instant referenceTime) {
+  static String shortenIfSameDay(String text, Instant referenceTime) {
     return text.replaceFirst(
         "^" + referenceTime.atZone(ZoneOffset.UTC).toLocalDate() + "T(.*)Z$", "$1");
   }
 
-  private static String formatOmittingSameDate(Instant time, Instant referenceTime) {
+  private static String formatRelativeTo(Instant time, Instant referenceTime) {
     String datePrefix = formatWithoutZone(referenceTime).replaceFirst(" .*", " ");
     return formatWithoutZone(time).replace(datePrefix, "");
   }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.advice.ShellText;
 import vaultsnapshot.cli.plan.policy.PolicyDiff;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Layout.Colour;
@@ -33,7 +33,7 @@ record Row(
   static final String DETAIL_INDENT = "      ";
 
   /** The width of output for scripts, which has no terminal to measure. */
-  private static final int PLAIN_WIDTH = 100;
+  private static final int SCRIPT_WIDTH = 100;
 
   /** For a line that may be cut off: fields that lose their value come before added ones. */
   private static final List<FieldDiff.Edit> LOSSES_FIRST =
@@ -58,7 +58,7 @@ record Row(
       this.colour = colour;
     }
 
-    String rowStart(String label, boolean needsPause) {
+    String formatStart(String label, boolean needsPause) {
       return "  " + sign + " " + label + (needsPause ? " [pause]" : "");
     }
   }
@@ -74,11 +74,11 @@ record Row(
   /** Returns the path and all details, on one line if they fit and no KV version is named. */
   List<Line> lines(Layout layout) {
     // Losses then come first, because a replaced password is easy to miss after many added fields.
-    boolean addsManyFields = describeSensitive(FieldDiff.Edit.ADD).length() > PLAIN_WIDTH;
+    boolean addsManyFields = describeSecretEdits(FieldDiff.Edit.ADD).length() > SCRIPT_WIDTH;
     List<String> details = details(addsManyFields ? LOSSES_FIRST : ADDITIONS_FIRST);
-    int width = layout.isPlain() ? PLAIN_WIDTH : layout.width();
+    int width = layout.isPlain() ? SCRIPT_WIDTH : layout.width();
 
-    String firstLine = marker.rowStart(SafeText.quote(path), needsPause);
+    String firstLine = marker.formatStart(ShellText.quote(path), needsPause);
     if (sourceVersionText.isEmpty()) {
       String singleLine = (firstLine + "  " + String.join("; ", details)).stripTrailing();
       if (singleLine.length() <= width && !singleLine.contains("\n")) {
@@ -102,7 +102,7 @@ record Row(
     if (allLines.size() == 1) {
       return allLines.getFirst();
     }
-    String start = marker.rowStart(SafeText.quote(path), needsPause);
+    String start = marker.formatStart(ShellText.quote(path), needsPause);
     String details = String.join("; ", details(LOSSES_FIRST)).lines().findFirst().orElse("");
     String padded = " " + details + " "; // The cut is at a space, so it can be at either end.
     int room = layout.width() - start.length() - "  ...".length();
@@ -131,20 +131,20 @@ record Row(
 
   private Stream<String> describeEdits(List<FieldDiff.Edit> order) {
     return Stream.concat(
-            order.stream().map(this::describeSensitive), fields.stream().map(Row::describe))
+            order.stream().map(this::describeSecretEdits), fields.stream().map(Row::describe))
         .filter(text -> !text.isEmpty());
   }
 
   /** Names the secret fields with this edit, whose values are never shown. Returns "" for none. */
-  private String describeSensitive(FieldDiff.Edit edit) {
+  private String describeSecretEdits(FieldDiff.Edit edit) {
     String verb =
         switch (edit) {
           case ADD -> "add ";
           case CHANGE -> "replace ";
           case REMOVE -> "remove ";
         };
-    List<String> names = edit.namesIn(fields);
-    return names.isEmpty() ? "" : verb + SafeText.quoteAndJoin(names);
+    List<String> names = edit.sensitiveNamesIn(fields);
+    return names.isEmpty() ? "" : verb + ShellText.quoteAndJoin(names);
   }
 
   List<Line> policyDiffLines(Layout layout) {
@@ -157,26 +157,26 @@ record Row(
   }
 
   private static String describe(FieldDiff field) {
-    String name = SafeText.quote(ApiFields.apiNameOfPlanField(field.name()));
+    String name = ShellText.quote(ApiFields.apiNameOf(field.name()));
     return switch (field) {
       case FieldDiff.Value value ->
           "%s: %s -> %s"
               .formatted(
                   name,
-                  SafeText.quote(ApiFields.displayValue(field.name(), value.before())),
-                  SafeText.quote(ApiFields.displayValue(field.name(), value.after())));
-      case FieldDiff.Elements list when list.removed().isEmpty() && list.added().isEmpty() ->
+                  ShellText.quote(ApiFields.displayValue(field.name(), value.before())),
+                  ShellText.quote(ApiFields.displayValue(field.name(), value.after())));
+      case FieldDiff.ListDiff list when list.removed().isEmpty() && list.added().isEmpty() ->
           name + " (reordered)";
-      case FieldDiff.Elements list ->
+      case FieldDiff.ListDiff list ->
           name + ":" + formatElements(" -", list.removed()) + formatElements(" +", list.added());
-      // These are left to describeSensitive and policyDiffLines.
+      // These are left to describeSecretEdits and policyDiffLines.
       case FieldDiff.Sensitive _, FieldDiff.PolicyDocument _ -> "";
     };
   }
 
   private static String formatElements(String sign, List<String> elements) {
     return elements.stream()
-        .map(element -> sign + SafeText.quote(element))
+        .map(element -> sign + ShellText.quote(element))
         .collect(Collectors.joining());
   }
 }

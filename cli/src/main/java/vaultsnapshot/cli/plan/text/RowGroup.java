@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.advice.ShellText;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Layout.Colour;
 import vaultsnapshot.cli.terminal.Line;
@@ -26,7 +26,7 @@ final class RowGroup {
   /** How much is shown of each row: only its name, one line, or all lines. */
   enum Detail {
     NAMES,
-    SUMMARIES,
+    ONE_LINE_EACH,
     EVERYTHING
   }
 
@@ -45,11 +45,11 @@ final class RowGroup {
       }
     }
     this.prefix = commonPrefix;
-    String firstKind = RowGrouping.itemNounOf(rows.getFirst());
+    String firstNoun = RowGrouping.itemNounOf(rows.getFirst());
     this.itemNoun =
-        rows.stream().map(RowGrouping::itemNounOf).allMatch(firstKind::equals) ? firstKind : "item";
-    List<String> editLines = RowGrouping.describeEdits(rows.getFirst());
-    this.hasSameEdits = rows.stream().map(RowGrouping::describeEdits).allMatch(editLines::equals);
+        rows.stream().map(RowGrouping::itemNounOf).allMatch(firstNoun::equals) ? firstNoun : "item";
+    List<String> firstEdits = RowGrouping.editSignature(rows.getFirst());
+    this.hasSameEdits = rows.stream().map(RowGrouping::editSignature).allMatch(firstEdits::equals);
     this.sharedDescription =
         Stream.concat(
                 describeWritePeriod(rows).stream(),
@@ -77,7 +77,7 @@ final class RowGroup {
   }
 
   /** Returns "app/" for secret/app/db/user in a group under secret/, or "" for secret/db. */
-  String segmentAfterPrefix(Row row) {
+  String nextPathSegment(Row row) {
     String rest = parentOf(row.path()).substring(prefix.length());
     return rest.substring(0, rest.indexOf('/') + 1);
   }
@@ -90,7 +90,7 @@ final class RowGroup {
     return hasSameEdits;
   }
 
-  boolean isPolicy() {
+  boolean holdsPolicies() {
     return itemNoun.equals("policy");
   }
 
@@ -108,20 +108,20 @@ final class RowGroup {
           case NAMES ->
               size() == 1
                   ? List.of(rows.getFirst().summaryLine(layout))
-                  : nameLines(size(), layout);
-          case SUMMARIES -> rows.stream().map(row -> row.summaryLine(layout)).toList();
+                  : headingAndNames(size(), layout);
+          case ONE_LINE_EACH -> rows.stream().map(row -> row.summaryLine(layout)).toList();
           case EVERYTHING -> allLines(layout);
         });
   }
 
   private List<Line> allLines(Layout layout) {
     boolean sharesPolicyDiff =
-        size() > RowGrouping.MAX_TINY_GROUP_ROWS && hasSameEdits && isPolicy();
+        size() > RowGrouping.MAX_TINY_GROUP_ROWS && hasSameEdits && holdsPolicies();
     if (!sharesPolicyDiff) {
       return rows.stream().flatMap(row -> row.lines(layout).stream()).toList();
     }
     List<Line> diff = rows.getFirst().policyDiffLines(layout);
-    return Stream.concat(nameLines(size(), layout).stream(), diff.stream()).toList();
+    return Stream.concat(headingAndNames(size(), layout).stream(), diff.stream()).toList();
   }
 
   /** Renders as much as fits in {@code height} screen rows, but at least one line. */
@@ -131,10 +131,10 @@ final class RowGroup {
     }
     int count = 0;
     while (count < Math.min(size(), MAX_NAMES)
-        && Line.height(nameLines(count + 1, layout), layout) <= height) {
+        && Line.height(headingAndNames(count + 1, layout), layout) <= height) {
       count++;
     }
-    return nameLines(count, layout);
+    return headingAndNames(count, layout);
   }
 
   private static List<Line> truncateRow(Row row, int height, Layout layout) {
@@ -153,19 +153,20 @@ final class RowGroup {
     if (count < 2) {
       return List.of(row.summaryLine(layout)); // This says more than the path alone.
     }
-    String rest = Row.DETAIL_INDENT + "... " + Amounts.count(allLines.size() - count, "more line");
+    String rest =
+        Row.DETAIL_INDENT + "... " + Amounts.pluralize(allLines.size() - count, "more line");
     return Stream.concat(allLines.stream().limit(count), Stream.of(new Line(rest, Colour.NONE)))
         .toList();
   }
 
   /** Returns the group's heading, what its rows have in common, and the first item names. */
-  private List<Line> nameLines(int nameCount, Layout layout) {
-    String label = prefix.isEmpty() ? "(several mounts)" : SafeText.quote(prefix);
+  private List<Line> headingAndNames(int nameCount, Layout layout) {
+    String label = prefix.isEmpty() ? "(several mounts)" : ShellText.quote(prefix);
     boolean needsPause = rows.stream().anyMatch(Row::needsPause);
     String heading =
-        rows.getFirst().marker().rowStart(label, needsPause)
+        rows.getFirst().marker().formatStart(label, needsPause)
             + "  "
-            + Amounts.count(size(), itemNoun);
+            + Amounts.pluralize(size(), itemNoun);
     int room = layout.width() - heading.length() - ", each ...:".length();
     if (sharedDescription.isEmpty()) {
       return withNames(heading, nameCount, layout);
@@ -180,9 +181,8 @@ final class RowGroup {
     if (nameCount > 0 && below.size() <= MAX_EDIT_LINES) {
       return Stream.concat(withNames(heading, nameCount, layout).stream(), below.stream()).toList();
     }
-    String cutDescription =
-        room > 0 ? ", each " + sharedDescription.substring(0, room) + "..." : "";
-    return withNames(heading + cutDescription, nameCount, layout);
+    String cut = room > 0 ? ", each " + sharedDescription.substring(0, room) + "..." : "";
+    return withNames(heading + cut, nameCount, layout);
   }
 
   private List<Line> withNames(String heading, int count, Layout layout) {
@@ -190,7 +190,7 @@ final class RowGroup {
     List<Line> lines = new ArrayList<>();
     String line = count == 0 ? heading : heading + ":";
     for (int i = 0; i < count; i++) {
-      String name = SafeText.quote(rows.get(i).path().substring(prefix.length()));
+      String name = ShellText.quote(rows.get(i).path().substring(prefix.length()));
       if (i < size() - 1) {
         name += i < count - 1 ? "," : ", ...";
       }

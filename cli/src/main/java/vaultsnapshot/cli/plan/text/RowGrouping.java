@@ -31,7 +31,7 @@ final class RowGrouping {
   /** KV writes that are at most this far apart form a burst, whose rows are grouped together. */
   private static final Duration BURST_GAP = Duration.ofMinutes(1);
 
-  private static final int MAX_GROUPS_PER_SPLIT = 3;
+  private static final int MAX_COMMON_VALUES = 3;
   private static final int RARE_VALUES = -1;
 
   private static final Pattern ITEM_KIND_PATTERN =
@@ -55,15 +55,15 @@ final class RowGrouping {
     if (maxGroups > 0) {
       grouping.split(group -> groupBy(group.rows(), RowGrouping::itemNounOf), Integer.MAX_VALUE);
       grouping.split(
-          group -> groupByCommonestKeys(group.rows(), burstClassifier(group.rows())),
+          group -> groupByCommonValues(group.rows(), burstClassifier(group.rows())),
           Integer.MAX_VALUE);
       grouping.split(
-          group -> groupByCommonestKeys(group.rows(), RowGrouping::describeEdits), maxGroups);
+          group -> groupByCommonValues(group.rows(), RowGrouping::editSignature), maxGroups);
     }
     // Use the remaining groups to split by path, one level at a time, until nothing splits.
     for (int previousCount = 0; previousCount != grouping.groups.size(); ) {
       previousCount = grouping.groups.size();
-      grouping.split(group -> groupBy(group.rows(), group::segmentAfterPrefix), maxGroups);
+      grouping.split(group -> groupBy(group.rows(), group::nextPathSegment), maxGroups);
     }
     return grouping.groups.stream()
         .sorted(
@@ -94,11 +94,11 @@ final class RowGrouping {
   }
 
   /**
-   * Partitions rows by the value of {@code classifier}. The {@code MAX_GROUPS_PER_SPLIT} most
-   * common values get a partition each. Values with at most {@code MAX_TINY_GROUP_ROWS} rows share
-   * one partition, and all remaining values share another.
+   * Partitions rows by the value of {@code classifier}. The {@code MAX_COMMON_VALUES} most common
+   * values get a partition each. Values with at most {@code MAX_TINY_GROUP_ROWS} rows share one
+   * partition, and all remaining values share another.
    */
-  private static Collection<List<Row>> groupByCommonestKeys(
+  private static Collection<List<Row>> groupByCommonValues(
       List<Row> rows, Function<Row, Object> classifier) {
     List<List<Row>> parts =
         groupBy(rows, classifier).stream()
@@ -108,7 +108,7 @@ final class RowGrouping {
     for (int rank = 0; rank < parts.size(); rank++) {
       List<Row> part = parts.get(rank);
       int partition =
-          part.size() <= MAX_TINY_GROUP_ROWS ? RARE_VALUES : Math.min(rank, MAX_GROUPS_PER_SPLIT);
+          part.size() <= MAX_TINY_GROUP_ROWS ? RARE_VALUES : Math.min(rank, MAX_COMMON_VALUES);
       part.forEach(row -> partitions.put(row, partition));
     }
     return groupBy(rows, row -> partitions.getOrDefault(row, RARE_VALUES));
@@ -135,13 +135,13 @@ final class RowGrouping {
   /** Returns "user" for auth/userpass/users/ann, "policy" for sys/policies/acl/dev, and so on. */
   static String itemNounOf(Row row) {
     Matcher kind = ITEM_KIND_PATTERN.matcher(row.path());
-    return IdentityPath.parseIfByName(row.path())
+    return IdentityPath.parseNamePath(row.path())
         .map(IdentityPath::kind)
         .orElseGet(
             () -> kind.find() ? Objects.requireNonNullElse(kind.group(1), "policy") : "item");
   }
 
-  static List<String> describeEdits(Row row) {
+  static List<String> editSignature(Row row) {
     return Stream.concat(
             row.describeEdits(), row.policyDiffLines(Layout.PLAIN).stream().map(Line::text))
         .toList();

@@ -3,7 +3,7 @@ package vaultsnapshot.cli.plan.text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.advice.ShellText;
 import vaultsnapshot.cli.plan.notes.MergeSkipTexts;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Layout.Colour;
@@ -28,7 +28,7 @@ record Section(
     List<String> sharedMessages,
     List<String> revertCommands,
     boolean isInline) {
-  private static final int MAX_CONDENSED_ROWS = 10;
+  private static final int MAX_ROWS_TO_CONDENSE = 10;
 
   Section(String title, boolean isRisky, List<Row> rows, List<String> sharedMessages) {
     this(title, isRisky, rows, sharedMessages, List.of(), /* isInline= */ false);
@@ -50,7 +50,7 @@ record Section(
 
   /** Returns a section of skipped items in fewer lines, if that hides no consequence. */
   Section condensed(OutputMode outputMode) {
-    if (rows.size() > MAX_CONDENSED_ROWS) {
+    if (rows.size() > MAX_ROWS_TO_CONDENSE) {
       return this;
     }
     // How an untouched item differs from the snapshot is only an explanation.
@@ -59,16 +59,15 @@ record Section(
             .allMatch(row ->
                 row.marker() == Row.Marker.UNTOUCHED
                     && row.notesSupplier().get().isEmpty()
-                    && (row.fields().isEmpty()
-                        || !outputMode.printsOnScreen(TextKind.EXPLANATION)));
+                    && (row.fields().isEmpty() || !outputMode.shows(TextKind.EXPLANATION)));
     return needsOnlyPaths
         ? new Section(title, isRisky, rows, sharedMessages, List.of(), /* isInline= */ true)
-        : withSharedAdvice();
+        : withCommandsInFooter();
   }
 
-  private Section withSharedAdvice() {
-    List<Row> rowsWithoutAdvice = new ArrayList<>();
-    List<String> rowCommands = new ArrayList<>();
+  private Section withCommandsInFooter() {
+    List<Row> shortRows = new ArrayList<>();
+    List<String> commands = new ArrayList<>();
     for (Row row : rows) {
       List<String> notes = row.notesSupplier().get();
       Optional<String> command =
@@ -76,11 +75,10 @@ record Section(
       if (command.isEmpty() || rows.size() == 1) {
         return this;
       }
-      rowCommands.add(command.get());
-      rowsWithoutAdvice.add(row.withNotes(notes.subList(0, notes.size() - 1)));
+      commands.add(command.get());
+      shortRows.add(row.withNotes(notes.subList(0, notes.size() - 1)));
     }
-    return new Section(
-        title, isRisky, rowsWithoutAdvice, sharedMessages, rowCommands, /* isInline= */ false);
+    return new Section(title, isRisky, shortRows, sharedMessages, commands, /* isInline= */ false);
   }
 
   List<Line> footer(Layout layout) {
@@ -98,7 +96,7 @@ record Section(
 
   private List<Line> headingAndRows(Layout layout) {
     if (isInline) {
-      String paths = SafeText.quoteAndJoin(rows.stream().map(Row::path).toList());
+      String paths = ShellText.quoteAndJoin(rows.stream().map(Row::path).toList());
       return Line.wrap("", "%s (%d): %s".formatted(title, rows.size(), paths), Colour.NONE, layout);
     }
     List<Line> lines = new ArrayList<>(heading(layout));
@@ -110,7 +108,7 @@ record Section(
     return Line.wrap("", "%s (%d)".formatted(title, rows.size()), Colour.BOLD, layout);
   }
 
-  static List<Line> renderUnfolded(List<Section> sections, Layout layout) {
+  static List<Line> renderInFull(List<Section> sections, Layout layout) {
     List<Line> lines = new ArrayList<>();
     for (Section section : sections) {
       lines.addAll(section.headingAndRows(layout));

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.cli.advice.SafeText;
+import vaultsnapshot.cli.advice.ShellText;
 import vaultsnapshot.cli.advice.VaultCommands;
 import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.plan.PlanReport;
@@ -22,8 +22,8 @@ import vaultsnapshot.cli.plan.notes.MergeSkipTexts;
 import vaultsnapshot.cli.plan.notes.NoteRenderer;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand;
 import vaultsnapshot.cli.plan.text.Row.Marker;
+import vaultsnapshot.cli.terminal.ArgumentRedactor;
 import vaultsnapshot.cli.terminal.OutputMode;
-import vaultsnapshot.cli.terminal.SecretsInArguments;
 import vaultsnapshot.core.vault.http.DeniedRequest;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.OmissionReason;
@@ -41,7 +41,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hint> hintsByPath) {
 
   /** The limit in each category. Every section needs a heading, even in a shortened plan. */
-  private static final int MAX_SHARED_REASONS = 3;
+  private static final int MAX_REASON_SECTIONS = 3;
 
   /** The notes to omit if the row shows how the item differs from the one that it replaces. */
   private static final Set<Note.Code> CODES_SHOWN_IN_DIFF =
@@ -73,17 +73,17 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
             .collect(
                 Collectors.groupingBy(
                     this::riskOf, Collectors.mapping(this::row, Collectors.toList())));
-    List<Skip> skippedItems =
+    List<Skip> skipped =
         report.plan().skipped().stream().filter(skip -> isShown.test(skip.path())).toList();
     List<Section> sections = new ArrayList<>();
     sections.add(section("Irreversible changes", Risk.IRREVERSIBLE, rows));
     sections.add(section("Irreversible without the backup", Risk.NEEDS_BACKUP, rows));
-    String outside = "Written " + PlanTimes.describeOutside(report.window());
+    String outside = "Written " + PlanTimes.describeOutside(report.incident());
     sections.add(section(outside + ", but will be reverted too", Risk.OUTSIDE_WINDOW, rows));
     sections.add(section("Access changes", Risk.CHANGES_ACCESS, rows));
-    sections.addAll(skipSections(skippedItems.stream().filter(Skip::isFailure).toList()));
+    sections.addAll(sectionsForSkips(skipped.stream().filter(Skip::isFailure).toList()));
     sections.add(section(rows.size() > 1 ? "Other changes" : "Changes", Risk.NONE, rows));
-    sections.addAll(skipSections(skippedItems.stream().filter(skip -> !skip.isFailure()).toList()));
+    sections.addAll(sectionsForSkips(skipped.stream().filter(skip -> !skip.isFailure()).toList()));
     sections.addAll(excludedSections());
     sections.removeIf(section -> section.rows().isEmpty());
     return sections;
@@ -93,35 +93,34 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
     return new Section(title, /* isRisky= */ risk != Risk.NONE, rows.getOrDefault(risk, List.of()));
   }
 
-  List<Section> skipSections(List<Skip> skippedItems) {
-    return skippedItems.stream()
+  List<Section> sectionsForSkips(List<Skip> skipped) {
+    return skipped.stream()
         .collect(Collectors.groupingBy(Skip::category, TreeMap::new, Collectors.toList()))
         .values()
         .stream()
         .flatMap(skips ->
             switch (skips.getFirst().category()) {
               case ABSENT -> Stream.of(absentSection(skips));
-              case ADDED -> addedSections(skips).stream();
+              case ADDED -> sectionsForAdded(skips).stream();
               default -> sectionsByReason(skips).stream();
             })
         .toList();
   }
 
-  private List<Section> addedSections(List<Skip> skips) {
-    VaultCommands vaultCommands = new VaultCommands(report.cluster().address());
-    List<Row> restrictionRows = new ArrayList<>();
+  private List<Section> sectionsForAdded(List<Skip> skips) {
+    VaultCommands commands = new VaultCommands(report.cluster().address());
+    List<Row> restrictions = new ArrayList<>();
     List<Skip> otherSkips = new ArrayList<>();
     for (Skip skip : skips) {
-      LockoutKind.ofPath(skip.path().text())
-          .map(kind -> row(skip, () -> List.of(kind.advice(skip.path(), vaultCommands))))
-          .ifPresentOrElse(restrictionRows::add, () -> otherSkips.add(skip));
+      ClientRestriction.ofPath(skip.path().text())
+          .map(kind -> row(skip, () -> List.of(kind.advice(skip.path(), commands))))
+          .ifPresentOrElse(restrictions::add, () -> otherSkips.add(skip));
     }
 
     List<Section> sections = new ArrayList<>();
-    if (!restrictionRows.isEmpty()) {
+    if (!restrictions.isEmpty()) {
       sections.add(
-          new Section(
-              "Added and kept, but can block clients", /* isRisky= */ true, restrictionRows));
+          new Section("Added and kept, but can block clients", /* isRisky= */ true, restrictions));
     }
     if (!otherSkips.isEmpty()) {
       sections.addAll(sectionsByReason(otherSkips));
@@ -139,7 +138,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
         /* isRisky= */ true,
         skips.stream()
             .map(skip -> relativePath(skip.path()))
-            .map(path -> new SecretsInArguments(List.of(path)).hideIn(path))
+            .map(path -> new ArgumentRedactor(List.of(path)).hideIn(path))
             .map(path -> Row.withoutDetails(Marker.FAILURE, path))
             .toList());
   }
@@ -161,7 +160,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
         skipsByMessages.values().stream()
             .filter(group -> group.size() > 1)
             .sorted(Comparator.comparingInt(group -> -group.size()))
-            .limit(MAX_SHARED_REASONS)
+            .limit(MAX_REASON_SECTIONS)
             .toList();
     Set<Skip> groupedSkips = groups.stream().flatMap(List::stream).collect(Collectors.toSet());
     List<Row> otherRows =
@@ -182,7 +181,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
   }
 
   private Section condenseIfCompact(Section section) {
-    return outputMode.joinsRelatedLines() ? section.condensed(outputMode) : section;
+    return outputMode.isCompact() ? section.condensed(outputMode) : section;
   }
 
   List<Section> excludedSections() {
@@ -211,8 +210,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
 
   private Risk riskOf(PlannedChange change) {
     if (change.losesDataPermanently()) {
-      return report.takesBackup()
-              && change.sideEffects().noneMatch(SideEffect::causesLossDespiteRevert)
+      return report.backsUpFirst() && change.sideEffects().noneMatch(SideEffect::outlastsRevert)
           ? Risk.NEEDS_BACKUP
           : Risk.IRREVERSIBLE;
     }
@@ -252,7 +250,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
             "%s version %s (%s)"
                 .formatted(
                     change.hasNote(SideEffect.ONLY_FIELDS) ? "from" : "back to",
-                    SafeText.quote(note.valueAt(0)),
+                    ShellText.quote(note.valueAt(0)),
                     PlanTimes.formatWithZone(note.valueAt(1))))
         .orElse("");
   }
@@ -261,10 +259,10 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
     List<String> notes = new ArrayList<>();
     // A change is in only one section, so its row must name its other risks.
     if (change.writeTimes().areOutsideWindow() && change.losesDataPermanently()) {
-      notes.add(PlanTimes.describeOutside(report.window()));
+      notes.add(PlanTimes.describeOutside(report.incident()));
     }
-    if (change.writeTimes().arePartlyOutsideWindow(report.window())) {
-      notes.add("also reverts what was written " + PlanTimes.describeOutside(report.window()));
+    if (change.writeTimes().arePartlyOutsideWindow(report.incident())) {
+      notes.add("also reverts what was written " + PlanTimes.describeOutside(report.incident()));
     }
     if (change.accessChange().isPresent() && change.losesDataPermanently()) {
       notes.add("access change");
@@ -276,15 +274,14 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
                   && CODES_SHOWN_IN_DIFF.contains(note.code()));
       boolean isHarmless = note.is(SideEffect.LOSES_VALUE) && change.onlyAddsFields();
       if (!isRepeated && !isHarmless) {
-        notes.add(new NoteRenderer(report, change.path(), withoutHeaderDate(note)).rowText());
+        notes.add(new NoteRenderer(report, change.path(), withShortTimes(note)).rowText());
       }
     }
     change
         .accessChange()
-        .ifPresent(accessChange ->
+        .ifPresent(access ->
             notes.addAll(
-                AccessTexts.describe(
-                    change.path(), accessChange, /* listsAll= */ true, outputMode)));
+                AccessTexts.describe(change.path(), access, /* listsAll= */ true, outputMode)));
     hintFor(change.path())
         .filter(hint -> hint.policyDiff().isEmpty())
         .map(Hint::text)
@@ -292,15 +289,17 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
     return notes;
   }
 
-  private Note withoutHeaderDate(Note note) {
-    if (!outputMode.joinsRelatedLines()
+  private Note withShortTimes(Note note) {
+    if (!outputMode.isCompact()
         || !note.is(SideEffect.REVERTS_WRITES)
         || report.snapshots().isEmpty()) {
       return note;
     }
     Instant headerTime = report.snapshots().getFirst().takenAt();
     return SideEffect.REVERTS_WRITES.noteWithValues(
-        note.values().stream().map(value -> PlanTimes.withoutDate(value, headerTime)).toList());
+        note.values().stream()
+            .map(value -> PlanTimes.shortenIfSameDay(value, headerTime))
+            .toList());
   }
 
   private Optional<Hint> hintFor(FullPath path) {
@@ -326,8 +325,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
             // Omit these two reasons, because the section's heading already states them.
             .filter(note -> !note.is(OmissionReason.ADDED) && !note.is(OmissionReason.DIFFERS))
             .map(note ->
-                new NoteRenderer(
-                    report.operation(), report.suggestions(), skip.path(), paths, note))
+                new NoteRenderer(report.operation(), report.suggester(), skip.path(), paths, note))
             .toList();
     List<String> notes = new ArrayList<>(reasons.stream().map(NoteRenderer::rowText).toList());
     notes.addAll(MergeSkipTexts.remedies(reasons, outputMode));
@@ -335,8 +333,8 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
     // another mount. Suggest repeating the command afterwards.
     if (skip.mountNeedsManualStep()) {
       report
-          .suggestions()
-          .renderDerivedCommand(SuggestedCommand::withAddedFlags)
+          .suggester()
+          .renderVariant(SuggestedCommand::repeatedWith)
           .ifPresent(command -> notes.add("Then run:" + command));
     }
     return notes;

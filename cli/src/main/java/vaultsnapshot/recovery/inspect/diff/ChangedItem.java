@@ -9,14 +9,14 @@ import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
  *
  * @param parsedKey the item's main storage record, from the first snapshot if that has the item
  * @param ids the item's IDs, which can be storage keys. A recreated item can have two
- * @param paths the item's Vault paths in both snapshots, including the namespace. For a mount's
+ * @param fullPaths the item's Vault paths in both snapshots, including the namespace. For a mount's
  *     tuning settings, also the mount's path
  */
 public record ChangedItem(
     Change change,
     ParsedStorageKey parsedKey,
     Set<String> ids,
-    Set<String> paths,
+    Set<String> fullPaths,
     Optional<PolicyTexts> policyTexts) {
   /** A policy's text in the two snapshots. It is empty where the policy doesn't exist. */
   public record PolicyTexts(String before, String after) {}

@@ -27,7 +27,7 @@ public record DiffScope(String namespace, List<String> paths) {
     if (paths.isEmpty()) {
       return fullPath.startsWith(namespace);
     }
-    return paths.stream().anyMatch(path -> isUnder(namespace + path, fullPath));
+    return paths.stream().anyMatch(path -> covers(namespace + path, fullPath));
   }
 
   /** Returns those of the scope's paths that match at least one of the changed items. */
@@ -35,19 +35,19 @@ public record DiffScope(String namespace, List<String> paths) {
     List<String> matchingPaths = new ArrayList<>();
     for (String path : paths) {
       DiffScope singlePathScope = new DiffScope(namespace, path);
-      if (items.stream().anyMatch(singlePathScope::selects)) {
+      if (items.stream().anyMatch(singlePathScope::overlapsItem)) {
         matchingPaths.add(path);
       }
     }
     return matchingPaths;
   }
 
-  private boolean selects(ChangedItem item) {
+  private boolean overlapsItem(ChangedItem item) {
     return overlaps(namespace + item.change().path())
-        || item.paths().stream().anyMatch(this::overlaps);
+        || item.fullPaths().stream().anyMatch(this::overlaps);
   }
 
-  private static boolean isUnder(String scopePath, String fullPath) {
+  private static boolean covers(String scopePath, String fullPath) {
     return fullPath.equals(scopePath)
         || fullPath.startsWith(scopePath.endsWith("/") ? scopePath : scopePath + "/");
   }

@@ -12,64 +12,65 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.inspect.diff.Change.Kind;
 import vaultsnapshot.recovery.snapshot.items.ItemComparison;
-import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.ItemRecord;
 
 /**
  * An item that differs between two snapshots. {@link ItemChangeCollector} sets what its main
- * storage record holds in the first ({@code partBefore}) and the second ({@code partAfter}). Both
- * are empty if only its other records differ, and {@link #kind} is then meaningless.
+ * storage record holds in the first ({@code inFirst}) and the second ({@code inSecond}). Both are
+ * empty if only its other records differ, and {@link #kind} is then meaningless.
  */
 final class DifferingItem {
-  private final ItemPart firstSeenPart;
-  Optional<ItemPart> partBefore = Optional.empty();
-  Optional<ItemPart> partAfter = Optional.empty();
+  private final ItemRecord fallbackPart;
+  Optional<ItemRecord> inFirst = Optional.empty();
+  Optional<ItemRecord> inSecond = Optional.empty();
 
-  DifferingItem(ItemPart firstSeenPart) {
-    this.firstSeenPart = firstSeenPart;
+  DifferingItem(ItemRecord fallbackPart) {
+    this.fallbackPart = fallbackPart;
   }
 
   /** Returns the part that gives the item its path and type: the first main part, if it has one. */
-  ItemPart identifyingPart() {
-    return partBefore.or(() -> partAfter).orElse(firstSeenPart);
+  ItemRecord primaryPart() {
+    return inFirst.or(() -> inSecond).orElse(fallbackPart);
   }
 
-  Stream<ItemPart> presentMainParts() {
-    return Stream.concat(partBefore.stream(), partAfter.stream());
+  Stream<ItemRecord> mainParts() {
+    return Stream.concat(inFirst.stream(), inSecond.stream());
   }
 
   /** Returns the main parts, or else a part of another record. The same part can appear twice. */
-  Stream<ItemPart> mainPartsOrFallback() {
-    return Stream.concat(Stream.of(identifyingPart()), partAfter.stream());
+  Stream<ItemRecord> partsWithPaths() {
+    return Stream.concat(Stream.of(primaryPart()), inSecond.stream());
   }
 
   Set<String> paths() {
-    return mainPartsOrFallback()
-        .flatMap(part -> Stream.concat(Stream.of(part.path()), part.tunedMountPath().stream()))
+    return partsWithPaths()
+        .flatMap(
+            record -> Stream.concat(Stream.of(record.path()), record.tunedMountPath().stream()))
         .collect(Collectors.toSet());
   }
 
   Optional<ChangedItem.PolicyTexts> policyTexts() {
-    return identifyingPart()
+    return primaryPart()
         .type()
         .fieldRules()
         .policyTextField()
         .map(field ->
             new ChangedItem.PolicyTexts(
-                partBefore.flatMap(part -> Json.text(part.fields(), field)).orElse(""),
-                partAfter.flatMap(part -> Json.text(part.fields(), field)).orElse("")));
+                inFirst.flatMap(record -> Json.text(record.fields(), field)).orElse(""),
+                inSecond.flatMap(record -> Json.text(record.fields(), field)).orElse("")));
   }
 
   boolean wasUpgradedToKvV2() {
-    return partBefore.isPresent()
-        && partAfter.isPresent()
-        && KvUpgrades.isUpgrade(partBefore.get(), partAfter.get());
+    return inFirst.isPresent()
+        && inSecond.isPresent()
+        && KvUpgrades.isUpgrade(inFirst.get(), inSecond.get());
   }
 
   /** Returns the second snapshot's time of the last write, if it is later than the first's. */
   Optional<Instant> changedAt() {
-    Optional<Instant> earlierChangeTime = partBefore.flatMap(ItemPart::changedAt);
-    return partAfter
-        .flatMap(ItemPart::changedAt)
+    Optional<Instant> earlierChangeTime = inFirst.flatMap(ItemRecord::changedAt);
+    return inSecond
+        .flatMap(ItemRecord::changedAt)
         .filter(time -> earlierChangeTime.map(time::isAfter).orElse(true))
         .map(time -> time.truncatedTo(SECONDS));
   }
@@ -78,11 +79,11 @@ final class DifferingItem {
     if (hasDefaults()) {
       return Kind.CHANGED;
     }
-    if (partBefore.isEmpty() || partAfter.isEmpty()) {
-      return partBefore.isEmpty() ? Kind.ADDED : Kind.DELETED;
+    if (inFirst.isEmpty() || inSecond.isEmpty()) {
+      return inFirst.isEmpty() ? Kind.ADDED : Kind.DELETED;
     }
-    boolean isSoftDeletedAfter = partAfter.get().isSoftDeleted();
-    if (isSoftDeletedAfter == partBefore.get().isSoftDeleted()) {
+    boolean isSoftDeletedAfter = inSecond.get().isSoftDeleted();
+    if (isSoftDeletedAfter == inFirst.get().isSoftDeleted()) {
       return Kind.CHANGED;
     }
     return isSoftDeletedAfter ? Kind.DELETED : Kind.ADDED;
@@ -90,23 +91,23 @@ final class DifferingItem {
 
   /** Returns whether the item is a setting that has default values while it has no record. */
   private boolean hasDefaults() {
-    return identifyingPart().type().form().hasDefaults();
+    return primaryPart().type().format().isSettings();
   }
 
   /** Compares the item's fields. The first snapshot can be the newer one. */
-  ItemComparison compareFields(SnapshotCursor first, SnapshotCursor second) {
-    if (partBefore.isPresent() && partAfter.isPresent()) {
+  ItemComparison compareFields(DiffSide first, DiffSide second) {
+    if (inFirst.isPresent() && inSecond.isPresent()) {
       return first.takenAt.isAfter(second.takenAt)
-          ? ItemComparison.laterToEarlier(partAfter.get(), partBefore.get())
-          : ItemComparison.earlierToLater(partBefore.get(), partAfter.get());
+          ? ItemComparison.backward(inSecond.get(), inFirst.get())
+          : ItemComparison.forward(inFirst.get(), inSecond.get());
     }
     if (!hasDefaults()) {
       return new ItemComparison(List.of(), /* isRecreated= */ false);
     }
-    JsonObject oldFields = partBefore.map(ItemPart::fields).orElse(Json.of());
-    JsonObject newFields = partAfter.map(ItemPart::fields).orElse(Json.of());
+    JsonObject oldFields = inFirst.map(ItemRecord::fields).orElse(Json.of());
+    JsonObject newFields = inSecond.map(ItemRecord::fields).orElse(Json.of());
     return new ItemComparison(
-        identifyingPart().type().fieldRules().changesBetween(oldFields, newFields),
+        primaryPart().type().fieldRules().changesBetween(oldFields, newFields),
         /* isRecreated= */ false);
   }
 }

@@ -20,12 +20,12 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
  * expires, so its record is the same in both.
  */
 final class ExpiredSecrets {
-  private final SnapshotCursor before;
-  private final SnapshotCursor after;
+  private final DiffSide before;
+  private final DiffSide after;
   private final DiffScope scope;
   private final List<String> metadataPrefixes = new ArrayList<>();
 
-  ExpiredSecrets(SnapshotCursor before, SnapshotCursor after, DiffScope scope) throws IOException {
+  ExpiredSecrets(DiffSide before, DiffSide after, DiffScope scope) throws IOException {
     this.before = before;
     this.after = after;
     this.scope = scope;
@@ -33,12 +33,12 @@ final class ExpiredSecrets {
     for (NamespacedMount engine : mounts.all()) {
       String prefix = mounts.storagePrefixOf(engine);
       // The engine must still exist, and may have been moved into or out of the scope.
-      if (after.keyParser.hasUserMount(prefix)
-          && (scope.overlaps(engine.pathText())
+      if (after.keyParser.isUserMountPrefix(prefix)
+          && (scope.overlaps(engine.fullPathText())
               || scope.overlaps(after.keyParser.parse(prefix).mountPath()))) {
-        KvMount.of(engine.entry(), mounts.namespaceContaining(engine))
+        KvMount.of(engine.tableEntry(), mounts.namespaceReaderOf(engine))
             .filter(KvMount::isVersioned)
-            .ifPresent(mount -> metadataPrefixes.add(mount.listingStoragePrefix()));
+            .ifPresent(mount -> metadataPrefixes.add(mount.secretIndexPrefix()));
       }
     }
   }
@@ -48,7 +48,7 @@ final class ExpiredSecrets {
    * If there may be any, that requires decrypting all KV metadata.
    */
   private Map<String, byte[]> readExpiringBy(Instant cutoff) throws IOException {
-    if (!before.snapshot.deletionTimes().mayHaveAnyBetween(before.takenAt, cutoff)) {
+    if (!before.snapshot.kvDeletionTimes().mayHaveAnyBetween(before.takenAt, cutoff)) {
       return Map.of();
     }
     Map<String, byte[]> expiringMetadata = new ConcurrentHashMap<>();
@@ -86,7 +86,7 @@ final class ExpiredSecrets {
   private Optional<ChangedItem> toChangeIfInScope(ParsedStorageKey parsedKey, KvMetadata secret) {
     String path = parsedKey.mountPath() + secret.name();
     if (!scope.contains(path)
-        && after.correspondingPath(parsedKey, path).filter(scope::contains).isEmpty()) {
+        && after.pathAfterMountMove(parsedKey, path).filter(scope::contains).isEmpty()) {
       return Optional.empty();
     }
     Change change =

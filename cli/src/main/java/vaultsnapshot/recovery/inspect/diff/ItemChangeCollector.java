@@ -17,7 +17,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.inspect.diff.Change.Kind;
 import vaultsnapshot.recovery.inspect.diff.Change.Subject;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
-import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.ItemRecord;
 import vaultsnapshot.recovery.snapshot.items.OidcClients;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
@@ -27,26 +27,26 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
  * item. An item part is the portion of an item that one storage record holds.
  */
 final class ItemChangeCollector {
-  static final String UNCHANGED_REWRITES = "rewrites";
+  static final String SAME_VALUE_CATEGORY = "rewrites";
 
   private static final Set<String> ID_LIST_FIELDS = Set.of("members", "parent_groups");
 
   /** The number of items in each added or deleted mount, by the mount's storage prefix. */
   private final Map<String, Long> entryCountsByMount = new HashMap<>();
 
-  private final SnapshotCursor before;
-  private final SnapshotCursor after;
+  private final DiffSide before;
+  private final DiffSide after;
   private final Consumer<String> countRoutineChange;
   private final Map<String, DifferingItem> items = new LinkedHashMap<>();
-  private final Map<String, Version> versions = new HashMap<>();
+  private final Map<String, ChangedVersion> versions = new HashMap<>();
   private final SecretIdCounts secretIdCounts;
   private final Map<String, String> identityNames = new HashMap<>();
 
-  private record Version(ParsedStorageKey parsedKey, Kind kind) {}
+  private record ChangedVersion(ParsedStorageKey parsedKey, Kind kind) {}
 
   ItemChangeCollector(
-      SnapshotCursor before,
-      SnapshotCursor after,
+      DiffSide before,
+      DiffSide after,
       SecretIdCounts secretIdCounts,
       Consumer<String> countRoutineChange) {
     this.before = before;
@@ -56,55 +56,55 @@ final class ItemChangeCollector {
   }
 
   /** Compares one storage record's item parts in the two snapshots, and keeps those that differ. */
-  void add(List<ItemPart> old, List<ItemPart> newParts) {
-    Map<String, ItemPart> unmatchedParts = new LinkedHashMap<>();
-    newParts.forEach(part -> unmatchedParts.put(part.id(), part));
+  void add(List<ItemRecord> old, List<ItemRecord> newParts) {
+    Map<String, ItemRecord> unmatched = new LinkedHashMap<>();
+    newParts.forEach(record -> unmatched.put(record.id(), record));
     boolean differs = false;
-    for (ItemPart part : old) {
-      ItemPart match = unmatchedParts.get(part.id());
-      if (match != null && Json.isIdentical(part.fields(), match.fields())) {
-        unmatchedParts.remove(part.id());
+    for (ItemRecord record : old) {
+      ItemRecord match = unmatched.get(record.id());
+      if (match != null && Json.equalsExactly(record.fields(), match.fields())) {
+        unmatched.remove(record.id());
       } else {
-        keepFromFirst(part);
+        keepFromFirst(record);
         differs = true;
       }
     }
-    unmatchedParts.values().forEach(this::keepFromSecond);
-    if (!differs && unmatchedParts.isEmpty()) {
-      countRoutineChange.accept(UNCHANGED_REWRITES);
+    unmatched.values().forEach(this::keepFromSecond);
+    if (!differs && unmatched.isEmpty()) {
+      countRoutineChange.accept(SAME_VALUE_CATEGORY);
     }
   }
 
-  private void keepFromFirst(ItemPart part) {
-    DifferingItem item = register(part);
-    if (part.isMainRecord()) {
-      item.partBefore = Optional.of(part);
+  private void keepFromFirst(ItemRecord record) {
+    DifferingItem item = register(record);
+    if (record.isMainRecord()) {
+      item.inFirst = Optional.of(record);
     }
   }
 
-  private void keepFromSecond(ItemPart part) {
-    DifferingItem item = register(part);
-    if (part.isMainRecord()) {
-      item.partAfter = Optional.of(part);
+  private void keepFromSecond(ItemRecord record) {
+    DifferingItem item = register(record);
+    if (record.isMainRecord()) {
+      item.inSecond = Optional.of(record);
     }
   }
 
-  private DifferingItem register(ItemPart part) {
-    part.secretIdPrefix().ifPresent(secretIdCounts::addChangedRole);
-    if (part.type().form() == RecordFormat.IDENTITIES) {
-      Json.text(part.fields(), "name")
-          .ifPresent(name -> identityNames.putIfAbsent(part.id(), name));
+  private DifferingItem register(ItemRecord record) {
+    record.secretIdPrefix().ifPresent(secretIdCounts::addDifferingRole);
+    if (record.type().format() == RecordFormat.IDENTITIES) {
+      Json.text(record.fields(), "name")
+          .ifPresent(name -> identityNames.putIfAbsent(record.id(), name));
     }
-    return items.computeIfAbsent(part.id(), _ -> new DifferingItem(part));
+    return items.computeIfAbsent(record.id(), _ -> new DifferingItem(record));
   }
 
   void addVersion(ParsedStorageKey parsedKey, Kind kind) {
-    versions.put(parsedKey.storageKey(), new Version(parsedKey, kind));
+    versions.put(parsedKey.storageKey(), new ChangedVersion(parsedKey, kind));
   }
 
   /** Counts a record of an added or deleted mount, if it is an item that users know. */
-  void countMountEntry(ParsedStorageKey parsedKey) {
-    if (parsedKey.type().form().isUserItem()) {
+  void countItemOfMount(ParsedStorageKey parsedKey) {
+    if (parsedKey.type().format().isUserManaged()) {
       entryCountsByMount.merge(parsedKey.mountStoragePrefix(), 1L, Long::sum);
     }
   }
@@ -113,16 +113,16 @@ final class ItemChangeCollector {
    * Passes the changes within the scope to the receiver, and returns the number outside it. Call
    * this once, after all records were added.
    */
-  long emitChanges(DiffScope scope, Consumer<ChangedItem> receiver) throws IOException {
+  long emitAndCountRest(DiffScope scope, Consumer<ChangedItem> receiver) throws IOException {
     // Complete the items first. Finding a recreated group's member names needs its parts paired.
     Map<String, String> salts = readSalts();
-    pairNamesakes();
+    pairRecreated();
     Set<String> reusedMountPaths = findReusedMountPaths();
     loadMemberNamesAndRoles();
     Map<String, String> upgradedValueHashes = hashUpgradedKvValues(salts);
     // An OIDC key's clients show whether it was recreated or only rotated.
-    OidcClients.attachToKeys(before.snapshot, mainParts(item -> item.partBefore));
-    OidcClients.attachToKeys(after.snapshot, mainParts(item -> item.partAfter));
+    OidcClients.attachToOidcKeys(before.snapshot, mainParts(item -> item.inFirst));
+    OidcClients.attachToOidcKeys(after.snapshot, mainParts(item -> item.inSecond));
 
     ItemDescriber describer =
         new ItemDescriber(
@@ -134,11 +134,11 @@ final class ItemChangeCollector {
             upgradedValueHashes,
             entryCountsByMount,
             reusedMountPaths);
-    long outOfScopeItemCount = emitItems(describer, scope, receiver);
-    return outOfScopeItemCount + emitStrayVersions(salts, scope, receiver);
+    long outOfScopeCount = emitItems(describer, scope, receiver);
+    return outOfScopeCount + emitOrphanVersions(salts, scope, receiver);
   }
 
-  private List<ItemPart> mainParts(Function<DifferingItem, Optional<ItemPart>> partInSide) {
+  private List<ItemRecord> mainParts(Function<DifferingItem, Optional<ItemRecord>> partInSide) {
     return items.values().stream().flatMap(item -> partInSide.apply(item).stream()).toList();
   }
 
@@ -155,8 +155,8 @@ final class ItemChangeCollector {
       }
       if (isInScope(scope, item, change.get())
           || isSelectedThroughMovedMount(scope, item, changedPaths)) {
-        Set<String> ids = item.mainPartsOrFallback().map(ItemPart::id).collect(Collectors.toSet());
-        ParsedStorageKey key = item.identifyingPart().parsedKey();
+        Set<String> ids = item.partsWithPaths().map(ItemRecord::id).collect(Collectors.toSet());
+        ParsedStorageKey key = item.primaryPart().parsedKey();
         receiver.accept(new ChangedItem(change.get(), key, ids, item.paths(), item.policyTexts()));
       } else {
         outOfScopeCount++;
@@ -165,14 +165,14 @@ final class ItemChangeCollector {
     return outOfScopeCount;
   }
 
-  private long emitStrayVersions(
+  private long emitOrphanVersions(
       Map<String, String> salts, DiffScope scope, Consumer<ChangedItem> receiver) {
     long outOfScopeCount = 0;
-    for (Version strayVersion : strayVersions(salts)) {
-      String path = strayVersion.parsedKey().path();
+    for (ChangedVersion orphan : orphanVersions(salts)) {
+      String path = orphan.parsedKey().path();
       if (scope.contains(path)) {
-        Change change = Change.of(strayVersion.kind(), scope.relativize(path), Subject.RECORD);
-        receiver.accept(ChangedItem.of(change, strayVersion.parsedKey()));
+        Change change = Change.of(orphan.kind(), scope.relativize(path), Subject.RECORD);
+        receiver.accept(ChangedItem.of(change, orphan.parsedKey()));
       } else {
         outOfScopeCount++;
       }
@@ -181,20 +181,19 @@ final class ItemChangeCollector {
   }
 
   /** Joins a deleted item and an added item that have the same name, but different IDs. */
-  private void pairNamesakes() {
+  private void pairRecreated() {
     Map<String, DifferingItem> deletedByName = new HashMap<>();
     for (DifferingItem item : items.values()) {
-      if (item.partAfter.isEmpty() && item.identifyingPart().type().form().isStoredById()) {
-        item.partBefore.ifPresent(old -> deletedByName.put(old.nameKey(), item));
+      if (item.inSecond.isEmpty() && item.primaryPart().type().format().isStoredById()) {
+        item.inFirst.ifPresent(old -> deletedByName.put(old.qualifiedName(), item));
       }
     }
-    for (DifferingItem addedItem : List.copyOf(items.values())) {
-      if (addedItem.partBefore.isEmpty()
-          && addedItem.identifyingPart().type().form().isStoredById()) {
-        DifferingItem original = deletedByName.remove(addedItem.identifyingPart().nameKey());
+    for (DifferingItem added : List.copyOf(items.values())) {
+      if (added.inFirst.isEmpty() && added.primaryPart().type().format().isStoredById()) {
+        DifferingItem original = deletedByName.remove(added.primaryPart().qualifiedName());
         if (original != null) {
-          original.partAfter = addedItem.partAfter;
-          items.remove(addedItem.identifyingPart().id());
+          original.inSecond = added.inSecond;
+          items.remove(added.primaryPart().id());
         }
       }
     }
@@ -205,10 +204,10 @@ final class ItemChangeCollector {
     Set<String> reusedMountPaths = new HashSet<>();
     Set<String> paths = new HashSet<>();
     for (DifferingItem item : items.values()) {
-      boolean isMount = item.identifyingPart().type().form() == RecordFormat.MOUNTS;
-      boolean isInOneSnapshot = item.presentMainParts().count() == 1;
-      if (isMount && isInOneSnapshot && !paths.add(item.identifyingPart().path())) {
-        reusedMountPaths.add(item.identifyingPart().path());
+      boolean isMount = item.primaryPart().type().format() == RecordFormat.MOUNTS;
+      boolean isInOneSnapshot = item.mainParts().count() == 1;
+      if (isMount && isInOneSnapshot && !paths.add(item.primaryPart().path())) {
+        reusedMountPaths.add(item.primaryPart().path());
       }
     }
     return reusedMountPaths;
@@ -217,17 +216,17 @@ final class ItemChangeCollector {
   /** Reads the KV v2 salts, by storage key. They determine the storage keys of secret versions. */
   private Map<String, String> readSalts() throws IOException {
     Map<String, String> salts = new HashMap<>();
-    addMissingSalts(salts, before, mainParts(item -> item.partBefore));
-    addMissingSalts(salts, after, mainParts(item -> item.partAfter));
+    addMissingSalts(salts, before, mainParts(item -> item.inFirst));
+    addMissingSalts(salts, after, mainParts(item -> item.inSecond));
     return salts;
   }
 
   private static void addMissingSalts(
-      Map<String, String> salts, SnapshotCursor side, List<ItemPart> parts) throws IOException {
+      Map<String, String> salts, DiffSide side, List<ItemRecord> records) throws IOException {
     Set<String> keys =
-        parts.stream()
-            .filter(part -> part.type().form() == RecordFormat.KV_METADATA)
-            .map(ItemPart::saltKey)
+        records.stream()
+            .filter(record -> record.type().format() == RecordFormat.KV_METADATA)
+            .map(ItemRecord::saltStorageKey)
             .filter(key -> !salts.containsKey(key))
             .collect(Collectors.toSet());
     side.snapshot
@@ -238,12 +237,14 @@ final class ItemChangeCollector {
   /** Hashes the v2 value of each secret whose KV engine was upgraded between the snapshots. */
   private Map<String, String> hashUpgradedKvValues(Map<String, String> salts) throws IOException {
     Map<String, String> hashes = new HashMap<>();
-    hashes.putAll(KvUpgrades.hashValues(before.snapshot, upgraded(item -> item.partBefore), salts));
-    hashes.putAll(KvUpgrades.hashValues(after.snapshot, upgraded(item -> item.partAfter), salts));
+    hashes.putAll(
+        KvUpgrades.hashValues(before.snapshot, upgradedParts(item -> item.inFirst), salts));
+    hashes.putAll(
+        KvUpgrades.hashValues(after.snapshot, upgradedParts(item -> item.inSecond), salts));
     return hashes;
   }
 
-  private List<ItemPart> upgraded(Function<DifferingItem, Optional<ItemPart>> partInSide) {
+  private List<ItemRecord> upgradedParts(Function<DifferingItem, Optional<ItemRecord>> partInSide) {
     return items.values().stream()
         .filter(DifferingItem::wasUpgradedToKvV2)
         .flatMap(item -> partInSide.apply(item).stream())
@@ -257,31 +258,31 @@ final class ItemChangeCollector {
    * because caching all unchanged records would take as much memory as the snapshot.
    */
   private void loadMemberNamesAndRoles() throws IOException {
-    Set<String> prefixesToSearch = new TreeSet<>(secretIdCounts.rolePrefixesToSearch());
+    Set<String> prefixes = new TreeSet<>(secretIdCounts.rolePrefixesToSearch());
     Set<String> memberIds = new HashSet<>();
     for (DifferingItem item : items.values()) {
-      if (item.identifyingPart().type().form() == RecordFormat.IDENTITIES) {
+      if (item.primaryPart().type().format() == RecordFormat.IDENTITIES) {
         for (FieldChange field : item.compareFields(before, after).fieldChanges()) {
           if (ID_LIST_FIELDS.contains(field.name())) {
             memberIds.addAll(field.removed());
             memberIds.addAll(field.added());
-            prefixesToSearch.add(
-                item.identifyingPart().parsedKey().mountStoragePrefix() + "packer/");
+            prefixes.add(item.primaryPart().parsedKey().mountStoragePrefix() + "packer/");
           }
         }
       }
     }
-    Set<String> prefixesWithoutRole = secretIdCounts.prefixesWithoutRole();
+    Set<String> prefixesWithoutRole = secretIdCounts.unchangedRoles();
     before.scanItemParts(
-        prefixesToSearch,
-        part -> {
-          if (memberIds.contains(part.id())) {
-            Json.text(part.fields(), "name").ifPresent(name -> identityNames.put(part.id(), name));
-          } else if (part.secretIdPrefix().filter(prefixesWithoutRole::contains).isPresent()) {
-            prefixesWithoutRole.remove(part.secretIdPrefix().orElseThrow());
+        prefixes,
+        record -> {
+          if (memberIds.contains(record.id())) {
+            Json.text(record.fields(), "name")
+                .ifPresent(name -> identityNames.put(record.id(), name));
+          } else if (record.secretIdPrefix().filter(prefixesWithoutRole::contains).isPresent()) {
+            prefixesWithoutRole.remove(record.secretIdPrefix().orElseThrow());
             // The role is the same in both snapshots, but is listed for its destroyed secret IDs.
-            keepFromFirst(part);
-            keepFromSecond(part);
+            keepFromFirst(record);
+            keepFromSecond(record);
           }
         });
     // The remaining secret IDs belong to roles that were deleted before the first snapshot, so
@@ -291,12 +292,13 @@ final class ItemChangeCollector {
   }
 
   /** Returns the differing KV v2 version records whose secrets' metadata hasn't changed. */
-  private List<Version> strayVersions(Map<String, String> salts) {
+  private List<ChangedVersion> orphanVersions(Map<String, String> salts) {
     Set<String> keysOfChangedSecrets = new HashSet<>();
     for (DifferingItem item : items.values()) {
-      item.presentMainParts()
-          .filter(part -> part.type().form() == RecordFormat.KV_METADATA)
-          .flatMap(part -> part.versionKeys(salts.getOrDefault(part.saltKey(), "")).stream())
+      item.mainParts()
+          .filter(record -> record.type().format() == RecordFormat.KV_METADATA)
+          .flatMap(record ->
+              record.versionStorageKeys(salts.getOrDefault(record.saltStorageKey(), "")).stream())
           .filter(versions::containsKey)
           .forEach(keysOfChangedSecrets::add);
     }
@@ -312,17 +314,17 @@ final class ItemChangeCollector {
    */
   private boolean isSelectedThroughMovedMount(
       DiffScope scope, DifferingItem item, Set<String> changedPaths) {
-    return item.partBefore
-        .filter(_ -> item.partAfter.isEmpty())
-        .flatMap(old -> after.correspondingPath(old.parsedKey(), old.path()))
+    return item.inFirst
+        .filter(_ -> item.inSecond.isEmpty())
+        .flatMap(old -> after.pathAfterMountMove(old.parsedKey(), old.path()))
         .filter(path -> scope.contains(path) && !changedPaths.contains(path))
         .isPresent();
   }
 
   private static boolean isInScope(DiffScope scope, DifferingItem item, Change change) {
-    if (item.identifyingPart().type().form() == RecordFormat.MOUNTS
+    if (item.primaryPart().type().format() == RecordFormat.MOUNTS
         && change.kind() == Kind.CHANGED) {
-      return item.presentMainParts().anyMatch(part -> scope.overlaps(part.path()));
+      return item.mainParts().anyMatch(record -> scope.overlaps(record.path()));
     }
     return item.paths().stream().anyMatch(scope::contains);
   }

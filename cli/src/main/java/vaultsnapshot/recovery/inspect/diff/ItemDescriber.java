@@ -10,7 +10,7 @@ import vaultsnapshot.recovery.inspect.diff.Change.Kind;
 import vaultsnapshot.recovery.inspect.diff.Change.Subject;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
 import vaultsnapshot.recovery.snapshot.items.ItemComparison;
-import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.ItemRecord;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 
@@ -23,8 +23,8 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
  * @param reusedMountPaths the paths at which a mount was disabled, and another one enabled
  */
 record ItemDescriber(
-    SnapshotCursor before,
-    SnapshotCursor after,
+    DiffSide before,
+    DiffSide after,
     Consumer<String> countRoutineChange,
     SecretIdCounts secretIdCounts,
     Map<String, String> identityNames,
@@ -34,46 +34,46 @@ record ItemDescriber(
 
   /** Returns the item's change, or empty if it isn't worth listing. */
   Optional<Change> describe(DifferingItem item, DiffScope scope) {
-    ItemPart part = item.identifyingPart();
-    String path = scope.relativize(part.path());
-    if (!part.isMainRecord()) {
+    ItemRecord record = item.primaryPart();
+    String path = scope.relativize(record.path());
+    if (!record.isMainRecord()) {
       // Only a secondary record of the item changed, such as the older versions of a transit key.
-      FieldChange secondaryRecordChange =
+      FieldChange field =
           FieldChange.of(
-              part.parsedKey().relativeKey().replaceFirst("(?s)/.*", ""), /* credential= */ true);
-      return Optional.of(Change.of(Kind.CHANGED, path, Subject.ITEM, secondaryRecordChange));
+              record.parsedKey().relativeKey().replaceFirst("(?s)/.*", ""), /* credential= */ true);
+      return Optional.of(Change.of(Kind.CHANGED, path, Subject.ITEM, field));
     }
     Kind kind = item.kind();
-    if (part.type().form() == RecordFormat.TUNING && kind != Kind.CHANGED) {
+    if (record.type().format() == RecordFormat.TUNING && kind != Kind.CHANGED) {
       return Optional.empty(); // The mount has its own change.
     }
-    Optional<String> routineWork = routineWorkOf(part, kind);
-    if (routineWork.isPresent()) {
-      countRoutineChange.accept(routineWork.get());
+    Optional<String> category = routineCategoryOf(record, kind);
+    if (category.isPresent()) {
+      countRoutineChange.accept(category.get());
       return Optional.empty();
     }
 
     ItemComparison comparison = compare(item);
-    List<FieldChange> fields = listedFields(part, kind, comparison);
+    List<FieldChange> fields = listedFields(record, kind, comparison);
     Optional<Long> secretIdCount = secretIdCounts.countFor(item);
     boolean isOnlyRewritten =
         kind == Kind.CHANGED && comparison.isSame() && secretIdCount.isEmpty();
     if (isOnlyRewritten) {
-      countRoutineChange.accept(ItemChangeCollector.UNCHANGED_REWRITES);
+      countRoutineChange.accept(ItemChangeCollector.SAME_VALUE_CATEGORY);
       return Optional.empty();
     }
 
     Optional<Long> entryCount =
-        isMount(part) && kind != Kind.CHANGED
-            ? Optional.of(entryCountsByMount.getOrDefault(part.id(), 0L))
+        isMount(record) && kind != Kind.CHANGED
+            ? Optional.of(entryCountsByMount.getOrDefault(record.id(), 0L))
             : Optional.empty();
     boolean isCreatedAgain =
-        comparison.isRecreated() || (isMount(part) && reusedMountPaths.contains(part.path()));
+        comparison.isRecreated() || (isMount(record) && reusedMountPaths.contains(record.path()));
     return Optional.of(
         new Change(
             kind,
             path,
-            subject(part),
+            subject(record),
             fields,
             entryCount,
             secretIdCount,
@@ -82,38 +82,38 @@ record ItemDescriber(
   }
 
   /** Returns the category of routine work, if the server added or deleted the item by itself. */
-  private Optional<String> routineWorkOf(ItemPart part, Kind kind) {
-    boolean isDeletedMount = isMount(part) && kind == Kind.DELETED;
-    if (part.isCreatedByServer() && (kind == Kind.ADDED || isDeletedMount)) {
-      return Optional.of(isMount(part) ? ItemTable.BOOKKEEPING_CATEGORY : "logins");
+  private Optional<String> routineCategoryOf(ItemRecord record, Kind kind) {
+    boolean isDeletedMount = isMount(record) && kind == Kind.DELETED;
+    if (record.isAutoCreated() && (kind == Kind.ADDED || isDeletedMount)) {
+      return Optional.of(isMount(record) ? ItemTable.BOOKKEEPING_CATEGORY : "logins");
     }
     boolean wasTidied =
-        isRevocation(part) && kind == Kind.DELETED && part.isExpiredAt(after.takenAt);
+        isRevocation(record) && kind == Kind.DELETED && record.isExpiredAt(after.takenAt);
     return wasTidied ? Optional.of("certificates") : Optional.empty();
   }
 
-  private List<FieldChange> listedFields(ItemPart part, Kind kind, ItemComparison comparison) {
-    if (isRevocation(part) && kind != Kind.CHANGED) {
+  private List<FieldChange> listedFields(ItemRecord record, Kind kind, ItemComparison comparison) {
+    if (isRevocation(record) && kind != Kind.CHANGED) {
       String label = kind == Kind.ADDED ? "revoked" : "no longer listed as revoked";
       return List.of(FieldChange.of(label, /* credential= */ false));
     }
     return comparison.fieldChanges().stream().map(this::withNames).toList();
   }
 
-  private static boolean isMount(ItemPart part) {
-    return part.type().form() == RecordFormat.MOUNTS;
+  private static boolean isMount(ItemRecord record) {
+    return record.type().format() == RecordFormat.MOUNTS;
   }
 
-  private static boolean isRevocation(ItemPart part) {
+  private static boolean isRevocation(ItemRecord record) {
     // Only a certificate's revocation record has this flag. The records of issued certificates are
     // ignored as routine, so a change at a certificate's path is always about its revocation.
-    return part.type().isRecoveredOnlyByExactPath();
+    return record.type().isRecoveredOnlyByExactPath();
   }
 
-  private static Subject subject(ItemPart part) {
-    return switch (part.type().form()) {
+  private static Subject subject(ItemRecord record) {
+    return switch (record.type().format()) {
       case MOUNTS ->
-          part.parsedKey().relativeKey().contains("auth") ? Subject.LOGIN_METHOD : Subject.ENGINE;
+          record.parsedKey().relativeKey().contains("auth") ? Subject.LOGIN_METHOD : Subject.ENGINE;
       case UNKNOWN -> Subject.RECORD;
       default -> Subject.ITEM;
     };
@@ -121,12 +121,12 @@ record ItemDescriber(
 
   private ItemComparison compare(DifferingItem item) {
     if (item.wasUpgradedToKvV2()) {
-      String upgradedHash = upgradedValueHashes.get(item.identifyingPart().id());
+      String upgradedHash = upgradedValueHashes.get(item.primaryPart().id());
       boolean isSame =
-          item.presentMainParts()
-              .flatMap(part -> Json.text(part.fields(), ItemPart.CONTENT_HASH_FIELD).stream())
+          item.mainParts()
+              .flatMap(record -> Json.text(record.fields(), ItemRecord.CONTENT_HASH_FIELD).stream())
               .anyMatch(hash -> hash.equals(upgradedHash));
-      FieldChange value = FieldChange.of(ItemPart.CONTENT_HASH_FIELD, /* credential= */ false);
+      FieldChange value = FieldChange.of(ItemRecord.CONTENT_HASH_FIELD, /* credential= */ false);
       return new ItemComparison(isSame ? List.of() : List.of(value), /* isRecreated= */ false);
     }
     return item.compareFields(before, after);

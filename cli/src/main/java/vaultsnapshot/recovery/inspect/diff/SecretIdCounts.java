@@ -16,20 +16,20 @@ import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
  * complete only after the comparison has passed all records.
  */
 final class SecretIdCounts {
-  private final SnapshotCursor before;
-  private final SnapshotCursor after;
-  private final Set<String> prefixesOfChangedRoles = new HashSet<>();
-  private final Map<String, Long> addedOrDeletedCounts = new HashMap<>();
+  private final DiffSide before;
+  private final DiffSide after;
+  private final Set<String> differingRoles = new HashSet<>();
+  private final Map<String, Long> countsWithRole = new HashMap<>();
   private final Map<String, Long> destroyedCounts = new HashMap<>();
   private final Set<String> rolePrefixesToSearch = new HashSet<>();
 
-  SecretIdCounts(SnapshotCursor before, SnapshotCursor after) {
+  SecretIdCounts(DiffSide before, DiffSide after) {
     this.before = before;
     this.after = after;
   }
 
-  void addChangedRole(String secretIdPrefix) {
-    prefixesOfChangedRoles.add(secretIdPrefix);
+  void addDifferingRole(String secretIdPrefix) {
+    differingRoles.add(secretIdPrefix);
   }
 
   /** Returns false if a deleted secret ID may have expired or been used up, which is routine. */
@@ -37,15 +37,15 @@ final class SecretIdCounts {
     // Add a second, because the snapshot's time is rounded to seconds. A secret ID that expired
     // within that second must not count as destroyed.
     Instant latestTime = after.takenAt.plusSeconds(1);
-    return before.readParts(deletedKey).getFirst().isSecretIdSurelyValidAt(latestTime);
+    return before.readItemParts(deletedKey).getFirst().isSecretIdSurelyValidAt(latestTime);
   }
 
   /** Counts an added or deleted secret ID. Its role sorts first, so a change to that is known. */
   void count(ParsedStorageKey parsedKey, boolean wasDestroyed) {
     String prefix = parsedKey.secretIdPrefix();
-    boolean hasRoleChanged = prefixesOfChangedRoles.contains(prefix);
+    boolean hasRoleChanged = differingRoles.contains(prefix);
     if (hasRoleChanged) {
-      addedOrDeletedCounts.merge(prefix, 1L, Long::sum);
+      countsWithRole.merge(prefix, 1L, Long::sum);
     }
     if (wasDestroyed) {
       destroyedCounts.merge(prefix, 1L, Long::sum);
@@ -56,22 +56,22 @@ final class SecretIdCounts {
   }
 
   /** Returns the prefixes of the destroyed secret IDs whose roles aren't among the changed ones. */
-  Set<String> prefixesWithoutRole() {
+  Set<String> unchangedRoles() {
     Set<String> prefixes = new HashSet<>(destroyedCounts.keySet());
-    prefixes.removeAll(prefixesOfChangedRoles);
+    prefixes.removeAll(differingRoles);
     return prefixes;
   }
 
-  /** Returns where the caller must look for the unchanged roles of {@link #prefixesWithoutRole}. */
+  /** Returns where the caller must look for the unchanged roles of {@link #unchangedRoles}. */
   Set<String> rolePrefixesToSearch() {
     return rolePrefixesToSearch;
   }
 
   /** Counts the secret IDs added or deleted with a role, or destroyed in a role that stays. */
   Optional<Long> countFor(DifferingItem role) {
-    Map<String, Long> counts = role.kind() == Kind.CHANGED ? destroyedCounts : addedOrDeletedCounts;
-    return role.presentMainParts()
-        .flatMap(part -> part.secretIdPrefix().stream())
+    Map<String, Long> counts = role.kind() == Kind.CHANGED ? destroyedCounts : countsWithRole;
+    return role.mainParts()
+        .flatMap(record -> record.secretIdPrefix().stream())
         .findFirst()
         .map(counts::get);
   }

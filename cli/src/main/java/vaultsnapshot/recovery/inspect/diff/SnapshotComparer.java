@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.inspect.diff.Change.Kind;
-import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
-import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
+import vaultsnapshot.recovery.snapshot.damage.DamagedItems;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecords;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
@@ -30,8 +30,8 @@ final class SnapshotComparer {
   static final String SECRET_IDS_CATEGORY = "secret IDs";
   private static final String QUOTAS_PREFIX = "sys/quotas/";
 
-  private final SnapshotCursor before;
-  private final SnapshotCursor after;
+  private final DiffSide before;
+  private final DiffSide after;
   private final DiffScope scope;
   private final Map<String, Long> routineChangeCounts = new TreeMap<>();
   private final SecretIdCounts secretIdCounts;
@@ -43,7 +43,7 @@ final class SnapshotComparer {
   private boolean wasRekeyed;
   private boolean wasPaused;
 
-  SnapshotComparer(SnapshotCursor before, SnapshotCursor after, DiffScope scope) {
+  SnapshotComparer(DiffSide before, DiffSide after, DiffScope scope) {
     this.before = before;
     this.after = after;
     this.scope = scope;
@@ -61,9 +61,9 @@ final class SnapshotComparer {
               && after.hasRecord()
               && Arrays.equals(before.reader.serializedEntry(), after.reader.serializedEntry());
       int order = areIdentical ? 0 : before.compareKey(after);
-      SnapshotCursor side = order <= 0 ? before : after;
+      DiffSide side = order <= 0 ? before : after;
       if (areIdentical) {
-        before.reader.archive().skipIdenticalEntries(after.reader.archive());
+        before.reader.archiveContent().skipIdenticalEntries(after.reader.archiveContent());
       } else {
         Kind addedOrDeleted = order > 0 ? Kind.ADDED : Kind.DELETED;
         compare(side, order == 0 ? Kind.CHANGED : addedOrDeleted);
@@ -81,9 +81,9 @@ final class SnapshotComparer {
    *
    * @param side the snapshot that has the record; the first snapshot if both do
    */
-  private void compare(SnapshotCursor side, Kind kind) throws IOException {
+  private void compare(DiffSide side, Kind kind) throws IOException {
     ParsedStorageKey parsedKey = side.parsedKey();
-    RecordFormat form = parsedKey.type().form();
+    RecordFormat form = parsedKey.type().format();
     boolean inBoth = kind == Kind.CHANGED;
     if (kind == Kind.ADDED) {
       newTokenCount += parsedKey.isToken() ? 1 : 0;
@@ -96,27 +96,27 @@ final class SnapshotComparer {
 
     if (wasPaused && parsedKey.storageKey().startsWith(QUOTAS_PREFIX)) {
       countRoutineChange("rate limit quotas");
-    } else if (form == RecordFormat.NOISE) {
+    } else if (form == RecordFormat.ROUTINE) {
       countRoutineChange(parsedKey.type().pathTemplate());
     } else if (kind != Kind.ADDED && isCaBundleRenamedToBak(parsedKey)) {
       countRoutineChange(ItemTable.BOOKKEEPING_CATEGORY);
-    } else if (form == RecordFormat.LOCKED
-        || (inBoth && after.parsedKey().type().form() == RecordFormat.LOCKED)) {
+    } else if (form == RecordFormat.UNDECRYPTABLE
+        || (inBoth && after.parsedKey().type().format() == RecordFormat.UNDECRYPTABLE)) {
       lockedNamespaceCounts.merge(parsedKey.namespace(), 1L, Long::sum);
     } else if (isListedAsWholeMount(parsedKey, side)) {
-      itemCollector.countMountEntry(parsedKey);
-    } else if (inBoth && Arrays.equals(before.readContent(), after.readContent())) {
-      countRoutineChange(ItemChangeCollector.UNCHANGED_REWRITES);
+      itemCollector.countItemOfMount(parsedKey);
+    } else if (inBoth && Arrays.equals(before.readPlaintext(), after.readPlaintext())) {
+      countRoutineChange(ItemChangeCollector.SAME_VALUE_CATEGORY);
     } else {
       compareContent(parsedKey, kind);
     }
   }
 
   /** An added or deleted mount is one change, unless the scope selects only a part of it. */
-  private boolean isListedAsWholeMount(ParsedStorageKey parsedKey, SnapshotCursor side) {
-    SnapshotCursor otherSide = side.equals(before) ? after : before;
-    return side.keyParser.hasUserMount(parsedKey.mountStoragePrefix())
-        && !otherSide.keyParser.hasUserMount(parsedKey.mountStoragePrefix())
+  private boolean isListedAsWholeMount(ParsedStorageKey parsedKey, DiffSide side) {
+    DiffSide otherSide = side.equals(before) ? after : before;
+    return side.keyParser.isUserMountPrefix(parsedKey.mountStoragePrefix())
+        && !otherSide.keyParser.isUserMountPrefix(parsedKey.mountStoragePrefix())
         && (scope.contains(parsedKey.mountPath()) || !scope.overlaps(parsedKey.mountPath()));
   }
 
@@ -129,17 +129,17 @@ final class SnapshotComparer {
     return parsedKey.relativeKey().equals("config/ca_bundle")
         && after.hasRecord()
         && after.reader.key().equals(parsedKey.storageKey() + ".bak")
-        && after.parsedKey().type().form() == RecordFormat.NOISE;
+        && after.parsedKey().type().format() == RecordFormat.ROUTINE;
   }
 
-  private static boolean isPaused(SnapshotCursor side) throws IOException {
-    return Json.parseObject(new String(side.readContent(), UTF_8))
-        .filter(ClientPause::showsPause)
+  private static boolean isPaused(DiffSide side) throws IOException {
+    return Json.parseObject(new String(side.readPlaintext(), UTF_8))
+        .filter(ClientPause::hasPauseMarker)
         .isPresent();
   }
 
   private void compareContent(ParsedStorageKey parsedKey, Kind kind) throws IOException {
-    switch (parsedKey.type().form()) {
+    switch (parsedKey.type().format()) {
       case SEAL -> wasRekeyed = true;
       case CORE -> coreRecordNames.add(parsedKey.namespace() + parsedKey.relativeKey());
       case SECRET_ID_ACCESSOR -> countRoutineChange(SECRET_IDS_CATEGORY);
@@ -153,30 +153,30 @@ final class SnapshotComparer {
         }
       }
       case KV_VERSION -> itemCollector.addVersion(parsedKey, kind);
-      case ENGINE_KEY -> {
+      case SALT_OR_KEY -> {
         // A mount creates its salt or internal key once, so only a later change is listed.
         if (kind == Kind.ADDED) {
           countRoutineChange(ItemTable.BOOKKEEPING_CATEGORY);
         } else {
-          ParsedStorageKey unknownKey = parsedKey.asUnknown();
+          ParsedStorageKey unknownKey = parsedKey.withUnknownType();
           itemCollector.add(
-              before.readParts(unknownKey),
-              kind == Kind.CHANGED ? after.readParts(unknownKey) : List.of());
+              before.readItemParts(unknownKey),
+              kind == Kind.CHANGED ? after.readItemParts(unknownKey) : List.of());
         }
       }
       default ->
           itemCollector.add(
-              kind == Kind.ADDED ? List.of() : before.readParts(parsedKey),
-              kind == Kind.DELETED ? List.of() : after.readParts(after.parsedKey()));
+              kind == Kind.ADDED ? List.of() : before.readItemParts(parsedKey),
+              kind == Kind.DELETED ? List.of() : after.readItemParts(after.parsedKey()));
     }
   }
 
   /** The newest barrier key's term (version) is in the first 4 bytes of the encrypted root key. */
-  private static int newestTerm(SnapshotCursor side) {
-    Map<String, byte[]> coreEntries = side.snapshot.coreEntries();
+  private static int newestTerm(DiffSide side) {
+    Map<String, byte[]> coreEntries = side.snapshot.rawCoreEntries();
     byte[] encryptedRootKey =
         coreEntries.getOrDefault("core/root-key", coreEntries.get("core/master"));
-    return encryptedRootKey != null && Keyring.isEncrypted(encryptedRootKey)
+    return encryptedRootKey != null && Keyring.looksEncrypted(encryptedRootKey)
         ? ByteBuffer.wrap(encryptedRootKey).getInt()
         : 0;
   }
@@ -187,7 +187,7 @@ final class SnapshotComparer {
 
   SnapshotDiff buildDiff(List<ChangedItem> expiredSecrets) throws IOException {
     List<ChangedItem> changes = new ArrayList<>(expiredSecrets);
-    long outOfScopeCount = itemCollector.emitChanges(scope, changes::add);
+    long outOfScopeCount = itemCollector.emitAndCountRest(scope, changes::add);
     for (Map.Entry<String, Long> lockedNamespace : lockedNamespaceCounts.entrySet()) {
       if (scope.overlaps(lockedNamespace.getKey())) {
         Change change =
@@ -207,9 +207,9 @@ final class SnapshotComparer {
         outOfScopeCount++;
       }
     }
-    UnreadableItems unreadableItems =
-        new UnreadableItems(before.snapshot, List.of(KnownDamage.hiddenIn(after.snapshot)));
-    removeUnreadable(changes, unreadableItems);
+    DamagedItems damagedItems =
+        new DamagedItems(before.snapshot, List.of(DamagedRecords.ofView(after.snapshot)));
+    removeUnreadable(changes, damagedItems);
     // Sort by path. If something was deleted and created again, the deletion comes first.
     changes.sort(
         Comparator.comparing(
@@ -230,32 +230,31 @@ final class SnapshotComparer {
         newestTerm(before) != newestTerm(after) && !areDifferentClusters,
         wasPaused,
         coreRecordNames,
-        unreadableItems.all().stream().filter(item -> scope.overlaps(item.path())).toList());
+        damagedItems.all().stream().filter(item -> scope.overlaps(item.path())).toList());
   }
 
   /** Damaged records are hidden from the comparison, so their items would look added or deleted. */
-  private void removeUnreadable(List<ChangedItem> changes, UnreadableItems unreadableItems)
+  private void removeUnreadable(List<ChangedItem> changes, DamagedItems damagedItems)
       throws IOException {
     // An item that is damaged in one snapshot gets its path from the other.
-    KnownDamage damageBefore = KnownDamage.hiddenIn(before.snapshot);
-    UnreadableItems unreadableByLaterPaths =
-        new UnreadableItems(after.snapshot, List.of(damageBefore));
+    DamagedRecords damageBefore = DamagedRecords.ofView(before.snapshot);
+    DamagedItems unreadableByLaterPaths = new DamagedItems(after.snapshot, List.of(damageBefore));
     changes.removeIf(item ->
         !item.change().isMount()
-            && item.parsedKey().type().form() != RecordFormat.TUNING
-            && item.paths().stream()
+            && item.parsedKey().type().format() != RecordFormat.TUNING
+            && item.fullPaths().stream()
                 .anyMatch(
-                    path -> unreadableItems.covers(path) || unreadableByLaterPaths.covers(path)));
+                    path -> damagedItems.covers(path) || unreadableByLaterPaths.covers(path)));
     // Also drop the unexplained KV version records in mounts with damage. They may belong to a
     // secret whose metadata is damaged, and only the metadata would show that.
     Set<String> damagedMountPrefixes =
         Stream.concat(
                 damageBefore.records().stream(),
-                KnownDamage.hiddenIn(after.snapshot).records().stream())
-            .map(record -> before.keyParser.parse(record.key()).mountStoragePrefix())
+                DamagedRecords.ofView(after.snapshot).records().stream())
+            .map(record -> before.keyParser.parse(record.storageKey()).mountStoragePrefix())
             .collect(Collectors.toSet());
     changes.removeIf(item ->
-        item.parsedKey().type().form() == RecordFormat.KV_VERSION
+        item.parsedKey().type().format() == RecordFormat.KV_VERSION
             && damagedMountPrefixes.contains(item.parsedKey().mountStoragePrefix()));
   }
 }

@@ -5,10 +5,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import vaultsnapshot.core.stream.StagedFile;
-import vaultsnapshot.recovery.snapshot.Namespace;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.core.stream.TempFile;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
@@ -19,7 +19,7 @@ public final class StorageUsage {
   private static final String LEASES_PREFIX = "sys/expire/id/";
 
   private final Map<String, Sum> categories = new HashMap<>();
-  private final Map<KvPathPrefix, Sum> kvPaths = new HashMap<>();
+  private final Map<KvParentPath, Sum> kvPaths = new HashMap<>();
   private final Map<String, Sum> leases = new HashMap<>();
 
   /** The previous entry's mount, which is cached because a mount's entries are adjacent. */
@@ -36,7 +36,7 @@ public final class StorageUsage {
    * @param name the group's display name, such as a mount's path or {@code leases}
    * @param bytes the entries' size in the cluster's storage
    */
-  public record Size(String name, long entries, long bytes) {}
+  public record Usage(String name, long entries, long bytes) {}
 
   private static final class Sum {
     private long entries;
@@ -56,9 +56,8 @@ public final class StorageUsage {
   private StorageUsage() {}
 
   /** Measures without decrypting, so mounts appear only by UUID, and KV paths not at all. */
-  public static StorageUsage of(SealedSnapshot snapshot, StagedFile scratchFile)
-      throws IOException {
-    return new StorageUsage().addAllEntries(snapshot.archive(), new KvPathPrefixes(scratchFile));
+  public static StorageUsage of(SealedSnapshot snapshot, TempFile scratchFile) throws IOException {
+    return new StorageUsage().addAllEntries(snapshot.archive(), new KvParentFinder(scratchFile));
   }
 
   /**
@@ -66,32 +65,33 @@ public final class StorageUsage {
    *
    * @param scratchFile an empty temporary file, which the caller closes
    */
-  public static StorageUsage of(OpenSnapshot snapshot, StagedFile scratchFile) throws IOException {
+  public static StorageUsage of(UnsealedSnapshot snapshot, TempFile scratchFile)
+      throws IOException {
     StorageUsage usage = new StorageUsage();
-    KvPathPrefixes kvPrefixes = new KvPathPrefixes(scratchFile);
-    Namespace.storagePrefixesByPath(snapshot)
+    KvParentFinder kvParents = new KvParentFinder(scratchFile);
+    NamespaceReader.storagePrefixesByPath(snapshot)
         .forEach((path, storagePrefix) -> usage.displayNames.put(storagePrefix, path));
     for (String path : snapshot.readableNamespacePaths()) {
-      Namespace namespace = snapshot.namespace(path);
+      NamespaceReader namespace = snapshot.namespace(path);
       String prefix = FullPath.namespacePrefix(path);
       for (Mount mount : namespace.mounts()) {
         usage.displayNames.put(
-            mount.uuid(), "%s%s (%s)".formatted(prefix, mount.path(), mount.typeAndVersion()));
-        kvPrefixes.addIfKvEngine(namespace, mount, prefix);
+            mount.uuid(), "%s%s (%s)".formatted(prefix, mount.path(), mount.typeLabel()));
+        kvParents.addIfKvEngine(namespace, mount, prefix);
       }
     }
-    return usage.addAllEntries(snapshot.archive(), kvPrefixes);
+    return usage.addAllEntries(snapshot.archive(), kvParents);
   }
 
-  private StorageUsage addAllEntries(SealedSnapshot.Archive archive, KvPathPrefixes kvPrefixes)
+  private StorageUsage addAllEntries(SealedSnapshot.Archive archive, KvParentFinder kvParents)
       throws IOException {
     try (EntryReader reader = new EntryReader(archive.open())) {
-      while (reader.next(/* prefix= */ "")) {
+      while (reader.nextUnder(/* prefix= */ "")) {
         String key = reader.key();
         int bytes = reader.serializedEntry().length;
         add(key, bytes); // Also sets currentMountPrefix.
-        kvPrefixes
-            .visitEntry(currentMountPrefix, key, reader)
+        kvParents
+            .nextParentPath(currentMountPrefix, key, reader)
             .ifPresent(prefix -> getOrCreateSum(kvPaths, prefix).add(bytes));
       }
     }
@@ -113,7 +113,7 @@ public final class StorageUsage {
     boolean isAuthMethod = key.startsWith("auth/", namespaceEnd);
     int uuidStart = key.indexOf('/', namespaceEnd) + 1;
     int uuidEnd = key.indexOf('/', uuidStart);
-    int leaseEnd = key.lastIndexOf('/') + 1;
+    int leasePathEnd = key.lastIndexOf('/') + 1;
     if ((isAuthMethod || key.startsWith("logical/", namespaceEnd)) && uuidEnd > uuidStart) {
       String uuid = key.substring(uuidStart, uuidEnd);
       String mountKindLabel = isAuthMethod ? "login method " : "engine ";
@@ -123,10 +123,11 @@ public final class StorageUsage {
               categories, displayNames.getOrDefault(uuid, namespace + mountKindLabel + uuid));
       currentMountSum.add(bytes);
     } else if (key.startsWith(LEASES_PREFIX, namespaceEnd)
-        && leaseEnd > namespaceEnd + LEASES_PREFIX.length()) {
+        && leasePathEnd > namespaceEnd + LEASES_PREFIX.length()) {
       getOrCreateSum(categories, namespace + "leases").add(bytes);
       getOrCreateSum(
-              leases, namespace + key.substring(namespaceEnd + LEASES_PREFIX.length(), leaseEnd))
+              leases,
+              namespace + key.substring(namespaceEnd + LEASES_PREFIX.length(), leasePathEnd))
           .add(bytes);
     } else {
       getOrCreateSum(categories, namespace + categoryOf(key.substring(namespaceEnd))).add(bytes);
@@ -148,12 +149,12 @@ public final class StorageUsage {
   }
 
   /** Returns the sizes of each mount, and of categories such as leases, largest first. */
-  public List<Size> categories() {
+  public List<Usage> categories() {
     return sorted(categories);
   }
 
   /** Returns the sizes of the paths in KV engines, including their subpaths, largest first. */
-  public List<Size> kvPaths() {
+  public List<Usage> kvPaths() {
     Map<String, Sum> totals = new HashMap<>();
     kvPaths.forEach((prefix, directSum) -> {
       getOrCreateSum(totals, prefix.path()).add(directSum);
@@ -164,21 +165,21 @@ public final class StorageUsage {
     kvPaths.forEach((prefix, directSum) ->
         prefix
             .parent()
-            .map(KvPathPrefix::path)
+            .map(KvParentPath::path)
             .filter(parent -> getOrCreateSum(totals, parent).entries == directSum.entries)
             .ifPresent(totals::remove));
     return sorted(totals);
   }
 
   /** Returns the sizes of leases, grouped by the path that created them, the largest first. */
-  public List<Size> leases() {
+  public List<Usage> leases() {
     return sorted(leases);
   }
 
-  private static List<Size> sorted(Map<String, Sum> sums) {
+  private static List<Usage> sorted(Map<String, Sum> sums) {
     return sums.entrySet().stream()
-        .map(sum -> new Size(sum.getKey(), sum.getValue().entries, sum.getValue().bytes))
-        .sorted(Comparator.comparingLong(Size::bytes).reversed().thenComparing(Size::name))
+        .map(sum -> new Usage(sum.getKey(), sum.getValue().entries, sum.getValue().bytes))
+        .sorted(Comparator.comparingLong(Usage::bytes).reversed().thenComparing(Usage::name))
         .toList();
   }
 }

@@ -13,7 +13,7 @@ import vaultsnapshot.recovery.write.api.ApiItem;
 /**
  * The types of mounts whose items the API can write, each with the paths of those items relative to
  * the mount. All other items are recovered as storage records, in a pause. To support another type,
- * add a constant here and a class that implements {@link ApiItems}.
+ * add a constant here and a class that implements {@link EngineItems}.
  */
 public enum ApiMountKind {
   KV(""),
@@ -34,7 +34,7 @@ public enum ApiMountKind {
     if (mount.isAuthMethod()) {
       return Optional.empty();
     }
-    return switch (mount.typeWithoutNsPrefix()) {
+    return switch (mount.baseType()) {
       case "kv", "generic" -> Optional.of(KV);
       case "transit" -> Optional.of(TRANSIT);
       case "pki" -> Optional.of(PKI);
@@ -44,25 +44,25 @@ public enum ApiMountKind {
     };
   }
 
-  public boolean canWrite(String name) {
+  public boolean supports(String name) {
     return paths.stream()
         .anyMatch(path ->
             (path.isEmpty() || path.endsWith("/")) ? name.startsWith(path) : name.equals(path));
   }
 
-  /** Like {@link #canWrite}, but also for a prefix, whose trailing slash is optional. */
-  public boolean canWriteAtOrBelow(String name) {
+  /** Like {@link #supports}, but also for a prefix, whose trailing slash is optional. */
+  public boolean supportsAtOrBelow(String name) {
     String prefix = (name.isEmpty() || name.endsWith("/")) ? name : name + "/";
-    return canWrite(name) || paths.stream().anyMatch(path -> path.startsWith(prefix));
+    return supports(name) || paths.stream().anyMatch(path -> path.startsWith(prefix));
   }
 
-  ApiItems itemsOf(ApiItemSource source) throws IOException, InterruptedException {
+  EngineItems itemsOf(MountContext context) throws IOException, InterruptedException {
     return switch (this) {
-      case KV -> new KvItems(source);
-      case TRANSIT -> new TransitKeys(source);
-      case PKI -> PkiItems.of(source);
-      case IDENTITY -> _ -> recordIdentityPaths(source);
-      case SYSTEM -> new SystemItems(source);
+      case KV -> new KvItems(context);
+      case TRANSIT -> new TransitKeys(context);
+      case PKI -> PkiItems.of(context);
+      case IDENTITY -> _ -> trackIdentityPaths(context);
+      case SYSTEM -> new SystemItems(context);
     };
   }
 
@@ -71,13 +71,13 @@ public enum ApiMountKind {
    * They refer to each other, so they are planned together later, and not one by one as an {@link
    * ApiItem}.
    */
-  private static void recordIdentityPaths(ApiItemSource source) throws IOException {
-    if (source.hasOtherTarget()) {
+  private static void trackIdentityPaths(MountContext context) throws IOException {
+    if (context.isRedirected()) {
       throw new InvalidInputException("--to doesn't work for entities and groups");
     }
-    String prefix = source.older.storagePrefixOf(source.mount);
-    for (Identity identity : IdentityStore.read(source.older.snapshot(), prefix).all()) {
-      identity.itemPaths().forEach(source::recordAndTestWanted);
+    String prefix = context.oldMounts.storagePrefixOf(context.oldMount);
+    for (Identity identity : IdentityStore.read(context.oldMounts.snapshot(), prefix).all()) {
+      identity.itemPaths().forEach(context::trackAndShouldRead);
     }
   }
 }

@@ -15,13 +15,13 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.StepWriter;
 import vaultsnapshot.recovery.apply.WriteProbe;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.compare.Difference;
-import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.compare.DifferenceAndWrite;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.recover.model.PlanDraft;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
@@ -36,58 +36,59 @@ import vaultsnapshot.recovery.write.api.Policies;
  */
 public final class ApiSteps {
   private final List<ItemGroup> groups = new ArrayList<>();
-  private final Map<String, Policy> policies = new ConcurrentSkipListMap<>();
+  private final Map<String, PolicyItem> policies = new ConcurrentSkipListMap<>();
   private final Map<String, MissingEngine> missingEngines = new TreeMap<>();
 
   /** Reads a step's items from the snapshot again, because there can be too many for memory. */
   @FunctionalInterface
-  interface Reader {
+  interface ItemFeed {
     /** Runs the action for each item, possibly in parallel. The writer tracks the failed items. */
-    void forEach(StepWriter writer, Action action) throws IOException, InterruptedException;
+    void forEach(StepWriter writer, ItemAction action) throws IOException, InterruptedException;
   }
 
   @FunctionalInterface
-  interface Action {
+  interface ItemAction {
     /** Handles the item with this draft key. Each run of {@code compare} reads the cluster. */
-    void run(String key, Task<LiveComparison> compare) throws IOException, InterruptedException;
+    void run(String key, IoSupplier<DifferenceAndWrite> compare)
+        throws IOException, InterruptedException;
   }
 
   /**
    * A group of items that are written in one step, such as those of one mount.
    *
    * @param isSeparable tests, by an item's key, whether no other write depends on that item, so
-   *     that it can move to a step of its own. See {@link WriteStep#separablePaths}
+   *     that it can move to a step of its own. See {@link WriteStep#independentPaths}
    */
   record ItemGroup(
       Phase phase,
       String namespace,
       Collection<String> keys,
       Predicate<String> isSeparable,
-      Reader reader) {}
+      ItemFeed itemFeed) {}
 
-  private record Policy(String namespace, Task<LiveComparison> compare) {}
+  private record PolicyItem(String namespace, IoSupplier<DifferenceAndWrite> compare) {}
 
   void add(ItemGroup group) {
     groups.add(group);
   }
 
-  void add(Phase phase, String namespace, String key, Task<LiveComparison> compare) {
+  void add(Phase phase, String namespace, String key, IoSupplier<DifferenceAndWrite> compare) {
     add(
         new ItemGroup(
             phase, namespace, List.of(key), _ -> false, (_, action) -> action.run(key, compare)));
   }
 
-  void addPolicy(String namespace, String key, Task<LiveComparison> compare) {
-    policies.put(key, new Policy(namespace, compare));
+  void addPolicy(String namespace, String key, IoSupplier<DifferenceAndWrite> compare) {
+    policies.put(key, new PolicyItem(namespace, compare));
   }
 
   void addMissingEngine(MissingEngine mount) {
-    missingEngines.put(mount.liveMount().fullPath(), mount);
+    missingEngines.put(mount.newMount().fullPath(), mount);
   }
 
   /** Returns the steps for the changes that need no pause, which are given by draft key. */
   public List<WriteStep> build(
-      PlanDraft draft, Map<String, PlannedChange> changes, Task<OperatorAccess> operatorAccess)
+      PlanDraft draft, Map<String, PlannedChange> changes, IoSupplier<OperatorAccess> operator)
       throws IOException, InterruptedException {
     List<WriteStep> steps = new ArrayList<>();
     // The step that enables an engine is listed under the first change in that mount. That is the
@@ -96,17 +97,17 @@ public final class ApiSteps {
         changes.entrySet().stream()
             .filter(change -> change.getKey().startsWith(path))
             .min(Map.Entry.comparingByKey())
-            .ifPresent(firstChange -> steps.add(mount.createStep(firstChange.getValue()))));
+            .ifPresent(first -> steps.add(mount.createStep(first.getValue()))));
 
     // Each change is claimed by the first step that has its key. Identities remain unclaimed.
     Map<String, PlannedChange> unclaimed = new HashMap<>(changes);
-    for (Map.Entry<String, Policy> entry : policies.entrySet()) {
-      Policy policy = entry.getValue();
+    for (Map.Entry<String, PolicyItem> entry : policies.entrySet()) {
+      PolicyItem policy = entry.getValue();
       PlannedChange change = unclaimed.remove(entry.getKey());
       if (change != null) {
         Difference planned = draft.differenceOf(entry.getKey());
-        WriteProbe probe = new ComparedItem(planned, policy.compare(), /* isInNewEngine= */ false);
-        steps.addAll(Policies.steps(policy.namespace(), change, probe, operatorAccess.run()));
+        WriteProbe probe = new GuardedWrite(planned, policy.compare(), /* isInNewEngine= */ false);
+        steps.addAll(Policies.steps(policy.namespace(), change, probe, operator.get()));
       }
     }
 
@@ -130,7 +131,7 @@ public final class ApiSteps {
             group.namespace(),
             List.copyOf(changes.values()),
             writer -> write(group, keys, draft, writer))
-        .withSeparablePaths(separable.collect(Collectors.toSet()));
+        .withIndependentPaths(separable.collect(Collectors.toSet()));
   }
 
   private void write(ItemGroup group, Set<String> keys, PlanDraft draft, StepWriter writer)
@@ -144,15 +145,15 @@ public final class ApiSteps {
     if (newEngine.isPresent() && newEngine.get().failItemsIfNotEnabled(writer)) {
       return;
     }
-    Set<String> pendingItems = new ConcurrentSkipListSet<>(keys);
-    Action write =
+    Set<String> pending = new ConcurrentSkipListSet<>(keys);
+    ItemAction write =
         (key, compare) -> {
           FullPath path = PlanDraft.pathOf(key);
-          if (pendingItems.remove(key) && writer.includes(path)) {
-            new ComparedItem(draft.differenceOf(key), compare, newEngine.isPresent())
+          if (pending.remove(key) && writer.isInStep(path)) {
+            new GuardedWrite(draft.differenceOf(key), compare, newEngine.isPresent())
                 .write(path, writer);
           }
         };
-    group.reader().forEach(writer, write);
+    group.itemFeed().forEach(writer, write);
   }
 }

@@ -1,7 +1,7 @@
 package vaultsnapshot.recovery.recover.api;
 
-import static vaultsnapshot.recovery.recover.api.CertificateAuthorities.CA_MISSING_MESSAGE;
-import static vaultsnapshot.recovery.recover.api.CertificateAuthorities.ISSUERS_CONFIG_PATH;
+import static vaultsnapshot.recovery.recover.api.PkiIssuers.CA_MISSING_MESSAGE;
+import static vaultsnapshot.recovery.recover.api.PkiIssuers.ISSUERS_CONFIG_PATH;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -9,26 +9,26 @@ import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.recovery.write.api.LiveMount;
+import vaultsnapshot.recovery.write.api.MountClient;
 
 /**
  * Reads and writes which issuer is a PKI mount's default. Importing an issuer can change that as a
  * side effect, so this class also says what must be corrected after an import.
  */
 final class DefaultIssuer {
-  private final LiveMount liveMount;
+  private final MountClient mountClient;
   private final LiveIssuers liveIssuers;
   private final JsonObject snapshotConfig;
   private final boolean wasUnsetDuringPlanning;
 
-  DefaultIssuer(LiveMount liveMount, LiveIssuers liveIssuers, JsonObject snapshotConfig)
+  DefaultIssuer(MountClient mountClient, LiveIssuers liveIssuers, JsonObject snapshotConfig)
       throws IOException, InterruptedException {
-    this.liveMount = liveMount;
+    this.mountClient = mountClient;
     this.liveIssuers = liveIssuers;
     this.snapshotConfig = snapshotConfig;
-    this.wasUnsetDuringPlanning = !liveMount.exists() || idIn(readConfig()).isEmpty();
+    this.wasUnsetDuringPlanning = !mountClient.existedAtPlan() || idIn(readConfig()).isEmpty();
   }
 
   static Optional<String> idIn(JsonObject config) {
@@ -40,7 +40,7 @@ final class DefaultIssuer {
   }
 
   JsonObject readConfig() throws IOException, InterruptedException {
-    return liveMount.read(ISSUERS_CONFIG_PATH).orElse(Json.of());
+    return mountClient.read(ISSUERS_CONFIG_PATH).orElse(Json.of());
   }
 
   Optional<String> readId() throws IOException, InterruptedException {
@@ -59,13 +59,12 @@ final class DefaultIssuer {
   }
 
   void setTo(StoredIssuer issuer) throws IOException, InterruptedException {
-    liveMount.write(ISSUERS_CONFIG_PATH, configFor(issuer));
+    mountClient.write(ISSUERS_CONFIG_PATH, configFor(issuer));
   }
 
   /** The snapshot's default is set only if the mount had none, and nobody has chosen one since. */
-  boolean shouldBecomeDefault(StoredIssuer importedIssuer)
-      throws IOException, InterruptedException {
-    if (!wasUnsetDuringPlanning || !wasDefaultInSnapshot(importedIssuer)) {
+  boolean shouldBecomeDefault(StoredIssuer imported) throws IOException, InterruptedException {
+    if (!wasUnsetDuringPlanning || !wasDefaultInSnapshot(imported)) {
       return false;
     }
     // Vault itself makes the first imported issuer the default, so that isn't anybody's choice.
@@ -74,27 +73,27 @@ final class DefaultIssuer {
   }
 
   /** With {@code default_follows_latest_issuer}, Vault makes each imported issuer the default. */
-  boolean wasDisplacedBy(StoredIssuer importedIssuer, Optional<String> idBeforeImport)
+  boolean wasChangedByImport(StoredIssuer imported, Optional<String> idBeforeImport)
       throws IOException, InterruptedException {
-    if (idBeforeImport.isEmpty() || wasDefaultInSnapshot(importedIssuer)) {
+    if (idBeforeImport.isEmpty() || wasDefaultInSnapshot(imported)) {
       return false;
     }
     Optional<String> currentId = readId();
     return currentId.isPresent()
         && !currentId.equals(idBeforeImport)
-        && currentId.equals(liveIssuers.liveIdOf(importedIssuer.id()));
+        && currentId.equals(liveIssuers.liveIdOf(imported.id()));
   }
 
   void revertTo(String previousId) throws IOException, InterruptedException {
     try {
-      liveMount.write(ISSUERS_CONFIG_PATH, Json.of("default", previousId));
+      mountClient.write(ISSUERS_CONFIG_PATH, Json.of("default", previousId));
     } catch (VaultException failure) {
       throw new ExplainedException(
           "Vault made the imported CA the default issuer, and that couldn't be reverted: %s To revert it, run: vault write %s default=%s"
               .formatted(
                   Failures.messageAsSentence(failure),
-                  liveMount.api().vaultCliArguments(liveMount.path() + ISSUERS_CONFIG_PATH),
-                  Printable.shellWord(previousId)),
+                  mountClient.api().vaultCliArguments(mountClient.path() + ISSUERS_CONFIG_PATH),
+                  TerminalText.shellQuote(previousId)),
           failure);
     }
   }

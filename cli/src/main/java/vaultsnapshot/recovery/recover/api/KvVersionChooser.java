@@ -16,63 +16,62 @@ import vaultsnapshot.recovery.snapshot.kv.KvSecretReader;
  * Chooses which version of each KV secret is read from the snapshot, and remembers the secrets that
  * it passes over. Its results are complete once {@link KvSecretReader#read} has returned.
  */
-final class KvVersionChooser implements KvSecretReader.SecretFilter {
-  private final ApiItemSource source;
+final class KvVersionChooser implements KvSecretReader.SecretSelector {
+  private final MountContext context;
   private final Set<String> deletedNames = new TreeSet<>();
-  private final Map<String, Note> reasonsByUnusableName = new HashMap<>();
-  private final Map<String, JsonObject> versionlessSecrets = new HashMap<>();
+  private final Map<String, Note> skipReasons = new HashMap<>();
+  private final Map<String, JsonObject> metadataOnlySecrets = new HashMap<>();
   private boolean hasSecretNamedConfig;
 
-  KvVersionChooser(ApiItemSource source) {
-    this.source = source;
+  KvVersionChooser(MountContext context) {
+    this.context = context;
   }
 
   @Override
-  public boolean recordAndTestWanted(String name) {
+  public boolean visitAndSelect(String name) {
     hasSecretNamedConfig |= name.equals(KvItems.CONFIG);
-    return source.recordAndTestWanted(name);
+    return context.trackAndShouldRead(name);
   }
 
   /** A deleted secret is recovered only if the user names it, as the deletion may be intended. */
   @Override
   public Optional<Long> chooseVersion(KvMetadata secret, Instant takenAt) {
     String name = secret.name();
-    if (!recordAndTestWanted(name)) {
+    if (!visitAndSelect(name)) {
       return Optional.empty();
     }
-    Optional<Long> version = source.request.version();
-    boolean needsValue = version.isPresent() || source.request.secretChoice().isLimitedToFields();
+    Optional<Long> version = context.request.kvVersion();
+    boolean needsValue = version.isPresent() || context.request.kvChoice().isLimitedToFields();
     if (secret.currentVersion() == 0 && !needsValue) {
-      versionlessSecrets.put(name, secret.settings());
+      metadataOnlySecrets.put(name, secret.settings());
       return Optional.empty();
     }
-    if (!source.isRequestedByExactPath(name) && secret.isDeleted(takenAt)) {
+    if (!context.hasExactPath(name) && secret.isDeleted(takenAt)) {
       deletedNames.add(name);
       return Optional.empty();
     }
     Optional<String> reason =
-        KvSecretReader.unreadableVersionMessage(source.displayPath(name), secret, version);
+        KvSecretReader.unreadableVersionMessage(context.displayPath(name), secret, version);
     if (reason.isPresent()) {
-      reject(name, ItemProblem.ERROR.note(reason.get()));
+      skip(name, ItemProblem.ERROR.note(reason.get()));
       return Optional.empty();
     }
     return Optional.of(secret.resolveVersionNumber(version));
   }
 
   /** Records why a secret counts as absent, although the snapshot has it. */
-  void reject(String name, Note reason) {
-    reasonsByUnusableName.put(name, reason);
+  void skip(String name, Note reason) {
+    skipReasons.put(name, reason);
   }
 
   /** Returns why nothing was recovered at a name or prefix, if the snapshot has secrets there. */
   Optional<Note> findSkipReason(String name) {
     boolean isPrefix = name.isEmpty() || name.endsWith("/");
-    long deletedCount =
-        isPrefix ? deletedNames.stream().filter(each -> each.startsWith(name)).count() : 0;
-    if (deletedCount > 0) {
-      return Optional.of(ItemProblem.ONLY_DELETED_SECRETS.note(deletedCount));
+    long count = isPrefix ? deletedNames.stream().filter(each -> each.startsWith(name)).count() : 0;
+    if (count > 0) {
+      return Optional.of(ItemProblem.ONLY_DELETED_SECRETS.note(count));
     }
-    return Optional.ofNullable(reasonsByUnusableName.get(name));
+    return Optional.ofNullable(skipReasons.get(name));
   }
 
   Set<String> deletedNames() {
@@ -80,8 +79,8 @@ final class KvVersionChooser implements KvSecretReader.SecretFilter {
   }
 
   /** Returns the metadata settings of the secrets that have no version, by secret name. */
-  Map<String, JsonObject> secretsWithoutVersion() {
-    return versionlessSecrets;
+  Map<String, JsonObject> metadataOnlySecrets() {
+    return metadataOnlySecrets;
   }
 
   /** A secret named "config" has the same path as the engine's configuration. */

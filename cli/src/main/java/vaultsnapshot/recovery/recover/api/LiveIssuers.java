@@ -6,43 +6,44 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.write.api.LiveMount;
+import vaultsnapshot.recovery.write.api.MountClient;
 
 /**
  * A cache of a PKI mount's issuers in the running cluster. It finds the counterpart of an issuer
  * from the snapshot by its certificate, because an imported issuer gets a new ID.
  */
 final class LiveIssuers {
-  private final LiveMount liveMount;
-  private final Map<String, StoredIssuer> storedById;
+  private final MountClient mountClient;
+  private final Map<String, StoredIssuer> oldIssuers;
 
   /** The issuers as the API returns them, by PEM certificate. */
   private final Map<String, JsonObject> issuersByCertificate = new ConcurrentHashMap<>();
 
-  /** Creates a cache that is empty until {@link #readAll} is called. */
-  LiveIssuers(LiveMount liveMount, Map<String, StoredIssuer> storedById) {
-    this.liveMount = liveMount;
-    this.storedById = storedById;
+  /** Creates a cache that is empty until {@link #refreshAll} is called. */
+  LiveIssuers(MountClient mountClient, Map<String, StoredIssuer> oldIssuers) {
+    this.mountClient = mountClient;
+    this.oldIssuers = oldIssuers;
   }
 
-  void readAll() throws IOException, InterruptedException {
+  void refreshAll() throws IOException, InterruptedException {
     // exists() tells the state during planning. The run may have enabled the engine since, so list
     // its issuers in either case, and treat a refusal as an empty list.
-    Task<List<String>> listIssuerIds = () -> liveMount.api().list(liveMount.path() + "issuers");
+    IoSupplier<List<String>> listIssuerIds =
+        () -> mountClient.api().list(mountClient.path() + "issuers");
     issuersByCertificate.clear();
     List<String> ids =
-        liveMount.exists()
-            ? listIssuerIds.run()
-            : Task.runOrEmptyOnPermanentFailure(listIssuerIds).orElse(List.of());
+        mountClient.existedAtPlan()
+            ? listIssuerIds.get()
+            : IoSupplier.emptyOnPermanentFailure(listIssuerIds).orElse(List.of());
     for (String id : ids) {
-      read(id);
+      refresh(id);
     }
   }
 
-  void read(String liveId) throws IOException, InterruptedException {
-    liveMount
+  void refresh(String liveId) throws IOException, InterruptedException {
+    mountClient
         .read("issuer/" + liveId)
         .ifPresent(issuer ->
             issuersByCertificate.put(Json.text(issuer, "certificate").orElse("").strip(), issuer));
@@ -64,24 +65,24 @@ final class LiveIssuers {
 
   /** Translates an issuer's ID in the snapshot. Returns empty if the cluster lacks that issuer. */
   Optional<String> liveIdOf(String oldId) {
-    return Optional.ofNullable(storedById.get(oldId))
+    return Optional.ofNullable(oldIssuers.get(oldId))
         .flatMap(this::find)
         .flatMap(liveIssuer -> Json.text(liveIssuer, "issuer_id"));
   }
 
   boolean isInSnapshot(String liveId) {
-    return storedById.keySet().stream().map(this::liveIdOf).anyMatch(Optional.of(liveId)::equals);
+    return oldIssuers.keySet().stream().map(this::liveIdOf).anyMatch(Optional.of(liveId)::equals);
   }
 
   /** Translates the issuer's {@code manual_chain}. Returns empty if one of its CAs is missing. */
-  Optional<List<String>> liveChainOf(StoredIssuer issuer) {
+  Optional<List<String>> wantedChainOf(StoredIssuer issuer) {
     List<String> chain =
         issuer.manualChain().stream().flatMap(id -> liveIdOf(id).stream()).toList();
     return chain.size() == issuer.manualChain().size() ? Optional.of(chain) : Optional.empty();
   }
 
   /** Returns whether an issuer with another certificate now has this issuer's name. */
-  boolean hasNamesake(StoredIssuer issuer) {
+  boolean isNameTaken(StoredIssuer issuer) {
     return issuer.name().isPresent()
         && issuersByCertificate.entrySet().stream()
             .anyMatch(other ->

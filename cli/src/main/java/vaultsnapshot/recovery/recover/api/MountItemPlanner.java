@@ -11,11 +11,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.tasks.IoSupplier;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.compare.Difference;
-import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.compare.DifferenceAndWrite;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
@@ -30,8 +30,8 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.write.api.ApiItem;
-import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.LiveMounts;
+import vaultsnapshot.recovery.write.api.MountClient;
 import vaultsnapshot.recovery.write.api.MountSettings;
 import vaultsnapshot.recovery.write.api.Policies;
 
@@ -44,20 +44,20 @@ final class MountItemPlanner {
   private final RecoveryRequest request;
   private final PlanDraft draft;
   private final ApiSteps steps;
-  private final RecoverComparedPaths comparedPaths;
+  private final ComparedPathTracker comparedPaths;
   private final NamespacedMount mount;
 
   /** The mount that receives the items. If it doesn't exist, the plan enables it. */
-  private final LiveMount liveMount;
+  private final MountClient mountClient;
 
   private final ApiMountKind kind;
   private final Selection selection;
-  private final ApiItemSource source;
-  private final ApiItems items;
+  private final MountContext context;
+  private final EngineItems items;
   private final MountItemReader reader;
 
   /** The draft's keys of the items that this mount's step writes. */
-  private final Set<String> writtenKeys = ConcurrentHashMap.newKeySet();
+  private final Set<String> keysToWrite = ConcurrentHashMap.newKeySet();
 
   private final Set<String> identityPaths = new HashSet<>();
 
@@ -76,12 +76,12 @@ final class MountItemPlanner {
 
   MountItemPlanner(
       RecoveryRequest request,
-      SnapshotMounts older,
+      SnapshotMounts oldMounts,
       PlanDraft draft,
       ApiSteps steps,
-      RecoverComparedPaths comparedPaths,
+      ComparedPathTracker comparedPaths,
       NamespacedMount mount,
-      LiveMount liveMount,
+      MountClient mountClient,
       List<RequestedPath> paths)
       throws IOException, InterruptedException {
     this.request = request;
@@ -89,33 +89,33 @@ final class MountItemPlanner {
     this.steps = steps;
     this.comparedPaths = comparedPaths;
     this.mount = mount;
-    this.liveMount = liveMount;
-    this.kind = ApiMountKind.of(mount.entry()).orElseThrow();
+    this.mountClient = mountClient;
+    this.kind = ApiMountKind.of(mount.tableEntry()).orElseThrow();
     this.selection = request.selection().withPaths(paths);
-    this.source =
-        new ApiItemSource(
+    this.context =
+        new MountContext(
             request,
-            older,
+            oldMounts,
             mount,
-            liveMount,
+            mountClient,
             selection,
-            this::recordAndTestHandledHere,
-            draft::isLeftOut);
-    this.items = kind.itemsOf(source);
-    this.reader = new MountItemReader(source, items);
+            this::trackAndShouldCompare,
+            draft::isDropped);
+    this.items = kind.itemsOf(context);
+    this.reader = new MountItemReader(context, items);
   }
 
   Result plan(LiveMounts liveMounts) throws IOException, InterruptedException {
     // The items come first: reading them shows which are deleted, and which paths are found.
     reader.forEach(
-        item -> draft.matches().markFound(selection, mount.pathText() + item.name()),
+        item -> draft.pathMatches().markFound(selection, mount.fullPathText() + item.name()),
         this::compare);
     List<Skip> skips = new ArrayList<>();
     for (String name : items.deletedNames()) {
-      skips.add(omissionAt(mount.path().resolve(name), MergeSkipReason.ALREADY_DELETED.note()));
+      skips.add(omissionAt(mount.path().append(name), MergeSkipReason.ALREADY_DELETED.note()));
     }
     List<ApiItem> settings = selectSettings();
-    if (selection.paths().stream().noneMatch(draft.matches()::isFound)) {
+    if (selection.paths().stream().noneMatch(draft.pathMatches()::isFound)) {
       return new Result(identityPaths, skips, List.of(), List.of());
     }
 
@@ -123,7 +123,7 @@ final class MountItemPlanner {
       compare(item);
     }
     List<Note> writeNotices = new ArrayList<>();
-    planDestination().ifPresent(writeNotices::add);
+    planMissingEngine().ifPresent(writeNotices::add);
     writeNotices.addAll(lostEngineNotices(liveMounts));
     skips.addAll(findUncomparedItems());
     addStep(settings);
@@ -131,8 +131,8 @@ final class MountItemPlanner {
   }
 
   /** Identities and the pause's items are marked as found, but left to other planners. */
-  private boolean recordAndTestHandledHere(String path) {
-    if (!draft.matches().recordAndTestSelected(selection, path)) {
+  private boolean trackAndShouldCompare(String path) {
+    if (!draft.pathMatches().trackAndIsSelected(selection, path)) {
       return false;
     }
     if (kind == ApiMountKind.IDENTITY) {
@@ -140,13 +140,14 @@ final class MountItemPlanner {
     }
     boolean hasOtherPlanner = kind == ApiMountKind.IDENTITY || draft.isAssignedToPause(path);
     if (hasOtherPlanner) {
-      draft.matches().markFound(selection, path);
+      draft.pathMatches().markFound(selection, path);
     }
     return !hasOtherPlanner;
   }
 
-  private boolean recordAndTestSelectedForApi(String path) {
-    return draft.matches().recordAndTestSelected(selection, path) && !draft.isAssignedToPause(path);
+  private boolean trackAndIsForApi(String path) {
+    return draft.pathMatches().trackAndIsSelected(selection, path)
+        && !draft.isAssignedToPause(path);
   }
 
   /**
@@ -155,82 +156,80 @@ final class MountItemPlanner {
    * wants only one secret.
    */
   private List<ApiItem> selectSettings() throws IOException, InterruptedException {
-    List<ApiItem> wantedSettings = new ArrayList<>();
+    List<ApiItem> wanted = new ArrayList<>();
     // With --to, a whole mount can go under a prefix of another mount, whose settings must stay.
-    boolean isWholeMount = isWholeMountRequested() && source.targetOf("").isEmpty();
-    boolean needsMountSettings =
-        mount.entry().isUserMounted() && (isWholeMount || !liveMount.exists());
-    if (needsMountSettings && !selection.excludes(mount.pathText())) {
-      wantedSettings.add(MountSettings.mountItem(mount.entry(), liveMount));
+    boolean isWholeMount = isWholeMountRequested() && context.targetOf("").isEmpty();
+    boolean needsSettings =
+        mount.tableEntry().isUserMountedOrToken() && (isWholeMount || !mountClient.existedAtPlan());
+    if (needsSettings && !selection.excludes(mount.fullPathText())) {
+      wanted.add(MountSettings.mountItem(mount.tableEntry(), mountClient));
     }
 
     for (ApiItem item : items.settings()) {
-      String path = mount.pathText() + item.name();
-      boolean isSelected = recordAndTestSelectedForApi(path);
+      String path = mount.fullPathText() + item.name();
+      boolean isSelected = trackAndIsForApi(path);
       if (isSelected) {
         // Settings don't mark a request for the whole mount as found, so that a mount with
         // nothing but settings counts as empty.
         selection.pathsSelecting(path).stream()
-            .filter(requestedPath -> !nameOf(requestedPath).isEmpty())
-            .forEach(draft.matches()::markFound);
+            .filter(requested -> !nameOf(requested).isEmpty())
+            .forEach(draft.pathMatches()::markFound);
       }
 
-      boolean keepsName = source.targetOf(item.name()).equals(item.name());
-      boolean isNeededByNewMount = !liveMount.exists() && !selection.excludes(path);
+      boolean keepsName = context.targetOf(item.name()).equals(item.name());
+      boolean isNeededByNewMount = !mountClient.existedAtPlan() && !selection.excludes(path);
       if (keepsName && (isSelected || isNeededByNewMount)) {
-        wantedSettings.add(item);
-      } else if (liveMount.exists()
+        wanted.add(item);
+      } else if (mountClient.existedAtPlan()
           && !draft.isAssignedToPause(path)
-          && item.sharedPathSuffix().isEmpty()) {
+          && item.distinguishingSuffix().isEmpty()) {
         // A saved plan may list these settings, and its check then compares them.
-        comparedPaths.addUnrequestedSettings(
-            liveMount.fullPath() + item.name(), () -> item.comparer().compare(item.name()));
+        comparedPaths.addLazyComparison(
+            mountClient.fullPath() + item.name(), () -> item.comparer().compare(item.name()));
       }
     }
-    return wantedSettings;
+    return wanted;
   }
 
   private void compare(ApiItem item) throws IOException, InterruptedException {
-    String key = reader.keyOf(item);
-    boolean isNamed =
-        source.isRequestedByExactPath(item.name()) && item.sharedPathSuffix().isEmpty();
-    if (liveMount.exists()) {
-      draft.compare(key, reader.comparisonTaskFor(item), isNamed);
-    } else if (!equalsDefaultsOfNewEngine(item)) {
-      draft.compare(
-          key, () -> LiveComparison.withoutWrite(item.differenceInNewEngine().read()), isNamed);
+    String key = reader.draftKeyOf(item);
+    boolean isNamed = context.hasExactPath(item.name()) && item.distinguishingSuffix().isEmpty();
+    if (mountClient.existedAtPlan()) {
+      draft.compareAndAdd(key, reader.comparisonOf(item), isNamed);
+    } else if (!hasDefaultValues(item)) {
+      draft.compareAndAdd(
+          key, () -> DifferenceAndWrite.withNoOpWrite(item.differenceIfNoMount().read()), isNamed);
     }
 
-    if (!draft.writes(key)) {
+    if (!draft.willWrite(key)) {
       return;
     }
     if (kind == ApiMountKind.SYSTEM && Policies.isPolicy(mount.namespace(), new FullPath(key))) {
-      steps.addPolicy(mount.namespace(), key, reader.comparisonTaskFor(item));
+      steps.addPolicy(mount.namespace(), key, reader.comparisonOf(item));
     } else {
-      writtenKeys.add(key);
+      keysToWrite.add(key);
     }
   }
 
   /** Default settings are skipped, or the plan would count them as matching in a missing mount. */
-  private static boolean equalsDefaultsOfNewEngine(ApiItem item)
-      throws IOException, InterruptedException {
-    return Task.runOrEmptyOnPermanentFailure(() -> item.differenceInNewEngine().read())
+  private static boolean hasDefaultValues(ApiItem item) throws IOException, InterruptedException {
+    return IoSupplier.emptyOnPermanentFailure(() -> item.differenceIfNoMount().read())
         .equals(Optional.of(Difference.SAME));
   }
 
   /** Plans to enable the receiving mount if it is missing, and returns the notice that says so. */
-  private Optional<Note> planDestination() {
-    if (liveMount.exists()) {
-      if (mount.entry().isUserMounted()) {
-        comparedPaths.addDestination(liveMount);
+  private Optional<Note> planMissingEngine() {
+    if (mountClient.existedAtPlan()) {
+      if (mount.tableEntry().isUserMountedOrToken()) {
+        comparedPaths.addMount(mountClient);
       }
       return Optional.empty();
     }
-    MissingEngine missingEngine =
-        new MissingEngine(liveMount, mount.entry(), request.displayPath(liveMount.fullPath()));
-    steps.addMissingEngine(missingEngine);
-    return Optional.of(
-        PlanNotice.ENABLES_ENGINE.noteAbout(livePath(), missingEngine.equivalentCommand()));
+    MissingEngine engine =
+        new MissingEngine(
+            mountClient, mount.tableEntry(), request.displayPath(mountClient.fullPath()));
+    steps.addMissingEngine(engine);
+    return Optional.of(PlanNotice.ENABLES_ENGINE.noteAbout(livePath(), engine.equivalentCommand()));
   }
 
   /** Says what the API can't recover if the snapshot's engine was disabled or replaced. */
@@ -240,8 +239,9 @@ final class MountItemPlanner {
     if (isReplacedByOtherEngine()) {
       notices.add(PlanNotice.DIFFERENT_ENGINE.noteAbout(livePath()));
     }
-    if (isEngineLost()) {
-      boolean canRecoverWhole = liveMounts.isOriginalNamespace(source.older, mount.namespace());
+    if (isEngineGone()) {
+      boolean canRecoverWhole =
+          liveMounts.isOriginalNamespace(context.oldMounts, mount.namespace());
       Optional<PlanNotice> loss = items.noticeIfEngineIsGone();
       if (loss.isPresent() && canRecoverWhole) {
         notices.add(loss.get().noteAbout(livePath()));
@@ -255,11 +255,11 @@ final class MountItemPlanner {
   private List<Note> driftNotices() {
     List<Note> notices = new ArrayList<>();
     // If the user asked for the whole mount, the plan has an entry for the move instead.
-    boolean isMoved = isOriginalEngine() && !liveMount.fullPath().equals(mount.pathText());
-    if (isMoved && !isWholeMountRequested() && !source.hasOtherTarget()) {
+    boolean isMoved = isOriginalEngine() && !mountClient.fullPath().equals(mount.fullPathText());
+    if (isMoved && !isWholeMountRequested() && !context.isRedirected()) {
       notices.add(PlanNotice.FOLLOWS_MOVED_MOUNT.noteAbout(livePath()));
     }
-    notices.addAll(items.engineChangeNotices());
+    notices.addAll(items.driftNotices());
     return notices;
   }
 
@@ -270,8 +270,8 @@ final class MountItemPlanner {
     }
     // Search a lost engine too, so that an exclusion of such an item counts as used.
     Set<String> paths =
-        UncomparedItems.findPaths(source.older, mount, kind, this::recordAndTestSelectedForApi);
-    if (isEngineLost()) {
+        UncomparedItems.findPaths(context.oldMounts, mount, kind, this::trackAndIsForApi);
+    if (isEngineGone()) {
       return List.of();
     }
     return paths.stream()
@@ -280,36 +280,34 @@ final class MountItemPlanner {
   }
 
   private void addStep(List<ApiItem> settings) {
-    List<String> settingKeys = settings.stream().map(reader::keyOf).toList();
+    List<String> settingKeys = settings.stream().map(reader::draftKeyOf).toList();
     Predicate<String> isSecret = key -> kind == ApiMountKind.KV && !settingKeys.contains(key);
-    String issuerPrefix = liveMount.fullPath() + "issuer/";
+    String issuerPrefix = mountClient.fullPath() + "issuer/";
     Predicate<String> isIssuer = key -> kind == ApiMountKind.PKI && key.startsWith(issuerPrefix);
-    List<String> issuerKeys = writtenKeys.stream().filter(isIssuer).toList();
+    List<String> issuerKeys = keysToWrite.stream().filter(isIssuer).toList();
     steps.add(
         new ApiSteps.ItemGroup(
-            kind == ApiMountKind.SYSTEM ? Phase.SYSTEM : Phase.DATA,
-            liveMount.api().namespace(),
-            writtenKeys,
+            kind == ApiMountKind.SYSTEM ? Phase.SYS_SETTINGS : Phase.DATA,
+            mountClient.api().namespace(),
+            keysToWrite,
             isSecret,
-            new MountWriteOrder(reader, draft, settings, issuerKeys)));
+            new OrderedItemFeed(reader, draft, settings, issuerKeys)));
   }
 
   /** Returns the requested paths that {@link #plan} didn't find, each with the reasons. */
   Map<RequestedPath, List<Note>> explainAbsentPaths() throws IOException {
-    List<RequestedPath> absentPaths =
-        selection.paths().stream().filter(path -> !draft.matches().isFound(path)).toList();
-    Map<String, Note> reasons =
-        items.explainAbsence(absentPaths.stream().map(this::nameOf).toList());
-    Map<RequestedPath, List<Note>> reasonsByPath = new LinkedHashMap<>();
-    for (RequestedPath path : absentPaths) {
+    List<RequestedPath> absent =
+        selection.paths().stream().filter(path -> !draft.pathMatches().isFound(path)).toList();
+    Map<String, Note> reasons = items.explainAbsence(absent.stream().map(this::nameOf).toList());
+    Map<RequestedPath, List<Note>> result = new LinkedHashMap<>();
+    for (RequestedPath path : absent) {
       Note reason = reasons.get(nameOf(path));
-      if (reason == null && draft.matches().lacksTrailingSlash(path)) {
+      if (reason == null && draft.pathMatches().lacksTrailingSlash(path)) {
         throw missingSlashError(path);
       }
-      reasonsByPath.put(
-          path, List.of(reason != null ? reason : ItemProblem.NOT_IN_SNAPSHOT.note()));
+      result.put(path, List.of(reason != null ? reason : ItemProblem.NOT_IN_SNAPSHOT.note()));
     }
-    return reasonsByPath;
+    return result;
   }
 
   private ExplainedException missingSlashError(RequestedPath path) {
@@ -319,37 +317,37 @@ final class MountItemPlanner {
       String mountPath = mount.namespacePrefix() + nameOf(path).replaceFirst("^mounts/", "") + "/";
       return new ExplainedException(
           "A mount can't be recovered by its sys/ path. To recover this mount, use its own path: "
-              + Printable.shellWord(request.displayPath(mountPath)));
+              + TerminalText.shellQuote(request.displayPath(mountPath)));
     }
     return new ExplainedException(
         "This path is not an item, but has items under it. To recover all of them, use "
-            + Printable.shellWord(request.displayPath(path.path()) + "/"));
+            + TerminalText.shellQuote(request.displayPath(path.path()) + "/"));
   }
 
   private boolean isWholeMountRequested() {
-    return source.requestedNames().contains("");
+    return context.requestedNames().contains("");
   }
 
   private boolean isOriginalEngine() {
-    return liveMount.exists() && liveMount.uuid().equals(mount.uuid());
+    return mountClient.existedAtPlan() && mountClient.uuid().equals(mount.uuid());
   }
 
   private boolean isReplacedByOtherEngine() {
-    return liveMount.exists()
+    return mountClient.existedAtPlan()
         && !isOriginalEngine()
-        && liveMount.fullPath().equals(mount.pathText());
+        && mountClient.fullPath().equals(mount.fullPathText());
   }
 
-  private boolean isEngineLost() {
-    return !liveMount.exists() || isReplacedByOtherEngine();
+  private boolean isEngineGone() {
+    return !mountClient.existedAtPlan() || isReplacedByOtherEngine();
   }
 
   private FullPath livePath() {
-    return new FullPath(liveMount.fullPath());
+    return new FullPath(mountClient.fullPath());
   }
 
   private String nameOf(RequestedPath path) {
-    return path.path().substring(mount.pathText().length());
+    return path.path().substring(mount.fullPathText().length());
   }
 
   private static Skip omissionAt(FullPath path, Note reason) {

@@ -4,29 +4,29 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.core.tasks.IoSupplier;
+import vaultsnapshot.recovery.compare.DifferenceAndWrite;
 import vaultsnapshot.recovery.recover.model.PlanDraft;
+import vaultsnapshot.recovery.tasks.IoConsumer;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
-import vaultsnapshot.recovery.tasks.Receiver;
 import vaultsnapshot.recovery.write.api.ApiItem;
 
 /**
  * Reads one mount's wanted items from the snapshot. There can be too many to keep in memory, so
  * they are read once for the plan, and again for the writes.
  */
-record MountItemReader(ApiItemSource source, ApiItems items) {
+record MountItemReader(MountContext context, EngineItems items) {
   /**
    * Runs {@code onRead} for each item on the calling thread, and then {@code action}. The actions
    * run in parallel, unless the items depend on or disturb each other.
    */
-  void forEach(Consumer<ApiItem> onRead, Receiver<ApiItem> action)
+  void forEach(Consumer<ApiItem> onRead, IoConsumer<ApiItem> action)
       throws IOException, InterruptedException {
     List<ApiItem> deferredItems = new ArrayList<>();
     ParallelCalls.run(
-        source.liveMount.api().parallelism(),
+        context.mountClient.api().parallelism(),
         calls ->
-            items.read(item -> {
+            items.forEachItem(item -> {
               onRead.accept(item);
               if (items.mustBeWrittenInOrder()) {
                 action.accept(item);
@@ -42,12 +42,14 @@ record MountItemReader(ApiItemSource source, ApiItems items) {
   }
 
   /** Returns an item's key in the {@link PlanDraft}, which is based on its target path. */
-  String keyOf(ApiItem item) {
-    return source.liveMount.fullPath() + source.targetOf(item.name()) + item.sharedPathSuffix();
+  String draftKeyOf(ApiItem item) {
+    return context.mountClient.fullPath()
+        + context.targetOf(item.name())
+        + item.distinguishingSuffix();
   }
 
   /** Returns a task that compares an item with the running cluster each time that it runs. */
-  Task<LiveComparison> comparisonTaskFor(ApiItem item) {
-    return () -> item.comparer().compare(source.targetOf(item.name()));
+  IoSupplier<DifferenceAndWrite> comparisonOf(ApiItem item) {
+    return () -> item.comparer().compare(context.targetOf(item.name()));
   }
 }

@@ -11,77 +11,76 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.compare.LiveComparison;
-import vaultsnapshot.recovery.compare.OneWaySettings;
+import vaultsnapshot.recovery.compare.DifferenceAndWrite;
+import vaultsnapshot.recovery.compare.IrreversibleSettings;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
-import vaultsnapshot.recovery.tasks.Receiver;
+import vaultsnapshot.recovery.tasks.IoConsumer;
 import vaultsnapshot.recovery.write.api.ApiItem;
-import vaultsnapshot.recovery.write.api.JsonItem;
-import vaultsnapshot.recovery.write.api.LiveMount;
+import vaultsnapshot.recovery.write.api.JsonComparer;
+import vaultsnapshot.recovery.write.api.MountClient;
 import vaultsnapshot.recovery.write.api.PkiComparer;
-import vaultsnapshot.recovery.write.api.SourceAndTargetProducts;
+import vaultsnapshot.recovery.write.api.ServerKinds;
 
 /**
  * The items of a PKI engine in a snapshot, in the order in which they are written: issuers, keys
  * without a certificate, and roles.
  */
-public final class PkiItems implements ApiItems {
+public final class PkiItems implements EngineItems {
   private static final Pattern RECORD_KEY_PATTERN =
       Pattern.compile("config/(issuer/.+|key/.+|issuers|ca_bundle|cluster|crl)|urls|role/.+");
 
   private final Map<String, JsonObject> records;
-  private final LiveMount liveMount;
-  private final Predicate<String> isWanted;
-  private final CertificateAuthorities authorities;
+  private final MountClient mountClient;
+  private final Predicate<String> trackAndTest;
+  private final PkiIssuers issuers;
   private final PkiRoles roles;
 
   /**
    * Creates the items from the engine's records that match {@link #RECORD_KEY_PATTERN}.
    *
-   * @param isWanted records that the snapshot has an item, and tests whether to read it here
+   * @param trackAndTest records that the snapshot has an item, and tests whether to read it here
    * @param isSelected tests whether this run recovers an item, through the API or in a pause
    */
   PkiItems(
       Map<String, JsonObject> records,
-      LiveMount liveMount,
-      SourceAndTargetProducts products,
-      Predicate<String> isWanted,
+      MountClient mountClient,
+      ServerKinds products,
+      Predicate<String> trackAndTest,
       Predicate<String> isSelected,
       FullPath oldPath)
       throws IOException, InterruptedException {
     this.records = records;
-    this.liveMount = liveMount;
-    this.isWanted = isWanted;
-    this.authorities =
-        new CertificateAuthorities(records, liveMount, products, isSelected, oldPath);
-    this.roles = new PkiRoles(liveMount, products, authorities);
+    this.mountClient = mountClient;
+    this.trackAndTest = trackAndTest;
+    this.issuers = new PkiIssuers(records, mountClient, products, isSelected, oldPath);
+    this.roles = new PkiRoles(mountClient, products, issuers);
   }
 
-  public static PkiItems of(ApiItemSource source) throws IOException, InterruptedException {
-    String requestedName = source.requestedNames().getFirst();
-    if (requestedName.matches("(?s)(issuer|key)/.*")
-        && !source.targetOf(requestedName).equals(requestedName)) {
+  public static PkiItems of(MountContext context) throws IOException, InterruptedException {
+    String requested = context.requestedNames().getFirst();
+    if (requested.matches("(?s)(issuer|key)/.*")
+        && !context.targetOf(requested).equals(requested)) {
       throw new ExplainedException(
           "--to can copy an issuer or key to another mount, but can't rename it. Keep the same issuer/NAME or key/NAME at the end of the path.");
     }
     return new PkiItems(
-        source.namespace().readEntries(source.mount.entry(), RECORD_KEY_PATTERN),
-        source.liveMount,
-        source.products(),
-        name -> source.recordAndTestWanted(name) && !isImpliedDefaultIssuer(name, source),
-        source::selects,
-        source.mount.path());
+        context.oldNamespace().readJsonRecords(context.oldMount.tableEntry(), RECORD_KEY_PATTERN),
+        context.mountClient,
+        context.products(),
+        name -> context.trackAndShouldRead(name) && !isImpliedDefaultIssuer(name, context),
+        context::isSelected,
+        context.oldMount.path());
   }
 
   /** In an engine that this run enables, importing the default issuer also makes it the default. */
-  private static boolean isImpliedDefaultIssuer(String name, ApiItemSource source) {
-    return name.equals(CertificateAuthorities.ISSUERS_CONFIG_PATH)
-        && !source.liveMount.exists()
-        && !source.isRequestedByExactPath(name);
+  private static boolean isImpliedDefaultIssuer(String name, MountContext context) {
+    return name.equals(PkiIssuers.ISSUERS_CONFIG_PATH)
+        && !context.mountClient.existedAtPlan()
+        && !context.hasExactPath(name);
   }
 
   /** Returns the records under a prefix, by the rest of their storage keys. */
@@ -96,15 +95,14 @@ public final class PkiItems implements ApiItems {
   }
 
   @Override
-  public void read(Receiver<ApiItem> receiver) throws IOException, InterruptedException {
+  public void forEachItem(IoConsumer<ApiItem> ioConsumer) throws IOException, InterruptedException {
     // The issuers come first, because the roles' comparisons use the live issuers cached here.
-    List<ApiItem> items = new ArrayList<>(authorities.read());
-    recordsUnder(records, "role/")
-        .forEach((name, storedRole) -> items.add(roles.item(name, storedRole)));
+    List<ApiItem> items = new ArrayList<>(issuers.readItems());
+    recordsUnder(records, "role/").forEach((name, role) -> items.add(roles.item(name, role)));
     for (ApiItem item : items) {
-      if (isWanted.test(item.name())) {
-        authorities.requireImportable(item.name());
-        receiver.accept(item);
+      if (trackAndTest.test(item.name())) {
+        issuers.requireImportable(item.name());
+        ioConsumer.accept(item);
       }
     }
   }
@@ -117,14 +115,14 @@ public final class PkiItems implements ApiItems {
   @Override
   public List<ApiItem> settings() {
     List<ApiItem> items = new ArrayList<>();
-    new TreeMap<>(PkiComparer.SETTINGS_KEYS_BY_API_PATH)
+    new TreeMap<>(PkiComparer.STORAGE_KEYS_BY_API_PATH)
         .forEach((path, key) -> {
           JsonObject wanted = PkiComparer.toApiSettings(records.getOrDefault(key, Json.of()));
-          ApiItem item = PkiComparer.settingsItem(liveMount, path, wanted);
-          if (path.equals(OneWaySettings.PKI_CLUSTER_CONFIG_PATH)) {
+          ApiItem item = PkiComparer.settingsItem(mountClient, path, wanted);
+          if (path.equals(IrreversibleSettings.PKI_CLUSTER_CONFIG_PATH)) {
             String name = item.name();
             ApiItem.Comparer comparer = targetPath -> compareKeepingUrls(name, wanted, targetPath);
-            item = new ApiItem(name, comparer, item.differenceInNewEngine());
+            item = new ApiItem(name, comparer, item.differenceIfNoMount());
           }
           items.add(item);
         });
@@ -135,18 +133,19 @@ public final class PkiItems implements ApiItems {
    * The API can't unset the URLs in {@code config/cluster}. So a URL that the snapshot doesn't have
    * keeps its current value, and is reported as needing {@code --exact}.
    */
-  private LiveComparison compareKeepingUrls(String name, JsonObject wanted, String targetPath)
+  private DifferenceAndWrite compareKeepingUrls(String name, JsonObject wanted, String targetPath)
       throws IOException, InterruptedException {
-    JsonObject current = liveMount.read(targetPath).orElse(Json.of());
+    JsonObject current = mountClient.read(targetPath).orElse(Json.of());
     JsonObject writable = wanted.deepCopy();
     List<Note> problems = new ArrayList<>();
-    for (String field : OneWaySettings.urlFieldsToUnset(wanted, current)) {
+    for (String field : IrreversibleSettings.newlySetUrls(wanted, current)) {
       writable.add(field, current.get(field));
       problems.add(ItemProblem.NEEDS_EXACT.note(field));
     }
 
-    ApiItem item = new JsonItem(writable, FieldRules.forApiFormat()).asSettings(name, liveMount);
-    LiveComparison comparison = item.comparer().compare(targetPath);
+    ApiItem item =
+        new JsonComparer(writable, FieldRules.forApiJson()).toConfigItem(name, mountClient);
+    DifferenceAndWrite comparison = item.comparer().compare(targetPath);
     return comparison.withDifference(comparison.difference().withProblems(problems));
   }
 

@@ -10,32 +10,31 @@ import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
-import vaultsnapshot.recovery.compare.LiveComparison;
-import vaultsnapshot.recovery.snapshot.products.ProductOptions;
+import vaultsnapshot.recovery.compare.DifferenceAndWrite;
+import vaultsnapshot.recovery.snapshot.products.ProductDifferences;
 import vaultsnapshot.recovery.write.api.ApiItem;
-import vaultsnapshot.recovery.write.api.LiveMount;
+import vaultsnapshot.recovery.write.api.MountClient;
 import vaultsnapshot.recovery.write.api.PkiComparer;
-import vaultsnapshot.recovery.write.api.SourceAndTargetProducts;
+import vaultsnapshot.recovery.write.api.ServerKinds;
 
 /** The roles of a PKI engine. Each refers to its issuer by name, by ID, or as {@code default}. */
-record PkiRoles(
-    LiveMount liveMount, SourceAndTargetProducts products, CertificateAuthorities authorities) {
+record PkiRoles(MountClient mountClient, ServerKinds products, PkiIssuers issuers) {
 
   ApiItem item(String name, JsonObject storedRole) {
     JsonObject role = PkiComparer.toApiRole(storedRole);
     String issuerRef = Json.text(role, ISSUER_FIELD).orElse("");
     return new ApiItem(
             "roles/" + name,
-            target -> compare(target, role),
-            () -> authorities.differenceIfMissing(issuerRef))
-        .withOmissions(() -> products.lostOptionNotes(ProductOptions.PKI_ROLE, storedRole))
-        .withOmissions(() -> authorities.issuerWarningsFor(issuerRef));
+            path -> compare(path, role),
+            () -> issuers.missingItemReferringTo(issuerRef))
+        .plusOmissionNotes(() -> products.lostFieldNotes(ProductDifferences.PKI_ROLE, storedRole))
+        .plusOmissionNotes(() -> issuers.issuerWarningsFor(issuerRef));
   }
 
-  private LiveComparison compare(String target, JsonObject role)
+  private DifferenceAndWrite compare(String path, JsonObject role)
       throws IOException, InterruptedException {
     String issuerRef = Json.text(role, ISSUER_FIELD).orElse("");
-    Optional<String> liveIssuerRef = authorities.toLiveIssuerRef(issuerRef);
+    Optional<String> liveIssuerRef = issuers.toLiveIssuerRef(issuerRef);
     JsonObject wantedRole = role.deepCopy();
     // A missing issuer's ID is only shown in the plan. The write looks it up again, after imports.
     if (wantedRole.has(ISSUER_FIELD)) {
@@ -45,19 +44,20 @@ record PkiRoles(
     IoRunnable write =
         () -> {
           if (liveIssuerRef.isEmpty()) {
-            throw new ExplainedException(CertificateAuthorities.CA_MISSING_MESSAGE);
+            throw new ExplainedException(PkiIssuers.CA_MISSING_MESSAGE);
           }
-          liveMount.write(target, wantedRole);
+          mountClient.write(path, wantedRole);
         };
-    Optional<JsonObject> currentRole = liveMount.read(target);
-    Difference ifMissing = authorities.differenceIfMissing(issuerRef);
+    Optional<JsonObject> currentRole = mountClient.read(path);
+    Difference ifMissing = issuers.missingItemReferringTo(issuerRef);
     if (currentRole.isEmpty()) {
-      return new LiveComparison(ifMissing, write);
+      return new DifferenceAndWrite(ifMissing, write);
     }
     // An existing role is refused too if its issuer will still be missing after this run.
     if (liveIssuerRef.isEmpty() && ifMissing.state() == State.WONT_WRITE) {
-      return LiveComparison.withoutWrite(ifMissing);
+      return DifferenceAndWrite.withNoOpWrite(ifMissing);
     }
-    return new LiveComparison(PkiComparer.differenceOfRole(currentRole.get(), wantedRole), write);
+    return new DifferenceAndWrite(
+        PkiComparer.differenceOfRole(currentRole.get(), wantedRole), write);
   }
 }

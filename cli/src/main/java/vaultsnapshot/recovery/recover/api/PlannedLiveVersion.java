@@ -4,14 +4,14 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.PlannedRun;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.apply.WriteProbe;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.compare.Difference;
-import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.compare.DifferenceAndWrite;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.plan.ComparedPaths;
@@ -23,99 +23,103 @@ import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.recover.model.Decision;
+import vaultsnapshot.recovery.recover.model.KvChoice;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
-import vaultsnapshot.recovery.recover.model.SecretChoice;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.kv.KvVersion;
 import vaultsnapshot.recovery.write.api.KvVersionLimits;
-import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.LiveSecretReader;
+import vaultsnapshot.recovery.write.api.MountClient;
 import vaultsnapshot.recovery.write.api.SecretEdit;
 
 /** A plan of {@code recover --live-version}, which needs neither a snapshot nor keys. */
 public final class PlannedLiveVersion implements PlannedRun<PlannedLiveVersion> {
 
   private final RecoveryRequest request;
-  private final LiveSecretReader secretReader;
+  private final LiveSecretReader secret;
   private final WritePlan writePlan;
 
   private PlannedLiveVersion(
       RecoveryRequest request,
-      LiveSecretReader secretReader,
+      LiveSecretReader secret,
       List<WriteStep> steps,
       List<Skip> skips,
       int unchangedCount) {
     this.request = request;
-    this.secretReader = secretReader;
+    this.secret = secret;
     this.writePlan =
         new WritePlan(
-            steps, PauseContent.NOTHING, skips, List.of(), unchangedCount, request.api()::ping);
+            steps,
+            PauseContent.NOTHING,
+            skips,
+            List.of(),
+            unchangedCount,
+            request.api()::requireReachable);
   }
 
   /** Compares the request's live version with the secret's current value, and changes nothing. */
-  public static PlannedLiveVersion planFor(RecoveryRequest request, LiveSecretReader secretReader)
+  public static PlannedLiveVersion planFor(RecoveryRequest request, LiveSecretReader secret)
       throws IOException, InterruptedException {
-    SecretChoice.LiveVersion wanted = request.secretChoice().liveVersion().orElseThrow();
+    KvChoice.LiveVersion wanted = request.kvChoice().liveVersion().orElseThrow();
     long number = wanted.number();
-    List<KvVersion> versions = secretReader.listVersions();
+    List<KvVersion> versions = secret.listVersions();
     if (versions.isEmpty()) {
-      Note reason = ItemProblem.LIVE_VERSION_MISSING.noteAbout(secretReader.path(), number);
-      return refusedPlan(request, secretReader, reason);
+      Note reason = ItemProblem.LIVE_VERSION_MISSING.noteAbout(secret.path(), number);
+      return refusedPlan(request, secret, reason);
     }
     Optional<KvVersion> version = versions.stream().filter(wanted::matches).findFirst();
     if (version.isPresent() && version.get().state() == KvVersion.State.DELETED) {
-      return refusedPlan(request, secretReader, ItemProblem.LIVE_VERSION_DELETED.note(number));
+      return refusedPlan(request, secret, ItemProblem.LIVE_VERSION_DELETED.note(number));
     }
 
     boolean isReadable = version.filter(KvVersion::isReadable).isPresent();
-    Optional<JsonObject> value = isReadable ? secretReader.read(number) : Optional.empty();
+    Optional<JsonObject> value = isReadable ? secret.read(number) : Optional.empty();
     if (value.isEmpty()) {
-      return refusedPlan(request, secretReader, ItemProblem.LIVE_VERSION_MISSING.note(number));
+      return refusedPlan(request, secret, ItemProblem.LIVE_VERSION_MISSING.note(number));
     }
-    List<String> missingFields = request.secretChoice().fieldsMissingFrom(value.get());
+    List<String> missingFields = request.kvChoice().fieldsMissingFrom(value.get());
     if (!missingFields.isEmpty()) {
       Note reason = ItemProblem.FIELDS_NOT_IN_VERSION.noteWithValues(missingFields);
-      return refusedPlan(request, secretReader, reason);
+      return refusedPlan(request, secret, reason);
     }
     KvVersion found = version.orElseThrow();
-    return planComparedVersion(request.withLiveVersion(found), secretReader, found, value.get());
+    return compareAndPlan(request.withLiveVersion(found), secret, found, value.get());
   }
 
   private static PlannedLiveVersion refusedPlan(
-      RecoveryRequest request, LiveSecretReader secretReader, Note reason) {
-    List<Skip> skips = List.of(new Skip(secretReader.path(), Skip.Category.FAILED, reason));
-    return new PlannedLiveVersion(request, secretReader, /* steps= */ List.of(), skips, 0);
+      RecoveryRequest request, LiveSecretReader secret, Note reason) {
+    List<Skip> skips = List.of(new Skip(secret.path(), Skip.Category.FAILED, reason));
+    return new PlannedLiveVersion(request, secret, /* steps= */ List.of(), skips, 0);
   }
 
-  private static PlannedLiveVersion planComparedVersion(
-      RecoveryRequest request, LiveSecretReader secretReader, KvVersion version, JsonObject value)
+  private static PlannedLiveVersion compareAndPlan(
+      RecoveryRequest request, LiveSecretReader secret, KvVersion version, JsonObject value)
       throws IOException, InterruptedException {
-    LiveMount engine = secretReader.engine();
-    JsonObject config = engine.readConfig();
+    MountClient engine = secret.engine();
+    JsonObject config = engine.readKvConfig();
     // The value isn't read again, because the write can evict its version.
-    Task<LiveComparison> comparisonTask =
+    IoSupplier<DifferenceAndWrite> comparison =
         () ->
-            new SecretEdit(secretReader, config, request.secretChoice().fields())
+            new SecretEdit(secret, config, request.kvChoice().fields())
                 .compareWithVersion(version, value);
-    Difference difference = comparisonTask.run().difference();
+    Difference difference = comparison.get().difference();
     Decision decision = Decision.of(difference, /* isNamed= */ true, request.allowsOverwrite());
     if (!decision.writes()) {
-      List<Skip> skips = decision.skipsAt(secretReader.path());
-      int unchanged = decision.willMatchSnapshot() ? 1 : 0;
-      return new PlannedLiveVersion(
-          request, secretReader, /* steps= */ List.of(), skips, unchanged);
+      List<Skip> skips = decision.skipsAt(secret.path());
+      int unchanged = decision.isWrittenOrSame() ? 1 : 0;
+      return new PlannedLiveVersion(request, secret, /* steps= */ List.of(), skips, unchanged);
     }
-    ComparedItem item = new ComparedItem(difference, comparisonTask, /* isInNewEngine= */ false);
+    GuardedWrite item = new GuardedWrite(difference, comparison, /* isInNewEngine= */ false);
     WriteProbe probe =
         () -> {
-          engine.requireUnchanged();
+          engine.requireSameMount();
           KvVersionLimits.requireAsPlanned(engine, config);
           return item.read();
         };
     PlannedChange change =
-        difference.toPlannedChange(secretReader.path(), Optional.empty(), /* needsPause= */ false);
+        difference.toPlannedChange(secret.path(), Optional.empty(), /* needsPause= */ false);
     WriteStep step = WriteStep.of(Phase.DATA, engine.api().namespace(), List.of(change), probe);
-    return new PlannedLiveVersion(request, secretReader, List.of(step), List.of(), 0);
+    return new PlannedLiveVersion(request, secret, List.of(step), List.of(), 0);
   }
 
   /** Returns the request, with the time of its version if that was found. */
@@ -130,28 +134,28 @@ public final class PlannedLiveVersion implements PlannedRun<PlannedLiveVersion> 
 
   @Override
   public Plan plan() {
-    return writePlan.plan();
+    return writePlan.reviewPlan();
   }
 
   @Override
   public ComparedPaths comparedPaths() {
-    return secretReader.path()::equals;
+    return secret.path()::equals;
   }
 
   @Override
   public PlannedLiveVersion replanWithout(DroppedPaths paths) {
-    return paths.contains(secretReader.path())
-        ? new PlannedLiveVersion(request, secretReader, List.of(), List.of(), 0)
+    return paths.contains(secret.path())
+        ? new PlannedLiveVersion(request, secret, List.of(), List.of(), 0)
         : this;
   }
 
   @Override
-  public Optional<PausePlan> planPauseOnce() {
+  public Optional<PausePlan> preparePause() {
     return Optional.empty();
   }
 
   @Override
-  public Optional<OpenSnapshot> findSourceSnapshot() {
+  public Optional<UnsealedSnapshot> findSourceSnapshot() {
     return Optional.empty();
   }
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
-import vaultsnapshot.recovery.write.api.LiveMount;
+import vaultsnapshot.recovery.write.api.MountClient;
 import vaultsnapshot.recovery.write.api.RetainedVersion;
 
 /**
@@ -25,20 +25,20 @@ public final class RetainedVersionFinder {
       throws IOException, InterruptedException {
     List<RequestedPath> paths = request.selection().paths();
     RequestedPath wantedPath = paths.getFirst();
-    if (request.allows(RecoveryRequest.RecoverOption.WHOLE)
+    if (request.hasOption(RecoveryRequest.RecoverOption.WHOLE)
         || request.allowsOverwrite()
         || paths.size() > 1
         || !request.selection().exclusions().isEmpty()
         || wantedPath.isPrefix()
-        || wantedPath.hasOtherTargetPath()) {
+        || wantedPath.isRedirected()) {
       return Optional.empty();
     }
     String path = request.displayPath(wantedPath.path());
-    Optional<LiveMount> engine = LiveMount.find(request.api(), path);
-    if (engine.isEmpty() || !engine.get().isVersioned() || !path.startsWith(engine.get().path())) {
+    Optional<MountClient> engine = MountClient.findByPath(request.api(), path);
+    if (engine.isEmpty() || !engine.get().isKvV2() || !path.startsWith(engine.get().path())) {
       return Optional.empty();
     }
     String name = path.substring(engine.get().path().length());
-    return RetainedVersion.find(engine.get(), name, time, request.version());
+    return RetainedVersion.find(engine.get(), name, time, request.kvVersion());
   }
 }

@@ -17,7 +17,7 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.products.StoredFields;
-import vaultsnapshot.recovery.write.api.JsonItem;
+import vaultsnapshot.recovery.write.api.JsonComparer;
 
 /**
  * An issuer, which is a CA certificate with its settings, as a PKI engine stores it.
@@ -99,7 +99,7 @@ record StoredIssuer(
             "usage", usage.map(StoredIssuer::describeUsage),
             "leaf_not_after_behavior", notAfterBehavior(forOpenBao),
             "revocation_signature_algorithm", signature.map(SIGNATURE_ALGORITHMS::get),
-            "enable_aia_url_templating", Json.flag(urls, "enable_templating"));
+            "enable_aia_url_templating", Json.bool(urls, "enable_templating"));
     URL_FIELDS.stream()
         .filter(urlField -> urls.get(urlField) instanceof JsonArray)
         .forEach(urlField -> settings.add(urlField, urls.get(urlField)));
@@ -107,18 +107,18 @@ record StoredIssuer(
   }
 
   /** Returns the issuer's settings, with the rules for comparing them with the API's response. */
-  JsonItem asJsonItem(JsonObject entry, boolean forOpenBao) {
+  JsonComparer asJsonItem(JsonObject entry, boolean forOpenBao) {
     JsonObject settings = settings(entry, forOpenBao);
     FieldRules rules =
-        FieldRules.forApiFormat()
-            .ignore("issuer_id key_id certificate ca_chain manual_chain")
-            .ignore("revoked revocation_time revocation_time_rfc3339");
+        FieldRules.forApiJson()
+            .ignoreFields("issuer_id key_id certificate ca_chain manual_chain")
+            .ignoreFields("revoked revocation_time revocation_time_rfc3339");
     // The server chooses the settings that the request omits as unset or unsupported.
     Stream.of("usage", "leaf_not_after_behavior", "revocation_signature_algorithm")
         .filter(name -> !settings.has(name))
-        .forEach(rules::ignore);
-    return new JsonItem(settings, rules)
-        .withFieldsAbsentWhenUnset(List.of("enable_aia_url_templating"));
+        .forEach(rules::ignoreFields);
+    return new JsonComparer(settings, rules)
+        .addOmittedWhenUnset(List.of("enable_aia_url_templating"));
   }
 
   /** Lists the stored fields and values that are lost, because {@link #settings} omits them. */
@@ -137,7 +137,7 @@ record StoredIssuer(
     if (usage.orElse(0L) >= firstUnknownUsageBit) {
       lostFields.add("usage");
     }
-    List<Note> notes = new ArrayList<>(OmissionReason.UNSUPPORTED_FIELDS.noteListIfAny(lostFields));
+    List<Note> notes = new ArrayList<>(OmissionReason.UNSUPPORTED_FIELDS.noteIfAny(lostFields));
     if (notAfter.isPresent() && notAfterBehavior(forOpenBao).isEmpty()) {
       notes.add(OmissionReason.UNSUPPORTED_RESTRICTION.note("leaf_not_after_behavior"));
     }

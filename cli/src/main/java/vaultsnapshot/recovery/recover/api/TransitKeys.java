@@ -5,63 +5,65 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.DifferenceAndWrite;
+import vaultsnapshot.recovery.compare.IdChanges;
 import vaultsnapshot.recovery.compare.ItemDependencies;
-import vaultsnapshot.recovery.compare.LiveComparison;
-import vaultsnapshot.recovery.compare.ReferenceChange;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.snapshot.LazyContent;
-import vaultsnapshot.recovery.snapshot.products.ProductOptions;
+import vaultsnapshot.recovery.snapshot.products.ProductDifferences;
 import vaultsnapshot.recovery.snapshot.products.TransitBackups;
-import vaultsnapshot.recovery.tasks.Receiver;
+import vaultsnapshot.recovery.tasks.IoConsumer;
 import vaultsnapshot.recovery.write.api.ApiItem;
-import vaultsnapshot.recovery.write.api.SourceAndTargetProducts;
+import vaultsnapshot.recovery.write.api.ServerKinds;
 import vaultsnapshot.recovery.write.api.TransitComparer;
 
 /** Turns each key of a transit engine, with all its versions, into an item for the API. */
-final class TransitKeys implements ApiItems {
-  private final ApiItemSource source;
-  private final SourceAndTargetProducts products;
+final class TransitKeys implements EngineItems {
+  private final MountContext context;
+  private final ServerKinds products;
 
-  TransitKeys(ApiItemSource source) throws IOException, InterruptedException {
-    this.source = source;
-    this.products = source.products();
+  TransitKeys(MountContext context) throws IOException, InterruptedException {
+    this.context = context;
+    this.products = context.products();
   }
 
   @Override
-  public void read(Receiver<ApiItem> receiver) throws IOException, InterruptedException {
-    new TransitBackups(source.namespace(), source.mount.entry())
+  public void forEachItem(IoConsumer<ApiItem> ioConsumer) throws IOException, InterruptedException {
+    new TransitBackups(context.oldNamespace(), context.oldMount.tableEntry())
         .forEachBackup(
             products.isTargetOpenBao(),
             (key, backup) -> {
-              if (source.recordAndTestWanted("keys/" + key)) {
-                receiver.accept(item("keys/" + key, backup));
+              if (context.trackAndShouldRead("keys/" + key)) {
+                ioConsumer.accept(item("keys/" + key, backup));
               }
             });
   }
 
   private ApiItem item(String name, LazyContent<JsonObject> backup) {
     return new ApiItem(
-            name, target -> compare(target, backup.read()), () -> TransitComparer.MISSING_KEY)
-        .withOmissions(() ->
-            products.lostOptionNotes(
-                ProductOptions.TRANSIT, TransitComparer.policyOf(backup.read())));
+            name,
+            target -> compare(target, backup.read()),
+            () -> TransitComparer.KEY_MISSING_DIFFERENCE)
+        .plusOmissionNotes(() ->
+            products.lostFieldNotes(
+                ProductDifferences.TRANSIT, TransitComparer.keyDataOf(backup.read())));
   }
 
-  private LiveComparison compare(String target, JsonObject backup)
+  private DifferenceAndWrite compare(String target, JsonObject backup)
       throws IOException, InterruptedException {
-    LiveComparison key = TransitComparer.compare(source.liveMount, target, backup);
+    DifferenceAndWrite key = TransitComparer.compare(context.mountClient, target, backup);
     if (key.difference().remarks().contains(ItemProblem.DIFFERENT_KEY.note())
-        && !source.liveMount.uuid().equals(source.mount.uuid())) {
+        && !context.mountClient.uuid().equals(context.oldMount.uuid())) {
       // The write is already refused. Add that not even a pause could replace this key.
       Note reason = ItemProblem.DIFFERENT_KEY.note(ItemProblem.IN_OTHER_MOUNT);
-      key = LiveComparison.withoutWrite(Difference.notWrittenBecause(reason));
+      key = DifferenceAndWrite.withNoOpWrite(Difference.wontWrite(reason));
     }
     Set<String> dependencies =
-        ItemDependencies.externalKeyPathsOf(source.mount, TransitComparer.policyOf(backup));
-    return new LiveComparison(
-        key.difference(), ReferenceChange.NONE.withDependencies(dependencies), key.write());
+        ItemDependencies.externalKeyPathsOf(context.oldMount, TransitComparer.keyDataOf(backup));
+    return new DifferenceAndWrite(
+        key.difference(), IdChanges.NONE.plusDependencies(dependencies), key.writeAction());
   }
 
   @Override

@@ -25,29 +25,29 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * and the next run would take it for a different identity with the same name.
  *
  * @param refusedPaths the paths that other checks have refused
- * @param leftOut the paths that were dropped from the plan, at the prompt or by a saved plan
+ * @param dropped the paths that were dropped from the plan, at the prompt or by a saved plan
  */
 record ConflictFreeMerge(
     RecoveryRequest request,
     MountState mount,
-    IdentityStatesBuilder states,
+    IdentityStatesBuilder stateBuilder,
     Map<String, Identity> requestedByPath,
     Set<String> refusedPaths,
-    DroppedPaths leftOut) {
+    DroppedPaths dropped) {
   /**
    * The result of the last merge.
    *
-   * @param identitiesBefore the entities and groups before the merge's writes
+   * @param beforeMerge the entities and groups before the merge's writes
    * @param conflictsById the conflict of each entity or group that was left out, by its ID in the
    *     snapshot
    */
   record Outcome(
-      IdentityStore identitiesBefore,
+      IdentityStore beforeMerge,
       MergedIdentities merged,
       IdentityMergeOptions options,
       Map<String, UnrevertedChange> conflictsById) {
-    boolean replacesNamesakeOf(Identity original) {
-      return identitiesBefore
+    boolean replacesRecreated(Identity original) {
+      return beforeMerge
           .findWithSameName(original)
           .filter(other -> merged.identitiesAfterMerge().get(other.id()).isEmpty())
           .isPresent();
@@ -55,17 +55,17 @@ record ConflictFreeMerge(
   }
 
   Outcome run(IdentityStore identitiesBefore, IdentityMergeOptions options) {
-    Map<String, UnrevertedChange> blocked = new HashMap<>();
+    Map<String, UnrevertedChange> allConflicts = new HashMap<>();
     while (true) {
-      UndoSelection selection = selectionWithout(blocked.keySet());
+      UndoSelection selection = selectionWithout(allConflicts.keySet());
       MergedIdentities merged =
           IdentityMerge.merge(
-              states.toThreeStates(identitiesBefore, options), mount, selection, options);
+              stateBuilder.toThreeStates(identitiesBefore, options), mount, selection, options);
       Map<String, UnrevertedChange> conflicts = conflictsOfRequested(merged);
-      if (blocked.keySet().containsAll(conflicts.keySet())) {
-        return new Outcome(identitiesBefore, merged, options, blocked);
+      if (allConflicts.keySet().containsAll(conflicts.keySet())) {
+        return new Outcome(identitiesBefore, merged, options, allConflicts);
       }
-      conflicts.forEach(blocked::putIfAbsent);
+      conflicts.forEach(allConflicts::putIfAbsent);
     }
   }
 
@@ -74,7 +74,7 @@ record ConflictFreeMerge(
     Map<String, UnrevertedChange> conflictsByMergedId = new HashMap<>();
     for (UnrevertedChange change : merged.mergeResult().unrevertedChanges()) {
       // LINK_TO_NAMESAKE only drops one membership. The identity itself is still recovered.
-      if (change.isFailure() && change.reason() != MergeSkipReason.LINK_TO_NAMESAKE) {
+      if (change.failsCommand() && change.reason() != MergeSkipReason.LINK_TO_NAMESAKE) {
         conflictsByMergedId.putIfAbsent(change.item().id(), change);
       }
     }
@@ -97,7 +97,7 @@ record ConflictFreeMerge(
       if (!conflictingIds.contains(identity.id())) {
         selectedPaths.add(new FullPath(path));
       }
-      if (request.oldCredentialsSelection().contains(path)) {
+      if (request.oldCredentialsSelection().selects(path)) {
         oldCredentialPaths.add(new FullPath(path));
       }
     });
@@ -108,23 +108,23 @@ record ConflictFreeMerge(
             .collect(Collectors.toCollection(HashSet::new));
     // Names can contain slashes. In an UndoSelection, excluding the group /dev would also exclude
     // the group /dev/eu, but 'recover' means only /dev. So pass such exclusions as exact paths.
-    Set<FullPath> prefixes =
+    Set<FullPath> selectedAndParents =
         selectedPaths.stream()
             .flatMap(path -> path.selfAndParents().stream())
             .collect(Collectors.toSet());
     Set<FullPath> exactExclusions =
         excludedPaths.stream()
-            .filter(path -> !path.isPrefix() && prefixes.contains(path.asPrefix()))
+            .filter(path -> !path.endsWithSlash() && selectedAndParents.contains(path.asPrefix()))
             .collect(Collectors.toSet());
     excludedPaths.removeAll(exactExclusions);
 
     return new UndoSelection(
         /* namespace= */ "",
         /* paths= */ Set.of(),
-        /* exactPaths= */ selectedPaths,
+        /* listedPaths= */ selectedPaths,
         excludedPaths,
         oldCredentialPaths,
         /* unwritableIds= */ Set.of(),
-        leftOut.mergedWith(DroppedPaths.excluding(exactExclusions)));
+        dropped.mergedWith(DroppedPaths.ofExcluded(exactExclusions)));
   }
 }

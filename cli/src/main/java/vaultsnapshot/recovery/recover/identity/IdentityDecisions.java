@@ -14,10 +14,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.compare.Difference;
-import vaultsnapshot.recovery.compare.Difference.Mark;
 import vaultsnapshot.recovery.compare.Difference.State;
+import vaultsnapshot.recovery.compare.Difference.WriteFlag;
+import vaultsnapshot.recovery.compare.IdChanges;
 import vaultsnapshot.recovery.compare.IdScanner;
-import vaultsnapshot.recovery.compare.ReferenceChange;
 import vaultsnapshot.recovery.merge.UnrevertedChange;
 import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.plan.ItemProblem;
@@ -31,24 +31,24 @@ import vaultsnapshot.recovery.recover.model.PlanDraft;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
-import vaultsnapshot.recovery.write.IdentityDifferences;
-import vaultsnapshot.recovery.write.IdentityRecords;
+import vaultsnapshot.recovery.write.IdentityComparer;
+import vaultsnapshot.recovery.write.IdentityRouter;
 
 /** Turns a merge of entities and groups into one {@link Decision} for each entry of the plan. */
 final class IdentityDecisions {
 
   private final RecoveryRequest request;
   private final FullPath mountPath;
-  private final IdentityDifferences differences;
+  private final IdentityComparer differences;
   private final PlanDraft draft;
 
   /** The merge whose writes this run applies. */
   private final Outcome outcome;
 
   /** Shows what only {@code --overwrite} would write. With that option, it is {@link #outcome}. */
-  private final Outcome overwriteOutcome;
+  private final Outcome preview;
 
-  /** The writes of {@code overwriteOutcome}, by the ID of the entity or group that they recover. */
+  /** The writes of {@code preview}, by the ID of the entity or group that they recover. */
   private final Map<String, List<WantedWrite.EntityOrGroup>> overwriteWrites;
 
   private final Map<String, List<UnrevertedChange>> unrevertedById;
@@ -68,17 +68,17 @@ final class IdentityDecisions {
   IdentityDecisions(
       RecoveryRequest request,
       FullPath mountPath,
-      IdentityDifferences differences,
+      IdentityComparer differences,
       PlanDraft draft,
       Outcome outcome,
-      Outcome overwriteOutcome) {
+      Outcome preview) {
     this.request = request;
     this.mountPath = mountPath;
     this.differences = differences;
     this.draft = draft;
     this.outcome = outcome;
-    this.overwriteOutcome = overwriteOutcome;
-    this.overwriteWrites = overwriteOutcome.merged().writesByOriginal();
+    this.preview = preview;
+    this.overwriteWrites = preview.merged().writesById();
     this.unrevertedById =
         outcome.merged().mergeResult().unrevertedChanges().stream()
             .collect(Collectors.groupingBy(change -> change.item().id()));
@@ -91,40 +91,39 @@ final class IdentityDecisions {
    *
    * @param requestedByPath the snapshot's identities by full path. A local alias maps to its entity
    */
-  Map<String, Set<String>> decide(Map<String, Identity> requestedByPath) {
-    Map<String, Set<String>> idsByEntry = new TreeMap<>();
+  Map<String, Set<String>> addToDraft(Map<String, Identity> requestedByPath) {
+    Map<String, Set<String>> idsByKey = new TreeMap<>();
     // A write is listed once, even if the user requests two local aliases of the same entity. So it
     // is removed from this map, which is a copy.
-    Map<String, List<WantedWrite.EntityOrGroup>> unlistedWrites =
-        outcome.merged().writesByOriginal();
+    Map<String, List<WantedWrite.EntityOrGroup>> unlisted = outcome.merged().writesById();
     requestedByPath.forEach((path, original) -> {
       String id = outcome.merged().idAfterMerge(original);
-      List<WantedWrite.EntityOrGroup> writes = unlistedWrites.getOrDefault(id, List.of());
+      List<WantedWrite.EntityOrGroup> writes = unlisted.getOrDefault(id, List.of());
       Verdict verdict = verdictOn(path, original, writes);
       addRequestedDecision(path, original, writes, verdict);
-      idsByEntry.put(path, idsOf(id, writes));
+      idsByKey.put(path, idsOf(id, writes));
       if (verdict == Verdict.WRITTEN) {
-        unlistedWrites.remove(id);
+        unlisted.remove(id);
       }
     });
 
     // Without --overwrite, the remaining entries only report what that option would remove.
     Collection<List<WantedWrite.EntityOrGroup>> unrequestedWrites =
         request.allowsOverwrite()
-            ? unlistedWrites.values()
+            ? unlisted.values()
             : overwriteWritesExcept(requestedByPath.values());
-    idsByEntry.putAll(addUnrequestedDecisions(unrequestedWrites, requestedByPath.keySet()));
-    return idsByEntry;
+    idsByKey.putAll(addUnrequestedDecisions(unrequestedWrites, requestedByPath.keySet()));
+    return idsByKey;
   }
 
   private Verdict verdictOn(
       String path, Identity original, List<WantedWrite.EntityOrGroup> writes) {
     boolean exists = findCurrent(original).isPresent();
-    boolean isLocalAlias = !path.endsWith(original.path());
+    boolean isLocalAlias = !path.endsWith(original.namePath());
     boolean isCreated = !exists && !writes.isEmpty();
 
     // A conflict that only --overwrite would run into doesn't stop the creation of a missing item.
-    if (overwriteOutcome.conflictsById().containsKey(original.id()) && !isCreated) {
+    if (preview.conflictsById().containsKey(original.id()) && !isCreated) {
       return Verdict.BLOCKED;
     }
     // Without --overwrite, an existing group is only written to regain a recovered member, which
@@ -133,7 +132,7 @@ final class IdentityDecisions {
     if (isCreated || isUpdated) {
       return Verdict.WRITTEN;
     }
-    if (isLocalAlias && overwriteOutcome.merged().identityAfterMerge(original).isEmpty()) {
+    if (isLocalAlias && preview.merged().identityAfterMerge(original).isEmpty()) {
       return Verdict.ENTITY_MISSING;
     }
     return Verdict.UNCHANGED;
@@ -146,7 +145,7 @@ final class IdentityDecisions {
         switch (verdict) {
           case BLOCKED -> describeConflict(original, isNamed);
           case WRITTEN -> describeWrites(original, writes);
-          case ENTITY_MISSING -> Difference.notWrittenBecause(ItemProblem.ENTITY_MISSING.note());
+          case ENTITY_MISSING -> Difference.wontWrite(ItemProblem.ENTITY_MISSING.note());
           case UNCHANGED -> describeWhatOverwriteWouldDo(original);
         };
 
@@ -159,31 +158,29 @@ final class IdentityDecisions {
 
   /** Finds the running cluster's counterpart of an entity or group, which can have another ID. */
   private Optional<Identity> findCurrent(Identity original) {
-    return outcome.identitiesBefore().get(outcome.merged().idAfterMerge(original));
+    return outcome.beforeMerge().get(outcome.merged().idAfterMerge(original));
   }
 
   private Difference describeWrites(Identity original, List<WantedWrite.EntityOrGroup> writes) {
     boolean replacesCurrent =
         request.allowsOverwrite()
-            && (findCurrent(original).isPresent() || outcome.replacesNamesakeOf(original));
-    State state = replacesCurrent ? State.WOULD_DESTROY_VALUE : State.MISSING;
+            && (findCurrent(original).isPresent() || outcome.replacesRecreated(original));
+    State state = replacesCurrent ? State.WOULD_OVERWRITE : State.MISSING;
     return new IdentityWriteDescriber(mountPath, differences, outcome)
         .describe(original, writes, state);
   }
 
   private Difference describeWhatOverwriteWouldDo(Identity original) {
     List<WantedWrite.EntityOrGroup> writes =
-        overwriteWrites.getOrDefault(overwriteOutcome.merged().idAfterMerge(original), List.of());
-    return new IdentityWriteDescriber(mountPath, differences, overwriteOutcome)
-        .describe(original, writes, State.WOULD_DESTROY_VALUE);
+        overwriteWrites.getOrDefault(preview.merged().idAfterMerge(original), List.of());
+    return new IdentityWriteDescriber(mountPath, differences, preview)
+        .describe(original, writes, State.WOULD_OVERWRITE);
   }
 
   private Collection<List<WantedWrite.EntityOrGroup>> overwriteWritesExcept(
-      Collection<Identity> requestedIdentities) {
-    Map<String, List<WantedWrite.EntityOrGroup>> writes =
-        overwriteOutcome.merged().writesByOriginal();
-    requestedIdentities.forEach(
-        original -> writes.remove(overwriteOutcome.merged().idAfterMerge(original)));
+      Collection<Identity> requested) {
+    Map<String, List<WantedWrite.EntityOrGroup>> writes = preview.merged().writesById();
+    requested.forEach(original -> writes.remove(preview.merged().idAfterMerge(original)));
     return writes.values();
   }
 
@@ -194,7 +191,7 @@ final class IdentityDecisions {
    */
   private Map<String, Set<String>> addUnrequestedDecisions(
       Collection<List<WantedWrite.EntityOrGroup>> writesByIdentity, Set<String> requestedPaths) {
-    Map<String, Set<String>> idsByEntry = new HashMap<>();
+    Map<String, Set<String>> idsByKey = new HashMap<>();
     for (List<WantedWrite.EntityOrGroup> writes : writesByIdentity) {
       WantedWrite.EntityOrGroup write = writes.getFirst();
       if (differences.fieldChangesOf(write).stream()
@@ -202,14 +199,14 @@ final class IdentityDecisions {
         String path = write.item().path().text();
         String key = requestedPaths.contains(path) ? path + PlanDraft.SHARED_PATH_SUFFIX : path;
         Difference difference =
-            differences.describe(write).withWrittenPaths(List.of(write.currentPath()));
+            differences.describe(write).withAffectedPaths(List.of(write.currentPath()));
         Decision decision =
             Decision.of(difference, /* isNamed= */ false, request.allowsOverwrite());
         draft.add(key, decision, referencesOf(writes));
-        idsByEntry.put(key, idsOf(write.item().id(), writes));
+        idsByKey.put(key, idsOf(write.item().id(), writes));
       }
     }
-    return idsByEntry;
+    return idsByKey;
   }
 
   private static Set<String> idsOf(String id, List<WantedWrite.EntityOrGroup> writes) {
@@ -222,21 +219,21 @@ final class IdentityDecisions {
    * merge reports a cycle under the subgroup, which has no entry unless it was requested too.
    */
   private Map<FullPath, Set<FullPath>> findCyclicSubgroups() {
-    return Stream.of(outcome, overwriteOutcome)
+    return Stream.of(outcome, preview)
         .flatMap(each -> each.merged().mergeResult().unrevertedChanges().stream())
-        .filter(unrevertedChange -> unrevertedChange.reason() == MergeSkipReason.CYCLE)
-        .filter(cycle -> !overwriteOutcome.conflictsById().containsKey(cycle.item().id()))
+        .filter(change -> change.reason() == MergeSkipReason.CYCLE)
+        .filter(cycle -> !preview.conflictsById().containsKey(cycle.item().id()))
         .collect(
             Collectors.groupingBy(
                 // The note's first path is the containing group.
-                cycle -> cycle.asNote().path(0),
+                cycle -> cycle.asNote().pathAt(0),
                 Collectors.mapping(
                     cycle -> cycle.item().path(), Collectors.toCollection(TreeSet::new))));
   }
 
   /** Only a pause recovers IDs and MFA secrets, because the API can't write them. */
   private Difference withLostIdNotes(Difference difference, Identity original) {
-    if (overwriteOutcome.merged().recreatedIdByOriginalId().containsKey(original.id())) {
+    if (preview.merged().recreatedIdByOriginalId().containsKey(original.id())) {
       return withRecreatedIdNote(difference);
     }
     List<Note> omissions = new ArrayList<>();
@@ -251,15 +248,12 @@ final class IdentityDecisions {
 
   /** Notes that a recreated identity, with the same name but another ID, replaces the original. */
   private Difference withRecreatedIdNote(Difference difference) {
-    Difference recreatedDifference = difference.asRecreated();
+    Difference recreated = difference.asRecreated();
     if (outcome.options().matchesByName()) {
-      return recreatedDifference.withOmissions(List.of(OmissionReason.ID_IN_OTHER_CLUSTER.note()));
+      return recreated.withOmissions(List.of(OmissionReason.ID_IN_OTHER_CLUSTER.note()));
     }
-    Difference differenceWithNote =
-        recreatedDifference.withOmissions(List.of(OmissionReason.ID_OF_COPY.note()));
-    return request.allowsOverwrite()
-        ? differenceWithNote.withMark(Mark.GETS_NEW_ID)
-        : differenceWithNote;
+    Difference noted = recreated.withOmissions(List.of(OmissionReason.ID_OF_COPY.note()));
+    return request.allowsOverwrite() ? noted.withFlag(WriteFlag.GETS_NEW_ID) : noted;
   }
 
   private boolean leavesOutMfaSecrets(Identity original) {
@@ -267,17 +261,16 @@ final class IdentityDecisions {
       return !original.mfaMethodIds().isEmpty();
     }
     // With --overwrite, the merge itself reports the secrets that a pause leaves unchanged.
-    Optional<Identity> current = outcome.identitiesBefore().get(original.id());
-    return !request.allowsOverwrite()
-        && current.filter(original::hasMfaSecretsMissingFrom).isPresent();
+    Optional<Identity> current = outcome.beforeMerge().get(original.id());
+    return !request.allowsOverwrite() && current.filter(original::hasMfaSecretsNotIn).isPresent();
   }
 
   private boolean leavesOutAliasIds(Identity original) {
-    Optional<Identity> current = outcome.identitiesBefore().get(original.id());
+    Optional<Identity> current = outcome.beforeMerge().get(original.id());
     return !outcome.options().keepsOriginalIds()
         && current.isPresent()
         && Identity.hasRecreatedAliases(
-            original.toPartWithoutStorageKey(), current.get().toPartWithoutStorageKey());
+            original.toKeylessRecord(), current.get().toKeylessRecord());
   }
 
   /** Notes the memberships and aliases that aren't recovered, or go to a recreated identity. */
@@ -298,28 +291,26 @@ final class IdentityDecisions {
       }
     }
     return difference
-        .withRemarks(/* stateIfDifferent= */ State.WOULD_DESTROY_VALUE, recreatedIdNotes)
+        .withRemarks(/* stateIfDifferent= */ State.WOULD_OVERWRITE, recreatedIdNotes)
         .withOmissions(omissions)
         .withProblems(problems);
   }
 
   private Difference withCyclicSubgroupNote(Difference difference, Identity group) {
-    Set<FullPath> subgroupPaths = cyclicSubgroups.get(mountPath.resolve(group.path()));
-    return subgroupPaths == null
+    Set<FullPath> subgroups = cyclicSubgroups.get(mountPath.append(group.namePath()));
+    return subgroups == null
         ? difference
-        : difference.withOmissions(
-            List.of(OmissionReason.CYCLIC_SUBGROUPS.noteAbout(subgroupPaths)));
+        : difference.withOmissions(List.of(OmissionReason.CYCLIC_SUBGROUPS.noteAbout(subgroups)));
   }
 
   private Difference describeConflict(Identity original, boolean isNamed) {
-    UnrevertedChange conflict =
-        Objects.requireNonNull(overwriteOutcome.conflictsById().get(original.id()));
+    UnrevertedChange conflict = Objects.requireNonNull(preview.conflictsById().get(original.id()));
     boolean exists = findCurrent(original).isPresent();
     // Without --overwrite, selecting a path prefix only recovers missing items. So if the entity or
     // group still exists or was recreated, report the conflict as a difference, not as a failure.
     boolean isRecreated = conflict.reason() == MergeSkipReason.CREATED_AGAIN;
     boolean isOnlyDifference = !isNamed && !request.allowsOverwrite() && (exists || isRecreated);
-    State state = isOnlyDifference ? State.WOULD_DESTROY_VALUE : State.WONT_WRITE;
+    State state = isOnlyDifference ? State.WOULD_OVERWRITE : State.WONT_WRITE;
     ItemProblem problem =
         switch (conflict.reason()) {
           case CREATED_AGAIN -> ItemProblem.IDENTITY_RECREATED;
@@ -330,32 +321,28 @@ final class IdentityDecisions {
     Difference difference =
         Difference.of(state, List.of(problem.noteAbout(conflict.asNote().paths())));
     return isRecreated && request.allowsOverwrite()
-        ? difference.withMark(Mark.GETS_NEW_ID)
+        ? difference.withFlag(WriteFlag.GETS_NEW_ID)
         : difference;
   }
 
-  private ReferenceChange referencesOf(List<WantedWrite.EntityOrGroup> writes) {
+  private IdChanges referencesOf(List<WantedWrite.EntityOrGroup> writes) {
     return outcome.options().keepsOriginalIds()
-        ? IdentityRecords.referenceChangeOf(writes)
+        ? IdentityRouter.referenceChangeOf(writes)
         : referencesOfAliases(writes);
   }
 
   /** API writes neither recover nor remove IDs, so only an alias can have a broken reference. */
-  private static ReferenceChange referencesOfAliases(List<WantedWrite.EntityOrGroup> writes) {
-    Set<String> currentReferences = new HashSet<>();
-    Set<String> wantedReferences = new HashSet<>();
+  private static IdChanges referencesOfAliases(List<WantedWrite.EntityOrGroup> writes) {
+    Set<String> current = new HashSet<>();
+    Set<String> wanted = new HashSet<>();
     for (WantedWrite.EntityOrGroup write : writes) {
       write
           .current()
-          .ifPresent(each ->
-              currentReferences.addAll(
-                  IdScanner.referencedBy(each.comparedFields().get("aliases"))));
+          .ifPresent(each -> current.addAll(IdScanner.idsIn(each.comparedFields().get("aliases"))));
       write
           .wanted()
-          .ifPresent(each ->
-              wantedReferences.addAll(
-                  IdScanner.referencedBy(each.comparedFields().get("aliases"))));
+          .ifPresent(each -> wanted.addAll(IdScanner.idsIn(each.comparedFields().get("aliases"))));
     }
-    return ReferenceChange.between(currentReferences, wantedReferences);
+    return IdChanges.between(current, wanted);
   }
 }

@@ -8,8 +8,8 @@ import java.util.function.UnaryOperator;
 import vaultsnapshot.recovery.merge.ClusterState;
 import vaultsnapshot.recovery.merge.IdentityMerge;
 import vaultsnapshot.recovery.merge.IdentityMergeOptions;
+import vaultsnapshot.recovery.merge.MergeInputs;
 import vaultsnapshot.recovery.merge.MountState;
-import vaultsnapshot.recovery.merge.ThreeStates;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
@@ -22,7 +22,7 @@ import vaultsnapshot.recovery.write.api.LiveMounts;
  * what that merge looks at: entities, groups, and the auth methods that their aliases refer to.
  */
 final class IdentityStatesBuilder {
-  private final SnapshotMounts older;
+  private final SnapshotMounts oldMounts;
   private final MountState identityMount;
   private final IdentityStore oldIdentities;
 
@@ -33,21 +33,21 @@ final class IdentityStatesBuilder {
   private final Map<String, MountState> currentAuthMethods = new HashMap<>();
 
   IdentityStatesBuilder(
-      SnapshotMounts older,
+      SnapshotMounts oldMounts,
       MountState identityMount,
       IdentityStore oldIdentities,
       LiveMounts liveMounts,
       Set<String> recoveredMountUuids)
       throws IOException, InterruptedException {
-    this.older = older;
+    this.oldMounts = oldMounts;
     this.identityMount = identityMount;
     this.oldIdentities = oldIdentities;
 
     String namespace = identityMount.mount().namespace();
-    for (NamespacedMount method : older.all()) {
-      if (method.entry().isAuthMethod() && method.namespace().equals(namespace)) {
+    for (NamespacedMount method : oldMounts.all()) {
+      if (method.tableEntry().isAuthMethod() && method.namespace().equals(namespace)) {
         MountState state =
-            new MountState(method, older.storagePrefixOf(method), /* isNewAndEmpty= */ false);
+            new MountState(method, oldMounts.storagePrefixOf(method), /* isNewAndEmpty= */ false);
         oldAuthMethods.put(method.uuid(), state);
         if (recoveredMountUuids.contains(method.uuid()) || liveMounts.mayHaveAuthMethod(method)) {
           currentAuthMethods.put(method.uuid(), state);
@@ -57,29 +57,27 @@ final class IdentityStatesBuilder {
   }
 
   /** Treats everything that differs from the snapshot as part of the incident. */
-  ThreeStates toThreeStates(IdentityStore currentIdentities, IdentityMergeOptions options) {
-    UnaryOperator<Identity> keepWritableParts =
+  MergeInputs toThreeStates(IdentityStore currentIdentities, IdentityMergeOptions options) {
+    UnaryOperator<Identity> writableParts =
         options.keepsOriginalIds() ? UnaryOperator.identity() : Identity::withOnlyApiWritableFields;
-    ClusterState currentState =
-        stateOf(currentAuthMethods, currentIdentities.map(keepWritableParts));
-    ClusterState stateBeforeIncident =
-        stateOf(oldAuthMethods, oldIdentities.map(keepWritableParts));
-    return new ThreeStates(stateBeforeIncident, currentState, currentState);
+    ClusterState current = stateOf(currentAuthMethods, currentIdentities.map(writableParts));
+    ClusterState before = stateOf(oldAuthMethods, oldIdentities.map(writableParts));
+    return new MergeInputs(before, current, current);
   }
 
   private ClusterState stateOf(Map<String, MountState> methods, IdentityStore identities) {
     NamespacedMount mount = identityMount.mount();
     Map<String, FullPath> namespaces =
         Map.of(
-            older.namespaceContaining(mount).storagePrefix(),
+            oldMounts.namespaceReaderOf(mount).storagePrefix(),
             new FullPath(mount.namespacePrefix()));
     return new ClusterState(
         methods,
         namespaces,
         /* items= */ Map.of(),
-        /* specialItems= */ Map.of(),
+        /* customFormatItems= */ Map.of(),
         /* secrets= */ Map.of(),
         Map.of(identityMount.storagePrefix(), identities),
-        /* quotaPaths= */ Map.of());
+        /* quotaTargets= */ Map.of());
   }
 }

@@ -5,20 +5,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.compare.Difference;
-import vaultsnapshot.recovery.compare.Difference.Mark;
 import vaultsnapshot.recovery.compare.Difference.State;
+import vaultsnapshot.recovery.compare.Difference.WriteFlag;
 import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.recover.identity.ConflictFreeMerge.Outcome;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
-import vaultsnapshot.recovery.write.IdentityDifferences;
-import vaultsnapshot.recovery.write.IdentityRecords;
+import vaultsnapshot.recovery.write.IdentityComparer;
+import vaultsnapshot.recovery.write.IdentityRouter;
 
 /** Describes what one merge changes in the running cluster to recover an entity or group. */
-record IdentityWriteDescriber(
-    FullPath mountPath, IdentityDifferences differences, Outcome outcome) {
+record IdentityWriteDescriber(FullPath mountPath, IdentityComparer differences, Outcome outcome) {
   /**
    * Returns the difference for the plan entry of an entity or group in the snapshot.
    *
@@ -31,43 +30,42 @@ record IdentityWriteDescriber(
     for (WantedWrite.EntityOrGroup write : writes) {
       difference =
           keepsIds
-              ? withPauseWrite(difference, write, state)
+              ? withStorageWrite(difference, write, state)
               : withApiWrite(difference, write, state);
     }
 
     List<Identity> gainedGroups = groupsGainedBy(original);
-    SideEffect gainEffect =
-        original.isEntity() ? SideEffect.JOINS_GROUPS : SideEffect.REGAINS_SUBGROUPS;
+    SideEffect gain = original.isEntity() ? SideEffect.JOINS_GROUPS : SideEffect.REGAINS_SUBGROUPS;
     List<Note> gainNotes =
-        gainEffect.noteListIfAny(gainedGroups.stream().map(Identity::name).sorted().toList());
+        gain.noteIfAny(gainedGroups.stream().map(Identity::name).sorted().toList());
     difference =
         difference
             .withRemarks(state, gainNotes)
-            .withLiveValuesHashed(gainNotes)
-            .withWrittenPaths(writtenPaths(writes, gainedGroups));
+            .withLiveStateHash(gainNotes)
+            .withAffectedPaths(writtenPaths(writes, gainedGroups));
 
-    if (outcome.replacesNamesakeOf(original)) {
+    if (outcome.replacesRecreated(original)) {
       return difference.asRecreated();
     }
     // A write that needs a pause to keep its IDs gets new ones through the API.
-    boolean getsNewId = !keepsIds && writes.stream().anyMatch(IdentityRecords::needsPause);
-    return getsNewId ? difference.withMark(Mark.GETS_NEW_ID) : difference;
+    boolean getsNewId = !keepsIds && writes.stream().anyMatch(IdentityRouter::needsPause);
+    return getsNewId ? difference.withFlag(WriteFlag.GETS_NEW_ID) : difference;
   }
 
   /** Adds a write that keeps the original IDs. It can delete an identity with the same name. */
-  private Difference withPauseWrite(
+  private Difference withStorageWrite(
       Difference difference, WantedWrite.EntityOrGroup write, State state) {
     if (write.current().isEmpty()) {
       difference = difference.withRemarks(state, List.of(SideEffect.ORIGINAL_ID.note()));
     }
-    Difference writeDifference = differences.describe(write);
+    Difference change = differences.describe(write);
     return difference
-        .withFields(state, writeDifference.fieldDiffs())
-        .withRemarks(state, writeDifference.remarks())
-        .withRemarks(state, differences.aliasMemberNotes(write))
+        .withFieldDiffs(state, change.fieldDiffs())
+        .withRemarks(state, change.remarks())
+        .withRemarks(state, differences.externalMemberNotes(write))
         .withDiffFromReplacedItem(
             differences.compareWithReplaced(write, outcome.merged().identitiesAfterMerge()))
-        .withLiveValuesHashed(writeDifference.liveValuesHash());
+        .withLiveStateHash(change.liveValuesHash());
   }
 
   /** Adds a write through the API. A replaced identity only loses its alias and memberships. */
@@ -76,16 +74,16 @@ record IdentityWriteDescriber(
     if (write.current().isEmpty()) {
       difference = difference.withRemarks(state, List.of(SideEffect.NEW_ID.note()));
     }
-    Difference writeDifference = differences.describe(write);
+    Difference change = differences.describe(write);
     boolean isRemoval = write.wanted().isEmpty();
     List<Note> remarks =
         isRemoval
             ? List.of(SideEffect.TAKES_ALIAS.note(write.current().orElseThrow().name()))
-            : writeDifference.remarks();
+            : change.remarks();
     return difference
-        .withFields(state, writeDifference.fieldDiffs())
+        .withFieldDiffs(state, change.fieldDiffs())
         .withRemarks(state, remarks)
-        .withLiveValuesHashed(writeDifference.liveValuesHash());
+        .withLiveStateHash(change.liveValuesHash());
   }
 
   /** Returns the groups that an entity joins, or the subgroups that a group regains. */
@@ -97,19 +95,19 @@ record IdentityWriteDescriber(
     return outcome
         .merged()
         .identitiesAfterMerge()
-        .groupsGainedSince(outcome.identitiesBefore(), recovered.get());
+        .groupsGainedSince(outcome.beforeMerge(), recovered.get());
   }
 
   /** The gained groups are written too, because Vault stores these memberships in them. */
   private List<FullPath> writtenPaths(
-      List<WantedWrite.EntityOrGroup> identityWrites, List<Identity> groups) {
+      List<WantedWrite.EntityOrGroup> writes, List<Identity> groups) {
     Stream<FullPath> pathsWithRemovalsLast =
-        identityWrites.stream()
+        writes.stream()
             .sorted(Comparator.comparing(write -> write.wanted().isEmpty()))
             .map(WantedWrite.EntityOrGroup::currentPath);
     Stream<String> groupPaths =
         groups.stream()
-            .map(group -> outcome.identitiesBefore().get(group.id()).orElse(group).path());
-    return Stream.concat(pathsWithRemovalsLast, groupPaths.map(mountPath::resolve)).toList();
+            .map(group -> outcome.beforeMerge().get(group.id()).orElse(group).namePath());
+    return Stream.concat(pathsWithRemovalsLast, groupPaths.map(mountPath::append)).toList();
   }
 }

@@ -15,46 +15,46 @@ import vaultsnapshot.recovery.recover.model.PlanDraft;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
-import vaultsnapshot.recovery.write.IdentityRecords;
+import vaultsnapshot.recovery.write.IdentityRouter;
 import vaultsnapshot.recovery.write.api.OperatorAccess;
 import vaultsnapshot.recovery.write.identity.IdentitySteps;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 /**
  * The planned writes to the entities and groups of one namespace.
  *
- * @param idsByEntry the IDs of the entities and groups that each decision covers, by the decision's
+ * @param idsByKey the IDs of the entities and groups that each decision covers, by the decision's
  *     key in the draft
- * @param freshMounts a fresh snapshot of the running cluster; empty if the writes can't be made in
- *     a pause
+ * @param currentMounts a fresh snapshot of the running cluster; empty if the writes can't be made
+ *     in a pause
  */
 public record PlannedIdentities(
     NamespacedMount mount,
     IdentityStore currentIdentities,
     List<WantedWrite.EntityOrGroup> writes,
-    Map<String, Set<String>> idsByEntry,
-    Optional<SnapshotMounts> freshMounts) {
+    Map<String, Set<String>> idsByKey,
+    Optional<SnapshotMounts> currentMounts) {
 
   public boolean needsPause() {
-    return writes.stream().anyMatch(IdentityRecords::needsPause);
+    return writes.stream().anyMatch(IdentityRouter::needsPause);
   }
 
   public boolean isAssignedToPause(PlanDraft draft) {
-    return idsByEntry.keySet().stream().anyMatch(draft::isAssignedToPause);
+    return idsByKey.keySet().stream().anyMatch(draft::isAssignedToPause);
   }
 
   /** Assigns the writes to the pause instead of the API, unless they can't be made in a pause. */
-  public void assignToPause(PlanDraft draft, SnapshotMounts older) throws IOException {
-    if (freshMounts.isEmpty() || isAssignedToPause(draft)) {
+  public void assignToPause(PlanDraft draft, SnapshotMounts oldMounts) throws IOException {
+    if (currentMounts.isEmpty() || isAssignedToPause(draft)) {
       return;
     }
     // Entities and groups refer to each other, so all their storage records are attached to the
     // first plan entry that writes something.
-    IdentityRecords records =
-        new IdentityRecords(
-            older, freshMounts.get(), List.copyOf(writes), /* pausesAnyway= */ true);
+    IdentityRouter records =
+        new IdentityRouter(
+            oldMounts, currentMounts.get(), List.copyOf(writes), /* pausesAnyway= */ true);
     PauseContent content = PauseContent.join(writes.stream().map(records::pauseContentOf).toList());
-    for (String key : idsByEntry.keySet().stream().filter(draft::writes).toList()) {
+    for (String key : idsByKey.keySet().stream().filter(draft::willWrite).toList()) {
       draft.assignToPause(key, content, /* isWritableByApi= */ true);
       content = PauseContent.NOTHING;
     }
@@ -62,9 +62,9 @@ public record PlannedIdentities(
 
   /** Returns the steps that write through the API, given the plan's changes by draft key. */
   public List<WriteStep> steps(
-      Map<String, PlannedChange> changes, OperatorAccess operator, DataApi api) {
+      Map<String, PlannedChange> changes, OperatorAccess operator, LogicalApi api) {
     Map<String, List<PlannedChange>> changesById = new HashMap<>();
-    idsByEntry.forEach((key, ids) -> {
+    idsByKey.forEach((key, ids) -> {
       PlannedChange change = changes.get(key);
       if (change != null) {
         ids.forEach(id -> changesById.computeIfAbsent(id, _ -> new ArrayList<>()).add(change));

@@ -33,19 +33,21 @@ public record Decision(Action action, Difference difference) {
    * @param isNamed whether the user selected the item by its own path, and not only by a prefix
    */
   public static Decision of(Difference difference, boolean isNamed, boolean mayOverwrite) {
-    if (difference.state() == Difference.State.WOULD_DESTROY_VALUE && isNamed && !mayOverwrite) {
+    if (difference.state() == Difference.State.WOULD_OVERWRITE && isNamed && !mayOverwrite) {
       Difference refusal =
-          Difference.notWrittenBecause(ItemProblem.NEEDS_OVERWRITE.note())
-              .withFields(Difference.State.WONT_WRITE, difference.fieldDiffs());
+          Difference.wontWrite(ItemProblem.NEEDS_OVERWRITE.note())
+              .withFieldDiffs(Difference.State.WONT_WRITE, difference.fieldDiffs());
       return new Decision(
           Action.REFUSE,
-          difference.marks().contains(Difference.Mark.RECREATED) ? refusal.asRecreated() : refusal);
+          difference.flags().contains(Difference.WriteFlag.RECREATED)
+              ? refusal.asRecreated()
+              : refusal);
     }
     boolean mayReplace = isNamed || mayOverwrite;
     Action action =
         switch (difference.state()) {
           case MISSING -> Action.ADD;
-          case DIFFERENT, WOULD_DESTROY_VALUE -> mayReplace ? Action.REPLACE : Action.KEEP_CURRENT;
+          case DIFFERENT, WOULD_OVERWRITE -> mayReplace ? Action.REPLACE : Action.KEEP_CURRENT;
           case SAME -> actionForMatchingItem(difference, mayReplace);
           case WONT_WRITE -> Action.REFUSE;
         };
@@ -68,7 +70,7 @@ public record Decision(Action action, Difference difference) {
     return action == Action.ADD || action == Action.REPLACE;
   }
 
-  public boolean willMatchSnapshot() {
+  public boolean isWrittenOrSame() {
     return action != Action.KEEP_CURRENT && action != Action.REFUSE;
   }
 

@@ -24,10 +24,10 @@ public final class PathMatches {
    * <p>An excluded item marks its requested paths as found. A selected item doesn't, because it may
    * turn out to be unusable, like a deleted secret. The caller must call {@code markFound} for it.
    */
-  public boolean recordAndTestSelected(Selection selection, String item) {
+  public boolean trackAndIsSelected(Selection selection, String item) {
     selection.findPathLackingSlash(item).ifPresent(path -> pathsLackingSlash.add(path.path()));
     if (!selection.excludes(item)) {
-      return selection.contains(item);
+      return selection.selects(item);
     }
     PathPrefixes.selfAndParents(item).stream()
         .filter(selection.exclusions()::contains)
@@ -71,6 +71,6 @@ public final class PathMatches {
   /** For example, an excluded entity can be a member of a requested group. */
   private boolean mayBeLinkedToFoundIdentity(String excludedPath) {
     return foundPaths.stream()
-        .anyMatch(path -> RequestedPath.of(path).mayLinkTo(RequestedPath.of(excludedPath)));
+        .anyMatch(path -> RequestedPath.of(path).mayBeRelated(RequestedPath.of(excludedPath)));
   }
 }

@@ -15,10 +15,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.compare.Difference;
-import vaultsnapshot.recovery.compare.LiveComparison;
-import vaultsnapshot.recovery.compare.ReferenceChange;
+import vaultsnapshot.recovery.compare.DifferenceAndWrite;
+import vaultsnapshot.recovery.compare.IdChanges;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.ItemProblem;
@@ -41,15 +41,15 @@ public final class PlanDraft {
   public static final String SHARED_PATH_SUFFIX = "\0";
 
   private final RecoveryRequest request;
-  private final DroppedPaths leftOut;
+  private final DroppedPaths dropped;
   private final Runnable onCompared;
-  private final PathMatches matches;
+  private final PathMatches pathMatches;
 
   /** The decision for each item that differs, by key. */
   private final Map<String, Decision> decisions = new ConcurrentSkipListMap<>();
 
   /** The IDs and references that each item's write would add or remove, by key. */
-  private final Map<String, ReferenceChange> references = new ConcurrentHashMap<>();
+  private final Map<String, IdChanges> references = new ConcurrentHashMap<>();
 
   private final AtomicInteger unchangedCount = new AtomicInteger();
 
@@ -60,21 +60,21 @@ public final class PlanDraft {
   private final Set<String> apiWritableKeys = new HashSet<>();
 
   /** Creates a draft that records no decision for the items at the dropped paths. */
-  public PlanDraft(RecoveryRequest request, DroppedPaths leftOut, Runnable onCompared) {
-    this(request, leftOut, onCompared, new PathMatches());
+  public PlanDraft(RecoveryRequest request, DroppedPaths dropped, Runnable onCompared) {
+    this(request, dropped, onCompared, new PathMatches());
   }
 
   private PlanDraft(
-      RecoveryRequest request, DroppedPaths leftOut, Runnable onCompared, PathMatches matches) {
-    this.matches = matches;
-    this.leftOut = leftOut;
+      RecoveryRequest request, DroppedPaths dropped, Runnable onCompared, PathMatches pathMatches) {
+    this.pathMatches = pathMatches;
+    this.dropped = dropped;
     this.request = request;
     this.onCompared = onCompared;
   }
 
-  /** Lets a planning step be repeated from the same state. The copy shares {@link #matches}. */
+  /** Lets a planning step be repeated from the same state. The copy shares {@link #pathMatches}. */
   public PlanDraft copy() {
-    PlanDraft copy = new PlanDraft(request, leftOut, onCompared, matches);
+    PlanDraft copy = new PlanDraft(request, dropped, onCompared, pathMatches);
     copy.decisions.putAll(decisions);
     copy.references.putAll(references);
     copy.unchangedCount.set(unchangedCount.get());
@@ -84,14 +84,14 @@ public final class PlanDraft {
   }
 
   /** Records the decision for a compared item. An unchanged item is only counted. */
-  public void add(String key, Difference difference, boolean isNamed, ReferenceChange change) {
+  public void add(String key, Difference difference, boolean isNamed, IdChanges change) {
     boolean mayOverwrite =
         request.allowsOverwrite()
-            || (isNamed && request.allows(RecoveryRequest.RecoverOption.OVERWRITE_NAMED));
+            || (isNamed && request.hasOption(RecoveryRequest.RecoverOption.OVERWRITE_NAMED));
     add(key, Decision.of(difference, isNamed, mayOverwrite), change);
   }
 
-  public void add(String key, Decision decision, ReferenceChange change) {
+  public void add(String key, Decision decision, IdChanges change) {
     Difference difference = decision.difference();
     boolean matchesSnapshot =
         difference.state() == Difference.State.SAME
@@ -102,7 +102,7 @@ public final class PlanDraft {
     }
     // A matching item is recorded too if it has something to report, such as a remark.
     if (!difference.equals(Difference.SAME)) {
-      recordUnlessLeftOut(key, decision);
+      putUnlessDropped(key, decision);
     }
     if (!change.isEmpty()) {
       references.put(key, change);
@@ -124,11 +124,11 @@ public final class PlanDraft {
   }
 
   public void refuse(String key, List<Note> reasons) {
-    recordUnlessLeftOut(key, Decision.refusal(reasons));
+    putUnlessDropped(key, Decision.refusal(reasons));
   }
 
-  private void recordUnlessLeftOut(String key, Decision decision) {
-    if (!isLeftOut(key)) {
+  private void putUnlessDropped(String key, Decision decision) {
+    if (!isDropped(key)) {
       decisions.put(key, decision);
     }
   }
@@ -140,8 +140,8 @@ public final class PlanDraft {
   /** Changes an item's difference, such as by adding a note, unless the item is kept or refused. */
   public void amend(String key, UnaryOperator<Difference> change) {
     Decision old = decisions.getOrDefault(key, new Decision(Decision.Action.NONE, Difference.SAME));
-    if (old.willMatchSnapshot()) {
-      recordUnlessLeftOut(key, new Decision(old.action(), change.apply(old.difference())));
+    if (old.isWrittenOrSame()) {
+      putUnlessDropped(key, new Decision(old.action(), change.apply(old.difference())));
     }
   }
 
@@ -153,34 +153,35 @@ public final class PlanDraft {
    * Compares an item with the running cluster, and records the decision. If the comparison fails,
    * only this item is refused, unless Vault is unreachable.
    */
-  public void compare(String key, Task<LiveComparison> comparisonTask, boolean isNamed)
+  public void compareAndAdd(
+      String key, IoSupplier<DifferenceAndWrite> comparisonTask, boolean isNamed)
       throws IOException, InterruptedException {
     try {
-      LiveComparison comparison = comparisonTask.run();
-      add(key, comparison.difference(), isNamed, comparison.referenceChange());
+      DifferenceAndWrite comparison = comparisonTask.get();
+      add(key, comparison.difference(), isNamed, comparison.idChanges());
     } catch (ExplainedException failure) {
       refuse(key, ItemProblem.ERROR.note(Failures.message(failure)));
       if (failure.canRetry()) {
         // Fail now if Vault is down. Otherwise, thousands of further requests would each time out.
-        request.api().ping();
+        request.api().requireReachable();
       }
     }
   }
 
-  public PathMatches matches() {
-    return matches;
+  public PathMatches pathMatches() {
+    return pathMatches;
   }
 
   public Map<String, Decision> decisions() {
     return Collections.unmodifiableMap(decisions);
   }
 
-  public DroppedPaths leftOut() {
-    return leftOut;
+  public DroppedPaths dropped() {
+    return dropped;
   }
 
-  public boolean isLeftOut(String key) {
-    return leftOut.contains(pathOf(key));
+  public boolean isDropped(String key) {
+    return dropped.contains(pathOf(key));
   }
 
   public Difference differenceOf(String key) {
@@ -197,14 +198,14 @@ public final class PlanDraft {
   }
 
   public PauseContent pauseContent() {
-    return PauseContent.join(List.copyOf(pauseParts().values()));
+    return PauseContent.join(List.copyOf(pauseContentByItem().values()));
   }
 
   /** Returns what the pause writes for each item. Keys keep their suffix, to stay distinct. */
-  public Map<FullPath, PauseContent> pauseParts() {
+  public Map<FullPath, PauseContent> pauseContentByItem() {
     Map<FullPath, PauseContent> parts = new LinkedHashMap<>();
     pauseContentByKey.forEach((key, content) -> {
-      if (writes(key)) {
+      if (willWrite(key)) {
         parts.put(new FullPath(key), content);
       }
     });
@@ -212,27 +213,27 @@ public final class PlanDraft {
   }
 
   /** Returns whether the pause writes an item that the API could have written too. */
-  public boolean pauseReplacesApi() {
-    return apiWritableKeys.stream().anyMatch(this::writes);
+  public boolean hasApiItemsInPause() {
+    return apiWritableKeys.stream().anyMatch(this::willWrite);
   }
 
-  public boolean writes(String key) {
+  public boolean willWrite(String key) {
     Decision decision = decisions.get(key);
     return decision != null && decision.writes();
   }
 
   public boolean writesUnder(String prefix) {
-    return decisions.keySet().stream().anyMatch(key -> key.startsWith(prefix) && writes(key));
+    return decisions.keySet().stream().anyMatch(key -> key.startsWith(prefix) && willWrite(key));
   }
 
   /**
    * Returns the input for the reference check, by key: the IDs and references that each planned
    * write adds or removes, and only the dependencies of each item that isn't written.
    */
-  public Map<String, ReferenceChange> referencesOfWrites() {
-    Map<String, ReferenceChange> changesByKey = new HashMap<>(references);
-    changesByKey.replaceAll((key, change) -> writes(key) ? change : change.dependenciesOnly());
-    changesByKey.values().removeIf(ReferenceChange::isEmpty);
+  public Map<String, IdChanges> referenceChanges() {
+    Map<String, IdChanges> changesByKey = new HashMap<>(references);
+    changesByKey.replaceAll((key, change) -> willWrite(key) ? change : change.dependenciesOnly());
+    changesByKey.values().removeIf(IdChanges::isEmpty);
     return changesByKey;
   }
 }

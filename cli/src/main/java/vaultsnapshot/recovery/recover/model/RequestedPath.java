@@ -18,8 +18,7 @@ import vaultsnapshot.recovery.snapshot.names.PolicyName;
  * @param onlyPlace whether to only move a mount back to this path, without recovering its contents
  */
 public record RequestedPath(String path, String target, boolean onlyPlace) {
-  private static final Pattern POLICY_PATH_PATTERN =
-      Pattern.compile("sys/polic(?:y|ies/acl)(?:/(.*))?");
+  private static final Pattern POLICY_PATH = Pattern.compile("sys/polic(?:y|ies/acl)(?:/(.*))?");
 
   public static RequestedPath of(String path) {
     return of(path, Optional.empty());
@@ -47,7 +46,7 @@ public record RequestedPath(String path, String target, boolean onlyPlace) {
     if (path.startsWith("sys/workflows/manage/")) {
       return path.toLowerCase(Locale.ROOT);
     }
-    Matcher policy = POLICY_PATH_PATTERN.matcher(path);
+    Matcher policy = POLICY_PATH.matcher(path);
     if (!policy.matches()) {
       return path;
     }
@@ -58,7 +57,7 @@ public record RequestedPath(String path, String target, boolean onlyPlace) {
     return path.endsWith("/");
   }
 
-  public boolean hasOtherTargetPath() {
+  public boolean isRedirected() {
     return !path.equals(target);
   }
 
@@ -72,13 +71,13 @@ public record RequestedPath(String path, String target, boolean onlyPlace) {
   }
 
   /** Returns whether both are entities or groups, so that one could be a member of the other. */
-  public boolean mayLinkTo(RequestedPath other) {
+  public boolean mayBeRelated(RequestedPath other) {
     return isIdentity() && other.isIdentity();
   }
 
   /** Returns whether excluding this path can narrow a recovery of the given paths. */
   public boolean canBeExcludedFrom(List<RequestedPath> paths) {
-    return paths.stream().anyMatch(path -> path.contains(this) || path.mayLinkTo(this));
+    return paths.stream().anyMatch(path -> path.contains(this) || path.mayBeRelated(this));
   }
 
   public boolean isIdentity() {
@@ -93,18 +92,18 @@ public record RequestedPath(String path, String target, boolean onlyPlace) {
    * Normalizes the part of the path after its namespace, as {@link #of} does. This has to wait
    * until the snapshot shows which leading segments are namespaces.
    */
-  public RequestedPath normalizedIn(String namespacePrefix) {
-    if (onlyPlace || path.equals(namespacePrefix) || !target.startsWith(namespacePrefix)) {
+  public RequestedPath normalizedIn(String prefix) {
+    if (onlyPlace || path.equals(prefix) || !target.startsWith(prefix)) {
       return this;
     }
-    int start = namespacePrefix.length();
+    int start = prefix.length();
     return of(path.substring(start), Optional.of(target.substring(start)))
-        .withNamespacePrefix(namespacePrefix);
+        .withNamespacePrefix(prefix);
   }
 
   /** The target changes too, unless the item is recovered to another path. */
   public RequestedPath withSourcePath(String storedPath) {
-    return new RequestedPath(storedPath, hasOtherTargetPath() ? target : storedPath, onlyPlace);
+    return new RequestedPath(storedPath, isRedirected() ? target : storedPath, onlyPlace);
   }
 
   /** Removes trailing whitespace and a trailing slash, as {@code vault kv get} does. */

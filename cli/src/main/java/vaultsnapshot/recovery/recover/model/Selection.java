@@ -41,17 +41,17 @@ public final class Selection {
     return new Selection(newPaths, exclusions);
   }
 
-  public boolean contains(String itemPath) {
-    return !pathsSelecting(itemPath).isEmpty() && !excludes(itemPath);
+  public boolean selects(String item) {
+    return !pathsSelecting(item).isEmpty() && !excludes(item);
   }
 
   /** Returns whether the user requested the item by its own path, and not only by a prefix. */
-  public boolean hasExactPath(String itemPath) {
-    return !itemPath.endsWith("/") && byPath.containsKey(itemPath);
+  public boolean hasExactPath(String item) {
+    return !item.endsWith("/") && byPath.containsKey(item);
   }
 
-  public boolean excludes(String itemPath) {
-    return PathPrefixes.selfAndParents(itemPath).stream().anyMatch(exclusions::contains);
+  public boolean excludes(String item) {
+    return PathPrefixes.selfAndParents(item).stream().anyMatch(exclusions::contains);
   }
 
   /** Returns whether a path prefix, or anything below it, is excluded. */
@@ -60,16 +60,16 @@ public final class Selection {
   }
 
   /** Returns the requested paths that cover an item, from the longest to the shortest. */
-  public List<RequestedPath> pathsSelecting(String itemPath) {
-    return PathPrefixes.selfAndParents(itemPath).stream()
+  public List<RequestedPath> pathsSelecting(String item) {
+    return PathPrefixes.selfAndParents(item).stream()
         .map(byPath::get)
         .filter(Objects::nonNull)
         .toList();
   }
 
   /** Finds a requested path such as {@code secret/app} for the item {@code secret/app/db}. */
-  Optional<RequestedPath> findPathLackingSlash(String itemPath) {
-    return PathPrefixes.selfAndParents(itemPath).stream()
+  Optional<RequestedPath> findPathLackingSlash(String item) {
+    return PathPrefixes.selfAndParents(item).stream()
         .skip(1)
         .map(prefix -> byPath.get(prefix.substring(0, prefix.length() - 1)))
         .filter(Objects::nonNull)

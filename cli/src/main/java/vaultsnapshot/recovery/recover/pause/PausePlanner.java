@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.compare.IdIndexes;
-import vaultsnapshot.recovery.pause.CurrentCluster;
+import vaultsnapshot.recovery.pause.ClusterWithSnapshot;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
@@ -35,32 +35,32 @@ import vaultsnapshot.recovery.write.MountItem;
  */
 public final class PausePlanner {
   final RecoveryRequest request;
-  final SnapshotMounts older;
+  final SnapshotMounts oldMounts;
   final PlanDraft draft;
   public final IdIndexes idIndexes;
 
   /** Tests whether a storage record's item could also be recovered through the API. */
   final BiPredicate<NamespacedMount, ParsedStorageKey> isWritableByApi;
 
-  private final Task<CurrentCluster> clusterReader;
-  private @Nullable CurrentCluster currentCluster;
+  private final IoSupplier<ClusterWithSnapshot> clusterReader;
+  private @Nullable ClusterWithSnapshot currentCluster;
 
   public PausePlanner(
       RecoveryRequest request,
-      SnapshotMounts older,
+      SnapshotMounts oldMounts,
       PlanDraft draft,
       BiPredicate<NamespacedMount, ParsedStorageKey> isWritableByApi,
-      Task<CurrentCluster> clusterReader) {
+      IoSupplier<ClusterWithSnapshot> clusterReader) {
     this.request = request;
-    this.older = older;
+    this.oldMounts = oldMounts;
     this.draft = draft;
     this.isWritableByApi = isWritableByApi;
     this.clusterReader = clusterReader;
-    this.idIndexes = new IdIndexes(older, this::currentMounts);
+    this.idIndexes = new IdIndexes(oldMounts, this::currentMounts);
   }
 
   public boolean isRecoveredWhole(NamespacedMount mount) {
-    return draft.isAssignedToPause(mount.pathText());
+    return draft.isAssignedToPause(mount.fullPathText());
   }
 
   /**
@@ -70,9 +70,9 @@ public final class PausePlanner {
    */
   public void planWholeMount(NamespacedMount mount, boolean isDataWritableByApi)
       throws IOException, InterruptedException {
-    String path = mount.pathText();
+    String path = mount.fullPathText();
     draft.removeDecisionsBelow(path);
-    List<MountItem> excludedItems = findExcludedItems(mount);
+    List<MountItem> excludedItems = trackAndListExcluded(mount);
     Set<String> omittedKeys = new HashSet<>();
     excludedItems.forEach(item -> omittedKeys.addAll(item.storageKeys()));
     PauseContent content =
@@ -85,38 +85,34 @@ public final class PausePlanner {
     // Assign even a mount that is refused below, so that the API planner leaves it alone.
     draft.assignToPause(path, content, isDataWritableByApi);
 
-    if (!MountConflicts.hasNamespaceOf(mount, older, currentMounts())) {
+    if (!MountConflicts.namespaceSurvives(mount, oldMounts, currentMounts())) {
       draft.refuse(path, MergeSkipReason.NAMESPACE_DELETED.note());
       return;
     }
-    Difference difference = MountItem.describeMountRecovery(older, mount, excludedItems);
-    List<NamespacedMount> replacedMounts =
+    Difference difference = MountItem.wholeMountDifference(oldMounts, mount, excludedItems);
+    List<NamespacedMount> replaced =
         MountConflicts.find(currentMounts(), mount, /* movedAsideUuids= */ Set.of())
             .replaceableMounts();
-    for (NamespacedMount emptyMount : replacedMounts) {
-      Note remark = SideEffect.REPLACES_EMPTY_MOUNT.note(emptyMount.entry().type());
+    for (NamespacedMount emptyMount : replaced) {
+      Note remark = SideEffect.REPLACES_EMPTY_MOUNT.note(emptyMount.tableEntry().type());
       difference =
           difference
               .withRemarks(State.MISSING, List.of(remark))
-              .withLiveValuesHashed(emptyMount.uuid());
+              .withLiveStateHash(emptyMount.uuid());
       difference = emptyMount.uuid().equals(mount.uuid()) ? difference : difference.asRecreated();
     }
-    draft.add(
-        path,
-        difference,
-        /* isNamed= */ false,
-        idIndexes.changeOfWholeMount(mount, replacedMounts));
+    draft.add(path, difference, /* isNamed= */ false, idIndexes.idChangesForMount(mount, replaced));
   }
 
-  private List<MountItem> findExcludedItems(NamespacedMount mount) throws IOException {
+  private List<MountItem> trackAndListExcluded(NamespacedMount mount) throws IOException {
     Selection selection = request.selection();
-    if (!selection.excludesPartOf(mount.pathText())) {
+    if (!selection.excludesPartOf(mount.fullPathText())) {
       return List.of();
     }
-    draft.matches().markFound(selection, mount.pathText());
-    return MountItem.allOmittableIn(older, mount).stream()
+    draft.pathMatches().markFound(selection, mount.fullPathText());
+    return MountItem.excludableIn(oldMounts, mount).stream()
         .filter(
-            each -> !draft.matches().recordAndTestSelected(selection, each.item().path().text()))
+            each -> !draft.pathMatches().trackAndIsSelected(selection, each.item().path().text()))
         .toList();
   }
 
@@ -126,11 +122,11 @@ public final class PausePlanner {
     SnapshotMounts now = currentMounts();
     if (!isRecoveredWhole(mount)
         && now.byUuid(mount.uuid()).isEmpty()
-        && MountConflicts.hasNamespaceOf(mount, older, now)
+        && MountConflicts.namespaceSurvives(mount, oldMounts, now)
         && MountConflicts.find(now, mount, /* movedAsideUuids= */ Set.of())
             .blockerMessages()
             .isEmpty()
-        && !older.namespaceContaining(mount).isMountEmpty(mount.entry())) {
+        && !oldMounts.namespaceReaderOf(mount).isMountEmpty(mount.tableEntry())) {
       planWholeMount(mount, /* isDataWritableByApi= */ true);
     }
   }
@@ -147,7 +143,7 @@ public final class PausePlanner {
    * Among the items at these paths, assigns to the pause those that the API can't recover exactly.
    * Skips mounts that the running cluster doesn't have in the same namespace.
    */
-  public void planWhereApiIsNotExact(Map<RequestedPath, NamespacedMount> paths)
+  public void planItemsNeedingPause(Map<RequestedPath, NamespacedMount> paths)
       throws IOException, InterruptedException {
     Map<RequestedPath, NamespacedMount> stillMountedPaths = new LinkedHashMap<>();
     for (Map.Entry<RequestedPath, NamespacedMount> path : paths.entrySet()) {
@@ -158,22 +154,22 @@ public final class PausePlanner {
       }
     }
     if (!stillMountedPaths.isEmpty()) {
-      new RecordPlanner(this, stillMountedPaths).planWhereApiIsNotExact();
+      new RecordPlanner(this, stillMountedPaths).planItemsNeedingPause();
     }
   }
 
-  public CurrentCluster currentCluster() throws IOException, InterruptedException {
+  public ClusterWithSnapshot loadCluster() throws IOException, InterruptedException {
     if (currentCluster == null) {
-      currentCluster = clusterReader.run();
+      currentCluster = clusterReader.get();
     }
     return currentCluster;
   }
 
-  public boolean hasReadCluster() {
+  public boolean hasClusterSnapshot() {
     return currentCluster != null;
   }
 
   public SnapshotMounts currentMounts() throws IOException, InterruptedException {
-    return currentCluster().mounts();
+    return loadCluster().mounts();
   }
 }

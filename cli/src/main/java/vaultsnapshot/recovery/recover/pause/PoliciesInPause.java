@@ -22,41 +22,41 @@ import vaultsnapshot.recovery.write.api.Policies;
  * Writes ACL policies as storage records in a pause that happens anyway, instead of afterwards
  * through the API. Otherwise, a role could be recovered while its policy still grants too much.
  */
-public record PoliciesInPause(SnapshotMounts older, SnapshotMounts freshMounts) {
+public record PoliciesInPause(SnapshotMounts oldMounts, SnapshotMounts currentMounts) {
 
   /** Returns what the pause writes for each policy among these paths. */
   public Map<FullPath, PauseContent> contentsFor(Set<FullPath> paths) throws IOException {
     Map<FullPath, PauseContent> contents = new HashMap<>();
-    for (String namespace : freshMounts.snapshot().readableNamespacePaths()) {
-      if (older.namespace(namespace).isEmpty()
+    for (String namespace : currentMounts.snapshot().readableNamespacePaths()) {
+      if (oldMounts.namespace(namespace).isEmpty()
           || paths.stream().noneMatch(path -> Policies.isPolicy(namespace, path))) {
         continue;
       }
-      NamespacedMount systemMount = freshMounts.systemMount(namespace);
-      String prefix = freshMounts.storagePrefixOf(systemMount);
+      NamespacedMount systemMount = currentMounts.systemMount(namespace);
+      String prefix = currentMounts.storagePrefixOf(systemMount);
       Map<String, byte[]> current = new HashMap<>();
-      freshMounts
+      currentMounts
           .snapshot()
           .scan(List.of(prefix + "policy/"), (key, content) -> current.put(key, content.read()));
       for (Map.Entry<String, JsonObject> policy :
-          older.namespace(namespace).orElseThrow().readPolicies().entrySet()) {
+          oldMounts.namespace(namespace).orElseThrow().readPolicies().entrySet()) {
         FullPath path = Policies.pathOf(namespace, policy.getKey());
         if (paths.contains(path)) {
-          String name = "policy/" + policy.getKey();
-          Optional<byte[]> currentRecord = Optional.ofNullable(current.get(prefix + name));
+          String relativeKey = "policy/" + policy.getKey();
+          Optional<byte[]> currentRecord = Optional.ofNullable(current.get(prefix + relativeKey));
           RecordChange record =
               new RecordChange(
                   path.text(),
                   systemMount.uuid(),
-                  prefix + name,
+                  prefix + relativeKey,
                   currentRecord,
                   Optional.of(serializeWithCurrentVersion(policy.getValue(), currentRecord)));
           PauseItem item =
               new PauseItem(
                   path.text(),
                   systemMount,
-                  name,
-                  /* lockoutName= */ Optional.empty(),
+                  relativeKey,
+                  /* loginName= */ Optional.empty(),
                   /* hasOldCredentials= */ false,
                   List.of(record),
                   /* identityChanges= */ List.of());
@@ -68,12 +68,11 @@ public record PoliciesInPause(SnapshotMounts older, SnapshotMounts freshMounts) 
   }
 
   /** Keeps the current DataVersion, because OpenBao's check-and-set counter must not decrease. */
-  private static byte[] serializeWithCurrentVersion(
-      JsonObject wantedPolicy, Optional<byte[]> current) {
+  private static byte[] serializeWithCurrentVersion(JsonObject wanted, Optional<byte[]> current) {
     current
         .flatMap(bytes -> Json.parseObject(new String(bytes, UTF_8)))
         .map(currentPolicy -> currentPolicy.get("DataVersion"))
-        .ifPresent(version -> wantedPolicy.add("DataVersion", version));
-    return wantedPolicy.toString().getBytes(UTF_8);
+        .ifPresent(version -> wanted.add("DataVersion", version));
+    return wanted.toString().getBytes(UTF_8);
   }
 }

@@ -1,8 +1,8 @@
 package vaultsnapshot.recovery.restore.check;
 
-import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.MountTableSize;
 import vaultsnapshot.recovery.snapshot.seal.SealServices;
 
@@ -14,22 +14,22 @@ public sealed interface IncomingSnapshot {
   /**
    * A snapshot that is sent as it is, with its own seal.
    *
-   * @param mountTableSizeReader a task that reads the size of the snapshot's mount table, which
-   *     matters for Vault but not for OpenBao
+   * @param readTableSize a task that reads the size of the snapshot's mount table, which matters
+   *     for Vault but not for OpenBao
    * @param sealServices the auto-unseal services, such as KMS, as accessed with the user's
    *     credentials
-   * @param sealHasWorked whether the target server has just sent a complete snapshot, which proves
-   *     that its seal works
+   * @param isTargetSealProven whether the target server has just sent a complete snapshot, which
+   *     proves that its seal works
    */
-  record Unchanged(
+  record SameSeal(
       ClusterComparison comparison,
-      Task<MountTableSize> mountTableSizeReader,
+      IoSupplier<MountTableSize> readTableSize,
       SealServices sealServices,
-      boolean sealHasWorked)
+      boolean isTargetSealProven)
       implements IncomingSnapshot {
     @Override
     public ServerVersion version() {
-      return comparison.reportedVersionOr(comparison.snapshotOrigin().newestVersion());
+      return comparison.reportedVersionOr(comparison.snapshotOrigin().highestVersionRun());
     }
   }
 
@@ -39,7 +39,7 @@ public sealed interface IncomingSnapshot {
    *
    * @param targetSnapshot a complete snapshot that the target server has just sent
    */
-  record MadeForTarget(
-      ServerVersion version, MountTableSize mountTableSize, OpenSnapshot targetSnapshot)
+  record Rewritten(
+      ServerVersion version, MountTableSize mountTableSize, UnsealedSnapshot targetSnapshot)
       implements IncomingSnapshot {}
 }

@@ -10,7 +10,7 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.edit.MountTableSize;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 /**
  * Checks that the mount table fits in one of Vault's storage entries. Vault accepts a snapshot with
@@ -25,7 +25,7 @@ final class MountTableCheck {
   private MountTableCheck() {}
 
   static Optional<TargetWarning> run(
-      VaultSession cluster, TargetCluster target, IncomingSnapshot incoming)
+      VaultSession session, TargetCluster target, IncomingSnapshot incoming)
       throws IOException, InterruptedException {
     if (target.isOpenBao()) {
       // OpenBao stores each mount in its own entry, so the table's size doesn't matter.
@@ -33,10 +33,10 @@ final class MountTableCheck {
     }
     MountTableSize tableSize =
         switch (incoming) {
-          case IncomingSnapshot.Unchanged unchanged -> unchanged.mountTableSizeReader().run();
-          case IncomingSnapshot.MadeForTarget rewritten -> rewritten.mountTableSize();
+          case IncomingSnapshot.SameSeal sameSeal -> sameSeal.readTableSize().get();
+          case IncomingSnapshot.Rewritten rewritten -> rewritten.mountTableSize();
         };
-    Optional<Long> limit = readMaxEntrySize(cluster);
+    Optional<Long> limit = readMaxEntrySize(session);
     if (tableSize.bytes() <= SAFE_FRACTION * limit.orElse(DEFAULT_LIMIT_BYTES)) {
       return Optional.empty();
     }
@@ -51,14 +51,14 @@ final class MountTableCheck {
   }
 
   /** Returns nothing if the token can't read the configuration, or Vault doesn't show the limit. */
-  private static Optional<Long> readMaxEntrySize(VaultSession cluster) throws InterruptedException {
-    JsonObject configuration;
+  private static Optional<Long> readMaxEntrySize(VaultSession session) throws InterruptedException {
+    JsonObject config;
     try {
-      configuration = DataApi.of(cluster, "").read("sys/config/state/sanitized").orElse(Json.of());
+      config = LogicalApi.of(session, "").read("sys/config/state/sanitized").orElse(Json.of());
     } catch (VaultException configUnreadable) {
       return Optional.empty();
     }
-    JsonObject raft = Json.objectOrEmpty(Json.objectOrEmpty(configuration, "storage"), "raft");
+    JsonObject raft = Json.objectOrEmpty(Json.objectOrEmpty(config, "storage"), "raft");
     if (!(raft.get("max_entry_size") instanceof JsonPrimitive size)) {
       return Optional.empty();
     }

@@ -16,16 +16,16 @@ public final class NodeVersionCheck {
   private NodeVersionCheck() {}
 
   /** Asks only the active node, so that this also works through a tunnel or a load balancer. */
-  public static Optional<TargetWarning> run(VaultSession cluster, TargetCluster target)
+  public static Optional<TargetWarning> run(VaultSession session, TargetCluster target)
       throws InterruptedException {
     if (target.standbyAddresses().isEmpty()) {
       return Optional.empty();
     }
     List<ServerVersion> versions =
-        readNodes(cluster).stream()
+        readNodes(session).stream()
             .flatMap(node -> Json.text(node, "version").stream())
             .filter(version -> !version.isEmpty())
-            .map(target.version()::withReportedVersion)
+            .map(target.version()::withNumber)
             .distinct()
             .toList();
     boolean areMixed =
@@ -33,10 +33,11 @@ public final class NodeVersionCheck {
     return areMixed ? Optional.of(new TargetWarning.MixedVersions(versions)) : Optional.empty();
   }
 
-  private static List<JsonObject> readNodes(VaultSession cluster) throws InterruptedException {
+  private static List<JsonObject> readNodes(VaultSession session) throws InterruptedException {
     try {
       return Json.objects(
-          new StatusApi(cluster).read(VaultOperation.NODES).orElseGet(JsonObject::new), "nodes");
+          new StatusApi(session).readIfAllowed(VaultOperation.NODES).orElseGet(JsonObject::new),
+          "nodes");
     } catch (VaultException nodesUnreadable) {
       // A restore must not fail for the sake of a warning.
       return List.of();

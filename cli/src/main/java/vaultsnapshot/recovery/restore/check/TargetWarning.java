@@ -8,7 +8,7 @@ import vaultsnapshot.recovery.snapshot.ServerVersion;
 /** A risk that was found while planning. The restore can still work, so it goes on. */
 public sealed interface TargetWarning {
   /** The snapshot is from a newer version, and neither product supports such a downgrade. */
-  record NewerSnapshot(ServerVersion snapshotVersion, ServerVersion serverVersion)
+  record Downgrade(ServerVersion snapshotVersion, ServerVersion serverVersion)
       implements TargetWarning {}
 
   /** The target's nodes run different versions, as in a rolling upgrade. */
@@ -29,7 +29,7 @@ public sealed interface TargetWarning {
    *
    * @param reason the error from the CLI's attempt to decrypt with that version
    */
-  record OldKeyVersion(String keyId, String reason) implements TargetWarning {}
+  record OldSealKey(String keyId, String reason) implements TargetWarning {}
 
   /** The upload may exceed {@code http_read_timeout}. The timeout is empty if it is unreadable. */
   record SlowUpload(long bytes, Duration estimatedTime, Optional<Duration> timeout)
@@ -51,13 +51,13 @@ public sealed interface TargetWarning {
   record LostAuditDevices(List<String> devices) implements TargetWarning {}
 
   /** A copy's target shares encryption keys with the source, from a move or an earlier release. */
-  record TargetHadSourceKeyring() implements TargetWarning {}
+  record SharedKeyring() implements TargetWarning {}
 
   /** One seal key opens both a copy and its source. */
   record SharedSealKey() implements TargetWarning {}
 
   /** A copy keeps the caller's root token, which its source has too. */
-  record SharedToken() implements TargetWarning {}
+  record SharedRootToken() implements TargetWarning {}
 
   record NoRootToken() implements TargetWarning {}
 }

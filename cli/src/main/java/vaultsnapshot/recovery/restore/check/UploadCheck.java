@@ -10,7 +10,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.NetworkSpeed;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 /**
  * Compares the estimated time of a snapshot's upload with the listener's {@code http_read_timeout}.
@@ -26,29 +26,28 @@ public final class UploadCheck {
 
   /** The hold-back time is how long a pause may delay the upload's last bytes. */
   public static Optional<TargetWarning> run(
-      VaultSession cluster, NetworkSpeed networkSpeed, Duration holdBackTime)
-      throws InterruptedException {
-    if (networkSpeed.uploadTime().isEmpty()) {
-      return Optional.of(new TargetWarning.UnmeasuredUpload(networkSpeed.snapshotBytes()));
+      VaultSession session, NetworkSpeed speed, Duration holdBackTime) throws InterruptedException {
+    if (speed.uploadTime().isEmpty()) {
+      return Optional.of(new TargetWarning.UnmeasuredUpload(speed.snapshotBytes()));
     }
-    Duration uploadTime = networkSpeed.uploadTime().get().plus(holdBackTime);
+    Duration uploadTime = speed.uploadTime().get().plus(holdBackTime);
     if (uploadTime.isZero()) {
       return Optional.empty();
     }
-    Optional<Duration> timeout = readTimeout(cluster);
+    Optional<Duration> timeout = readShortestTimeout(session);
     if (uploadTime.toMillis() <= SAFE_FRACTION * timeout.orElse(DEFAULT_TIMEOUT).toMillis()) {
       return Optional.empty();
     }
-    return Optional.of(
-        new TargetWarning.SlowUpload(networkSpeed.snapshotBytes(), uploadTime, timeout));
+    return Optional.of(new TargetWarning.SlowUpload(speed.snapshotBytes(), uploadTime, timeout));
   }
 
   /** A load balancer hides which listener it uses. Empty if the configuration is unreadable. */
-  private static Optional<Duration> readTimeout(VaultSession cluster) throws InterruptedException {
+  private static Optional<Duration> readShortestTimeout(VaultSession session)
+      throws InterruptedException {
     try {
-      JsonObject configuration =
-          DataApi.of(cluster, "").read("sys/config/state/sanitized").orElse(Json.of());
-      return Json.objects(configuration, "listeners").stream()
+      JsonObject config =
+          LogicalApi.of(session, "").read("sys/config/state/sanitized").orElse(Json.of());
+      return Json.objects(config, "listeners").stream()
           .map(listener -> timeoutOf(Json.objectOrEmpty(listener, "config")))
           .min(Comparator.naturalOrder());
     } catch (VaultException | DateTimeParseException timeoutUnreadable) {

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.inspect.diff.DiffScope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.leases.Lease;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
@@ -17,20 +17,20 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  *
  * @param itemChanges the counts of the items that the restore reverts; empty if the snapshot wasn't
  *     compared with the target's current data. The other components then reflect only the snapshot
- * @param mayUnsealOtherClusters whether the snapshot has a transit key, which another Vault cluster
- *     may use for auto-unseal
+ * @param hasTransitKey whether the snapshot has a transit key, which another Vault cluster may use
+ *     for auto-unseal
  */
 public record Consequences(
     Optional<ItemChanges> itemChanges,
-    List<AccessRow> accessChanges,
+    List<AccessEffect> accessChanges,
     RevertedCredentials revertedCredentials,
     LeaseChanges leaseChanges,
     SecretIdChanges secretIdChanges,
-    boolean mayUnsealOtherClusters) {
+    boolean hasTransitKey) {
 
   /** The target's fresh snapshot is empty if it is unavailable, or the clusters are unrelated. */
   public static Consequences of(
-      OpenSnapshot snapshot, Optional<OpenSnapshot> targetSnapshot, Instant now)
+      UnsealedSnapshot snapshot, Optional<UnsealedSnapshot> targetSnapshot, Instant now)
       throws IOException, InterruptedException {
     ExternallyUsedSecrets secrets = ExternallyUsedSecrets.read(snapshot);
     SecretIdChanges secretIdChanges = SecretIdChanges.of(snapshot, targetSnapshot, now);
@@ -48,7 +48,7 @@ public record Consequences(
     SnapshotDiff diff = SnapshotDiff.between(snapshot, targetSnapshot.get(), DiffScope.EVERYTHING);
     return new Consequences(
         Optional.of(ItemChanges.of(diff)),
-        RestoredAccess.describeChanges(
+        AccessDescriber.describeChanges(
             snapshot, targetSnapshot.get(), diff, secretIdChanges.revivedIds()),
         RevertedCredentials.between(secrets, ExternallyUsedSecrets.read(targetSnapshot.get()), now),
         LeaseChanges.between(snapshot, targetSnapshot.get(), now),
@@ -61,12 +61,12 @@ public record Consequences(
   }
 
   /** Returns the tokens and leases that clients may hold now, but can't use after the restore. */
-  public List<Lease> endedLeases() {
+  public List<Lease> lostLeases() {
     return Stream.concat(
-            leaseChanges.expiringLeases().stream(), leaseChanges.orphanedLeases().stream())
+            leaseChanges.expiringLeases().stream(), leaseChanges.forgottenLeases().stream())
         .toList();
   }
 
   /** A change to a policy, role or the like, with descriptions such as "will be recreated". */
-  public record AccessRow(FullPath path, List<String> descriptions, AccessChange change) {}
+  public record AccessEffect(FullPath path, List<String> descriptions, AccessChange change) {}
 }

@@ -17,12 +17,12 @@ import java.util.stream.Collectors;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.LazyContent;
-import vaultsnapshot.recovery.snapshot.Namespace;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
-import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.ItemRecord;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
-import vaultsnapshot.recovery.snapshot.items.RecordReader;
+import vaultsnapshot.recovery.snapshot.items.RecordParser;
 import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
@@ -35,17 +35,16 @@ import vaultsnapshot.recovery.snapshot.mounts.Mount;
  *
  * @param keys the cryptographic keys, by item ID
  * @param passwords the passwords, by item ID
- * @param mountStoragePrefixes the storage prefixes of the mounts that were read
+ * @param mountPrefixes the storage prefixes of the mounts that were read
  * @param namespaces the paths of the namespaces that were read, without a trailing slash
  */
 record ExternallyUsedSecrets(
-    Map<String, StoredKey> keys,
+    Map<String, CryptoKey> keys,
     Map<String, Password> passwords,
-    Set<String> mountStoragePrefixes,
+    Set<String> mountPrefixes,
     Set<String> namespaces) {
   /** Timestamps are left out of the hash, because they can change while the password doesn't. */
-  private static final Pattern TIMESTAMP_FIELD_PATTERN =
-      Pattern.compile(".*(rotation|password_last_set)");
+  private static final Pattern TIMESTAMP_FIELD = Pattern.compile(".*(rotation|password_last_set)");
 
   /**
    * A cryptographic key, without its key material.
@@ -55,7 +54,7 @@ record ExternallyUsedSecrets(
    * @param oldestVersion the oldest version that still exists. Earlier versions are permanently
    *     deleted
    */
-  record StoredKey(
+  record CryptoKey(
       String path,
       ParsedStorageKey parsedKey,
       TreeMap<Long, String> versions,
@@ -64,18 +63,18 @@ record ExternallyUsedSecrets(
   /** A password for an external system. The times are empty if unknown or not scheduled. */
   record Password(
       String path, String hash, Optional<Instant> rotatedAt, Optional<Instant> nextRotationAt) {
-    boolean needsRotation(Instant now) {
+    boolean isRotationDue(Instant now) {
       return nextRotationAt.filter(time -> !time.isAfter(now)).isPresent();
     }
   }
 
-  static ExternallyUsedSecrets read(OpenSnapshot snapshot) throws IOException {
+  static ExternallyUsedSecrets read(UnsealedSnapshot snapshot) throws IOException {
     Map<String, Mount> mounts = new HashMap<>();
     for (String path : snapshot.readableNamespacePaths()) {
-      Namespace namespace = snapshot.namespace(path);
+      NamespaceReader namespace = snapshot.namespace(path);
       for (Mount entry : namespace.mounts()) {
-        if (entry.isUserMounted()
-            && !Set.of(Mount.KV_V1, Mount.KV_V2).contains(entry.typeAndVersion())) {
+        if (entry.isUserMountedOrToken()
+            && !Set.of(Mount.KV_V1, Mount.KV_V2).contains(entry.typeLabel())) {
           mounts.put(namespace.storagePrefixOf(entry), entry);
         }
       }
@@ -122,35 +121,34 @@ record ExternallyUsedSecrets(
           new Password(rolePath, Sha256.hex(content.read()), Optional.empty(), Optional.empty()));
     } else if (parsedKey.type().holdsKeyMaterial()
         || !parsedKey.type().fieldRules().credentialFields().isEmpty()) {
-      ItemPart item = RecordReader.read(parsedKey, content.read(), takenAt).getFirst();
-      if (parsedKey.type().holdsKeyMaterial() || mount.isSelfContained()) {
+      ItemRecord item = RecordParser.parse(parsedKey, content.read(), takenAt).getFirst();
+      if (parsedKey.type().holdsKeyMaterial() || mount.hasNoExternalDependency()) {
         long minVersion = Json.wholeNumber(item.fields(), "min_available_version").orElse(0L);
-        TreeMap<Long, String> versions = versionFingerprintsOf(item);
+        TreeMap<Long, String> versions = fingerprintsOf(item);
         keys.put(
-            item.id(), new StoredKey(item.path(), parsedKey, versions, Math.max(1, minVersion)));
+            item.id(), new CryptoKey(item.path(), parsedKey, versions, Math.max(1, minVersion)));
       } else {
         passwords.put(item.id(), passwordOf(item));
       }
     }
   }
 
-  private static TreeMap<Long, String> versionFingerprintsOf(ItemPart key) {
+  private static TreeMap<Long, String> fingerprintsOf(ItemRecord key) {
     if (!key.parsedKey().isTransitKey()) {
       return new TreeMap<>(Map.of(0L, hashCredentials(key)));
     }
     // Identify each version by its creation time, because a recreated key has the same version
     // numbers.
-    JsonObject storedVersions = Json.objectOrEmpty(key.fields(), "keys");
+    JsonObject stored = Json.objectOrEmpty(key.fields(), "keys");
     TreeMap<Long, String> versions = new TreeMap<>();
-    for (String number : storedVersions.keySet()) {
+    for (String number : stored.keySet()) {
       versions.put(
-          Long.valueOf(number),
-          Json.text(Json.objectOrEmpty(storedVersions, number), "time").orElse(""));
+          Long.valueOf(number), Json.text(Json.objectOrEmpty(stored, number), "time").orElse(""));
     }
     return versions;
   }
 
-  private static Password passwordOf(ItemPart item) {
+  private static Password passwordOf(ItemRecord item) {
     Optional<Instant> lastRotation = timestampOf(item, "static_account.last_vault_rotation");
     long periodNanos = Json.wholeNumber(item.fields(), "static_account.rotation_period").orElse(0L);
     // Older servers don't store next_vault_rotation, so compute it from the last rotation.
@@ -162,15 +160,15 @@ record ExternallyUsedSecrets(
   }
 
   /** Returns nothing for Go's zero time (in the year 1), which means "never". */
-  private static Optional<Instant> timestampOf(ItemPart item, String field) {
+  private static Optional<Instant> timestampOf(ItemRecord item, String field) {
     return Json.text(item.fields(), field).map(Instant::parse).filter(Instant.EPOCH::isBefore);
   }
 
-  private static String hashCredentials(ItemPart item) {
+  private static String hashCredentials(ItemRecord item) {
     FieldRules rules = item.type().fieldRules();
     List<String> values =
         rules.credentialFields().stream()
-            .filter(field -> !TIMESTAMP_FIELD_PATTERN.matcher(field).matches())
+            .filter(field -> !TIMESTAMP_FIELD.matcher(field).matches())
             .map(field -> rules.normalizedValue(item.fields(), field).toString())
             .toList();
     return Sha256.hex(values.toString().getBytes(UTF_8));

@@ -10,8 +10,8 @@ import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
  *
  * @param addedCount the number of added items, including the entries inside added mounts
  * @param deletedCount the number of deleted items, including the entries inside deleted mounts
- * @param countInsideMounts the number of entries inside added or deleted mounts, which {@code diff}
- *     doesn't count
+ * @param countInWholeMounts the number of entries inside added or deleted mounts, which {@code
+ *     diff} doesn't count
  * @param addedOrChangedItems the added and changed items, whose current data the restore takes away
  * @param uncomparedNamespaces the namespaces that have changed, but can't be compared because they
  *     have their own unseal keys
@@ -20,16 +20,16 @@ public record ItemChanges(
     long addedCount,
     long changedCount,
     long deletedCount,
-    long countInsideMounts,
+    long countInWholeMounts,
     List<Change> addedOrChangedItems,
     List<String> uncomparedNamespaces) {
 
   /** Counts the changes in a diff from the snapshot to the current data. */
   static ItemChanges of(SnapshotDiff diff) {
     List<Change> compared =
-        diff.changes().stream().filter(change -> !isLockedNamespace(change)).toList();
+        diff.changes().stream().filter(change -> !hasSeparateKeyring(change)).toList();
     List<Change> uncompared =
-        diff.changes().stream().filter(ItemChanges::isLockedNamespace).toList();
+        diff.changes().stream().filter(ItemChanges::hasSeparateKeyring).toList();
     return new ItemChanges(
         count(compared, Change.Kind.ADDED),
         count(compared, Change.Kind.CHANGED),
@@ -46,7 +46,7 @@ public record ItemChanges(
         .sum();
   }
 
-  private static boolean isLockedNamespace(Change change) {
+  private static boolean hasSeparateKeyring(Change change) {
     return change.subject() == Change.Subject.LOCKED_NAMESPACE;
   }
 }

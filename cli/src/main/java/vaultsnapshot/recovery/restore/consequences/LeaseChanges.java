@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.RootTokens;
 import vaultsnapshot.recovery.snapshot.leases.Lease;
 import vaultsnapshot.recovery.snapshot.leases.Leases;
@@ -26,18 +26,18 @@ import vaultsnapshot.recovery.snapshot.leases.Leases;
  *
  * @param expiringLeases the snapshot's tokens and leases that expire right after the restore,
  *     because their stored expiry time has passed or they belong to an expired token
- * @param orphanedLeases the running cluster's tokens and leases that the snapshot doesn't have
+ * @param forgottenLeases the running cluster's tokens and leases that the snapshot doesn't have
  * @param revivedTokens the tokens that were revoked or used up since the snapshot, and become valid
  *     again
  * @param revivedRootTokens the root tokens without a lease that become valid again
  */
 public record LeaseChanges(
     List<Lease> expiringLeases,
-    List<Lease> orphanedLeases,
+    List<Lease> forgottenLeases,
     List<Lease> revivedTokens,
     List<RootTokens.Token> revivedRootTokens) {
 
-  static LeaseChanges fromSnapshotAlone(OpenSnapshot snapshot, Instant now) throws IOException {
+  static LeaseChanges fromSnapshotAlone(UnsealedSnapshot snapshot, Instant now) throws IOException {
     Collection<Lease> allLeases = readLeasesById(snapshot).values();
     Set<Lease> expiringOnRestore = findExpiringOnRestore(snapshot, allLeases, now);
     return new LeaseChanges(
@@ -47,7 +47,7 @@ public record LeaseChanges(
         List.of());
   }
 
-  static LeaseChanges between(OpenSnapshot snapshot, OpenSnapshot current, Instant now)
+  static LeaseChanges between(UnsealedSnapshot snapshot, UnsealedSnapshot current, Instant now)
       throws IOException {
     Map<String, Lease> unmatchedLeases = readLeasesById(snapshot);
     Set<Lease> expiringOnRestore = findExpiringOnRestore(snapshot, unmatchedLeases.values(), now);
@@ -74,7 +74,7 @@ public record LeaseChanges(
     return new LeaseChanges(expiringLeases, orphanedLeases, revivedTokens, rootTokens);
   }
 
-  private static Map<String, Lease> readLeasesById(OpenSnapshot snapshot) throws IOException {
+  private static Map<String, Lease> readLeasesById(UnsealedSnapshot snapshot) throws IOException {
     Map<String, Lease> leases = new LinkedHashMap<>();
     Leases.forEach(snapshot, lease -> leases.put(lease.namespace() + lease.id(), lease));
     return leases;
@@ -82,18 +82,18 @@ public record LeaseChanges(
 
   /** When a token expires, Vault also revokes its child tokens and all their leases. */
   private static Set<Lease> findExpiringOnRestore(
-      OpenSnapshot snapshot, Collection<Lease> allLeases, Instant now) throws IOException {
+      UnsealedSnapshot snapshot, Collection<Lease> allLeases, Instant now) throws IOException {
     Deque<String> pendingIds = new ArrayDeque<>();
     allLeases.stream()
         .filter(lease -> lease.isToken() && lease.expiresBy(now))
         .forEach(token -> pendingIds.add(lastIdSegment(token.id())));
-    Map<String, List<String>> childIdsByToken =
+    Map<String, List<String>> children =
         pendingIds.isEmpty() ? Map.of() : readChildIdsByToken(snapshot);
     Set<String> revokedIds = new HashSet<>();
     while (!pendingIds.isEmpty()) {
       String name = pendingIds.remove();
       if (revokedIds.add(name)) {
-        pendingIds.addAll(childIdsByToken.getOrDefault(name, List.of()));
+        pendingIds.addAll(children.getOrDefault(name, List.of()));
       }
     }
     return allLeases.stream()
@@ -102,14 +102,14 @@ public record LeaseChanges(
   }
 
   /** Maps each token to its child tokens and leases, all by their {@link #lastIdSegment}. */
-  private static Map<String, List<String>> readChildIdsByToken(OpenSnapshot snapshot)
+  private static Map<String, List<String>> readChildIdsByToken(UnsealedSnapshot snapshot)
       throws IOException {
     List<String> indexPrefixes = new ArrayList<>();
     for (String path : snapshot.readableNamespacePaths()) {
       String prefix = snapshot.namespace(path).storagePrefix();
       indexPrefixes.addAll(List.of(prefix + "sys/token/parent/", prefix + "sys/expire/token/"));
     }
-    Map<String, List<String>> childIdsByToken = new HashMap<>();
+    Map<String, List<String>> children = new HashMap<>();
     snapshot.scan(
         indexPrefixes,
         (key, content) -> {
@@ -117,11 +117,9 @@ public record LeaseChanges(
           // In the index of a token's leases, the storage key has only a hash of the lease ID, so
           // read the ID from the record's content.
           String childId = key.contains("sys/expire/") ? new String(content.read(), UTF_8) : key;
-          childIdsByToken
-              .computeIfAbsent(owner, _ -> new ArrayList<>())
-              .add(lastIdSegment(childId));
+          children.computeIfAbsent(owner, _ -> new ArrayList<>()).add(lastIdSegment(childId));
         });
-    return childIdsByToken;
+    return children;
   }
 
   /** Takes a lease ID or storage key, and drops the namespace ID that can follow after a dot. */
@@ -132,7 +130,8 @@ public record LeaseChanges(
 
   /** Root tokens from operator init and generate-root have no lease, so they need this check. */
   private static List<RootTokens.Token> revivedRootTokens(
-      OpenSnapshot snapshot, OpenSnapshot current, Collection<Lease> leases) throws IOException {
+      UnsealedSnapshot snapshot, UnsealedSnapshot current, Collection<Lease> leases)
+      throws IOException {
     Map<String, RootTokens.Token> tokens = new HashMap<>(RootTokens.findAll(snapshot));
     leases.forEach(lease -> tokens.remove("sys/token/id/" + lastIdSegment(lease.id())));
     tokens.keySet().removeAll(current.readRecords(tokens.keySet()).keySet());

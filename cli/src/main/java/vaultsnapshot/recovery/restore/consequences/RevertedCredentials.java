@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import vaultsnapshot.recovery.restore.consequences.ExternallyUsedSecrets.CryptoKey;
 import vaultsnapshot.recovery.restore.consequences.ExternallyUsedSecrets.Password;
-import vaultsnapshot.recovery.restore.consequences.ExternallyUsedSecrets.StoredKey;
 
 /**
  * The cryptographic keys and passwords that a restore reverts, although existing ciphertexts and
@@ -43,7 +43,7 @@ public record RevertedCredentials(
       List<Long> versions,
       String pathToRecover,
       List<String> missingNamespaces,
-      Recoverability repair) {}
+      Recoverability recoverability) {}
 
   static RevertedCredentials fromSnapshotAlone(ExternallyUsedSecrets snapshot, Instant now) {
     return new RevertedCredentials(List.of(), List.of(), overdueRoles(snapshot, now));
@@ -58,7 +58,7 @@ public record RevertedCredentials(
     for (Map.Entry<String, Password> entry : current.passwords().entrySet()) {
       Password old = snapshot.passwords().get(entry.getKey());
       // Leave out a role that is due for rotation, because it gets a new password anyway.
-      if (old != null && !old.needsRotation(now) && revertsToOlderPassword(old, entry.getValue())) {
+      if (old != null && !old.isRotationDue(now) && revertsToOlderPassword(old, entry.getValue())) {
         passwords.add(entry.getValue().path());
       }
     }
@@ -67,20 +67,20 @@ public record RevertedCredentials(
   }
 
   private static Optional<LostKey> findLostKey(
-      String id, StoredKey key, ExternallyUsedSecrets snapshot) {
-    StoredKey old = snapshot.keys().get(id);
+      String id, CryptoKey key, ExternallyUsedSecrets snapshot) {
+    CryptoKey old = snapshot.keys().get(id);
 
     if (old == null) {
       boolean snapshotHasMount =
-          snapshot.mountStoragePrefixes().contains(key.parsedKey().mountStoragePrefix());
-      List<String> absentNamespaces = missingNamespaces(key.parsedKey().namespace(), snapshot);
+          snapshot.mountPrefixes().contains(key.parsedKey().mountStoragePrefix());
+      List<String> missing = missingNamespaces(key.parsedKey().namespace(), snapshot);
       return Optional.of(
           new LostKey(
               key.path(),
               List.of(),
               snapshotHasMount ? key.path() : key.parsedKey().mountPath(),
-              absentNamespaces,
-              absentNamespaces.isEmpty() ? Recoverability.SAFE : Recoverability.NEEDS_NAMESPACE));
+              missing,
+              missing.isEmpty() ? Recoverability.SAFE : Recoverability.NEEDS_NAMESPACE));
     }
     List<Long> versions =
         key.versions().keySet().stream()
@@ -102,12 +102,12 @@ public record RevertedCredentials(
   }
 
   private static List<String> missingNamespaces(String namespace, ExternallyUsedSecrets snapshot) {
-    List<String> absentNamespaces = new ArrayList<>();
+    List<String> missing = new ArrayList<>();
     for (int end = namespace.indexOf('/'); end > 0; end = namespace.indexOf('/', end + 1)) {
-      absentNamespaces.add(namespace.substring(0, end));
+      missing.add(namespace.substring(0, end));
     }
-    absentNamespaces.removeAll(snapshot.namespaces());
-    return absentNamespaces;
+    missing.removeAll(snapshot.namespaces());
+    return missing;
   }
 
   /**
@@ -115,11 +115,11 @@ public record RevertedCredentials(
    * Versions below {@code min_decryption_version} are stored only in the transit key's archive,
    * which isn't read, so they are assumed to match.
    */
-  private static boolean hasSameVersion(StoredKey old, StoredKey key, long version) {
-    String oldFingerprint = old.versions().get(version);
-    return oldFingerprint == null
+  private static boolean hasSameVersion(CryptoKey old, CryptoKey key, long version) {
+    String fingerprint = old.versions().get(version);
+    return fingerprint == null
         ? old.versions().higherKey(version) != null
-        : oldFingerprint.equals(key.versions().get(version));
+        : fingerprint.equals(key.versions().get(version));
   }
 
   /** When rolling back an earlier restore, the snapshot has the newer password instead. */
@@ -133,7 +133,7 @@ public record RevertedCredentials(
 
   private static List<String> overdueRoles(ExternallyUsedSecrets snapshot, Instant now) {
     return snapshot.passwords().values().stream()
-        .filter(password -> password.needsRotation(now))
+        .filter(password -> password.isRotationDue(now))
         .map(Password::path)
         .sorted()
         .toList();
@@ -145,7 +145,7 @@ public record RevertedCredentials(
   }
 
   public List<LostKey> lostKeys(Recoverability repair) {
-    return lostKeys.stream().filter(key -> key.repair() == repair).toList();
+    return lostKeys.stream().filter(key -> key.recoverability() == repair).toList();
   }
 
   /** Returns what one {@code recover} can copy from the pre-restore backup without any loss. */

@@ -13,11 +13,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.access.SecretId;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
-import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.items.ItemRecord;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
-import vaultsnapshot.recovery.snapshot.items.RecordReader;
+import vaultsnapshot.recovery.snapshot.items.RecordParser;
 import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 
@@ -29,10 +29,10 @@ import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
  * @param rolesNeedingNewIds the paths of the roles whose clients may need a new secret ID for their
  *     next login, because the role's secret IDs have a use limit, or some were created after the
  *     snapshot
- * @param hasRoles whether the snapshot has any AppRole
+ * @param hasAppRoles whether the snapshot has any AppRole
  */
 public record SecretIdChanges(
-    List<SecretId> revivedIds, NavigableSet<String> rolesNeedingNewIds, boolean hasRoles) {
+    List<SecretId> revivedIds, NavigableSet<String> rolesNeedingNewIds, boolean hasAppRoles) {
   /**
    * The AppRoles and secret IDs in one snapshot.
    *
@@ -49,42 +49,43 @@ public record SecretIdChanges(
     }
   }
 
-  static SecretIdChanges of(OpenSnapshot snapshot, Optional<OpenSnapshot> current, Instant now)
+  static SecretIdChanges of(
+      UnsealedSnapshot snapshot, Optional<UnsealedSnapshot> current, Instant now)
       throws IOException {
-    AppRoleIndex oldAppRoles = read(snapshot, now);
+    AppRoleIndex old = read(snapshot, now);
     List<SecretId> revivedIds = new ArrayList<>();
-    NavigableSet<String> rolesNeedingNewIds = new TreeSet<>(oldAppRoles.rolesWithUseLimit());
+    NavigableSet<String> rolesNeedingNewIds = new TreeSet<>(old.rolesWithUseLimit());
     if (current.isPresent()) {
       Set<String> validKeys = read(current.get(), now).validSecretIdKeys();
-      List<String> prefixes = secretIdPrefixesIn(snapshot);
+      List<String> prefixes = appRoleMountsIn(snapshot);
       revivedIds.addAll(SecretId.readAll(snapshot, prefixes, key -> !validKeys.contains(key), now));
       validKeys.stream()
-          .filter(key -> !oldAppRoles.validSecretIdKeys().contains(key))
-          .flatMap(key -> oldAppRoles.roleOf(key).stream())
+          .filter(key -> !old.validSecretIdKeys().contains(key))
+          .flatMap(key -> old.roleOf(key).stream())
           .forEach(rolesNeedingNewIds::add);
     }
-    boolean hasRoles = !oldAppRoles.rolesBySecretIdPrefix().isEmpty();
+    boolean hasRoles = !old.rolesBySecretIdPrefix().isEmpty();
     return new SecretIdChanges(revivedIds, rolesNeedingNewIds, hasRoles);
   }
 
-  private static List<String> secretIdPrefixesIn(OpenSnapshot snapshot) throws IOException {
+  private static List<String> appRoleMountsIn(UnsealedSnapshot snapshot) throws IOException {
     SnapshotMounts mounts = new SnapshotMounts(snapshot);
     return mounts.all().stream()
-        .filter(mount -> mount.entry().type().equals("approle"))
+        .filter(mount -> mount.tableEntry().type().equals("approle"))
         .map(mounts::storagePrefixOf)
         .toList();
   }
 
-  private static AppRoleIndex read(OpenSnapshot snapshot, Instant now) throws IOException {
+  private static AppRoleIndex read(UnsealedSnapshot snapshot, Instant now) throws IOException {
     AppRoleIndex appRoles = new AppRoleIndex(new HashMap<>(), new HashSet<>(), new HashSet<>());
     StorageKeyParser keyParser = new StorageKeyParser(snapshot);
     snapshot.scan(
-        secretIdPrefixesIn(snapshot),
+        appRoleMountsIn(snapshot),
         (key, content) -> {
           ParsedStorageKey parsedKey = keyParser.parse(key);
-          RecordFormat form = parsedKey.type().form();
+          RecordFormat form = parsedKey.type().format();
           if (form == RecordFormat.APP_ROLE) {
-            ItemPart role = RecordReader.read(parsedKey, content.read(), now).getFirst();
+            ItemRecord role = RecordParser.parse(parsedKey, content.read(), now).getFirst();
             role.secretIdPrefix()
                 .ifPresent(prefix -> appRoles.rolesBySecretIdPrefix().put(prefix, role.path()));
             if (Json.wholeNumber(role.fields(), "secret_id_num_uses").orElse(0L) > 0) {
@@ -92,7 +93,7 @@ public record SecretIdChanges(
             }
           } else if (form == RecordFormat.SECRET_ID
               && !SecretId.hasExpired(
-                  RecordReader.read(parsedKey, content.read(), now).getFirst(), now)) {
+                  RecordParser.parse(parsedKey, content.read(), now).getFirst(), now)) {
             appRoles.validSecretIdKeys().add(key);
           }
         });

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
-import vaultsnapshot.recovery.cluster.AutopilotTick;
+import vaultsnapshot.recovery.cluster.AutopilotWatch;
 import vaultsnapshot.recovery.cluster.NetworkSpeed;
-import vaultsnapshot.recovery.cluster.PollingClock;
+import vaultsnapshot.recovery.cluster.Poller;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 
 /**
@@ -41,7 +41,7 @@ public final class AutopilotTickGuard {
 
   private final Optional<Instant> observedTick;
   private final NetworkSpeed networkSpeed;
-  private final PollingClock pollingClock;
+  private final Poller poller;
 
   private record Margins(Duration before, Duration after) {
     Margins widenedBy(Duration latency) {
@@ -50,10 +50,10 @@ public final class AutopilotTickGuard {
   }
 
   private AutopilotTickGuard(
-      Optional<Instant> observedTick, NetworkSpeed networkSpeed, PollingClock pollingClock) {
+      Optional<Instant> observedTick, NetworkSpeed networkSpeed, Poller poller) {
     this.networkSpeed = networkSpeed;
     this.observedTick = observedTick;
-    this.pollingClock = pollingClock;
+    this.poller = poller;
   }
 
   /** Observes a tick. On failure, runs the callback and returns a guard that never waits. */
@@ -61,19 +61,19 @@ public final class AutopilotTickGuard {
       VaultSession cluster,
       TargetCluster target,
       NetworkSpeed networkSpeed,
-      Runnable onObservationFailed,
-      PollingClock pollingClock)
+      Runnable onFailure,
+      Poller poller)
       throws IOException, InterruptedException {
     if (target.isOpenBao()) {
-      return new AutopilotTickGuard(Optional.empty(), networkSpeed, pollingClock);
+      return new AutopilotTickGuard(Optional.empty(), networkSpeed, poller);
     }
     Optional<Instant> observedTick =
-        new AutopilotTick(ActiveNodeRoute.pinForRestore(cluster, target), pollingClock)
+        new AutopilotWatch(ActiveNodeRoute.pinForRestore(cluster, target), poller)
             .observeTickTime();
     if (observedTick.isEmpty()) {
-      onObservationFailed.run();
+      onFailure.run();
     }
-    return new AutopilotTickGuard(observedTick, networkSpeed, pollingClock);
+    return new AutopilotTickGuard(observedTick, networkSpeed, poller);
   }
 
   /**
@@ -85,7 +85,7 @@ public final class AutopilotTickGuard {
     // for the checks that a pause makes in between.
     Duration delay = delayUntilSafe(WIDE_MARGINS.widenedBy(networkSpeed.timeForRoundTrips(5)));
     if (delay.isPositive()) {
-      pollingClock.sleeper().sleep(delay);
+      poller.sleeper().sleep(delay);
     }
   }
 
@@ -97,7 +97,7 @@ public final class AutopilotTickGuard {
   public void awaitSafeMomentIfWithin(Duration limit) throws InterruptedException {
     Duration delay = delayUntilSafe(NARROW_MARGINS.widenedBy(networkSpeed.timeForRoundTrips(2)));
     if (delay.isPositive() && delay.compareTo(limit) <= 0) {
-      pollingClock.sleeper().sleep(delay);
+      poller.sleeper().sleep(delay);
     }
   }
 
@@ -106,11 +106,10 @@ public final class AutopilotTickGuard {
     if (observedTick.isEmpty()) {
       return Duration.ZERO;
     }
-    Instant stopTime = pollingClock.clock().instant().plus(STOP_DELAY);
-    long millisSinceMarginStart =
+    Instant stopTime = poller.clock().instant().plus(STOP_DELAY);
+    long elapsedMillis =
         Duration.between(observedTick.get().minus(margins.before()), stopTime).toMillis();
     Duration unsafeTime = margins.before().plus(margins.after());
-    return unsafeTime.minusMillis(
-        Math.floorMod(millisSinceMarginStart, AutopilotTick.PERIOD.toMillis()));
+    return unsafeTime.minusMillis(Math.floorMod(elapsedMillis, AutopilotWatch.PERIOD.toMillis()));
   }
 }

@@ -11,24 +11,24 @@ import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.vault.SystemApi;
+import vaultsnapshot.vault.NodeApi;
 
 /** Unseals the nodes that have sealed themselves in a restore, and remembers which ones. */
 final class NodeUnsealer {
-  private final VaultSession cluster;
+  private final VaultSession session;
   private final TargetCluster target;
 
   /** The unsealed nodes. They have reloaded all data, and need no restart. */
   private final Set<URI> unsealedNodes = new HashSet<>();
 
   /** The session must be unpinned, because a pinned one can only reach an active node. */
-  NodeUnsealer(VaultSession cluster, TargetCluster target) {
-    this.cluster = cluster;
+  NodeUnsealer(VaultSession session, TargetCluster target) {
+    this.session = session;
     this.target = target;
   }
 
   /** A shared address doesn't count, because a load balancer hides which node was unsealed. */
-  boolean isKnownAsUnsealed(URI node) {
+  boolean hasUnsealed(URI node) {
     return unsealedNodes.contains(node) && Collections.frequency(target.addresses(), node) == 1;
   }
 
@@ -36,9 +36,9 @@ final class NodeUnsealer {
   boolean unsealNodes(List<byte[]> keys) throws IOException, InterruptedException {
     boolean areAllUnsealed = true;
     for (URI address : target.addresses()) {
-      URI node = address.equals(target.advertisedAddress()) ? cluster.node().address() : address;
-      if (cluster.vault().isTrusted(node)) {
-        if (unsealIfSealed(node, keys)) {
+      URI node = address.equals(target.advertisedAddress()) ? session.node().address() : address;
+      if (session.client().isTrusted(node)) {
+        if (sendKeysIfSealed(node, keys)) {
           unsealedNodes.add(address);
         }
         areAllUnsealed &= unsealedNodes.contains(address);
@@ -47,14 +47,14 @@ final class NodeUnsealer {
     return areAllUnsealed;
   }
 
-  private boolean unsealIfSealed(URI node, List<byte[]> keys)
+  private boolean sendKeysIfSealed(URI node, List<byte[]> keys)
       throws IOException, InterruptedException {
     try {
-      if (!SystemApi.of(cluster.withTimeout(Restore.CHECK_TIMEOUT).vault()).isSealed(node)) {
+      if (!NodeApi.of(session.withTimeout(Restore.SHORT_TIMEOUT).client()).isSealed(node)) {
         return false;
       }
       for (byte[] key : keys) {
-        SystemApi.of(cluster.vault())
+        NodeApi.of(session.client())
             .unseal(node, new Secret(Base64.getEncoder().encodeToString(key)));
       }
       return true;

@@ -11,25 +11,25 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.IoRunnable;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.http.UnclearChangeException;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
 import vaultsnapshot.recovery.cluster.NetworkSpeed;
-import vaultsnapshot.recovery.cluster.PollingClock;
+import vaultsnapshot.recovery.cluster.Poller;
 import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.vault.NodeApi;
 import vaultsnapshot.vault.SessionPinning;
-import vaultsnapshot.vault.SystemApi;
 
 /**
  * Replaces all data of a cluster with a snapshot. It never repeats an upload that a node may have
  * processed.
  *
- * <p>{@link SnapshotUpload} sends the snapshot, and this class then polls until it is applied. Each
+ * <p>{@link RestoreUpload} sends the snapshot, and this class then polls until it is applied. Each
  * {@code poll…} method is one try, returns true once the wait is over, and records what it sees in
- * {@link #effect} and {@link #sealedItself}. If it throws a {@code VaultException}, the polling
+ * {@link #effect} and {@link #nodeSealedItself}. If it throws a {@code VaultException}, the polling
  * goes on, because nodes don't respond during a restore. Any other exception ends the restore.
  */
 public final class Restore {
@@ -38,14 +38,14 @@ public final class Restore {
 
   private static final Duration COMPLETION_TIMEOUT = Duration.ofMinutes(10);
 
-  static final Duration CHECK_TIMEOUT = Duration.ofSeconds(5);
+  static final Duration SHORT_TIMEOUT = Duration.ofSeconds(5);
 
   /**
    * How long the cluster may keep serving its old data after accepting the snapshot, or keep
    * rejecting requests, before that counts as a failure. Normally, a node stops responding as soon
    * as it has accepted a snapshot.
    */
-  private static final Duration START_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration GRACE_PERIOD = Duration.ofSeconds(20);
 
   /** How long all nodes get to seal themselves. A standby must first receive the snapshot. */
   private static final Duration SEALING_TIMEOUT = Duration.ofSeconds(20);
@@ -57,29 +57,29 @@ public final class Restore {
   private final VaultSession callerSession;
 
   /** The same session without a pin, because another node can be active after the restore. */
-  private final VaultSession cluster;
+  private final VaultSession unpinned;
 
   private final TargetCluster target;
   private final NetworkSpeed networkSpeed;
   private final Consumer<RestoreStage> progress;
-  private final PollingClock pollingClock;
+  private final Poller poller;
   private final NodeUnsealer unsealer;
   private final RestoreErrors errors;
 
   /** The restore has worked once this is gone from the cluster. */
-  private final RestoreMarker marker = new RestoreMarker();
+  private final OldDataMarker marker = new OldDataMarker();
 
   /** What the restore has done to the cluster's data so far. The upload sets it first. */
   private final AtomicReference<RestoreEffect> effect =
       new AtomicReference<>(RestoreEffect.UNCHANGED);
 
-  private boolean sealedItself;
+  private boolean nodeSealedItself;
 
   /** When the active node began to respond only with errors. */
   private Optional<Instant> refusingSince = Optional.empty();
 
   /** The API address of the node that receives the snapshot, unless its listener redacts it. */
-  private Optional<String> receivingNodeAddress = Optional.empty();
+  private Optional<String> receiverAddress = Optional.empty();
 
   private ActiveNode activeNode;
 
@@ -88,21 +88,21 @@ public final class Restore {
       TargetCluster target,
       NetworkSpeed networkSpeed,
       Consumer<RestoreStage> progress,
-      PollingClock pollingClock) {
+      Poller poller) {
     this.callerSession = callerSession;
-    this.cluster = SessionPinning.unpinned(callerSession);
+    this.unpinned = SessionPinning.unpinned(callerSession);
     this.networkSpeed = networkSpeed;
     this.target = target;
     this.progress = progress;
-    this.pollingClock = pollingClock;
-    this.unsealer = new NodeUnsealer(cluster, target);
+    this.poller = poller;
+    this.unsealer = new NodeUnsealer(unpinned, target);
     this.errors = new RestoreErrors(target);
     this.activeNode = callerSession.node();
   }
 
   /** Returns a session with the node that was most recently seen to be active. */
   public VaultSession session() {
-    return cluster.withNode(activeNode);
+    return unpinned.withNode(activeNode);
   }
 
   /** You can call this after a failure too. */
@@ -110,8 +110,8 @@ public final class Restore {
     return effect.get();
   }
 
-  public boolean sealedItself() {
-    return sealedItself;
+  public boolean nodeSealedItself() {
+    return nodeSealedItself;
   }
 
   /**
@@ -123,12 +123,12 @@ public final class Restore {
   public List<URI> nodesToRestart() {
     return target.standbyAddresses().isEmpty()
         ? List.of()
-        : target.addresses().stream().filter(node -> !unsealer.isKnownAsUnsealed(node)).toList();
+        : target.addresses().stream().filter(node -> !unsealer.hasUnsealed(node)).toList();
   }
 
   /**
    * Sends the snapshot, and waits until the node has applied it or has sealed itself. Afterwards,
-   * call {@link #unsealIfSelfSealed} or {@link #requireActiveNodeIfSelfSealed}.
+   * call {@link #unsealIfSealed} or {@link #confirmIfSealed}.
    *
    * @param force whether to use {@code snapshot-force}, so that the node accepts a snapshot that
    *     its seal can't decrypt
@@ -137,12 +137,15 @@ public final class Restore {
    * @throws UnclearChangeException if the upload failed, but a node may have restored the snapshot
    */
   public void apply(
-      Task<InputStream> archiveOpener, long sizeBytes, boolean force, IoRunnable beforeLastBytes)
+      IoSupplier<InputStream> archiveOpener,
+      long sizeBytes,
+      boolean force,
+      IoRunnable beforeLastBytes)
       throws IOException, InterruptedException {
     progress.accept(RestoreStage.SENDING);
     VaultSession uploadSession = ActiveNodeRoute.pinForRestore(callerSession, target);
-    uploadSession.vault().requireStillActive(cluster.node());
-    receivingNodeAddress = readLeaderAddress();
+    uploadSession.client().recheckActiveNode(unpinned.node());
+    receiverAddress = readLeaderAddress();
 
     // A forced restore can leave a Shamir node sealed, and then the marker can't be read. So wait
     // for the seal instead, and use the marker only to confirm a refusal.
@@ -153,29 +156,30 @@ public final class Restore {
       marker.write(uploadSession);
     }
 
-    new SnapshotUpload(uploadSession, target, networkSpeed, pollingClock, marker, effect)
-        .run(cluster, archiveOpener, sizeBytes, force, beforeLastBytes);
+    new RestoreUpload(uploadSession, target, networkSpeed, poller, marker, effect)
+        .run(unpinned, archiveOpener, sizeBytes, force, beforeLastBytes);
 
     progress.accept(RestoreStage.APPLYING);
-    Instant startDeadline = pollingClock.clock().instant().plus(START_TIMEOUT);
-    awaitCompletion(waitsForSeal ? this::pollSeal : () -> pollMarkerAndSeal(startDeadline));
+    Instant startDeadline = poller.clock().instant().plus(GRACE_PERIOD);
+    awaitCompletion(waitsForSeal ? this::pollSealed : () -> pollMarkerAndSeal(startDeadline));
   }
 
   /** A deadlocked node looks like a busy one, so the error sends the user to the node's log. */
-  private void awaitCompletion(Task<Boolean> hasFinished) throws IOException, InterruptedException {
-    if (pollingClock.pollUntil(USUAL_DURATION, hasFinished)) {
+  private void awaitCompletion(IoSupplier<Boolean> hasFinished)
+      throws IOException, InterruptedException {
+    if (poller.pollUntil(USUAL_DURATION, hasFinished)) {
       return;
     }
     progress.accept(RestoreStage.STILL_APPLYING);
-    if (!pollingClock.pollUntil(COMPLETION_TIMEOUT.minus(USUAL_DURATION), hasFinished)) {
+    if (!poller.pollUntil(COMPLETION_TIMEOUT.minus(USUAL_DURATION), hasFinished)) {
       effect.set(RestoreEffect.UNCLEAR);
       throw errors.applyTimeoutError(COMPLETION_TIMEOUT);
     }
   }
 
-  private boolean pollSeal() throws IOException, InterruptedException {
-    sealedItself = isSealed(cluster.node().address());
-    return sealedItself;
+  private boolean pollSealed() throws IOException, InterruptedException {
+    nodeSealedItself = isSealed(unpinned.node().address());
+    return nodeSealedItself;
   }
 
   /**
@@ -187,13 +191,13 @@ public final class Restore {
    */
   private boolean pollMarkerAndSeal(Instant startDeadline)
       throws IOException, InterruptedException {
-    boolean isPastStartDeadline = pollingClock.clock().instant().isAfter(startDeadline);
+    boolean isOverdue = poller.clock().instant().isAfter(startDeadline);
     try {
       boolean isMarkerGone =
-          !isSealed(cluster.node().address()) && !marker.readIsPresent(shortTimeoutSession());
+          !isSealed(unpinned.node().address()) && !marker.existsOn(shortTimeoutSession());
       // Check the seal status again, because the node can seal itself while the request for the
       // marker is pending.
-      if (pollSeal()) {
+      if (pollSealed()) {
         return true;
       }
       if (isMarkerGone) {
@@ -203,7 +207,7 @@ public final class Restore {
     } catch (VaultException unavailable) {
       // The receiving node is busy or has failed, so ask the active one.
     }
-    return isPastStartDeadline ? requireNewDataOnActiveNode() : pollActiveNodeForNewData();
+    return isOverdue ? pollRestoredOrFail() : pollRestored();
   }
 
   /**
@@ -213,19 +217,17 @@ public final class Restore {
    * @throws VaultException if no node is active now
    * @throws ExplainedException if another node has taken over with the old data
    */
-  private boolean pollActiveNodeForNewData() throws IOException, InterruptedException {
+  private boolean pollRestored() throws IOException, InterruptedException {
     // Find the active node again. Behind a load balancer, the previous response may have come from
     // a standby.
-    activeNode = shortTimeoutSession().vault().findActiveNode(target.addresses());
-    if (!pollMarkerOnActiveNode()) {
+    activeNode = shortTimeoutSession().client().findActiveNode(target.addresses());
+    if (!activeNodeHasMarker()) {
       effect.set(RestoreEffect.APPLIED);
       return true;
     }
     Optional<String> leader = readLeaderAddress();
     boolean hasNewLeader =
-        leader.isPresent()
-            && receivingNodeAddress.isPresent()
-            && !leader.equals(receivingNodeAddress);
+        leader.isPresent() && receiverAddress.isPresent() && !leader.equals(receiverAddress);
     if (hasNewLeader) {
       effect.set(RestoreEffect.UNCHANGED);
       throw errors.notReplicatedError(leader.get());
@@ -234,42 +236,42 @@ public final class Restore {
   }
 
   /**
-   * Polls like {@link #pollActiveNodeForNewData}, once the node has had time to begin. Old data
-   * then means a failure even if the node was never seen sealed: with auto-unseal, a node that
-   * fails can be active again before any check notices.
+   * Polls like {@link #pollRestored}, once the node has had time to begin. Old data then means a
+   * failure even if the node was never seen sealed: with auto-unseal, a node that fails can be
+   * active again before any check notices.
    *
    * @return true, which ends the polling
    */
-  private boolean requireNewDataOnActiveNode() throws IOException, InterruptedException {
-    if (pollActiveNodeForNewData()) {
+  private boolean pollRestoredOrFail() throws IOException, InterruptedException {
+    if (pollRestored()) {
       return true;
     }
     // A node that sealed itself has finished trying. Any other may still apply the snapshot.
-    effect.set(sealedItself ? RestoreEffect.UNCHANGED : RestoreEffect.UNCLEAR);
+    effect.set(nodeSealedItself ? RestoreEffect.UNCHANGED : RestoreEffect.UNCLEAR);
     throw errors.stillServesOldDataError();
   }
 
   /** Returns the active node's own API address, which identifies it even behind a load balancer. */
   private Optional<String> readLeaderAddress() throws VaultException, InterruptedException {
-    return SystemApi.of(shortTimeoutSession().vault()).readLeaderAddress(activeNode.address());
+    return NodeApi.of(shortTimeoutSession().client()).readLeaderAddress(activeNode.address());
   }
 
   /**
    * Returns true if the old data is still there. Persistent errors end the wait: a node whose audit
    * device fails is active, but rejects every request.
    */
-  private boolean pollMarkerOnActiveNode() throws IOException, InterruptedException {
+  private boolean activeNodeHasMarker() throws IOException, InterruptedException {
     try {
-      return marker.readIsPresent(shortTimeoutSession().withNode(activeNode));
+      return marker.existsOn(shortTimeoutSession().withNode(activeNode));
     } catch (VaultException failure) {
       boolean hasConnectionFailed = failure.getCause() != null;
       if (hasConnectionFailed) {
         // That is normal while a node applies the snapshot.
         throw failure;
       }
-      Instant now = pollingClock.clock().instant();
+      Instant now = poller.clock().instant();
       refusingSince = refusingSince.or(() -> Optional.of(now));
-      if (now.isBefore(refusingSince.orElseThrow().plus(START_TIMEOUT))) {
+      if (now.isBefore(refusingSince.orElseThrow().plus(GRACE_PERIOD))) {
         throw failure;
       }
       effect.set(RestoreEffect.UNCLEAR);
@@ -278,12 +280,12 @@ public final class Restore {
   }
 
   private boolean isSealed(URI node) throws VaultException, InterruptedException {
-    return SystemApi.of(shortTimeoutSession().vault()).isSealed(node);
+    return NodeApi.of(shortTimeoutSession().client()).isSealed(node);
   }
 
   /** Nodes don't respond while they apply the snapshot, so a poll needs a short timeout. */
   private VaultSession shortTimeoutSession() {
-    return cluster.withTimeout(CHECK_TIMEOUT);
+    return unpinned.withTimeout(SHORT_TIMEOUT);
   }
 
   /**
@@ -292,20 +294,20 @@ public final class Restore {
    *
    * @param keys the cluster's unseal keys; empty if the user didn't enter them
    */
-  public void unsealIfSelfSealed(List<byte[]> keys) throws IOException, InterruptedException {
-    if (!sealedItself || !target.seal().isShamir() || keys.isEmpty()) {
-      requireActiveNodeIfSelfSealed();
+  public void unsealIfSealed(List<byte[]> keys) throws IOException, InterruptedException {
+    if (!nodeSealedItself || !target.seal().isShamir() || keys.isEmpty()) {
+      confirmIfSealed();
       return;
     }
-    pollingClock.pollUntil(SEALING_TIMEOUT, () -> unsealer.unsealNodes(keys));
-    Task<Boolean> hasNewData =
+    poller.pollUntil(SEALING_TIMEOUT, () -> unsealer.unsealNodes(keys));
+    IoSupplier<Boolean> hasNewData =
         () -> {
           // Keep unsealing while waiting: a busy standby seals itself late, and without it there
           // may be no quorum.
           unsealer.unsealNodes(keys);
-          return requireNewDataOnActiveNode();
+          return pollRestoredOrFail();
         };
-    if (!pollingClock.pollUntil(ELECTION_TIMEOUT, hasNewData)) {
+    if (!poller.pollUntil(ELECTION_TIMEOUT, hasNewData)) {
       throw errors.noActiveNodeError();
     }
   }
@@ -315,15 +317,15 @@ public final class Restore {
    * snapshot's data. A sealed node doesn't show whether the restore worked: it seals itself if its
    * disk is full, and also if it has the restored data but can't open an audit device.
    */
-  public void requireActiveNodeIfSelfSealed() throws IOException, InterruptedException {
-    if (!sealedItself) {
+  public void confirmIfSealed() throws IOException, InterruptedException {
+    if (!nodeSealedItself) {
       return;
     }
     effect.set(RestoreEffect.UNCLEAR);
     if (!target.standbyAddresses().isEmpty()
-        && pollingClock.pollUntil(ELECTION_TIMEOUT, this::requireNewDataOnActiveNode)) {
+        && poller.pollUntil(ELECTION_TIMEOUT, this::pollRestoredOrFail)) {
       return;
     }
-    throw errors.selfSealedError();
+    throw errors.nodeSealedError();
   }
 }

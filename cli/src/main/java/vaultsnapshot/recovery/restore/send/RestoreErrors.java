@@ -2,7 +2,7 @@ package vaultsnapshot.recovery.restore.send;
 
 import java.time.Duration;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 
@@ -22,14 +22,14 @@ record RestoreErrors(TargetCluster target) {
             .formatted(
                 target.advertisedAddress(),
                 logAdvice(FULL_DISK_CAUSE),
-                Printable.escapeLine(newLeader),
-                catchUpAdvice()));
+                TerminalText.escapeLine(newLeader),
+                oldLeaderAdvice()));
   }
 
   ExplainedException stillServesOldDataError() {
     return new ExplainedException(
         "%s accepted the snapshot, but the cluster is still serving its old data. %s%s"
-            .formatted(target.advertisedAddress(), logAdvice(FULL_DISK_CAUSE), catchUpAdvice()));
+            .formatted(target.advertisedAddress(), logAdvice(FULL_DISK_CAUSE), oldLeaderAdvice()));
   }
 
   ExplainedException rejectsRequestsError(VaultException failure) {
@@ -47,7 +47,7 @@ record RestoreErrors(TargetCluster target) {
             .formatted(target.advertisedAddress()));
   }
 
-  ExplainedException selfSealedError() {
+  ExplainedException nodeSealedError() {
     String advice = logAdvice("a failed audit device, lost leadership, or " + FULL_DISK_CAUSE);
     // With Shamir, a node can't reload a keyring that its own keys don't decrypt, and seals itself.
     return new ExplainedException(
@@ -55,8 +55,8 @@ record RestoreErrors(TargetCluster target) {
             ? "%s is sealed after accepting the snapshot, and no other node is active. That is expected if the encryption key was rotated after an earlier restore. Unseal each node with the cluster's unseal keys, and check whether the cluster has the snapshot's data:\n  %s operator unseal -address=%s\nIf a node doesn't stay unsealed, the restore may have failed. %s"
                 .formatted(
                     target.advertisedAddress(),
-                    target.cliProgram(),
-                    Printable.shellWord(target.addressForCommands().toString()),
+                    target.vaultOrBao(),
+                    TerminalText.shellQuote(target.addressForCommands().toString()),
                     advice)
             : "%s is sealed after accepting the snapshot, and no other node is active. %s Then restart and unseal all nodes, and check whether the cluster has the snapshot's data."
                 .formatted(target.advertisedAddress(), advice));
@@ -74,11 +74,11 @@ record RestoreErrors(TargetCluster target) {
    * If a failed leader applied a snapshot that the others never got, it rejects the new leader's
    * Raft log, although {@code sys/health} reports a standby.
    */
-  private String catchUpAdvice() {
+  private String oldLeaderAdvice() {
     return target.standbyAddresses().isEmpty()
         ? ""
         : "\nThe failed node may have applied the snapshot on its own. It then looks like a healthy standby, but doesn't catch up%s. Keep clients away from it, restart and unseal it, and run '%s status' against it and the active node. If its 'Raft Applied Index' doesn't follow the active node's within a minute, replace it: see docs/outage/node-lost.md. Then run this command again."
             .formatted(
-                target.isOpenBao() ? ", and serves outdated secrets" : "", target.cliProgram());
+                target.isOpenBao() ? ", and serves outdated secrets" : "", target.vaultOrBao());
   }
 }

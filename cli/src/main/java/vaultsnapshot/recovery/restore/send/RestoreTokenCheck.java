@@ -6,7 +6,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.login.TokenStatus;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 import vaultsnapshot.vault.RaftApi;
 
 /** Refuses the kinds of token that can't finish a restore. */
@@ -17,9 +17,9 @@ public final class RestoreTokenCheck {
   private RestoreTokenCheck() {}
 
   /** A token that can't look itself up has an unknown status, which passes both checks. */
-  public static void requireUsable(VaultSession cluster, boolean isNewCluster)
+  public static void requireUsable(VaultSession session, boolean isNewCluster)
       throws IOException, InterruptedException {
-    TokenStatus token = DataApi.of(cluster, "").lookUpToken();
+    TokenStatus token = LogicalApi.of(session, "").lookUpToken();
     if (token.hasUseLimit() && token.remainingUses() < MIN_USES) {
       throw new ExplainedException(
           "Your token has a use limit, and could run out in the middle of the restore, which polls the cluster. Use a token without num_uses.");
@@ -37,7 +37,7 @@ public final class RestoreTokenCheck {
    * response. The group also creates a wrapping token, which a pause mistakes for a client's write.
    * Repeating the request with an empty body reveals the response, and can't restore anything.
    */
-  static void requireNoControlGroup(VaultSession activeNode, boolean force)
+  static void diagnoseControlGroup(VaultSession activeNode, boolean force)
       throws VaultException, InterruptedException {
     try {
       if (!activeNode.lookUpToken().isRoot()) {

@@ -34,18 +34,18 @@ final class StandbyRejection {
    * the second write to a closed connection is certain to fail. If writing the end itself failed,
    * it would be unclear whether a node has restored the snapshot.
    */
-  static InputStream probeConnectionBeforeEnd(
+  static InputStream withConnectionProbes(
       InputStream archive, long sizeBytes, IoRunnable awaitDelivery, Sleeper sleeper) {
     // A size that is smaller by n makes the stream wait n bytes before the end begins.
     InputStream withFirstProbe =
-        new HeldBackEndStream(
+        new DelayedEndStream(
             archive,
             sizeBytes - 2,
             () -> {
               awaitDelivery.run();
               sleeper.sleep(CONNECTION_CLOSE_WAIT);
             });
-    return new HeldBackEndStream(
+    return new DelayedEndStream(
         withFirstProbe, sizeBytes - 1, () -> sleeper.sleep(CONNECTION_CLOSE_WAIT));
   }
 }

@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.recovery.snapshot.FilteredArchive;
-import vaultsnapshot.recovery.snapshot.Namespace;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord.ReadEffect;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord.Risk;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
@@ -35,26 +35,26 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 final class DamageClassifier {
   private static final String LEASE_PREFIX = "expire/id/";
 
-  private final OpenSnapshot intactView;
+  private final UnsealedSnapshot intactView;
   private final Set<String> damagedKeys;
   private final StorageKeyParser keyParser;
   private final Map<String, DamagedRecord> damagedRecordsByKey = new HashMap<>();
 
-  private DamageClassifier(OpenSnapshot snapshot, Set<String> damagedKeys) throws IOException {
+  private DamageClassifier(UnsealedSnapshot snapshot, Set<String> damagedKeys) throws IOException {
     this.intactView =
         snapshot.withArchive(new FilteredArchive(snapshot.archive(), damagedKeys::contains));
     this.damagedKeys = damagedKeys;
     this.keyParser = new StorageKeyParser(snapshot);
   }
 
-  static List<DamagedRecord> classify(OpenSnapshot snapshot, List<String> damagedKeys)
+  static List<DamagedRecord> classify(UnsealedSnapshot snapshot, List<String> damagedKeys)
       throws IOException {
     if (damagedKeys.isEmpty()) {
       return List.of();
     }
     try {
       return new DamageClassifier(snapshot, Set.copyOf(damagedKeys)).classifyAll();
-    } catch (DamagedArchiveException damagedTable) {
+    } catch (DamagedArchiveException damagedMountTable) {
       return damagedKeys.stream().map(DamageClassifier::classifyWithoutMountTable).toList();
     }
   }
@@ -82,11 +82,11 @@ final class DamageClassifier {
     SnapshotMounts mounts = new SnapshotMounts(intactView);
     for (NamespacedMount mount : mounts.all()) {
       List<ParsedStorageKey> records = recordsByMount.get(mounts.storagePrefixOf(mount));
-      if (records != null && mount.entry().typeAndVersion().equals(Mount.KV_V2)) {
-        KvMount kv = KvMount.of(mount.entry(), mounts.namespaceContaining(mount)).orElseThrow();
-        classifyKvMetadata(mounts.namespaceContaining(mount), kv, records);
+      if (records != null && mount.tableEntry().typeLabel().equals(Mount.KV_V2)) {
+        KvMount kv = KvMount.of(mount.tableEntry(), mounts.namespaceReaderOf(mount)).orElseThrow();
+        classifyKvMetadata(mounts.namespaceReaderOf(mount), kv, records);
         classifyKvVersions(kv);
-      } else if (records != null && mount.entry().type().equals("approle")) {
+      } else if (records != null && mount.tableEntry().type().equals("approle")) {
         classifyAppRoleRecords(mounts.storagePrefixOf(mount), records);
       }
     }
@@ -97,64 +97,64 @@ final class DamageClassifier {
 
   private void classifyByKey(ParsedStorageKey record) {
     String mount = record.mountPath();
-    switch (record.type().form()) {
-      case JSON, SETTINGS, OPAQUE, APP_ROLE, OIDC_KEY, UNKNOWN ->
-          add(record, record.path(), "", ReadEffect.ITEM_UNREADABLE);
-      case COMPANION ->
-          add(record, record.path(), record.relativeKey(), ReadEffect.ITEM_UNREADABLE);
-      case NAMED_JSON, ENGINE_KEY, KV_SETTINGS, IDENTITIES ->
-          add(record, mount, record.relativeKey(), ReadEffect.ITEM_UNREADABLE);
+    switch (record.type().format()) {
+      case JSON, SETTINGS, KV_V1_SECRET, APP_ROLE, OIDC_KEY, UNKNOWN ->
+          put(record, record.path(), "", ReadEffect.ITEM_UNREADABLE);
+      case SECONDARY ->
+          put(record, record.path(), record.relativeKey(), ReadEffect.ITEM_UNREADABLE);
+      case JSON_BY_ID, SALT_OR_KEY, KV_SETTINGS, IDENTITIES ->
+          put(record, mount, record.relativeKey(), ReadEffect.ITEM_UNREADABLE);
       case MFA_METHOD, MFA_ENFORCEMENT ->
-          add(
+          put(
               record,
               record.namespace() + "identity/mfa/",
               record.relativeKey(),
               ReadEffect.ITEM_UNREADABLE);
-      case KV_METADATA -> add(record, mount, "a secret's metadata", ReadEffect.ITEM_UNREADABLE);
-      case KV_VERSION -> add(record, mount, "a version of a secret", ReadEffect.SKIPPED);
+      case KV_METADATA -> put(record, mount, "a secret's metadata", ReadEffect.ITEM_UNREADABLE);
+      case KV_VERSION -> put(record, mount, "a version of a secret", ReadEffect.NOT_NEEDED);
       case ROLE_ID, SECRET_ID, SECRET_ID_ACCESSOR ->
-          add(record, mount + "role/", "a role ID or secret ID", ReadEffect.ITEM_UNREADABLE);
-      case NOISE -> classifyRoutineRecord(record);
-      case MOUNTS, TUNING, AUDIT_DEVICES, NAMESPACE, AUTOPILOT, SEAL, CORE, LOCKED ->
-          add(record, "sys/raw/" + record.storageKey(), "", ReadEffect.COMMAND_FAILS);
+          put(record, mount + "role/", "a role ID or secret ID", ReadEffect.ITEM_UNREADABLE);
+      case ROUTINE -> classifyRoutineRecord(record);
+      case MOUNTS, TUNING, AUDIT_DEVICES, NAMESPACE, AUTOPILOT, SEAL, CORE, UNDECRYPTABLE ->
+          put(record, "sys/raw/" + record.storageKey(), "", ReadEffect.COMMAND_FAILS);
     }
   }
 
   private void classifyRoutineRecord(ParsedStorageKey record) {
     if (matchesUnderSys(record, LEASE_PREFIX + ".+")) {
       String leaseId = record.relativeKey().substring(LEASE_PREFIX.length());
-      add(record, record.namespace() + leaseId, "lease", ReadEffect.SKIPPED);
+      put(record, record.namespace() + leaseId, "lease", ReadEffect.NOT_NEEDED);
     } else if (matchesUnderSys(record, "token/(id|accessor)/.+")) {
       String detail = record.isToken() ? "token" : "token accessor";
-      add(record, record.mountPath() + record.relativeKey(), detail, ReadEffect.SKIPPED);
+      put(record, record.mountPath() + record.relativeKey(), detail, ReadEffect.NOT_NEEDED);
     } else {
       // Don't show the storage keys of lockouts and cubbyholes, because they contain credentials.
       String category = record.type().pathTemplate();
       boolean isSensitive = Set.of("lockouts", "cubbyholes").contains(category);
       String detail = isSensitive ? category : record.relativeKey();
-      add(record, record.mountPath(), detail, ReadEffect.COMMAND_FAILS);
+      put(record, record.mountPath(), detail, ReadEffect.COMMAND_FAILS);
     }
   }
 
-  private void classifyKvMetadata(Namespace namespace, KvMount kv, List<ParsedStorageKey> records)
-      throws IOException {
+  private void classifyKvMetadata(
+      NamespaceReader namespace, KvMount kv, List<ParsedStorageKey> records) throws IOException {
     Optional<KvPathCipher> pathCipher = KvPathCipher.of(namespace, kv);
     for (ParsedStorageKey record : records) {
-      if (pathCipher.isPresent() && record.storageKey().startsWith(kv.listingStoragePrefix())) {
-        Optional<String> name = pathCipher.get().decryptName(record.storageKey());
+      if (pathCipher.isPresent() && record.storageKey().startsWith(kv.secretIndexPrefix())) {
+        Optional<String> name = pathCipher.get().decryptPath(record.storageKey());
         if (name.isPresent()) {
-          add(record, record.mountPath() + name.get(), "metadata", ReadEffect.ITEM_UNREADABLE);
+          put(record, record.mountPath() + name.get(), "metadata", ReadEffect.ITEM_UNREADABLE);
         }
       }
     }
   }
 
   private void classifyKvVersions(KvMount kv) throws IOException {
-    String saltKey = kv.dataStoragePrefix() + "salt";
+    String saltKey = kv.rootStoragePrefix() + "salt";
     byte[] saltBytes = intactView.readRecords(Set.of(saltKey)).getOrDefault(saltKey, new byte[0]);
     String salt = new String(saltBytes, StandardCharsets.UTF_8);
     intactView.scan(
-        List.of(kv.listingStoragePrefix()),
+        List.of(kv.secretIndexPrefix()),
         (metadataKey, content) -> {
           KvMetadata secret = KvMetadata.read(metadataKey, content.read());
           for (long version : secret.undestroyedVersions()) {
@@ -162,8 +162,8 @@ final class DamageClassifier {
             if (damagedKeys.contains(key)) {
               ParsedStorageKey record = keyParser.parse(key);
               boolean isCurrent = version == secret.currentVersion();
-              ReadEffect effect = isCurrent ? ReadEffect.ITEM_UNREADABLE : ReadEffect.SKIPPED;
-              add(record, record.mountPath() + secret.name(), "version " + version, effect);
+              ReadEffect effect = isCurrent ? ReadEffect.ITEM_UNREADABLE : ReadEffect.NOT_NEEDED;
+              put(record, record.mountPath() + secret.name(), "version " + version, effect);
             }
           }
         });
@@ -184,15 +184,15 @@ final class DamageClassifier {
     for (ParsedStorageKey record : records) {
       String role = rolesBySecretIdPrefix.get(record.secretIdPrefix());
       if (role != null) {
-        add(record, role, "secret ID", ReadEffect.ITEM_UNREADABLE);
-      } else if (record.type().form() == RecordFormat.ROLE_ID && rolesWithoutRoleId.size() == 1) {
+        put(record, role, "secret ID", ReadEffect.ITEM_UNREADABLE);
+      } else if (record.type().format() == RecordFormat.ROLE_ID && rolesWithoutRoleId.size() == 1) {
         // The storage key of a role ID is a hash, so its role is only known by elimination.
-        add(record, rolesWithoutRoleId.getFirst(), "role ID", ReadEffect.ITEM_UNREADABLE);
+        put(record, rolesWithoutRoleId.getFirst(), "role ID", ReadEffect.ITEM_UNREADABLE);
       }
     }
   }
 
-  private void add(ParsedStorageKey record, String path, String detail, ReadEffect readEffect) {
+  private void put(ParsedStorageKey record, String path, String detail, ReadEffect readEffect) {
     damagedRecordsByKey.put(
         record.storageKey(),
         new DamagedRecord(
@@ -204,8 +204,14 @@ final class DamageClassifier {
       return Risk.LEASE_SEALS_CLUSTER;
     }
     boolean affectsOnlyItself =
-        switch (record.type().form()) {
-          case OPAQUE, KV_METADATA, KV_VERSION, APP_ROLE, ROLE_ID, SECRET_ID, SECRET_ID_ACCESSOR ->
+        switch (record.type().format()) {
+          case KV_V1_SECRET,
+              KV_METADATA,
+              KV_VERSION,
+              APP_ROLE,
+              ROLE_ID,
+              SECRET_ID,
+              SECRET_ID_ACCESSOR ->
               true;
           // A damaged policy affects only itself, except for a built-in policy, which a server
           // loads when it unseals. Only 'default' needs excluding here: the other built-in policies
@@ -213,7 +219,7 @@ final class DamageClassifier {
           case JSON ->
               record.isTransitKey()
                   || matchesUnderSys(record, "policy/(?!default$).+|workflows/.+");
-          case NOISE -> matchesUnderSys(record, "token/(id|accessor)/.+");
+          case ROUTINE -> matchesUnderSys(record, "token/(id|accessor)/.+");
           default -> record.isTransitArchive();
         };
     return affectsOnlyItself ? Risk.ITEM_ONLY : Risk.MAY_SEAL_CLUSTER;

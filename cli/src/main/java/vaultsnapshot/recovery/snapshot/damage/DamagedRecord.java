@@ -2,7 +2,7 @@ package vaultsnapshot.recovery.snapshot.damage;
 
 import java.util.List;
 import java.util.stream.Collectors;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 
@@ -16,7 +16,12 @@ import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
  *     item's main record
  */
 public record DamagedRecord(
-    String key, String mountPath, String path, String detail, Risk risk, ReadEffect readEffect) {
+    String storageKey,
+    String mountPath,
+    String path,
+    String detail,
+    Risk risk,
+    ReadEffect readEffect) {
 
   /** How the damaged record affects a server that starts with it. */
   public enum Risk {
@@ -32,15 +37,15 @@ public record DamagedRecord(
     /** The items at the record's path can't be compared. */
     ITEM_UNREADABLE,
     /** Comparisons don't need the record: a token, a lease, or an old version of a KV secret. */
-    SKIPPED,
+    NOT_NEEDED,
     /** Commands still see the record, so one that reads it fails. */
     COMMAND_FAILS
   }
 
   /** Returns the record's Vault path in another snapshot, where its mount may have been moved. */
   String pathIn(StorageKeyParser keyParser) {
-    ParsedStorageKey parsedKey = keyParser.parse(key);
-    return keyParser.hasUserMount(parsedKey.mountStoragePrefix()) && path.startsWith(mountPath)
+    ParsedStorageKey parsedKey = keyParser.parse(storageKey);
+    return keyParser.isUserMountPrefix(parsedKey.mountStoragePrefix()) && path.startsWith(mountPath)
         ? parsedKey.mountPath() + path.substring(mountPath.length())
         : path;
   }
@@ -50,7 +55,7 @@ public record DamagedRecord(
   }
 
   public String displayName() {
-    return Printable.escapeLine(detail.isEmpty() ? path : "%s (%s)".formatted(path, detail));
+    return TerminalText.escapeLine(detail.isEmpty() ? path : "%s (%s)".formatted(path, detail));
   }
 
   /** Returns the records' names, sorted, one per indented line. */

@@ -8,19 +8,19 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.recovery.snapshot.MountTables;
-import vaultsnapshot.recovery.snapshot.Namespace;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.origin.TestedVersions;
 
 /** Decides which records of a snapshot should be decryptable with the cluster's keyring. */
 final class EncryptionExpectations {
   private static final String NAMESPACES_PREFIX = "namespaces/";
-  private static final Pattern TABLE_KEY =
+  private static final Pattern CORE_TABLE_KEY =
       Pattern.compile("core/((local-)?(mounts|auth|audit)|namespaces)(/.*)?");
 
-  private final OpenSnapshot snapshot;
+  private final UnsealedSnapshot snapshot;
   private final Set<String> namespacePrefixes = new HashSet<>();
   private final Set<String> mountPrefixes = new HashSet<>();
 
@@ -34,10 +34,10 @@ final class EncryptionExpectations {
     /** The record isn't checked: its namespace has its own keys, or is being deleted or damaged. */
     SEPARATE_KEYRING,
     /** Failing to decrypt is no error, as for a large write's chunks or a disabled mount's data. */
-    NONE
+    ANY_FORM
   }
 
-  EncryptionExpectations(OpenSnapshot snapshot) throws IOException {
+  EncryptionExpectations(UnsealedSnapshot snapshot) throws IOException {
     this.snapshot = snapshot;
     addNamespace("");
   }
@@ -46,30 +46,30 @@ final class EncryptionExpectations {
   private void addNamespace(String prefix) throws IOException {
     namespacePrefixes.add(prefix);
     for (String table : MountTables.TABLE_KEYS) {
-      if (snapshot.coreKeysUnder(prefix + table).stream().allMatch(this::isIntact)) {
+      if (snapshot.coreKeysUnder(prefix + table).stream().allMatch(this::canDecrypt)) {
         for (List<Mount> mounts :
             new MountTables(snapshot, prefix).mountsByStorageKey(table).values()) {
           mounts.forEach(mount -> mountPrefixes.add(prefix + mount.storagePrefix()));
         }
       }
     }
-    for (String key : snapshot.coreKeysUnder(prefix + Namespace.CHILD_RECORDS_PREFIX)) {
+    for (String key : snapshot.coreKeysUnder(prefix + NamespaceReader.CHILD_TABLE_PREFIX)) {
       String childPrefix = NAMESPACES_PREFIX + key.substring(key.lastIndexOf('/') + 1) + "/";
-      if (isIntact(key)
-          && !Namespace.isBeingDeleted(snapshot, key)
-          && !Namespace.hasSeparateKeyring(snapshot, childPrefix)) {
+      if (canDecrypt(key)
+          && !NamespaceReader.isBeingDeleted(snapshot, key)
+          && !NamespaceReader.hasSeparateKeyring(snapshot, childPrefix)) {
         addNamespace(childPrefix);
       }
     }
   }
 
-  private boolean isIntact(String key) {
-    byte[] value = Objects.requireNonNull(snapshot.coreEntries().get(key));
+  private boolean canDecrypt(String key) {
+    byte[] value = Objects.requireNonNull(snapshot.rawCoreEntries().get(key));
     return snapshot.keyring().canDecrypt(key, value);
   }
 
   /** Returns whether every record that must decrypt here must also decrypt in the other one. */
-  boolean areSubsetOf(EncryptionExpectations other) throws IOException {
+  boolean areNoStricterThan(EncryptionExpectations other) throws IOException {
     return other.namespacePrefixes.containsAll(namespacePrefixes)
         && other.mountPrefixes.containsAll(mountPrefixes)
         && hasKnownFormat() == other.hasKnownFormat();
@@ -83,26 +83,27 @@ final class EncryptionExpectations {
     }
     String relativeKey = key.substring(endOfNamespace);
     if (relativeKey.startsWith("core/")) {
-      return TABLE_KEY.matcher(relativeKey).matches()
+      return CORE_TABLE_KEY.matcher(relativeKey).matches()
           ? Expectation.ENCRYPTED
           : Expectation.ENCRYPTED_IF_HEADER;
     }
-    if (relativeKey.startsWith("sys/") || relativeKey.startsWith(Namespace.WORKFLOWS_PREFIX)) {
+    if (relativeKey.startsWith("sys/")
+        || relativeKey.startsWith(NamespaceReader.WORKFLOWS_PREFIX)) {
       return relativeKey.equals("sys/uiconfig_plaintext")
-          ? Expectation.NONE
+          ? Expectation.ANY_FORM
           : Expectation.ENCRYPTED;
     }
     // A mount's prefix has two segments, such as logical/UUID/.
     int endOfMount = key.indexOf('/', key.indexOf('/', endOfNamespace) + 1) + 1;
     return mountPrefixes.contains(key.substring(0, endOfMount))
         ? Expectation.ENCRYPTED
-        : Expectation.NONE;
+        : Expectation.ANY_FORM;
   }
 
   /** Enterprise seal-wraps additional records, and an untested version may use another format. */
   boolean hasKnownFormat() throws IOException {
     try {
-      ServerVersion version = ServerVersion.of(snapshot);
+      ServerVersion version = ServerVersion.lastInstalled(snapshot);
       return !version.isEnterprise()
           && version.number().isPresent()
           && !TestedVersions.isNewerThanTested(version);

@@ -1,4 +1,6 @@
-/** Finds the records that don't decrypt, and their items. Start reading at {@code RecordCheck}. */
+/**
+ * Finds the records that don't decrypt, and their items. Start reading at {@code DecryptionScan}.
+ */
 @NullMarked
 package vaultsnapshot.recovery.snapshot.damage;
 

@@ -23,7 +23,7 @@ public final class ArchiveWriter {
   private ArchiveWriter() {}
 
   @FunctionalInterface
-  public interface ContentWriter {
+  public interface MemberWriter {
     void writeTo(OutputStream out) throws IOException;
   }
 
@@ -37,15 +37,15 @@ public final class ArchiveWriter {
    * Writes an archive and leaves {@code out} open.
    *
    * @param takenAt when the snapshot was taken, which readers get from the tar headers
-   * @param metaJson the text of meta.json, whose Size must be {@code stateBytes}
+   * @param metaJson the text of meta.json, whose Size must be {@code stateSize}
    * @param sealer encrypts the text of SHA256SUMS
    */
   public static void write(
       OutputStream out,
       Instant takenAt,
       String metaJson,
-      long stateBytes,
-      ContentWriter state,
+      long stateSize,
+      MemberWriter state,
       Sealer sealer)
       throws IOException {
     // Turn compression off: most entries are encrypted, so compressing them would only take time.
@@ -60,7 +60,7 @@ public final class ArchiveWriter {
     String metaHash =
         writeMember(
             gzip, takenAt, "meta.json", metaBytes.length, member -> member.write(metaBytes));
-    String stateHash = writeMember(gzip, takenAt, "state.bin", stateBytes, state);
+    String stateHash = writeMember(gzip, takenAt, "state.bin", stateSize, state);
     byte[] sums =
         (metaHash + "  meta.json\n" + stateHash + "  state.bin\n")
             .getBytes(StandardCharsets.US_ASCII);
@@ -74,7 +74,7 @@ public final class ArchiveWriter {
 
   /** Writes one file to the tar archive, and returns the SHA-256 of its content. */
   private static String writeMember(
-      OutputStream out, Instant time, String name, long sizeBytes, ContentWriter content)
+      OutputStream out, Instant time, String name, long sizeBytes, MemberWriter content)
       throws IOException {
     out.write(header(name, sizeBytes, time));
     MessageDigest sha256 = Sha256.newDigest();

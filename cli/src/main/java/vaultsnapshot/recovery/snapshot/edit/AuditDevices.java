@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.core.text.TerminalText;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /**
@@ -31,23 +31,22 @@ public final class AuditDevices {
    * Gives a copy the target cluster's audit devices instead of the snapshot's. They keep their
    * salts, so that hashes in their logs stay comparable.
    */
-  static void takeFrom(
-      OpenSnapshot snapshot, OpenSnapshot target, ChangedEntries changes, RewriteReport report)
+  static void useTargetDevices(
+      UnsealedSnapshot snapshot, UnsealedSnapshot target, EntryEdits changes, RewriteReport report)
       throws IOException {
     for (String table : TABLE_KEYS) {
-      byte[] storedTable = snapshot.coreEntries().getOrDefault(table, new byte[0]);
+      byte[] storedTable = snapshot.rawCoreEntries().getOrDefault(table, new byte[0]);
       if (snapshot.keyring().canDecrypt(table, storedTable)) {
         for (JsonObject device : devices(snapshot, table)) {
-          report.addLeftOut("The source cluster's audit devices", path(device));
+          report.addSkipped("The source cluster's audit devices", path(device));
         }
       }
     }
-    changes.takeFrom(target, TABLE_KEYS);
-    describeAll(target)
-        .forEach(device -> report.addExternalRequirement(MUST_BE_WRITABLE_MESSAGE, device));
-    changes.remove(SALT_PREFIX);
+    changes.copyFrom(target, TABLE_KEYS);
+    describeAll(target).forEach(device -> report.addPrerequisite(MUST_BE_WRITABLE_MESSAGE, device));
+    changes.delete(SALT_PREFIX);
     try (EntryReader reader = new EntryReader(target.archive().open())) {
-      while (reader.next(SALT_PREFIX)) {
+      while (reader.nextUnder(SALT_PREFIX)) {
         target.keyring().tryDecrypt(reader).ifPresent(salt -> changes.put(reader.key(), salt));
       }
     }
@@ -58,37 +57,35 @@ public final class AuditDevices {
    * them. A device stays unless it conflicts with the target's configuration file, or only the
    * source cluster's configuration file declares it.
    *
-   * @param declaredDevices the audit devices in the target's configuration file
+   * @param declared the audit devices in the target's configuration file
    */
   static void removeUnrestorable(
-      OpenSnapshot snapshot,
-      List<JsonObject> declaredDevices,
-      ChangedEntries changes,
+      UnsealedSnapshot snapshot,
+      List<JsonObject> declared,
+      EntryEdits changes,
       RewriteReport report)
       throws IOException {
     for (String table : TABLE_KEYS) {
-      List<JsonObject> storedDevices = devices(snapshot, table);
-      List<JsonObject> keptDevices = new ArrayList<>();
-      for (JsonObject device : storedDevices) {
+      List<JsonObject> stored = devices(snapshot, table);
+      List<JsonObject> kept = new ArrayList<>();
+      for (JsonObject device : stored) {
         if (isDeclaredInConfigFile(device)
-            && declaredDevices.stream()
-                .anyMatch(targetDevice -> haveSameSettings(targetDevice, device))) {
-          keptDevices.add(device);
-        } else if (declaredDevices.stream()
-            .anyMatch(targetDevice -> pathsOverlap(targetDevice, device))) {
-          report.addLeftOut(
+            && declared.stream().anyMatch(other -> haveSameSettings(other, device))) {
+          kept.add(device);
+        } else if (declared.stream().anyMatch(other -> pathsOverlap(other, device))) {
+          report.addSkipped(
               "Audit devices that conflict with those in this cluster's configuration file",
               path(device));
         } else if (isDeclaredInConfigFile(device)) {
-          report.addLeftOut(
+          report.addSkipped(
               "Audit devices declared in the source cluster's configuration file", path(device));
         } else {
-          keptDevices.add(device);
-          report.addExternalRequirement(MUST_BE_WRITABLE_MESSAGE, describe(device));
+          kept.add(device);
+          report.addPrerequisite(MUST_BE_WRITABLE_MESSAGE, describe(device));
         }
       }
-      if (keptDevices.size() < storedDevices.size()) {
-        changes.put(table, Json.of("type", "audit", "entries", keptDevices));
+      if (kept.size() < stored.size()) {
+        changes.put(table, Json.of("type", "audit", "entries", kept));
       }
     }
   }
@@ -98,7 +95,7 @@ public final class AuditDevices {
     return Stream.of("path", "type", "description")
             .allMatch(field ->
                 Json.text(one, field).orElse("").equals(Json.text(other, field).orElse("")))
-        && Json.flag(one, "local").orElse(false).equals(Json.flag(other, "local").orElse(false))
+        && Json.bool(one, "local").orElse(false).equals(Json.bool(other, "local").orElse(false))
         && Json.objectOrEmpty(one, "options").equals(Json.objectOrEmpty(other, "options"));
   }
 
@@ -111,23 +108,23 @@ public final class AuditDevices {
    * Describes the cluster's audit devices that a restore removes. The server recreates those that
    * its configuration file declares.
    */
-  public static List<String> describeMissingIn(OpenSnapshot snapshot, OpenSnapshot cluster)
-      throws IOException {
-    List<String> missingDevices = new ArrayList<>();
+  public static List<String> describeLostByRestore(
+      UnsealedSnapshot snapshot, UnsealedSnapshot cluster) throws IOException {
+    List<String> lost = new ArrayList<>();
     for (JsonObject device : allDevices(cluster)) {
       if (!isDeclaredInConfigFile(device)) {
-        missingDevices.add(describe(device));
+        lost.add(describe(device));
       }
     }
-    missingDevices.removeAll(describeAll(snapshot));
-    return missingDevices;
+    lost.removeAll(describeAll(snapshot));
+    return lost;
   }
 
-  static List<JsonObject> declaredIn(OpenSnapshot cluster) throws IOException {
+  static List<JsonObject> declaredIn(UnsealedSnapshot cluster) throws IOException {
     return allDevices(cluster).stream().filter(AuditDevices::isDeclaredInConfigFile).toList();
   }
 
-  public static List<String> describeAll(OpenSnapshot cluster) throws IOException {
+  public static List<String> describeAll(UnsealedSnapshot cluster) throws IOException {
     return allDevices(cluster).stream().map(AuditDevices::describe).toList();
   }
 
@@ -143,10 +140,10 @@ public final class AuditDevices {
             .findFirst()
             .or(() -> Json.text(device, "type"))
             .orElse("");
-    return Printable.escapeLine(path(device) + " (" + destination + ")");
+    return TerminalText.escapeLine(path(device) + " (" + destination + ")");
   }
 
-  private static List<JsonObject> allDevices(OpenSnapshot snapshot) throws IOException {
+  private static List<JsonObject> allDevices(UnsealedSnapshot snapshot) throws IOException {
     List<JsonObject> devices = new ArrayList<>();
     for (String table : TABLE_KEYS) {
       devices.addAll(devices(snapshot, table));
@@ -154,8 +151,9 @@ public final class AuditDevices {
     return devices;
   }
 
-  private static List<JsonObject> devices(OpenSnapshot cluster, String table) throws IOException {
-    return Json.objects(cluster.coreJson(table).orElseGet(JsonObject::new), "entries");
+  private static List<JsonObject> devices(UnsealedSnapshot cluster, String table)
+      throws IOException {
+    return Json.objects(cluster.readCoreJson(table).orElseGet(JsonObject::new), "entries");
   }
 
   private static boolean isDeclaredInConfigFile(JsonObject device) {

@@ -5,9 +5,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
 import vaultsnapshot.recovery.snapshot.storage.TestCopyKeys;
 
@@ -22,32 +22,33 @@ final class BarrierKeys {
   private BarrierKeys() {}
 
   /** Keeps the snapshot's keys, so that its clients' batch tokens stay valid. */
-  static ChangedEntries resealForMove(OpenSnapshot snapshot, OpenSnapshot target)
+  static EntryEdits resealForMove(UnsealedSnapshot snapshot, UnsealedSnapshot target)
       throws IOException {
-    ChangedEntries changes = new ChangedEntries(snapshot);
-    changes.putRaw(
+    EntryEdits changes = new EntryEdits(snapshot);
+    changes.putAsStored(
         SealedSnapshot.ROOT_KEY_ENTRY,
         Optional.of(target.sealKeys().encrypt(snapshot.keyMaterial().rootKeyJson())));
     return changes;
   }
 
   /** Replaces the snapshot's keys with {@link TestCopyKeys}, and re-encrypts every entry. */
-  static ChangedEntries deriveForTestCopy(OpenSnapshot snapshot, OpenSnapshot target)
+  static EntryEdits rekeyForCopy(UnsealedSnapshot snapshot, UnsealedSnapshot target)
       throws IOException {
-    TestCopyKeys keys = target.testCopyKeys();
+    TestCopyKeys keys = target.keysForTestCopy();
     byte[] sourceRootKey = SealedSnapshot.parseRootKey(snapshot.keyMaterial().rootKeyJson());
     byte[] rootKey = keys.derive(sourceRootKey);
     byte[] rootKeyJson = SealedSnapshot.serializeRootKey(rootKey);
     try {
       byte[] keyringEntry =
           keys.deriveKeyringEntry(
-              Objects.requireNonNull(snapshot.coreEntries().get(Keyring.ENTRY_KEY)), sourceRootKey);
-      ChangedEntries changes =
-          new ChangedEntries(snapshot, Optional.of(new Keyring(keyringEntry, rootKey)));
+              Objects.requireNonNull(snapshot.rawCoreEntries().get(Keyring.STORAGE_KEY)),
+              sourceRootKey);
+      EntryEdits changes =
+          new EntryEdits(snapshot, Optional.of(new Keyring(keyringEntry, rootKey)));
       List.of(VAULT_ROOT_KEY_ENTRY, OPENBAO_ROOT_KEY_ENTRY, UPGRADE_PREFIX)
-          .forEach(changes::remove);
-      changes.putRaw(Keyring.ENTRY_KEY, Optional.of(keyringEntry));
-      changes.putRaw(
+          .forEach(changes::delete);
+      changes.putAsStored(Keyring.STORAGE_KEY, Optional.of(keyringEntry));
+      changes.putAsStored(
           SealedSnapshot.ROOT_KEY_ENTRY, Optional.of(target.sealKeys().encrypt(rootKeyJson)));
       changes.put(rootKeyStorageKeyOf(target), TestCopyKeys.rootKeyRecord(rootKey));
       return changes;
@@ -56,12 +57,12 @@ final class BarrierKeys {
     }
   }
 
-  private static String rootKeyStorageKeyOf(OpenSnapshot target) throws IOException {
+  private static String rootKeyStorageKeyOf(UnsealedSnapshot target) throws IOException {
     // Early versions of OpenBao use Vault's name.
     boolean usesVaultStorageKey =
-        target.coreEntries().containsKey(VAULT_ROOT_KEY_ENTRY)
-            && !target.coreEntries().containsKey(OPENBAO_ROOT_KEY_ENTRY);
-    return ServerVersion.of(target).isOpenBao() && !usesVaultStorageKey
+        target.rawCoreEntries().containsKey(VAULT_ROOT_KEY_ENTRY)
+            && !target.rawCoreEntries().containsKey(OPENBAO_ROOT_KEY_ENTRY);
+    return ServerVersion.lastInstalled(target).isOpenBao() && !usesVaultStorageKey
         ? OPENBAO_ROOT_KEY_ENTRY
         : VAULT_ROOT_KEY_ENTRY;
   }

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.core.text.TerminalText;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 
 /**
  * The audit devices and plugins that an OpenBao server's configuration file declares. They belong
@@ -36,10 +36,10 @@ public final class ConfigFileDeclarations {
   public record ConflictRemoval(Optional<RewrittenArchive> archive, RewriteReport report) {}
 
   /** Returns what the server's configuration file declared when the snapshot was taken. */
-  public static ConfigFileDeclarations readFrom(OpenSnapshot snapshot) throws IOException {
+  public static ConfigFileDeclarations readFrom(UnsealedSnapshot snapshot) throws IOException {
     List<Plugin> plugins = new ArrayList<>();
-    for (Plugin plugin : Plugin.registeredIn(snapshot.coreEntries().keySet())) {
-      Optional<JsonObject> registration = snapshot.coreJson(plugin.registrationKey());
+    for (Plugin plugin : Plugin.registeredIn(snapshot.rawCoreEntries().keySet())) {
+      Optional<JsonObject> registration = snapshot.readCoreJson(plugin.registrationKey());
       if (registration.isPresent() && isDeclared(registration.get())) {
         plugins.add(plugin);
       }
@@ -49,7 +49,7 @@ public final class ConfigFileDeclarations {
 
   /** Returns whether a plugin registration, stored or from the API, comes from the file. */
   public static boolean isDeclared(JsonObject registration) {
-    return Json.flag(registration, "declarative").orElse(false);
+    return Json.bool(registration, "declarative").orElse(false);
   }
 
   List<JsonObject> auditDevices() {
@@ -68,14 +68,14 @@ public final class ConfigFileDeclarations {
       headers.add(blockHeader("audit", Json.text(device, "type").orElse(""), name));
     }
     for (Plugin plugin : plugins) {
-      String type = plugin.name().replaceFirst("/.*", "");
-      headers.add(blockHeader("plugin", type, plugin.name().replaceFirst(".*?/", "")));
+      String type = plugin.catalogPath().replaceFirst("/.*", "");
+      headers.add(blockHeader("plugin", type, plugin.catalogPath().replaceFirst(".*?/", "")));
     }
     return headers.stream().distinct().toList();
   }
 
   private static String blockHeader(String keyword, String type, String name) {
-    return Printable.escapeLine("%s \"%s\" \"%s\"".formatted(keyword, type, name));
+    return TerminalText.escapeLine("%s \"%s\" \"%s\"".formatted(keyword, type, name));
   }
 
   /**
@@ -86,14 +86,14 @@ public final class ConfigFileDeclarations {
    * @param recoveryKeySource a fresh snapshot of the cluster, if it is to keep its {@link
    *     RecoveryKeys}
    */
-  public ConflictRemoval removeConflicts(
-      OpenSnapshot snapshot, Optional<OpenSnapshot> recoveryKeySource) throws IOException {
-    ChangedEntries changes = new ChangedEntries(snapshot);
+  public ConflictRemoval adaptSnapshot(
+      UnsealedSnapshot snapshot, Optional<UnsealedSnapshot> recoveryKeySource) throws IOException {
+    EntryEdits changes = new EntryEdits(snapshot);
     RewriteReport report = new RewriteReport();
     AuditDevices.removeUnrestorable(snapshot, auditDevices, changes, report);
     removeConflictingPlugins(snapshot, changes, report);
     if (recoveryKeySource.isPresent()) {
-      RecoveryKeys.keepCurrent(recoveryKeySource.get(), snapshot, changes, report);
+      RecoveryKeys.copyFromCluster(recoveryKeySource.get(), snapshot, changes, report);
     }
     return new ConflictRemoval(
         changes.isEmpty()
@@ -103,15 +103,15 @@ public final class ConfigFileDeclarations {
   }
 
   /** Removes the plugins declared in either the source's file or this one, but not in both. */
-  void removeConflictingPlugins(OpenSnapshot snapshot, ChangedEntries changes, RewriteReport report)
+  void removeConflictingPlugins(UnsealedSnapshot snapshot, EntryEdits changes, RewriteReport report)
       throws IOException {
     List<Plugin> sourcePlugins = readFrom(snapshot).plugins;
-    for (Plugin plugin : Plugin.registeredIn(snapshot.coreEntries().keySet())) {
+    for (Plugin plugin : Plugin.registeredIn(snapshot.rawCoreEntries().keySet())) {
       // Skip the registrations that the rewrite has already replaced with the target's own.
       if (plugins.contains(plugin) != sourcePlugins.contains(plugin)
-          && !changes.isRemovedOrReplaced(plugin.registrationKey())) {
-        changes.remove(plugin.registrationKey());
-        report.addLeftOut(
+          && !changes.isSuperseded(plugin.registrationKey())) {
+        changes.delete(plugin.registrationKey());
+        report.addSkipped(
             plugins.contains(plugin)
                 ? "Plugin registrations that this cluster's configuration file already declares"
                 : "Plugins declared in the source cluster's configuration file",

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.LazyContent;
-import vaultsnapshot.recovery.snapshot.Namespace;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
@@ -36,7 +36,7 @@ final class DroppedTokens {
   private static final Pattern SALTED_HASH =
       Pattern.compile("h?([0-9a-f]{16})[0-9a-f]{24,}(\\..+)?");
 
-  private final OpenSnapshot snapshot;
+  private final UnsealedSnapshot snapshot;
   private final List<String> namespacePrefixes = new ArrayList<>(List.of(""));
 
   /**
@@ -45,17 +45,17 @@ final class DroppedTokens {
    */
   private final Set<Long> hashes = new HashSet<>();
 
-  private DroppedTokens(OpenSnapshot snapshot) throws IOException {
+  private DroppedTokens(UnsealedSnapshot snapshot) throws IOException {
     this.snapshot = snapshot;
-    for (String prefix : Namespace.storagePrefixesByPath(snapshot).values()) {
+    for (String prefix : NamespaceReader.storagePrefixesByPath(snapshot).values()) {
       // The tokens of a namespace with a separate keyring can't be decrypted.
-      if (!Namespace.hasSeparateKeyring(snapshot, prefix)) {
+      if (!NamespaceReader.hasSeparateKeyring(snapshot, prefix)) {
         namespacePrefixes.add(prefix);
       }
     }
   }
 
-  static DroppedTokens ofLeases(OpenSnapshot snapshot, Predicate<String> isLeaseDropped)
+  static DroppedTokens losingLeases(UnsealedSnapshot snapshot, Predicate<String> isLeaseDropped)
       throws IOException {
     DroppedTokens droppedTokens = new DroppedTokens(snapshot);
     Set<Long> leaseHashes = new HashSet<>();
@@ -73,7 +73,7 @@ final class DroppedTokens {
   }
 
   /** Returns whether the key is that of a dropped token, or its accessor, parent index or lease. */
-  boolean coversKey(String key) {
+  boolean ownsKey(String key) {
     return !hashes.isEmpty()
         && TOKEN_PREFIXES.matcher(key).lookingAt()
         && hashIn(key).filter(hashes::contains).isPresent();
@@ -86,36 +86,36 @@ final class DroppedTokens {
 
   private void addWithDescendants(Predicate<Long> losesLease) throws IOException {
     // A token without a TTL never expires, so it doesn't rely on its lease.
-    addTokens(losesLease, token -> Json.wholeNumber(token, "ttl").orElse(0L) != 0);
+    addWithAccessors(losesLease, token -> Json.wholeNumber(token, "ttl").orElse(0L) != 0);
 
     // A child's key can sort before its parent's, so repeat until a pass finds no more children.
-    Set<Long> descendantHashes = new HashSet<>();
+    Set<Long> descendants = new HashSet<>();
     int previousCount;
     do {
       previousCount = hashes.size();
-      scanAllNamespaces(PARENT_INDEX_PREFIX, (key, _) -> addIfParentDropped(key, descendantHashes));
+      scanAllNamespaces(PARENT_INDEX_PREFIX, (key, _) -> addIfParentDropped(key, descendants));
     } while (hashes.size() > previousCount);
 
     // The index has no accessors, so read those from the descendants' records.
-    if (!descendantHashes.isEmpty()) {
-      addTokens(descendantHashes::contains, _ -> true);
+    if (!descendants.isEmpty()) {
+      addWithAccessors(descendants::contains, _ -> true);
     }
   }
 
   /** A key of the parent index is {@code sys/token/parent/PARENT/CHILD}. */
-  private void addIfParentDropped(String key, Set<Long> descendantHashes) {
+  private void addIfParentDropped(String key, Set<Long> descendants) {
     String parentKey = key.substring(0, key.lastIndexOf('/'));
-    Optional<Long> child = coversKey(parentKey) ? hashIn(key) : Optional.empty();
+    Optional<Long> child = ownsKey(parentKey) ? hashIn(key) : Optional.empty();
     if (child.isPresent() && !hashes.contains(child.get())) {
       hashes.add(child.get());
-      descendantHashes.add(child.get());
+      descendants.add(child.get());
     }
   }
 
-  private void addTokens(Predicate<Long> hashFilter, Predicate<JsonObject> contentFilter)
+  private void addWithAccessors(Predicate<Long> hashFilter, Predicate<JsonObject> contentFilter)
       throws IOException {
     for (String namespace : namespacePrefixes) {
-      String saltKey = namespace + RootTokens.SALT_ENTRY;
+      String saltKey = namespace + RootTokens.TOKEN_SALT_KEY;
       byte[] salt = snapshot.readRecords(Set.of(saltKey)).get(saltKey);
       snapshot.scan(
           List.of(namespace + TOKEN_ID_PREFIX),
@@ -146,7 +146,8 @@ final class DroppedTokens {
     }
   }
 
-  private void scanAllNamespaces(String prefix, OpenSnapshot.Visitor visitor) throws IOException {
+  private void scanAllNamespaces(String prefix, UnsealedSnapshot.Visitor visitor)
+      throws IOException {
     snapshot.scan(
         namespacePrefixes.stream().map(namespace -> namespace + prefix).toList(), visitor);
   }

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.items.IdentityBucket;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
@@ -30,16 +30,16 @@ final class IdentityBuckets {
    *     share its name or an alias with another identity, for example after a login
    */
   static Map<String, byte[]> computeChangedBuckets(
-      OpenSnapshot freshSnapshot, List<IdentityChange> changes) throws IOException {
+      UnsealedSnapshot snapshot, List<IdentityChange> changes) throws IOException {
     Map<String, byte[]> buckets = new HashMap<>();
     for (Map.Entry<String, List<IdentityChange>> mountChanges :
         changes.stream().collect(Collectors.groupingBy(IdentityChange::storagePrefix)).entrySet()) {
       String prefix = mountChanges.getKey();
-      IdentityStore storeBefore = IdentityStore.read(freshSnapshot, prefix);
-      IdentityStore storeAfter = storeBefore.withChanges(mountChanges.getValue());
-      Set<String> duplicateIds = storeAfter.duplicateIds();
+      IdentityStore before = IdentityStore.read(snapshot, prefix);
+      IdentityStore after = before.withChanges(mountChanges.getValue());
+      Set<String> duplicateIds = after.duplicateIds();
       for (IdentityChange change : mountChanges.getValue()) {
-        if (!change.isUnchangedSincePlanning(storeBefore.get(change.id()))
+        if (!change.isUnchangedSincePlanning(before.get(change.id()))
             || duplicateIds.contains(change.id())) {
           throw SnapshotMerge.changedSincePlanError(change.itemPath());
         }
@@ -49,17 +49,17 @@ final class IdentityBuckets {
             mountChanges.getValue().stream()
                 .map(IdentityChange::id)
                 .filter(id ->
-                    storedMessage(kind, storeBefore, id).isPresent()
-                        || storedMessage(kind, storeAfter, id).isPresent())
+                    storedMessage(kind, before, id).isPresent()
+                        || storedMessage(kind, after, id).isPresent())
                 .collect(Collectors.groupingBy(id -> prefix + kind.relativeKeyFor(id)));
-        Map<String, byte[]> storedBuckets = freshSnapshot.readRecords(idsByKey.keySet());
+        Map<String, byte[]> storedBuckets = snapshot.readRecords(idsByKey.keySet());
         for (Map.Entry<String, List<String>> bucketIds : idsByKey.entrySet()) {
           String key = bucketIds.getKey();
           IdentityBucket bucket =
               IdentityBucket.read(key, storedBuckets.getOrDefault(key, new byte[0]));
           bucketIds
               .getValue()
-              .forEach(id -> bucket.put(kind, id, storedMessage(kind, storeAfter, id)));
+              .forEach(id -> bucket.putOrRemove(kind, id, storedMessage(kind, after, id)));
           buckets.put(key, bucket.toBytes(key.substring(prefix.length())));
         }
       }

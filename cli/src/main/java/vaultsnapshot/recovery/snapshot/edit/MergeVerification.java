@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.snapshot.MountTables;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
@@ -26,22 +26,22 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
  * @param pausedSnapshot the snapshot that was taken during the pause, into which the changes were
  *     merged
  * @param recoveredPrefixes the storage prefixes of the recovered mounts
- * @param recoveredRecords the entries that those prefixes must contain
+ * @param mountRecords the entries that those prefixes must contain
  * @param expectedContents the decrypted content that each changed record must have, by storage key,
  *     or empty for a deleted record
  */
 record MergeVerification(
-    OpenSnapshot pausedSnapshot,
+    UnsealedSnapshot pausedSnapshot,
     SnapshotMerge.MountChanges mountChanges,
     List<String> recoveredPrefixes,
-    MountRecords recoveredRecords,
+    MountRecords mountRecords,
     Map<String, Optional<byte[]>> expectedContents) {
-  private static final Pattern MOUNT_TABLE_KEY = Pattern.compile(MountTables.STORAGE_KEY_REGEX);
+  private static final Pattern MOUNT_TABLE_KEY = Pattern.compile(MountTables.TABLE_KEY_REGEX);
 
   void requireCorrect(SealedSnapshot.Archive written) throws IOException {
-    try (OpenSnapshot mergedSnapshot = new SealedSnapshot(written).unsealWith(pausedSnapshot)) {
-      boolean areEntriesCorrect = hasExpectedEntries(mergedSnapshot);
-      boolean areTablesCorrect = hasExpectedMountTables(mergedSnapshot);
+    try (UnsealedSnapshot merged = new SealedSnapshot(written).unsealWithKeysOf(pausedSnapshot)) {
+      boolean areEntriesCorrect = hasExpectedEntries(merged);
+      boolean areTablesCorrect = hasExpectedMountTables(merged);
       if (!areEntriesCorrect || !areTablesCorrect) {
         throw new ExplainedException(
             "Internal error: the data prepared for this recovery failed verification, so it wasn't sent to Vault. Please report this bug.");
@@ -49,14 +49,14 @@ record MergeVerification(
     }
   }
 
-  private boolean hasExpectedMountTables(OpenSnapshot mergedSnapshot) throws IOException {
-    boolean areAllCorrect = true;
+  private boolean hasExpectedMountTables(UnsealedSnapshot merged) throws IOException {
+    boolean areCorrect = true;
     for (Map.Entry<String, List<Mount>> namespace : mountChanges.mountsByNamespace().entrySet()) {
-      List<Mount> expectedMounts = namespace.getValue();
-      List<Mount> found = new MountTables(mergedSnapshot, namespace.getKey()).mounts();
-      areAllCorrect &= found.size() == expectedMounts.size() && found.containsAll(expectedMounts);
+      List<Mount> expected = namespace.getValue();
+      List<Mount> found = new MountTables(merged, namespace.getKey()).mounts();
+      areCorrect &= found.size() == expected.size() && found.containsAll(expected);
     }
-    return areAllCorrect;
+    return areCorrect;
   }
 
   /**
@@ -64,7 +64,7 @@ record MergeVerification(
    * the paused snapshot's entries. It reads both snapshots side by side in a single pass, because
    * clients are blocked while it runs.
    */
-  private boolean hasExpectedEntries(OpenSnapshot mergedSnapshot) throws IOException {
+  private boolean hasExpectedEntries(UnsealedSnapshot merged) throws IOException {
     Predicate<String> isRewritten = rewrittenKeyFilter();
     Predicate<String> isCarriedOver =
         key -> !isRewritten.test(key) && !isUnderAny(mountChanges.removedPrefixes(), key);
@@ -73,32 +73,31 @@ record MergeVerification(
         new DigestOutputStream(OutputStream.nullOutputStream(), recoveredDigest);
     Map<String, byte[]> foundContents = new HashMap<>();
 
-    try (EntryReader written = new EntryReader(mergedSnapshot.archive().open());
-        EntryReader pausedReader = new EntryReader(pausedSnapshot.archive().open())) {
-      while (written.next("")) {
+    try (EntryReader written = new EntryReader(merged.archive().open());
+        EntryReader paused = new EntryReader(pausedSnapshot.archive().open())) {
+      while (written.nextUnder("")) {
         String key = written.key();
         if (isUnderAny(recoveredPrefixes, key)) {
           RewrittenArchive.writeEntry(hashingStream, written.serializedEntry());
         }
         if (expectedContents.containsKey(key)) {
-          foundContents.put(key, mergedSnapshot.keyring().decrypt(key, written.value()));
+          foundContents.put(key, merged.keyring().decrypt(key, written.value()));
         }
         if (isRewritten.test(key)) {
           continue;
         }
         // Any other entry must be the next one that is carried over from the paused snapshot.
-        boolean hasOriginal = advanceTo(pausedReader, isCarriedOver);
-        if (!hasOriginal
-            || !Arrays.equals(written.serializedEntry(), pausedReader.serializedEntry())) {
+        boolean hasOriginal = advanceTo(paused, isCarriedOver);
+        if (!hasOriginal || !Arrays.equals(written.serializedEntry(), paused.serializedEntry())) {
           return false;
         }
       }
-      boolean lacksLastEntries = advanceTo(pausedReader, isCarriedOver);
-      if (lacksLastEntries) {
+      boolean hasUncopiedEntries = advanceTo(paused, isCarriedOver);
+      if (hasUncopiedEntries) {
         return false;
       }
     }
-    return MessageDigest.isEqual(recoveredDigest.digest(), recoveredRecords.hash())
+    return MessageDigest.isEqual(recoveredDigest.digest(), mountRecords.hash())
         && hasExpectedContents(foundContents);
   }
 
@@ -122,7 +121,7 @@ record MergeVerification(
   /** Moves the reader to the next matching entry. Returns false if there is none. */
   private static boolean advanceTo(EntryReader reader, Predicate<String> keyFilter)
       throws IOException {
-    while (reader.next("")) {
+    while (reader.nextUnder("")) {
       if (keyFilter.test(reader.key())) {
         return true;
       }

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.core.text.TerminalText;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
@@ -24,42 +24,42 @@ public record MountConflicts(
     List<NamespacedMount> replaceableMounts, List<String> blockerMessages) {
   /** Finds the conflicts, except with the mounts that the plan moves to other paths. */
   public static MountConflicts find(
-      SnapshotMounts current, NamespacedMount recoveredMount, Set<String> movedAsideUuids)
+      SnapshotMounts current, NamespacedMount recovered, Set<String> movedAsideUuids)
       throws IOException {
     List<NamespacedMount> replaceableMounts = new ArrayList<>();
     List<String> blockerMessages = new ArrayList<>();
-    String path = recoveredMount.pathText();
+    String path = recovered.fullPathText();
     for (NamespacedMount other : current.all()) {
       if (movedAsideUuids.contains(other.uuid())) {
         continue;
       }
-      if (other.pathText().equals(path)) {
-        if (other.entry().isTainted()
-            || current.namespaceContaining(other).isMountEmpty(other.entry())) {
+      if (other.fullPathText().equals(path)) {
+        if (other.tableEntry().isTainted()
+            || current.namespaceReaderOf(other).isMountEmpty(other.tableEntry())) {
           replaceableMounts.add(other);
         } else {
           blockerMessages.add(
               pathInUseMessage(
-                  other, current.countLeases(other), canRecoverItemsInto(other, recoveredMount)));
+                  other, current.countLeases(other), canRecoverItemsInto(other, recovered)));
         }
-      } else if (other.uuid().equals(recoveredMount.uuid())
-          || other.accessor().equals(recoveredMount.accessor())) {
+      } else if (other.uuid().equals(recovered.uuid())
+          || other.accessor().equals(recovered.accessor())) {
         blockerMessages.add(
-            Printable.escapeLine(
+            TerminalText.escapeLine(
                 "The mount %s wasn't deleted. It was moved to %s. To get the old path back, use '%s move'."
                     .formatted(
-                        recoveredMount.entry().path(),
-                        other.pathText(),
-                        commandFor(other.entry()))));
-      } else if (overlap(other.pathText(), path)) {
+                        recovered.tableEntry().path(),
+                        other.fullPathText(),
+                        commandFor(other.tableEntry()))));
+      } else if (overlap(other.fullPathText(), path)) {
         blockerMessages.add(
-            overlapMessage(other.pathText(), path)
+            overlapMessage(other.fullPathText(), path)
                 + " Move the existing mount with '%s move', then retry."
-                    .formatted(commandFor(other.entry())));
+                    .formatted(commandFor(other.tableEntry())));
       }
     }
     for (String namespace : current.snapshot().namespacePaths()) {
-      if (!recoveredMount.namespacePrefix().startsWith(namespace) && overlap(namespace, path)) {
+      if (!recovered.namespacePrefix().startsWith(namespace) && overlap(namespace, path)) {
         blockerMessages.add(
             overlapMessage("the namespace " + namespace, path)
                 + " To read the mount's data without deleting that namespace, run 'vault-snapshot open'.");
@@ -69,12 +69,12 @@ public record MountConflicts(
   }
 
   /** A recreated namespace doesn't count, and is recognized by its new storage prefix. */
-  public static boolean hasNamespaceOf(
+  public static boolean namespaceSurvives(
       NamespacedMount mount, SnapshotMounts older, SnapshotMounts current) {
     return current
         .namespace(mount.namespace())
-        .map(Namespace::storagePrefix)
-        .equals(Optional.of(older.namespaceContaining(mount).storagePrefix()));
+        .map(NamespaceReader::storagePrefix)
+        .equals(Optional.of(older.namespaceReaderOf(mount).storagePrefix()));
   }
 
   private static boolean overlap(String one, String other) {
@@ -86,20 +86,21 @@ public record MountConflicts(
    * has its path. A recreated mount has different encryption keys and salts, so this works only for
    * the engine types whose items are recovered through the API.
    */
-  private static boolean canRecoverItemsInto(
-      NamespacedMount current, NamespacedMount originalMount) {
-    return current.uuid().equals(originalMount.uuid())
-        || (current.entry().type().equals(originalMount.entry().type())
-            && originalMount.entry().typeWithoutNsPrefix().matches("kv|generic|transit|pki"));
+  private static boolean canRecoverItemsInto(NamespacedMount current, NamespacedMount original) {
+    return current.uuid().equals(original.uuid())
+        || (current.tableEntry().type().equals(original.tableEntry().type())
+            && original.tableEntry().baseType().matches("kv|generic|transit|pki"));
   }
 
   /** A mount with data is never replaced, because it has newer data and external passwords. */
   private static String pathInUseMessage(
       NamespacedMount mount, long leaseCount, boolean canRecoverItems) {
-    Mount entry = mount.entry();
+    Mount entry = mount.tableEntry();
     String command = commandFor(entry);
     String namespace =
-        mount.namespace().isEmpty() ? "" : " -namespace=" + Printable.shellWord(mount.namespace());
+        mount.namespace().isEmpty()
+            ? ""
+            : " -namespace=" + TerminalText.shellQuote(mount.namespace());
     return """
     %s is already mounted and contains data. To replace it with the snapshot's mount, move or disable it, then try again. Either command revokes its %s (currently %d).%s
     To keep its data at another path:
@@ -108,7 +109,7 @@ public record MountConflicts(
       %s disable%s %s\
     """
         .formatted(
-            Printable.escapeLine(entry.path()),
+            TerminalText.escapeLine(entry.path()),
             entry.isAuthMethod() ? "tokens" : "leases",
             leaseCount,
             canRecoverItems
@@ -116,11 +117,11 @@ public record MountConflicts(
                 : "",
             command,
             namespace,
-            Printable.shellWord(entry.path()),
-            Printable.shellWord(entry.path().replaceFirst("/$", "-replaced/")),
+            TerminalText.shellQuote(entry.path()),
+            TerminalText.shellQuote(entry.path().replaceFirst("/$", "-replaced/")),
             command,
             namespace,
-            Printable.shellWord(entry.path().replaceFirst("^auth/", "")));
+            TerminalText.shellQuote(entry.path().replaceFirst("^auth/", "")));
   }
 
   private static String commandFor(Mount entry) {
@@ -128,7 +129,7 @@ public record MountConflicts(
   }
 
   private static String overlapMessage(String other, String path) {
-    return Printable.escapeLine(
+    return TerminalText.escapeLine(
         "Can't recover the mount %s, because its path overlaps %s.".formatted(path, other));
   }
 }

@@ -13,8 +13,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import vaultsnapshot.core.archive.Sha256;
-import vaultsnapshot.core.stream.StagedFile;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.core.stream.TempFile;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
 
@@ -23,14 +23,14 @@ import vaultsnapshot.recovery.snapshot.storage.Keyring;
  * snapshot, because they may not fit in memory.
  */
 final class MountRecords {
-  private final OpenSnapshot older;
+  private final UnsealedSnapshot older;
   private final Keyring clusterKeyring;
   private final List<String> prefixes;
   private final Set<String> leftOutKeys;
-  private final Map<String, byte[]> valuesMarkedForRotation;
+  private final Map<String, byte[]> markedValues;
 
   /** Copies the re-encrypted records from a temporary file, by their mount's storage prefix. */
-  private final Map<String, RewrittenArchive.EntryWriter> stagedWriters = new HashMap<>();
+  private final Map<String, RewrittenArchive.EntryWriter> reencrypted = new HashMap<>();
 
   private final long sizeBytes;
   private byte[] hash;
@@ -38,30 +38,30 @@ final class MountRecords {
   /**
    * Reads the records once, to get their size and hash.
    *
-   * @param valuesMarkedForRotation the encrypted values that replace those of static roles and
-   *     library check-outs, by storage key. They are marked as needing a rotation
+   * @param markedValues the encrypted values that replace those of static roles and library
+   *     check-outs, by storage key. They are marked as needing a rotation
    */
   MountRecords(
-      OpenSnapshot older,
+      UnsealedSnapshot older,
       Keyring clusterKeyring,
       List<String> prefixes,
       Set<String> leftOutKeys,
-      Map<String, byte[]> valuesMarkedForRotation)
+      Map<String, byte[]> markedValues)
       throws IOException {
     this.older = older;
     this.clusterKeyring = clusterKeyring;
-    this.prefixes = EntryReader.inStoredOrder(prefixes);
+    this.prefixes = EntryReader.inArchiveOrder(prefixes);
     this.leftOutKeys = leftOutKeys;
-    this.valuesMarkedForRotation = valuesMarkedForRotation;
-    RewrittenArchive.CountingOutputStream byteCounter = new RewrittenArchive.CountingOutputStream();
+    this.markedValues = markedValues;
+    RewrittenArchive.CountingOutputStream counter = new RewrittenArchive.CountingOutputStream();
     MessageDigest digest = Sha256.newDigest();
-    OutputStream out = new DigestOutputStream(byteCounter, digest);
+    OutputStream out = new DigestOutputStream(counter, digest);
     try (EntryReader reader = new EntryReader(older.archive().open())) {
       for (String prefix : this.prefixes) {
         writeRecords(reader, prefix, EntryReader::serializedEntry, out);
       }
     }
-    sizeBytes = byteCounter.count();
+    sizeBytes = counter.count();
     hash = digest.digest();
   }
 
@@ -78,7 +78,7 @@ final class MountRecords {
    * If the cluster lacks one of the snapshot's keys, stores the records in the file, in a form that
    * the cluster can decrypt.
    */
-  void reencryptIfNeeded(StagedFile file) throws IOException {
+  void reencryptIfNeeded(TempFile file) throws IOException {
     if (clusterKeyring.hasAllKeysOf(older.keyring())) {
       return;
     }
@@ -91,7 +91,7 @@ final class MountRecords {
         writeRecords(reader, prefix, this::entryReadableByCluster, out);
         out.flush();
         long length = file.sizeBytes() - start;
-        stagedWriters.put(prefix, to -> transfer(file.openAt(start), length, to));
+        reencrypted.put(prefix, to -> transfer(file.openAt(start), length, to));
       }
     }
     hash = digest.digest();
@@ -106,7 +106,7 @@ final class MountRecords {
 
   void writeTo(String prefix, OutputStream out) throws IOException {
     if (!clusterKeyring.hasAllKeysOf(older.keyring())) {
-      Objects.requireNonNull(stagedWriters.get(prefix), "The records weren't re-encrypted")
+      Objects.requireNonNull(reencrypted.get(prefix), "The records weren't re-encrypted")
           .writeTo(out);
       return;
     }
@@ -118,9 +118,9 @@ final class MountRecords {
   private void writeRecords(
       EntryReader reader, String prefix, Function<EntryReader, byte[]> serializer, OutputStream to)
       throws IOException {
-    while (reader.next(prefix)) {
+    while (reader.nextUnder(prefix)) {
       if (!leftOutKeys.contains(reader.key())) {
-        byte[] value = valuesMarkedForRotation.get(reader.key());
+        byte[] value = markedValues.get(reader.key());
         if (value == null) {
           RewrittenArchive.writeEntry(to, serializer.apply(reader));
         } else {
@@ -132,9 +132,8 @@ final class MountRecords {
 
   private static void transfer(InputStream from, long length, OutputStream to) throws IOException {
     byte[] buffer = new byte[1 << 16];
-    for (long remainingBytes = length; remainingBytes > 0; remainingBytes -= buffer.length) {
-      to.write(
-          buffer, 0, from.readNBytes(buffer, 0, (int) Math.min(remainingBytes, buffer.length)));
+    for (long remaining = length; remaining > 0; remaining -= buffer.length) {
+      to.write(buffer, 0, from.readNBytes(buffer, 0, (int) Math.min(remaining, buffer.length)));
     }
   }
 }

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.recovery.snapshot.MountTables;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
@@ -24,7 +24,7 @@ public record MountTableSize(int bytes, boolean isBuiltByCli) {
   public static MountTableSize read(InputStream archive) throws IOException {
     int largest = 0;
     try (EntryReader reader = new EntryReader(archive)) {
-      while (reader.next("core/")) {
+      while (reader.nextUnder("core/")) {
         if (MountTables.TABLE_KEYS.contains(reader.key())) {
           largest = Math.max(largest, reader.value().length);
         }
@@ -37,26 +37,25 @@ public record MountTableSize(int bytes, boolean isBuiltByCli) {
    * Returns the size that the largest mount table would have after adding these mounts to the root
    * namespace, replacing any mounts at the same paths.
    */
-  public static MountTableSize afterAdding(OpenSnapshot cluster, List<Mount> addedMounts)
+  public static MountTableSize afterAdding(UnsealedSnapshot cluster, List<Mount> addedMounts)
       throws IOException {
     MountTables tables = new MountTables(cluster, "");
     Set<String> paths = addedMounts.stream().map(Mount::path).collect(Collectors.toSet());
     List<Mount> allMounts = new ArrayList<>(tables.mounts());
     allMounts.removeIf(mount -> paths.contains(mount.path()));
     allMounts.addAll(addedMounts);
-    ChangedEntries changes = new ChangedEntries(cluster);
-    new MountTableWriter(tables, changes).write(allMounts, tables.areSingleEntries());
+    EntryEdits changes = new EntryEdits(cluster);
+    new MountTableWriter(tables, changes).write(allMounts, tables.hasVaultFormat());
     return afterChanges(cluster, changes);
   }
 
-  static MountTableSize afterChanges(OpenSnapshot snapshot, ChangedEntries changes) {
+  static MountTableSize afterChanges(UnsealedSnapshot snapshot, EntryEdits changes) {
     MountTableSize largest = new MountTableSize(0, /* isBuiltByCli= */ false);
     for (String table : MountTables.TABLE_KEYS) {
-      Optional<Integer> rewrittenBytes = changes.addedValueBytes(table);
-      int bytes =
-          rewrittenBytes.orElse(snapshot.coreEntries().getOrDefault(table, new byte[0]).length);
+      Optional<Integer> newSize = changes.addedValueSize(table);
+      int bytes = newSize.orElse(snapshot.rawCoreEntries().getOrDefault(table, new byte[0]).length);
       if (bytes > largest.bytes()) {
-        largest = new MountTableSize(bytes, rewrittenBytes.isPresent());
+        largest = new MountTableSize(bytes, newSize.isPresent());
       }
     }
     return largest;

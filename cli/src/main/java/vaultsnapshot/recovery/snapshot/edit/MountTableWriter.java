@@ -15,7 +15,7 @@ import vaultsnapshot.recovery.snapshot.MountTables;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
 /** Rewrites the mount tables of a namespace. */
-record MountTableWriter(MountTables tables, ChangedEntries changes) {
+record MountTableWriter(MountTables tables, EntryEdits changes) {
   /**
    * Updates the mount tables to list exactly these mounts. Vault stores a whole table in one
    * storage entry, while OpenBao can also store each mount in an entry of its own. A mount stays in
@@ -25,7 +25,8 @@ record MountTableWriter(MountTables tables, ChangedEntries changes) {
    */
   void write(List<Mount> mounts, boolean needsVaultFormat) throws IOException {
     for (String table : MountTables.TABLE_KEYS) {
-      List<Mount> wanted = mounts.stream().filter(mount -> mount.table().equals(table)).toList();
+      List<Mount> wanted =
+          mounts.stream().filter(mount -> mount.tableName().equals(table)).toList();
       write(table, wanted, needsVaultFormat);
     }
   }
@@ -35,13 +36,13 @@ record MountTableWriter(MountTables tables, ChangedEntries changes) {
     String tableKey = tables.storagePrefix() + table;
     Map<String, List<Mount>> entries = tables.mountsByStorageKey(table);
     // First update the entry that holds a whole table, which is Vault's format.
-    List<Mount> previousMounts = entries.getOrDefault(tableKey, List.of());
+    List<Mount> previous = entries.getOrDefault(tableKey, List.of());
     List<Mount> wholeTableMounts =
         needsVaultFormat
             ? wantedMounts
-            : previousMounts.stream().filter(Set.copyOf(wantedMounts)::contains).toList();
-    boolean isConverting = needsVaultFormat && !tables.areSingleEntries();
-    if (isConverting || !wholeTableMounts.equals(previousMounts)) {
+            : previous.stream().filter(Set.copyOf(wantedMounts)::contains).toList();
+    boolean isConverting = needsVaultFormat && !tables.hasVaultFormat();
+    if (isConverting || !wholeTableMounts.equals(previous)) {
       changes.put(tableKey, serializeWholeTable(table, wholeTableMounts, isConverting));
     }
     // Give each mount that isn't in the whole-table entry an entry of its own, which is OpenBao's
@@ -52,21 +53,20 @@ record MountTableWriter(MountTables tables, ChangedEntries changes) {
     entries.forEach((key, listedMounts) -> {
       boolean isWanted = separateMounts.removeAll(listedMounts);
       if (!isWanted) {
-        changes.remove(key);
+        changes.delete(key);
       }
     });
-    separateMounts.forEach(mount -> changes.put(tableKey + "/" + mount.uuid(), mount.tableEntry()));
+    separateMounts.forEach(mount -> changes.put(tableKey + "/" + mount.uuid(), mount.json()));
   }
 
   private static byte[] serializeWholeTable(String table, List<Mount> mounts, boolean isFromOpenBao)
       throws IOException {
-    List<JsonObject> tableEntries =
-        mounts.stream().map(mount -> mount.tableEntry().deepCopy()).toList();
+    List<JsonObject> entries = mounts.stream().map(mount -> mount.json().deepCopy()).toList();
     if (isFromOpenBao) {
-      tableEntries.forEach(mount -> mount.addProperty("namespace_id", "root"));
+      entries.forEach(mount -> mount.addProperty("namespace_id", "root"));
     }
     JsonObject json =
-        Json.of("type", table.endsWith("auth") ? "auth" : "mounts", "entries", tableEntries);
+        Json.of("type", table.endsWith("auth") ? "auth" : "mounts", "entries", entries);
     ByteArrayOutputStream compressed = new ByteArrayOutputStream();
     compressed.write('G'); // Vault's marker for gzip.
     try (OutputStream gzip = new GZIPOutputStream(compressed)) {

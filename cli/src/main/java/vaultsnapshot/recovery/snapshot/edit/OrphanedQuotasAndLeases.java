@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.Namespace;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /** Removes the quotas, and reports the leases, of mounts and namespaces that aren't restored. */
@@ -16,25 +16,25 @@ final class OrphanedQuotasAndLeases {
   private static final String RATE_LIMIT_PREFIX = "sys/quotas/rate-limit/";
   private static final String LEASE_PREFIX = "sys/expire/id/";
 
-  private final OpenSnapshot snapshot;
-  private final ChangedEntries changes;
+  private final UnsealedSnapshot snapshot;
+  private final EntryEdits changes;
   private final RewriteReport report;
   private final Set<String> leftOutPaths = new HashSet<>();
 
-  private final Map<String, String> namespacePathsByPrefix;
+  private final Map<String, String> namespacesByPrefix;
 
-  OrphanedQuotasAndLeases(OpenSnapshot snapshot, ChangedEntries changes, RewriteReport report)
+  OrphanedQuotasAndLeases(UnsealedSnapshot snapshot, EntryEdits changes, RewriteReport report)
       throws IOException {
     this.snapshot = snapshot;
     this.changes = changes;
     this.report = report;
-    namespacePathsByPrefix =
-        Namespace.storagePrefixesByPath(snapshot).entrySet().stream()
+    namespacesByPrefix =
+        NamespaceReader.storagePrefixesByPath(snapshot).entrySet().stream()
             .collect(Collectors.toMap(Map.Entry::getValue, Map.Entry::getKey));
   }
 
   /** Marks a path such as {@code team/auth/ldap/} as not restored, for the checks below. */
-  void addLeftOut(String path) {
+  void markNotRestored(String path) {
     leftOutPaths.add(path);
   }
 
@@ -46,8 +46,8 @@ final class OrphanedQuotasAndLeases {
       String path =
           Json.text(quota, "namespace_path").orElse("") + Json.text(quota, "mount_path").orElse("");
       if (isLeftOut(path)) {
-        changes.remove(key);
-        report.addLeftOut("Rate limit quotas of mounts and namespaces that aren't restored", key);
+        changes.delete(key);
+        report.addSkipped("Rate limit quotas of mounts and namespaces that aren't restored", key);
       }
     }
   }
@@ -62,7 +62,7 @@ final class OrphanedQuotasAndLeases {
     if (start < 0 || key.startsWith("auth/", start + LEASE_PREFIX.length())) {
       return;
     }
-    String namespace = start == 0 ? "" : namespacePathsByPrefix.get(key.substring(0, start));
+    String namespace = start == 0 ? "" : namespacesByPrefix.get(key.substring(0, start));
     String issuingPath =
         namespace + key.substring(start + LEASE_PREFIX.length(), key.lastIndexOf('/') + 1);
     if (namespace != null && isLeftOut(issuingPath)) {

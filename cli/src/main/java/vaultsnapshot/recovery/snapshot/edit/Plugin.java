@@ -6,18 +6,18 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.origin.SnapshotOrigin;
 
 /**
  * The plugin of a secrets engine, auth method or database connection.
  *
- * @param name the plugin's path in the catalog, such as {@code auth/ldap}
+ * @param catalogPath the plugin's path in the catalog, such as {@code auth/ldap}
  * @param version the plugin's version, or empty if the plugin is built in or was registered without
  *     a version
  */
-public record Plugin(String name, String version) {
+public record Plugin(String catalogPath, String version) {
   /** Vault's pinned plugin versions override the mounts' own versions. */
   static final String PIN_PREFIX = SnapshotRewriter.PLUGIN_CATALOG_PREFIX + "pinned/";
 
@@ -31,12 +31,12 @@ public record Plugin(String name, String version) {
 
   public static Plugin of(Mount mount) {
     return new Plugin(
-        mount.pluginCatalogPath(), Json.text(mount.tableEntry(), "plugin_version").orElse(""));
+        mount.pluginCatalogPath(), Json.text(mount.json(), "plugin_version").orElse(""));
   }
 
   /** Needs no decryption, because the plugins' names and versions are part of the storage keys. */
   public static List<Plugin> registeredIn(SnapshotOrigin snapshot) {
-    return registeredIn(snapshot.coreKeys());
+    return registeredIn(snapshot.coreStorageKeys());
   }
 
   static List<Plugin> registeredIn(Set<String> coreKeys) {
@@ -50,11 +50,13 @@ public record Plugin(String name, String version) {
   }
 
   String registrationKey() {
-    return SnapshotRewriter.PLUGIN_CATALOG_PREFIX + name + (version.isEmpty() ? "" : "/" + version);
+    return SnapshotRewriter.PLUGIN_CATALOG_PREFIX
+        + catalogPath
+        + (version.isEmpty() ? "" : "/" + version);
   }
 
   public String displayName() {
-    return Printable.escapeLine((name.replaceFirst(".*?/", "") + " " + version).strip());
+    return TerminalText.escapeLine((catalogPath.replaceFirst(".*?/", "") + " " + version).strip());
   }
 
   @FunctionalInterface
@@ -63,7 +65,7 @@ public record Plugin(String name, String version) {
     Set<String> versions(String name);
 
     default boolean has(Plugin plugin) {
-      return versions(plugin.name()).contains(plugin.version());
+      return versions(plugin.catalogPath()).contains(plugin.version());
     }
   }
 }

@@ -3,7 +3,7 @@ package vaultsnapshot.recovery.snapshot.edit;
 import java.io.IOException;
 import java.util.Optional;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 
 /**
  * Reports what the user must do so that the target cluster can run a plugin.
@@ -12,9 +12,9 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
  *     catalog, because a pin or registration that isn't restored doesn't count
  */
 record PluginRequirements(
-    OpenSnapshot snapshot,
+    UnsealedSnapshot snapshot,
     Plugin.Catalog targetCatalog,
-    ChangedEntries changes,
+    EntryEdits changes,
     RewriteReport report) {
 
   /** The path is that of the mount or database connection. The report appends it to a message. */
@@ -22,13 +22,13 @@ record PluginRequirements(
     Plugin plugin = withPinnedVersion(usedPlugin);
     Optional<String> binaryName =
         snapshot
-            .coreJson(plugin.registrationKey())
-            .flatMap(entry -> Json.printableText(entry, "command"));
+            .readCoreJson(plugin.registrationKey())
+            .flatMap(entry -> Json.escapedText(entry, "command"));
 
     if (targetCatalog.has(plugin)) {
       // A plugin without a binary is built in, and needs nothing.
       if (binaryName.isPresent()) {
-        report.addExternalRequirement(
+        report.addPrerequisite(
             "Each node needs the binary of the registered plugin %s, used by"
                 .formatted(plugin.displayName()),
             path);
@@ -36,7 +36,7 @@ record PluginRequirements(
       return;
     }
     boolean isRegistrationRestored =
-        binaryName.isPresent() && !changes.isRemovedOrReplaced(plugin.registrationKey());
+        binaryName.isPresent() && !changes.isSuperseded(plugin.registrationKey());
     if (isRegistrationRestored) {
       report.addManualStep(
           "Install the plugin %s on each node with the file name %s. It is used by"
@@ -51,14 +51,14 @@ record PluginRequirements(
   }
 
   private Plugin withPinnedVersion(Plugin plugin) throws IOException {
-    String pinKey = Plugin.PIN_PREFIX + plugin.name();
-    if (changes.isRemovedOrReplaced(pinKey)) {
+    String pinKey = Plugin.PIN_PREFIX + plugin.catalogPath();
+    if (changes.isSuperseded(pinKey)) {
       return plugin;
     }
     return snapshot
-        .coreJson(pinKey)
+        .readCoreJson(pinKey)
         .flatMap(entry -> Json.text(entry, "version"))
-        .map(version -> new Plugin(plugin.name(), version))
+        .map(version -> new Plugin(plugin.catalogPath(), version))
         .orElse(plugin);
   }
 }

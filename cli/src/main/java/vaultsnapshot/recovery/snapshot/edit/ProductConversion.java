@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.Namespace;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.products.MountStorageEntry;
 import vaultsnapshot.recovery.snapshot.products.PolicyText;
-import vaultsnapshot.recovery.snapshot.products.ProductOptions;
+import vaultsnapshot.recovery.snapshot.products.ProductDifferences;
 import vaultsnapshot.recovery.snapshot.products.TransitBackups;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
@@ -48,7 +48,7 @@ final class ProductConversion {
   private static final Duration FALLBACK_ROTATION_PERIOD = Duration.ofDays(365);
 
   private final ServerVersion targetVersion;
-  private final ChangedEntries changes;
+  private final EntryEdits changes;
   private final RewriteReport report;
 
   /** The CAs that have been read so far from the SSH engine being converted. */
@@ -69,11 +69,11 @@ final class ProductConversion {
     }
   }
 
-  ProductConversion(ServerVersion targetVersion, ChangedEntries changes, RewriteReport report) {
+  ProductConversion(ServerVersion targetVersion, EntryEdits changes, RewriteReport report) {
     this.targetVersion = targetVersion;
     this.changes = changes;
     this.report = report;
-    PRODUCT_SPECIFIC_KEYS.forEach(changes::remove);
+    PRODUCT_SPECIFIC_KEYS.forEach(changes::delete);
   }
 
   /** Converts one storage entry of a mount. Entries must be passed in key order. */
@@ -92,7 +92,7 @@ final class ProductConversion {
       leaveOut(
           entry.storageKey(), entry.mountPath() + entry.relativeKey().replaceFirst("/.*", "/"));
     } else if (entry.hasTypeAndPrefix("database", "static-role/")
-        && !changes.isRemovedOrReplaced(entry.storageKey())) {
+        && !changes.isSuperseded(entry.storageKey())) {
       ensureRotationPeriod(entry);
     }
   }
@@ -101,20 +101,20 @@ final class ProductConversion {
    * Converts the plugin catalog. Vault stores a plugin's type as a string, which is replaced with a
    * number, because OpenBao never becomes active if its catalog has an entry that it can't read.
    */
-  void convertCatalog(OpenSnapshot snapshot) throws IOException {
+  void convertCatalog(UnsealedSnapshot snapshot) throws IOException {
     for (String key : snapshot.coreKeysUnder(SnapshotRewriter.PLUGIN_CATALOG_PREFIX)) {
       String name = key.substring(SnapshotRewriter.PLUGIN_CATALOG_PREFIX.length());
       Integer typeNumber = PLUGIN_TYPE_NUMBERS.get(name.replaceFirst("/.*", ""));
       if (key.startsWith(Plugin.PIN_PREFIX)) {
-        changes.remove(key);
-        report.addLeftOut(
+        changes.delete(key);
+        report.addSkipped(
             targetVersion
                 + " doesn't support pinned plugin versions, so each mount uses its own plugin_version. These pins are dropped",
             key.replace(Plugin.PIN_PREFIX, "sys/plugins/pins/"));
       } else if (typeNumber == null) {
         leaveOut(key, "sys/plugins/catalog/" + name);
-      } else if (!changes.isRemovedOrReplaced(key)) {
-        JsonObject registration = snapshot.coreJson(key).orElseThrow();
+      } else if (!changes.isSuperseded(key)) {
+        JsonObject registration = snapshot.readCoreJson(key).orElseThrow();
         registration.addProperty("type", typeNumber);
         changes.put(key, registration);
       }
@@ -123,11 +123,11 @@ final class ProductConversion {
 
   void reportUnsupportedTuning(Mount mount, String path) {
     reportUnsupportedOptions(
-        ProductOptions.MOUNT, Json.objectOrEmpty(mount.tableEntry(), "config"), path);
+        ProductDifferences.MOUNT, Json.objectOrEmpty(mount.json(), "config"), path);
   }
 
   private void reportUnsupportedOptions(MountStorageEntry entry) throws IOException {
-    boolean isKv2 = entry.mount().typeAndVersion().equals(Mount.KV_V2);
+    boolean isKv2 = entry.mount().typeLabel().equals(Mount.KV_V2);
     if (isKv2
         && !targetVersion.isOpenBao()
         && entry.relativeKey().matches("[^/]+/(config|metadata/.+)")) {
@@ -135,35 +135,35 @@ final class ProductConversion {
           ProtobufMessage.read(
               entry.storageKey(), entry.content().read(), KvMetadata::requiresMetadataCas);
       reportUnsupportedOptions(
-          ProductOptions.KV, Json.of("metadata_cas_required", requiresCas), entry.mountPath());
+          ProductDifferences.KV, Json.of("metadata_cas_required", requiresCas), entry.mountPath());
     }
-    Optional<ProductOptions.EntryKind> entryKind =
-        ProductOptions.entryKindOf(targetVersion.isOpenBao(), entry);
-    if (entryKind.isPresent()) {
-      JsonObject storedJson = entry.json();
-      String name = entry.relativeKey().substring(entryKind.get().keyOrPrefix().length());
+    Optional<ProductDifferences.EntryKind> kind =
+        ProductDifferences.findAffectedKind(targetVersion.isOpenBao(), entry);
+    if (kind.isPresent()) {
+      JsonObject json = entry.json();
+      String name = entry.relativeKey().substring(kind.get().keyOrPrefix().length());
       // Report a PKI issuer by its name, if it has one, because users don't know the ID in its
       // storage key.
       String displayName =
           entry.hasTypeAndPrefix("pki", "config/issuer/")
-              ? Json.text(storedJson, "name").filter(text -> !text.isEmpty()).orElse(name)
+              ? Json.text(json, "name").filter(text -> !text.isEmpty()).orElse(name)
               : name;
       reportUnsupportedOptions(
-          entryKind.get(), storedJson, entry.mountPath() + entryKind.get().apiPath() + displayName);
+          kind.get(), json, entry.mountPath() + kind.get().apiPath() + displayName);
     }
   }
 
   private void reportUnsupportedOptions(
-      ProductOptions.EntryKind entryKind, JsonObject storedJson, String path) {
-    for (ProductOptions.Option option :
-        ProductOptions.optionsLostIn(targetVersion.isOpenBao(), entryKind, storedJson)) {
+      ProductDifferences.EntryKind kind, JsonObject json, String path) {
+    for (ProductDifferences.Option option :
+        ProductDifferences.optionsLostIn(targetVersion.isOpenBao(), kind, json)) {
       if (option.widensAccessIfLost()) {
         report.addWidenedAccess(
             "%s doesn't support %s, so these items may allow requests that they used to deny. Review them"
                 .formatted(targetVersion, option.name()),
             path);
       } else {
-        report.addLeftOut(
+        report.addSkipped(
             "%s doesn't support %s, so these items may not work as before"
                 .formatted(targetVersion, option.name()),
             path);
@@ -186,17 +186,17 @@ final class ProductConversion {
       report.addManualStep(
           "OpenBao has no rotation_schedule, so these roles get a rotation_period of one"
               + " year. Set the period you need",
-          entry.apiPathUnder("static-roles/"));
+          entry.toApiPath("static-roles/"));
     }
   }
 
   void convertOutsideMounts(String key) {
     if (key.startsWith(LOCKED_USERS_PREFIX)) {
-      changes.remove(LOCKED_USERS_PREFIX);
+      changes.delete(LOCKED_USERS_PREFIX);
       report.addWidenedAccess(
           "User lockouts aren't restored, so locked-out users can log in again",
           "sys/locked-users");
-    } else if (key.startsWith(Namespace.WORKFLOWS_PREFIX)) {
+    } else if (key.startsWith(NamespaceReader.WORKFLOWS_PREFIX)) {
       leaveOut(key, "sys/workflows/");
     }
   }
@@ -205,8 +205,8 @@ final class ProductConversion {
     JsonObject key = entry.json();
     JsonObject originalKey = key.deepCopy();
     if (!TransitBackups.tryConvertKeyType(key, targetVersion.isOpenBao())) {
-      leaveOut(entry.storageKey(), entry.apiPathUnder("keys/"));
-      changes.remove(
+      leaveOut(entry.storageKey(), entry.toApiPath("keys/"));
+      changes.delete(
           entry.storagePrefix() + entry.relativeKey().replaceFirst("policy/", "archive/"));
       return;
     }
@@ -225,17 +225,17 @@ final class ProductConversion {
       report.addUnparsablePolicy(
           "These policies contain '%1$s', which %2$s can't parse, so it will reject tokens that use them. Rewrite them without '%1$s'. To read their text, run 'vault-snapshot open' with %3$s on your PATH"
               .formatted(keyword, targetVersion, targetVersion.isOpenBao() ? "Vault" : "OpenBao"),
-          entry.apiPathUnder("policies/acl/"));
+          entry.toApiPath("policies/acl/"));
     }
     // Vault always allows slashes in the values of a templated policy. Turn on the setting that
     // OpenBao needs to do the same.
-    if (targetVersion.isOpenBao() && Json.flag(policy, "Templated").orElse(false)) {
+    if (targetVersion.isOpenBao() && Json.bool(policy, "Templated").orElse(false)) {
       policy.addProperty(ALLOW_SLASHES_FIELD, true);
       changes.put(entry.storageKey(), policy);
       report.addConversion(
           "No action needed. These templated policies get OpenBao's %s setting, so that they accept '/' in values as they did in Vault"
               .formatted(ALLOW_SLASHES_FIELD),
-          entry.apiPathUnder("policies/acl/"));
+          entry.toApiPath("policies/acl/"));
     }
   }
 
@@ -247,9 +247,9 @@ final class ProductConversion {
   private void convertSsh(MountStorageEntry entry) throws IOException {
     if (entry.relativeKey().startsWith("config/issuer/")) {
       sshIssuers.add(StoredJson.read(entry.storageKey(), entry.json(), SshIssuer.class));
-      changes.remove(entry.storageKey());
+      changes.delete(entry.storageKey());
     } else if (entry.relativeKey().matches("config/(issuers|migrationLog)")
-        && !changes.isRemovedOrReplaced(entry.storageKey())) {
+        && !changes.isSuperseded(entry.storageKey())) {
       // config/issuers and config/migrationLog sort after the CAs, so all CAs have now been read.
       // Either record triggers the conversion, because config/issuers is missing if no CA was ever
       // the default.
@@ -260,7 +260,7 @@ final class ProductConversion {
       if (!issuer.isEmpty()
           && !issuer.equals("default")
           && !defaultSshIssuerRefs.contains(issuer)) {
-        leaveOut(entry.storageKey(), entry.apiPathUnder("roles/"));
+        leaveOut(entry.storageKey(), entry.toApiPath("roles/"));
       }
     }
   }
@@ -268,7 +268,7 @@ final class ProductConversion {
   private void keepDefaultSshIssuer(MountStorageEntry configEntry) throws IOException {
     String prefix = configEntry.storagePrefix() + "config/";
     Stream.of("issuers", "migrationLog", "ca_public_key", "ca_private_key")
-        .forEach(name -> changes.remove(prefix + name));
+        .forEach(name -> changes.delete(prefix + name));
     defaultSshIssuerRefs = List.of();
     String defaultId = Json.text(configEntry.json(), "default").orElse("");
     for (SshIssuer issuer : sshIssuers) {
@@ -286,7 +286,7 @@ final class ProductConversion {
   }
 
   private void leaveOut(String key, String path) {
-    changes.remove(key);
-    report.addLeftOut("Not supported by " + targetVersion, path);
+    changes.delete(key);
+    report.addSkipped("Not supported by " + targetVersion, path);
   }
 }

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.archive.SealFingerprint;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.seal.SealedMessage;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.seal.SealedBlob;
 
 /**
  * Keeps a cluster's current recovery keys when a restored snapshot has older ones. The retired keys
@@ -21,8 +21,8 @@ final class RecoveryKeys {
 
   private RecoveryKeys() {}
 
-  static void keepCurrent(
-      OpenSnapshot current, OpenSnapshot snapshot, ChangedEntries changes, RewriteReport report)
+  static void copyFromCluster(
+      UnsealedSnapshot current, UnsealedSnapshot snapshot, EntryEdits changes, RewriteReport report)
       throws IOException {
     byte[] currentKey =
         decryptRecoveryKey(current)
@@ -34,17 +34,17 @@ final class RecoveryKeys {
     Arrays.fill(snapshotKey, (byte) 0);
     Arrays.fill(currentKey, (byte) 0);
     if (isReplaced) {
-      changes.takeFrom(current, STORAGE_KEYS);
-      report.addLeftOut(
+      changes.copyFrom(current, STORAGE_KEYS);
+      report.addSkipped(
           "The snapshot's recovery keys. The cluster keeps its current ones. To get the snapshot's instead, see",
           "docs/recover/keys.md#recovery-keys-after-a-restore");
     }
   }
 
-  private static Optional<byte[]> decryptRecoveryKey(OpenSnapshot snapshot) throws IOException {
-    byte[] encryptedKey = snapshot.coreEntries().get(SealFingerprint.RECOVERY_KEY_PATH);
+  private static Optional<byte[]> decryptRecoveryKey(UnsealedSnapshot snapshot) throws IOException {
+    byte[] encryptedKey = snapshot.rawCoreEntries().get(SealFingerprint.RECOVERY_KEY_PATH);
     return encryptedKey == null
         ? Optional.empty()
-        : snapshot.sealKeys().decryptWithAnyKey(new SealedMessage(encryptedKey));
+        : snapshot.sealKeys().decryptTrustingKeyId(new SealedBlob(encryptedKey));
   }
 }

@@ -5,13 +5,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 
 /** Lists what won't work in the target cluster as it did in the source, one line per reason. */
 public final class RewriteReport {
   private final Map<String, Set<String>> widenedAccess = new TreeMap<>();
-  private final Map<String, Set<String>> externalRequirements = new TreeMap<>();
-  private final Map<String, Set<String>> leftOut = new TreeMap<>();
+  private final Map<String, Set<String>> prerequisites = new TreeMap<>();
+  private final Map<String, Set<String>> skipped = new TreeMap<>();
   private final Map<String, Set<String>> manualSteps = new TreeMap<>();
   private final Map<String, Set<String>> conversions = new TreeMap<>();
   private final Set<String> unparsablePolicies = new TreeSet<>();
@@ -22,13 +22,13 @@ public final class RewriteReport {
   }
 
   /** Reports an item that needs something outside the snapshot, such as a file on each node. */
-  void addExternalRequirement(String requirement, String path) {
-    externalRequirements.computeIfAbsent(requirement, _ -> new TreeSet<>()).add(path);
+  void addPrerequisite(String requirement, String path) {
+    prerequisites.computeIfAbsent(requirement, _ -> new TreeSet<>()).add(path);
   }
 
   /** Reports data or a setting that the target cluster doesn't get. */
-  void addLeftOut(String reason, String path) {
-    leftOut.computeIfAbsent(reason, _ -> new TreeSet<>()).add(path);
+  void addSkipped(String reason, String path) {
+    skipped.computeIfAbsent(reason, _ -> new TreeSet<>()).add(path);
   }
 
   /** Reports an item that is restored, but works only after a manual step. */
@@ -59,12 +59,12 @@ public final class RewriteReport {
     return lines(conversions);
   }
 
-  public List<String> externalRequirements() {
-    return lines(externalRequirements);
+  public List<String> prerequisites() {
+    return lines(prerequisites);
   }
 
-  public List<String> leftOut() {
-    return lines(leftOut);
+  public List<String> skipped() {
+    return lines(skipped);
   }
 
   public List<String> manualSteps() {
@@ -74,7 +74,7 @@ public final class RewriteReport {
   private static List<String> lines(Map<String, Set<String>> pathsByHeading) {
     return pathsByHeading.entrySet().stream()
         .map(group ->
-            Printable.escapeLine(group.getKey() + ": " + String.join(", ", group.getValue())))
+            TerminalText.escapeLine(group.getKey() + ": " + String.join(", ", group.getValue())))
         .toList();
   }
 }

@@ -12,9 +12,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import vaultsnapshot.core.stream.BulkReadInputStream;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
 import vaultsnapshot.recovery.snapshot.storage.Protos.StorageEntryField;
@@ -27,22 +27,22 @@ import vaultsnapshot.recovery.snapshot.storage.Protos.StorageEntryField;
  * snapshot with unknown content.
  */
 public final class RewrittenArchive {
-  private final OpenSnapshot originalSnapshot;
-  private final OpenSnapshot target;
+  private final UnsealedSnapshot original;
+  private final UnsealedSnapshot target;
   private final EntryWriter entryWriter;
 
   /** The size of {@code state.bin}, which holds all storage entries, or 0 until it is computed. */
-  private long stateBytes;
+  private long stateSize;
 
   /**
    * Creates an archive with the time and {@code meta.json} of the original snapshot.
    *
    * @param target a snapshot of the cluster whose seal encrypts the checksums
    */
-  RewrittenArchive(OpenSnapshot originalSnapshot, OpenSnapshot target, EntryWriter entryWriter)
+  RewrittenArchive(UnsealedSnapshot original, UnsealedSnapshot target, EntryWriter entryWriter)
       throws IOException {
-    UnknownContentCheck.requireNone(UnknownContentCheck.SNAPSHOT_SUBJECT, originalSnapshot);
-    this.originalSnapshot = originalSnapshot;
+    UnknownContentCheck.requireNone(UnknownContentCheck.SNAPSHOT_LABEL, original);
+    this.original = original;
     this.target = target;
     this.entryWriter = entryWriter;
   }
@@ -56,14 +56,14 @@ public final class RewrittenArchive {
     void writeTo(OutputStream out) throws IOException;
 
     /** Makes writes of the same sizes as {@link #writeTo}, with any content. */
-    default void writeForCounting(OutputStream out) throws IOException {
+    default void writeForSize(OutputStream out) throws IOException {
       writeTo(out);
     }
   }
 
   public long sizeBytes() throws IOException {
     CountingOutputStream out = new CountingOutputStream();
-    write(out, entryWriter::writeForCounting);
+    write(out, entryWriter::writeForSize);
     return out.count;
   }
 
@@ -102,7 +102,7 @@ public final class RewrittenArchive {
   /** Rethrows the writer's failure. The reader would otherwise see only an early EOF. */
   private static void requireSuccess(Future<Boolean> writer) throws IOException {
     try {
-      Task.await(writer);
+      IoSupplier.await(writer);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new ClosedByInterruptException();
@@ -114,22 +114,22 @@ public final class RewrittenArchive {
     write(out, entryWriter::writeTo);
   }
 
-  private void write(OutputStream out, ArchiveWriter.ContentWriter content) throws IOException {
-    if (stateBytes == 0) {
+  private void write(OutputStream out, ArchiveWriter.MemberWriter content) throws IOException {
+    if (stateSize == 0) {
       CountingOutputStream stateCounter = new CountingOutputStream();
-      entryWriter.writeForCounting(stateCounter);
-      stateBytes = stateCounter.count;
+      entryWriter.writeForSize(stateCounter);
+      stateSize = stateCounter.count;
     }
     String metaJson;
-    try (EntryReader reader = new EntryReader(originalSnapshot.archive().open())) {
-      JsonObject json = Json.parseObject(reader.archive().metaJson()).orElseThrow();
-      json.addProperty("Size", stateBytes);
+    try (EntryReader reader = new EntryReader(original.archive().open())) {
+      JsonObject json = Json.parseObject(reader.archiveContent().metaJson()).orElseThrow();
+      json.addProperty("Size", stateSize);
       metaJson = json.toString();
     }
     // Keep the server's time, because readers compare it with the times in the records. For
     // example, a revert treats a secret ID as revived if it predates a backup that lacks it.
     ArchiveWriter.write(
-        out, originalSnapshot.takenAt(), metaJson, stateBytes, content, target.sealKeys()::encrypt);
+        out, original.takenAt(), metaJson, stateSize, content, target.sealKeys()::encrypt);
   }
 
   static void writeEntry(OutputStream out, String key, byte[] value) throws IOException {

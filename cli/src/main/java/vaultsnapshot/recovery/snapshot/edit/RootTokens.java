@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
@@ -26,7 +26,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * <p>{@code source} is the snapshot to restore, and {@code target} a fresh one of the target.
  */
 public final class RootTokens {
-  static final String SALT_ENTRY = "sys/token/salt";
+  static final String TOKEN_SALT_KEY = "sys/token/salt";
   private static final String TOKEN_ID_PREFIX = "sys/token/id/";
   private static final String PARENT_INDEX_PREFIX = "sys/token/parent/";
 
@@ -49,7 +49,7 @@ public final class RootTokens {
   public record KeptTokens(List<Token> tokens, boolean sharesOperatorToken) {}
 
   /** For a move: keeps all of the target's root tokens. */
-  static KeptTokens keepAll(OpenSnapshot source, OpenSnapshot target, ChangedEntries changes)
+  static KeptTokens keepAll(UnsealedSnapshot source, UnsealedSnapshot target, EntryEdits changes)
       throws IOException {
     List<Token> tokens = addToSource(rootTokenRecordsIn(target).values(), source, target, changes);
     return new KeptTokens(tokens, /* sharesOperatorToken= */ false);
@@ -60,13 +60,13 @@ public final class RootTokens {
    * record contains the token, so the copy would reveal any token that also works in the source.
    */
   static KeptTokens keepUnshared(
-      OpenSnapshot source,
-      OpenSnapshot target,
+      UnsealedSnapshot source,
+      UnsealedSnapshot target,
       Optional<String> operatorAccessor,
-      ChangedEntries changes,
+      EntryEdits changes,
       RewriteReport report)
       throws IOException {
-    byte[] salt = source.coreContent(SALT_ENTRY).orElseThrow();
+    byte[] salt = source.readCoreEntry(TOKEN_SALT_KEY).orElseThrow();
     Map<String, JsonObject> recordsByNewKey = new HashMap<>();
     for (JsonObject record : rootTokenRecordsIn(target).values()) {
       recordsByNewKey.put(
@@ -84,7 +84,7 @@ public final class RootTokens {
         keptRecords.add(record.getValue());
         sharesOperatorToken = true;
       } else {
-        report.addLeftOut(
+        report.addSkipped(
             "This cluster's root tokens that the source cluster has too, by accessor",
             token.accessor());
       }
@@ -95,12 +95,12 @@ public final class RootTokens {
   /** Copies the target's entries of these tokens, rehashed with the source's salt. */
   private static List<Token> addToSource(
       Collection<JsonObject> tokens,
-      OpenSnapshot source,
-      OpenSnapshot target,
-      ChangedEntries changes)
+      UnsealedSnapshot source,
+      UnsealedSnapshot target,
+      EntryEdits changes)
       throws IOException {
-    byte[] targetSalt = target.coreContent(SALT_ENTRY).orElseThrow();
-    byte[] sourceSalt = source.coreContent(SALT_ENTRY).orElseThrow();
+    byte[] targetSalt = target.readCoreEntry(TOKEN_SALT_KEY).orElseThrow();
+    byte[] sourceSalt = source.readCoreEntry(TOKEN_SALT_KEY).orElseThrow();
     Map<String, String> newHashes = newHashByOldHash(tokens, targetSalt, sourceSalt);
     Predicate<String> isKeptHash = newHashes::containsKey;
 
@@ -140,20 +140,20 @@ public final class RootTokens {
   public record Token(String accessor, Instant createdAt) {}
 
   /** Returns the root tokens in a snapshot, by storage key. */
-  public static Map<String, Token> findAll(OpenSnapshot snapshot) throws IOException {
+  public static Map<String, Token> findAll(UnsealedSnapshot snapshot) throws IOException {
     Map<String, Token> tokens = new HashMap<>();
     rootTokenRecordsIn(snapshot).forEach((key, record) -> tokens.put(key, summarize(record)));
     return tokens;
   }
 
-  private static Map<String, JsonObject> rootTokenRecordsIn(OpenSnapshot snapshot)
+  private static Map<String, JsonObject> rootTokenRecordsIn(UnsealedSnapshot snapshot)
       throws IOException {
     Map<String, JsonObject> records = new HashMap<>();
     snapshot.scan(
         List.of(TOKEN_ID_PREFIX),
         (key, content) -> {
           JsonObject token = StoredJson.parse(key, content.read());
-          if (Json.texts(token, "policies").equals(List.of("root"))) {
+          if (Json.textList(token, "policies").equals(List.of("root"))) {
             records.put(key, token);
           }
         });

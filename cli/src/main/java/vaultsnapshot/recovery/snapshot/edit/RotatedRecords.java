@@ -34,7 +34,7 @@ final class RotatedRecords {
     }
     String relativeKey = change.key().substring(clusterMounts.storagePrefixOf(mount).length());
     return isRotation(
-        mount.entry().typeWithoutNsPrefix() + "/" + relativeKey,
+        mount.tableEntry().baseType() + "/" + relativeKey,
         change.before().get(),
         change.after().get());
   }
@@ -47,36 +47,33 @@ final class RotatedRecords {
   static boolean isRotation(String record, byte[] clusterContent, byte[] newerContent)
       throws IOException {
     if (record.matches("transit/(policy|archive)/[^/]+")) {
-      return isRotatedKey(
-          parseWithoutUnsetFields(record, clusterContent),
-          parseWithoutUnsetFields(record, newerContent));
+      return isRotatedKey(parseNonZero(record, clusterContent), parseNonZero(record, newerContent));
     }
     if (record.matches("database/(config|static-role)/[^/]+")) {
-      return Json.isIdentical(
-          blankRotatedFields(parseWithoutUnsetFields(record, clusterContent)),
-          blankRotatedFields(parseWithoutUnsetFields(record, newerContent)));
+      return Json.equalsExactly(
+          blankRotatedFields(parseNonZero(record, clusterContent)),
+          blankRotatedFields(parseNonZero(record, newerContent)));
     }
     return false;
   }
 
-  private static JsonObject parseWithoutUnsetFields(String record, byte[] content)
-      throws IOException {
-    return UpgradeRules.withoutUnsetFields(StoredJson.parse(record, content)).getAsJsonObject();
+  private static JsonObject parseNonZero(String record, byte[] content) throws IOException {
+    return UpgradeRules.withoutZeroValues(StoredJson.parse(record, content)).getAsJsonObject();
   }
 
   /** A recreated or trimmed key fails this check, because it lacks a version of the cluster's. */
   private static boolean isRotatedKey(JsonObject clusterContent, JsonObject newerContent) {
-    JsonObject clusterVersions = extractVersions(clusterContent);
-    JsonObject newerVersions = extractVersions(newerContent);
+    JsonObject clusterVersions = removeVersions(clusterContent);
+    JsonObject newerVersions = removeVersions(newerContent);
     JsonObject sharedVersions = newerVersions.deepCopy();
     sharedVersions.keySet().retainAll(clusterVersions.keySet());
-    return Json.isIdentical(clusterContent, newerContent)
-        && Json.isIdentical(clusterVersions, sharedVersions)
+    return Json.equalsExactly(clusterContent, newerContent)
+        && Json.equalsExactly(clusterVersions, sharedVersions)
         && fieldNamesOf(clusterVersions).containsAll(fieldNamesOf(newerVersions));
   }
 
   /** Takes the versions and their counters out of a key's record, and returns the versions. */
-  private static JsonObject extractVersions(JsonObject key) {
+  private static JsonObject removeVersions(JsonObject key) {
     key.remove("latest_version");
     key.remove("archive_version");
     JsonObject versions = new JsonObject();

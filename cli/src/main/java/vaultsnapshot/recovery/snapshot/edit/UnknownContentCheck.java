@@ -5,9 +5,9 @@ import java.io.InputStream;
 import java.util.List;
 import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
 
 /**
@@ -15,8 +15,8 @@ import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
  * drop an unknown file of the archive, and leave the records of an unknown seal as they are.
  */
 public final class UnknownContentCheck {
-  public static final String SNAPSHOT_SUBJECT = "The snapshot";
-  public static final String CLUSTER_SUBJECT = "A fresh snapshot of the cluster";
+  public static final String SNAPSHOT_LABEL = "The snapshot";
+  public static final String CLUSTER_LABEL = "A fresh snapshot of the cluster";
 
   private UnknownContentCheck() {}
 
@@ -28,7 +28,7 @@ public final class UnknownContentCheck {
   }
 
   /** Reads the archive again, unless it is already unpacked. */
-  public static void requireNone(String subject, OpenSnapshot snapshot) throws IOException {
+  public static void requireNone(String subject, UnsealedSnapshot snapshot) throws IOException {
     SealedSnapshot.Archive originalArchive = snapshot.archive().original();
     if (originalArchive instanceof PackedArchive packed) {
       try (InputStream archive = packed.byteSource().open()) {

@@ -4,36 +4,38 @@ import java.io.IOException;
 import java.util.Set;
 import java.util.TreeSet;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 
 /** Refuses to give the running cluster records from a newer version or from the other product. */
 record VersionGuard(ServerVersion snapshotVersion, ServerVersion clusterVersion) {
   private static final int MAX_PATHS = 10;
 
-  static VersionGuard between(OpenSnapshot snapshot, OpenSnapshot cluster) throws IOException {
-    return new VersionGuard(ServerVersion.of(snapshot), ServerVersion.of(cluster));
+  static VersionGuard between(UnsealedSnapshot snapshot, UnsealedSnapshot cluster)
+      throws IOException {
+    return new VersionGuard(
+        ServerVersion.lastInstalled(snapshot), ServerVersion.lastInstalled(cluster));
   }
 
   /** Fails unless the cluster can read the snapshot's roles, which are written through the API. */
-  void requireReadableRoles() throws ExplainedException {
+  void requireCompatibleRoles() throws ExplainedException {
     requireSameProduct();
     if (clusterVersion.isOlderThan(snapshotVersion)) {
-      throw mayMisreadError("the roles that you selected");
+      throw newerVersionError("the roles that you selected");
     }
   }
 
   /** Fails unless the cluster can read what these changes write. See {@link RotatedRecords}. */
-  void requireReadable(SnapshotMerge.Changes changes, SnapshotMounts clusterMounts)
+  void requireCompatible(SnapshotMerge.Changes changes, SnapshotMounts clusterMounts)
       throws IOException {
     requireSameProduct();
     if (!clusterVersion.isOlderThan(snapshotVersion)) {
       return;
     }
     Set<String> refusedItems = new TreeSet<>();
-    changes.mounts().forEach(mount -> refusedItems.add(mount.pathText()));
+    changes.mounts().forEach(mount -> refusedItems.add(mount.fullPathText()));
     for (RecordChange record : changes.records()) {
       if (!RotatedRecords.isRotation(record, clusterMounts)) {
         refusedItems.add(record.itemPath());
@@ -43,14 +45,14 @@ record VersionGuard(ServerVersion snapshotVersion, ServerVersion clusterVersion)
       refusedItems.add("entities and groups");
     }
     if (!refusedItems.isEmpty()) {
-      throw mayMisreadError(formatFirstPaths(refusedItems));
+      throw newerVersionError(formatFirstPaths(refusedItems));
     }
   }
 
   private static String formatFirstPaths(Set<String> paths) {
     String shownPaths = String.join(", ", paths.stream().limit(MAX_PATHS).toList());
     int omittedCount = paths.size() - MAX_PATHS;
-    return Printable.escapeLine(
+    return TerminalText.escapeLine(
         omittedCount > 0 ? "%s and %d more".formatted(shownPaths, omittedCount) : shownPaths);
   }
 
@@ -62,7 +64,7 @@ record VersionGuard(ServerVersion snapshotVersion, ServerVersion clusterVersion)
     }
   }
 
-  private ExplainedException mayMisreadError(String items) {
+  private ExplainedException newerVersionError(String items) {
     return new ExplainedException(
         "The snapshot comes from %s, but the cluster runs %s, which may misread %s. From a newer version, you can recover KV secrets, policies, missing transit keys that you name individually, and the rotations of transit keys and database passwords whose settings haven't changed. PKI issuers need a command of their own. Leave out the other items, or use a snapshot from the cluster's version or an older one. After a rollback, see docs/outage/upgrade-failed.md#if-recover-refuses-an-item"
             .formatted(snapshotVersion, clusterVersion, items));

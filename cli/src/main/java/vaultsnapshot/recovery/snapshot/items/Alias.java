@@ -9,10 +9,10 @@ import vaultsnapshot.recovery.snapshot.storage.Protos.AliasField;
 
 /** An identity alias, which maps a name in an auth method to an entity or group. */
 public final class Alias {
-  private final ProtobufMessage storedMessage;
+  private final ProtobufMessage message;
 
-  Alias(ProtobufMessage storedMessage) {
-    this.storedMessage = storedMessage;
+  Alias(ProtobufMessage message) {
+    this.message = message;
   }
 
   static Alias fromApi(JsonObject apiJson) {
@@ -24,34 +24,34 @@ public final class Alias {
             "name", AliasField.NAME);
     JsonObject metadata = Json.objectOrEmpty(apiJson, "custom_metadata");
     return new Alias(
-        Identity.messageFromStrings(apiJson, textFields)
+        Identity.textsToProtobuf(apiJson, textFields)
             .withMessages(AliasField.CUSTOM_METADATA, Identity.toMapEntries(metadata))
-            .withFlag(AliasField.LOCAL, Json.flag(apiJson, "local").orElse(false)));
+            .withFlag(AliasField.LOCAL, Json.bool(apiJson, "local").orElse(false)));
   }
 
-  ProtobufMessage storedMessage() {
-    return storedMessage;
+  ProtobufMessage message() {
+    return message;
   }
 
   Alias withId(String id) {
-    return new Alias(storedMessage.withTexts(AliasField.ID, List.of(id)));
+    return new Alias(message.withTexts(AliasField.ID, List.of(id)));
   }
 
   Alias withOwnerId(String id) {
-    return new Alias(storedMessage.withTexts(AliasField.CANONICAL_ID, List.of(id)));
+    return new Alias(message.withTexts(AliasField.CANONICAL_ID, List.of(id)));
   }
 
   public String id() {
-    return storedMessage.text(AliasField.ID);
+    return message.text(AliasField.ID);
   }
 
   /** Returns the ID of the alias's entity or group. */
   public String ownerId() {
-    return storedMessage.text(AliasField.CANONICAL_ID);
+    return message.text(AliasField.CANONICAL_ID);
   }
 
-  public String accessor() {
-    return storedMessage.text(AliasField.MOUNT_ACCESSOR);
+  public String mountAccessor() {
+    return message.text(AliasField.MOUNT_ACCESSOR);
   }
 
   /**
@@ -59,25 +59,25 @@ public final class Alias {
    * StorageKeyParser#describeAlias}, because it can be an AppRole role ID.
    */
   public String name() {
-    return storedMessage.text(AliasField.NAME);
+    return message.text(AliasField.NAME);
   }
 
   public JsonObject customMetadata() {
-    return Identity.mapEntriesToJson(storedMessage.messages(AliasField.CUSTOM_METADATA));
+    return Identity.mapEntriesToJson(message.messages(AliasField.CUSTOM_METADATA));
   }
 
   /** The server stores an alias of a local (unreplicated) auth method apart from its entity. */
   public boolean isLocal() {
-    return storedMessage.number(AliasField.LOCAL) != 0;
+    return message.varint(AliasField.LOCAL) != 0;
   }
 
   /** Returns {@code ACCESSOR/NAME}, which, unlike the ID, stays the same in a recreated alias. */
   public String accessorAndName() {
-    return accessor() + "/" + name();
+    return mountAccessor() + "/" + name();
   }
 
   /** Compares the ID, mount accessor, name and custom metadata, which logins don't update. */
-  public boolean isSame(Alias other) {
+  public boolean hasSameFields(Alias other) {
     return id().equals(other.id())
         && accessorAndName().equals(other.accessorAndName())
         && customMetadata().equals(other.customMetadata());

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /**
  * How the API spells fields, and which are durations. A field has up to three names: the stored
- * one, the API's, and its {@link FieldRules#planFieldName}. JSON output and saved plans keep the
+ * one, the API's, and its {@link FieldRules#displayName}. JSON output and saved plans keep the
  * last, because scripts and earlier files rely on it.
  */
 public final class ApiFields {
@@ -34,10 +34,10 @@ public final class ApiFields {
   }
 
   public static String apiNameOfStoredField(String field) {
-    return apiNameOfPlanField(snakeCase(field));
+    return apiNameOf(snakeCase(field));
   }
 
-  public static String apiNameOfPlanField(String name) {
+  public static String apiNameOf(String name) {
     return IRREGULAR_NAMES.getOrDefault(name, name);
   }
 
@@ -46,7 +46,7 @@ public final class ApiFields {
   }
 
   /** Returns a stored duration, or nothing unless it is a positive, whole number of seconds. */
-  public static Optional<Duration> parseDuration(String storedText) {
+  public static Optional<Duration> parseNanos(String storedText) {
     return Optional.of(storedText)
         .filter(WHOLE_SECONDS_IN_NANOS.asMatchPredicate())
         .map(nanos -> Duration.ofNanos(Long.parseLong(nanos)));
@@ -54,7 +54,7 @@ public final class ApiFields {
 
   /** Returns a field's value as a user would type it, such as {@code 1h} for its nanoseconds. */
   public static String displayValue(String name, String value) {
-    return parseDuration(value)
+    return parseNanos(value)
         .filter(_ -> isDurationField(name))
         .map(ApiFields::formatDuration)
         .orElse(value);

@@ -33,31 +33,31 @@ final class AuthMethodRows {
             List.of(
                 jsonWithTokenSettings("role/.+", "$0")
                     .showing("bound_service_account_names bound_service_account_namespaces"),
-                json("config", "$0").withAccount("token_reviewer_jwt", "host"))),
+                json("config", "$0").withBoundSecret("token_reviewer_jwt", "host"))),
         entry(
             "auth/cert",
             List.of(
                 jsonWithTokenSettings("cert/(.+)", "certs/$1").showing("AllowedCommonNames"),
-                json("crls/.+", "$0").withDownloadedFields("serials cdp.valid_until", "cdp.url"),
+                json("crls/.+", "$0").withFieldsFromUrl("serials cdp.valid_until", "cdp.url"),
                 settings("config", "$0"))),
         entry("auth/ldap", List.of(usersAndGroups(), ldapConfig("config"))),
         entry(
             "auth/kerberos",
             List.of(
                 usersAndGroups(),
-                json("config", "$0").withAccount("keytab", "service_account"),
+                json("config", "$0").withBoundSecret("keytab", "service_account"),
                 ldapConfig("config/ldap"))),
         entry(
             "auth/okta",
             List.of(
                 usersAndGroups(),
                 jsonWithTokenSettings("config", "$0")
-                    .withAccount("token", "organization base_url"))),
+                    .withBoundSecret("token", "organization base_url"))),
         entry(
             "auth/radius",
             List.of(
                 usersAndGroups(),
-                jsonWithTokenSettings("config", "$0").withAccount("secret", "host port"))),
+                jsonWithTokenSettings("config", "$0").withBoundSecret("secret", "host port"))),
         entry(
             "auth/github",
             List.of(
@@ -70,8 +70,8 @@ final class AuthMethodRows {
             "auth/azure",
             List.of(
                 json("config", "$0")
-                    .withAccount("client_secret", "client_id tenant_id")
-                    .withRotatedCredentials(EngineRows.AZURE_ROTATED_FIELDS),
+                    .withBoundSecret("client_secret", "client_id tenant_id")
+                    .withRotatedFields(EngineRows.AZURE_ROTATED_FIELDS),
                 jsonWithTokenSettings("role/.+", "$0"))),
         entry(
             "auth/gcp",
@@ -79,7 +79,7 @@ final class AuthMethodRows {
                 json("config", "$0").withCredentials("credentials"),
                 jsonWithTokenSettings("role/.+", "$0")
                     .withCredentials("role_id")
-                    .withRecreationRule(RecreationRule.ifFieldChanges("role_id")))),
+                    .withDetector(RecreationDetector.ifFieldChanges("role_id")))),
         entry("auth/cf", cloudFoundry()),
         entry("auth/pcf", cloudFoundry()),
         entry("auth/oci", List.of(json("config", "$0"), jsonWithTokenSettings("role/.+", "$0"))));
@@ -92,15 +92,15 @@ final class AuthMethodRows {
             .showingDurations("secret_id_ttl")
             .withCredentials("role_id hmac_key")
             // Ignore secret_id_prefix, because the server fills it in when it first reads the role.
-            .ignoring("secret_id_prefix")
+            .notComparing("secret_id_prefix")
             // Unlike the role ID, hmac_key can't be set through the API, so a new value means a
             // recreated role.
-            .withRecreationRule(RecreationRule.ifFieldChanges("hmac_key")),
+            .withDetector(RecreationDetector.ifFieldChanges("hmac_key")),
         // The role's name, which completes the path, is in the record's content.
         row(RecordFormat.ROLE_ID, "role_id/.+", "role/"),
         row(RecordFormat.SECRET_ID, "secret_id(_local)?/[^/]+/[^/]+", "$0"),
         row(RecordFormat.SECRET_ID_ACCESSOR, "accessor(_local)?/.+", "$0"),
-        row(RecordFormat.ENGINE_KEY, "salt", "$0"));
+        row(RecordFormat.SALT_OR_KEY, "salt", "$0"));
   }
 
   private static List<RecordType> jwt() {
@@ -112,7 +112,7 @@ final class AuthMethodRows {
             .withDefaults(Json.of("callback_mode", "client")),
         json("config", "$0")
             .showing("default_role")
-            .withAccount("oidc_client_secret", "oidc_client_id oidc_discovery_url"));
+            .withBoundSecret("oidc_client_secret", "oidc_client_id oidc_discovery_url"));
   }
 
   private static RecordType usersAndGroups() {
@@ -121,8 +121,8 @@ final class AuthMethodRows {
 
   private static RecordType ldapConfig(String storageKey) {
     return jsonWithTokenSettings(storageKey, "$0")
-        .withAccount("bindpass", "binddn url")
-        .withAccount("ClientTLSKey", "ClientTLSCert");
+        .withBoundSecret("bindpass", "binddn url")
+        .withBoundSecret("ClientTLSKey", "ClientTLSCert");
   }
 
   private static List<RecordType> aws() {
@@ -134,9 +134,9 @@ final class AuthMethodRows {
         jsonWithTokenSettings("role/.+", "$0")
             .showing("auth_type bound_iam_principal_arn_list")
             .withCredentials("role_id hmac_key")
-            .withRecreationRule(RecreationRule.ifFieldChanges("role_id")),
+            .withDetector(RecreationDetector.ifFieldChanges("role_id")),
         json("config/client", "$0")
-            .withAccount("access_key secret_key", "endpoint iam_endpoint sts_endpoint"),
+            .withBoundSecret("access_key secret_key", "endpoint iam_endpoint sts_endpoint"),
         json("config/(certificate|sts)/.+", "$0"),
         settings("config/(identity|tidy/.+)", "$0"));
   }
@@ -144,10 +144,10 @@ final class AuthMethodRows {
   private static List<RecordType> cloudFoundry() {
     return List.of(
         json("config", "$0")
-            .withAccount("cf_password", "cf_username cf_api_addr")
-            .withAccount("cf_client_secret", "cf_client_id cf_api_addr")
-            .withAccount("pcf_password", "pcf_username pcf_api_addr")
-            .withAccount("cf_api_mutual_tls_key", "cf_api_mutual_tls_certificate"),
+            .withBoundSecret("cf_password", "cf_username cf_api_addr")
+            .withBoundSecret("cf_client_secret", "cf_client_id cf_api_addr")
+            .withBoundSecret("pcf_password", "pcf_username pcf_api_addr")
+            .withBoundSecret("cf_api_mutual_tls_key", "cf_api_mutual_tls_certificate"),
         jsonWithTokenSettings("roles/.+", "$0"));
   }
 }

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 
 /** Raft autopilot's configuration, which is stored in {@code core/} and belongs to no mount. */
 public final class Autopilot {
@@ -31,7 +31,7 @@ public final class Autopilot {
     JsonObject settings = defaults();
     for (String name : storedConfig.keySet()) {
       JsonElement value = storedConfig.get(name);
-      if (FieldRules.isSet(value) && !value.equals(new JsonPrimitive("0s"))) {
+      if (FieldRules.isNonZero(value) && !value.equals(new JsonPrimitive("0s"))) {
         settings.add(name, value);
       }
     }
@@ -43,16 +43,16 @@ public final class Autopilot {
   }
 
   /** Returns a snapshot's settings that the cluster doesn't have, as the API takes them. */
-  public static Map<String, String> differingSettings(OpenSnapshot snapshot, OpenSnapshot cluster)
-      throws IOException {
+  public static Map<String, String> differingSettings(
+      UnsealedSnapshot snapshot, UnsealedSnapshot cluster) throws IOException {
     Map<String, String> snapshotSettings = settingsIn(snapshot);
     snapshotSettings.entrySet().removeAll(settingsIn(cluster).entrySet());
     return snapshotSettings;
   }
 
-  private static Map<String, String> settingsIn(OpenSnapshot snapshot) throws IOException {
+  private static Map<String, String> settingsIn(UnsealedSnapshot snapshot) throws IOException {
     Map<String, String> values = new TreeMap<>(Map.of("cleanup_dead_servers", "false"));
-    toApiSettings(snapshot.coreJson(STORAGE_KEY).orElseGet(JsonObject::new))
+    toApiSettings(snapshot.readCoreJson(STORAGE_KEY).orElseGet(JsonObject::new))
         .asMap()
         .forEach((name, value) -> values.put(name, value.getAsString()));
     return values;

@@ -15,7 +15,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
 /**
- * The {@link ItemTable} rows for the built-in secrets engines, by {@link ItemTable#kindOf}.
+ * The {@link ItemTable} rows for the built-in secrets engines, by {@link ItemTable#mountKindOf}.
  *
  * <p>A row has a regex for the storage key below the mount, and a template for the API path, in
  * which {@code $0} is that whole key. The first row that matches wins. Field names are separated by
@@ -46,7 +46,7 @@ final class EngineRows {
 
   static Map<String, List<RecordType>> all() {
     return Map.ofEntries(
-        entry(Mount.KV_V1, List.of(row(RecordFormat.OPAQUE, ".+", "$0"))),
+        entry(Mount.KV_V1, List.of(row(RecordFormat.KV_V1_SECRET, ".+", "$0"))),
         entry(Mount.KV_V2, versionedKv()),
         entry("transit", transit()),
         entry("pki", pki()),
@@ -57,7 +57,7 @@ final class EngineRows {
                 json("key/(.+)", "keys/$1")
                     .showing("period digits skew")
                     .withCredentials("key")
-                    .withRecreationRule(RecreationRule.ifFieldChanges("key"))
+                    .withDetector(RecreationDetector.ifFieldChanges("key"))
                     .withKeyMaterial())),
         entry("database", database()),
         entry("ldap", ldap()),
@@ -73,8 +73,8 @@ final class EngineRows {
             "azure",
             List.of(
                 json("config", "$0")
-                    .withAccount("client_secret", "client_id tenant_id")
-                    .withRotatedCredentials(AZURE_ROTATED_FIELDS),
+                    .withBoundSecret("client_secret", "client_id tenant_id")
+                    .withRotatedFields(AZURE_ROTATED_FIELDS),
                 json("roles/.+", "$0"))),
         entry(
             "gcp",
@@ -104,7 +104,7 @@ final class EngineRows {
         entry(
             "kubernetes",
             List.of(
-                json("config", "$0").withAccount("service_account_jwt", "kubernetes_host"),
+                json("config", "$0").withBoundSecret("service_account_jwt", "kubernetes_host"),
                 json("roles/.+", "$0")
                     .showing("allowed_kubernetes_namespaces service_account_name"))),
         entry(
@@ -115,20 +115,21 @@ final class EngineRows {
         entry(
             "rabbitmq",
             List.of(
-                json("config/connection", "$0").withAccount("password", "username connection_uri"),
+                json("config/connection", "$0")
+                    .withBoundSecret("password", "username connection_uri"),
                 settings("config/lease", "$0").showingDurations("ttl max_ttl"),
                 json("role/(.+)", "roles/$1"))),
         entry(
             "terraform",
             List.of(
-                json("config", "$0").withAccount("token", "address"),
+                json("config", "$0").withBoundSecret("token", "address"),
                 json("role/.+", "$0").withCredentials("token token_id"))));
   }
 
   private static RecordType consulOrNomadAccess() {
     return json("config/access", "$0")
-        .withAccount("token", "address")
-        .withAccount("client_key", "client_cert");
+        .withBoundSecret("token", "address")
+        .withBoundSecret("client_key", "client_cert");
   }
 
   private static List<RecordType> versionedKv() {
@@ -137,13 +138,13 @@ final class EngineRows {
         row(RecordFormat.KV_METADATA, "[^/]+/metadata/.+", "")
             .showing("version oldest_version deleted_versions destroyed_versions")
             .showing("max_versions cas_required delete_version_after")
-            .ignoring("stored_versions")
-            .withRecreationRule(RecreationRule.ifFieldChanges("created_time")),
+            .notComparing("stored_versions")
+            .withDetector(RecreationDetector.ifFieldChanges("created_time")),
         row(RecordFormat.KV_VERSION, "[^/]+/versions/.+", "$0"),
         row(RecordFormat.KV_SETTINGS, "[^/]+/config", "config")
             .showing("max_versions cas_required delete_version_after")
             .withDefaults(KV_DEFAULTS),
-        row(RecordFormat.ENGINE_KEY, "[^/]+/(salt|(archive|policy)/metadata)", "$0"),
+        row(RecordFormat.SALT_OR_KEY, "[^/]+/(salt|(archive|policy)/metadata)", "$0"),
         routine("[^/]+/upgrading", BOOKKEEPING_CATEGORY));
   }
 
@@ -155,13 +156,13 @@ final class EngineRows {
             .showing("allow_plaintext_backup")
             .showingDurations("auto_rotate_period")
             .withCredentials("keys latest_version min_available_version")
-            .withRotatedCredentials("archive_version archive_min_version")
-            .ignoring("backup_info restore_info")
-            .withServerDefinedObjects("keys")
-            .withRecreationRule(RecreationRule::isTransitKeyRecreated)
+            .withRotatedFields("archive_version archive_min_version")
+            .notComparing("backup_info restore_info")
+            .withFixedSchema("keys")
+            .withDetector(RecreationDetector::isTransitKeyRecreated)
             .withKeyMaterial(),
-        row(RecordFormat.COMPANION, "archive/(.+)", "keys/$1"),
-        row(RecordFormat.ENGINE_KEY, "import/.*", "$0"),
+        row(RecordFormat.SECONDARY, "archive/(.+)", "keys/$1"),
+        row(RecordFormat.SALT_OR_KEY, "import/.*", "$0"),
         settings("config/keys", "$0").showing("disable_upsert"),
         settings("config/cache", "cache-config").showing("size"));
   }
@@ -177,8 +178,8 @@ final class EngineRows {
             "config/(legacyMigrationBundleLog|auto-tidy-last-run|ca_bundle\\.bak)",
             BOOKKEEPING_CATEGORY),
         json("revoked/(.+)", "cert/$1")
-            .ignoring("issuer_id")
-            .withExpiry(ExpiryRule.ofCertificate("certificate_bytes"))
+            .notComparing("issuer_id")
+            .withExpiry(ExpiryRule.fromCertificate("certificate_bytes"))
             .recoveredOnlyByExactPath(),
         json("role/(.+)", "roles/$1")
             .showing("allowed_domains_list allow_any_name allow_subdomains allow_localhost")
@@ -188,20 +189,20 @@ final class EngineRows {
             // uses an older role.
             .withDefaults(Json.of("not_before_bound", "permit", "not_after_bound", "permit")),
         json("cel/role/(.+)", "cel/roles/$1"),
-        row(RecordFormat.NAMED_JSON, "config/(issuer/.+)", "$1")
+        row(RecordFormat.JSON_BY_ID, "config/(issuer/.+)", "$1")
             .showing("name revoked")
-            .withExpiry(ExpiryRule.ofCertificate("certificate"))
-            .ignoring("id last_modified ca_chain version")
+            .withExpiry(ExpiryRule.fromCertificate("certificate"))
+            .notComparing("id last_modified ca_chain version")
             .withKeyMaterial(),
-        row(RecordFormat.NAMED_JSON, "config/(key/.+)", "$1")
+        row(RecordFormat.JSON_BY_ID, "config/(key/.+)", "$1")
             .showing("name")
             .withCredentials("private_key")
-            .ignoring("id")
+            .notComparing("id")
             .withKeyMaterial(),
         settings("urls", "config/urls"),
         settings("config/crl", "$0")
             .showing("expiry disable auto_rebuild")
-            .ignoring("version")
+            .notComparing("version")
             .withDefaults(
                 Json.of(
                     "expiry", "72h",
@@ -216,17 +217,17 @@ final class EngineRows {
     return List.of(
         routine("otp/.*", "leases"),
         routine("config/migrationLog", BOOKKEEPING_CATEGORY),
-        row(RecordFormat.ENGINE_KEY, "salt", "$0"),
+        row(RecordFormat.SALT_OR_KEY, "salt", "$0"),
         json("roles/.+", "$0")
             .showing("key_type allowed_users default_user allowed_domains ttl max_ttl"),
         json("config/ca_private_key", "config/ca")
             .withCredentials("key")
-            .withRecreationRule(RecreationRule.ifFieldChanges("key")),
-        row(RecordFormat.COMPANION, "config/ca_public_key", "config/ca"),
-        row(RecordFormat.NAMED_JSON, "config/(issuer/.+)", "$1")
+            .withDetector(RecreationDetector.ifFieldChanges("key")),
+        row(RecordFormat.SECONDARY, "config/ca_public_key", "config/ca"),
+        row(RecordFormat.JSON_BY_ID, "config/(issuer/.+)", "$1")
             .showing("name")
             .withCredentials("private_key public_key")
-            .ignoring("id")
+            .notComparing("id")
             .withKeyMaterial(),
         settings("config/(issuers|zeroaddress)", "$0").showing("default roles"));
   }
@@ -235,40 +236,40 @@ final class EngineRows {
     return List.of(
         json("config/.+", "$0")
             .showing("plugin_name allowed_roles password_policy")
-            .withUserMap("connection_details")
-            .withAccount("connection_details.password", DATABASE_ACCOUNT_FIELDS)
-            .withAccount(
+            .withFreeFormMap("connection_details")
+            .withBoundSecret("connection_details.password", DATABASE_ACCOUNT_FIELDS)
+            .withBoundSecret(
                 "connection_details.private_key",
                 DATABASE_ACCOUNT_FIELDS + " connection_details.tls_certificate"),
         json("role/(.+)", "roles/$1")
             .showing("db_name")
             .showingDurations("default_ttl max_ttl")
-            .withServerDefinedObjects("statements")
-            .ignoring("name"),
+            .withFixedSchema("statements")
+            .notComparing("name"),
         staticRole("static-roles/$1")
             .showing("db_name static_account.rotation_schedule")
-            .withRotatedCredentials("static_account.private_key")
-            .withServerDefinedObjects("statements")
-            .ignoring("name static_account.schedule"));
+            .withRotatedFields("static_account.private_key")
+            .withFixedSchema("statements")
+            .notComparing("name static_account.schedule"));
   }
 
   private static RecordType staticRole(String pathTemplate) {
     return json("static-role/(.+)", pathTemplate)
         .showing("static_account.username")
         .showingDurations("static_account.rotation_period")
-        .withAccount("static_account.password", "static_account.username static_account.dn db_name")
-        .ignoring(StalePasswords.NEEDS_ROTATION_FIELD)
-        .withRotatedCredentials("static_account.password static_account.last_password")
-        .withRotatedCredentials(
-            "static_account.last_vault_rotation static_account.next_vault_rotation");
+        .withBoundSecret(
+            "static_account.password", "static_account.username static_account.dn db_name")
+        .notComparing(StalePasswords.NEEDS_ROTATION_FIELD)
+        .withRotatedFields("static_account.password static_account.last_password")
+        .withRotatedFields("static_account.last_vault_rotation static_account.next_vault_rotation");
   }
 
   private static List<RecordType> ldap() {
     return List.of(
         json("config", "$0")
-            .withAccount("LDAP.bindpass", "LDAP.binddn LDAP.url")
-            .withAccount("LDAP.ClientTLSKey", "LDAP.ClientTLSCert")
-            .withRotatedCredentials("LDAP.last_bind_password LDAP.last_bind_password_rotation"),
+            .withBoundSecret("LDAP.bindpass", "LDAP.binddn LDAP.url")
+            .withBoundSecret("LDAP.ClientTLSKey", "LDAP.ClientTLSCert")
+            .withRotatedFields("LDAP.last_bind_password LDAP.last_bind_password_rotation"),
         json("role/.+", "$0"),
         staticRole("$0"),
         json("library/.+", "$0"),
@@ -278,11 +279,11 @@ final class EngineRows {
   private static List<RecordType> activeDirectory() {
     return List.of(
         json("config", "$0")
-            .withAccount("ADConf.bindpass", "ADConf.binddn ADConf.url")
-            .withAccount("ADConf.ClientTLSKey", "ADConf.ClientTLSCert")
-            .withRotatedCredentials("ADConf.last_bind_password ADConf.last_bind_password_rotation"),
+            .withBoundSecret("ADConf.bindpass", "ADConf.binddn ADConf.url")
+            .withBoundSecret("ADConf.ClientTLSKey", "ADConf.ClientTLSCert")
+            .withRotatedFields("ADConf.last_bind_password ADConf.last_bind_password_rotation"),
         json("roles/(.+)", "$0")
-            .withRotatedCredentials("last_vault_rotation password_last_set")
+            .withRotatedFields("last_vault_rotation password_last_set")
             .withExtraRecord("creds/$1")
             .withExternalCallOnRead(),
         RecordType.rotatedPassword("creds/.+"),
@@ -296,7 +297,7 @@ final class EngineRows {
             .showing("region")
             // A rotation replaces both the access key ID and the secret key, so access_key counts
             // as a credential and not as a username.
-            .withAccount("access_key secret_key", "iam_endpoint sts_endpoint"),
+            .withBoundSecret("access_key secret_key", "iam_endpoint sts_endpoint"),
         settings("config/lease", "$0").showingDurations("Lease LeaseMax"),
         json("role/(.+)", "roles/$1").showing("credential_types policy_arns role_arns iam_groups"),
         json("static-roles/(.+)", "$0").withExtraRecord("static-creds/$1"),

@@ -24,7 +24,7 @@ interface ExpiryRule {
   }
 
   /** Uses the {@code notAfter} time of a certificate in PEM or base64-encoded DER. */
-  static ExpiryRule ofCertificate(String field) {
+  static ExpiryRule fromCertificate(String field) {
     return fields -> Json.text(fields, field).flatMap(ExpiryRule::parseCertificateExpiry);
   }
 

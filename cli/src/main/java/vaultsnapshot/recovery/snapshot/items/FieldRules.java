@@ -48,15 +48,15 @@ public final class FieldRules {
           "max_ttl_duration", "max_ttl",
           "bound_iam_principal_arn_list", "bound_iam_principal_arn");
 
-  private final Set<String> shownFields = new LinkedHashSet<>();
+  private final Set<String> visibleFields = new LinkedHashSet<>();
   private final Set<String> durationFields = new HashSet<>();
   private final Set<String> credentialFields = new LinkedHashSet<>();
   private final Set<String> ignoredFields = new LinkedHashSet<>();
-  private final Set<String> userMapFields = new HashSet<>();
-  private final Set<String> serverDefinedObjects = new HashSet<>();
+  private final Set<String> freeFormMaps = new HashSet<>();
+  private final Set<String> fixedSchemaFields = new HashSet<>();
   private final Set<String> flattenedObjects = new HashSet<>();
   private final JsonObject defaults = new JsonObject();
-  private final List<AccountFields> accounts = new ArrayList<>();
+  private final List<CredentialGroup> credentialGroups = new ArrayList<>();
   private final Set<String> downloadedFields = new HashSet<>();
   private String urlField = ""; // Only set if there are downloadedFields.
   private Optional<String> policyTextField = Optional.empty();
@@ -67,21 +67,21 @@ public final class FieldRules {
    *
    * @param passwordFields the names of the fields that hold the account's password, token or
    *     private key
-   * @param fieldsBoundToPassword the names of the fields that this secret is tied to, such as the
-   *     username, the server's address or a certificate
+   * @param boundFields the names of the fields that this secret is tied to, such as the username,
+   *     the server's address or a certificate
    */
-  public record AccountFields(List<String> passwordFields, List<String> fieldsBoundToPassword) {}
+  public record CredentialGroup(List<String> passwordFields, List<String> boundFields) {}
 
   /** Returns new rules that may display every number and boolean, because those aren't secret. */
-  public static FieldRules forApiFormat() {
+  public static FieldRules forApiJson() {
     FieldRules rules = new FieldRules();
     rules.showsNumbersAndBooleans = true;
     return rules;
   }
 
   /** Marks these fields as safe to display. Lists among them are compared without order. */
-  public FieldRules showValues(String fields) {
-    return addFields(shownFields, fields);
+  public FieldRules markVisible(String fields) {
+    return addFields(visibleFields, fields);
   }
 
   /** Marks the field that holds a policy's text, which plans show as a line-by-line diff. */
@@ -95,8 +95,8 @@ public final class FieldRules {
   }
 
   /** Marks these fields as safe to display, and as durations that are stored in nanoseconds. */
-  FieldRules showDurations(String fields) {
-    return addFields(durationFields, fields).showValues(fields);
+  FieldRules markDurations(String fields) {
+    return addFields(durationFields, fields).markVisible(fields);
   }
 
   /**
@@ -107,16 +107,17 @@ public final class FieldRules {
     return addFields(credentialFields, fields);
   }
 
-  /** Declares {@link AccountFields}, and marks the password fields as credentials. */
-  FieldRules addAccount(String passwordFields, String otherFields) {
+  /** Declares {@link CredentialGroup}, and marks the password fields as credentials. */
+  FieldRules addCredentialGroup(String passwordFields, String otherFields) {
     Set<String> boundFields = new LinkedHashSet<>();
     addFields(boundFields, otherFields);
-    accounts.add(new AccountFields(List.of(passwordFields.split(" ")), List.copyOf(boundFields)));
+    credentialGroups.add(
+        new CredentialGroup(List.of(passwordFields.split(" ")), List.copyOf(boundFields)));
     return markCredentials(passwordFields);
   }
 
   /** Excludes these fields from comparisons, typically because the server changes them itself. */
-  public FieldRules ignore(String fields) {
+  public FieldRules ignoreFields(String fields) {
     return addFields(ignoredFields, fields);
   }
 
@@ -124,7 +125,7 @@ public final class FieldRules {
    * Marks fields whose values the server downloads from a URL, such as a CRL's serial numbers. They
    * count as equal if both states of the item have the same URL.
    */
-  FieldRules markDownloaded(String fields, String urlField) {
+  FieldRules markFromUrl(String fields, String urlField) {
     this.urlField = urlField;
     return addFields(downloadedFields, fields);
   }
@@ -133,16 +134,16 @@ public final class FieldRules {
    * Marks a flattened object as a map, whose empty entries differ from missing ones. An object that
    * no rule refers to as {@code a.b} isn't flattened, and already counts as a map.
    */
-  FieldRules markUserMap(String field) {
-    return addFields(userMapFields, field);
+  FieldRules markFreeFormMap(String field) {
+    return addFields(freeFormMaps, field);
   }
 
   /**
    * Marks nested objects that have only server-defined fields and no user-defined maps, so that
    * their unset fields are ignored.
    */
-  FieldRules markServerDefinedObjects(String fields) {
-    return addFields(serverDefinedObjects, fields);
+  FieldRules markFixedSchema(String fields) {
+    return addFields(fixedSchemaFields, fields);
   }
 
   /** Sets the values of missing fields. Go's zero values don't need to be listed. */
@@ -161,8 +162,8 @@ public final class FieldRules {
     return this;
   }
 
-  public Set<String> shownFields() {
-    return Collections.unmodifiableSet(shownFields);
+  public Set<String> visibleFields() {
+    return Collections.unmodifiableSet(visibleFields);
   }
 
   public Set<String> credentialFields() {
@@ -173,8 +174,8 @@ public final class FieldRules {
     return Collections.unmodifiableSet(ignoredFields);
   }
 
-  public List<AccountFields> accounts() {
-    return Collections.unmodifiableList(accounts);
+  public List<CredentialGroup> credentialGroups() {
+    return Collections.unmodifiableList(credentialGroups);
   }
 
   /**
@@ -182,13 +183,14 @@ public final class FieldRules {
    * Reverting such a field overwrites nothing. A password is left out if its username or address
    * has changed, because reverting it wouldn't be safe.
    */
-  public List<String> erasedPasswordFields(JsonObject earlier, JsonObject later) {
+  public List<String> emptiedPasswordFields(JsonObject earlier, JsonObject later) {
     Set<String> erasedFields = new LinkedHashSet<>();
     Set<String> unsafeToRevertFields = new HashSet<>();
-    for (AccountFields account : accounts) {
+    for (CredentialGroup account : credentialGroups) {
       List<String> changed = differingFields(account.passwordFields(), earlier, later);
-      boolean isEmpty = account.passwordFields().stream().noneMatch(name -> isSet(later.get(name)));
-      if (isEmpty && differingFields(account.fieldsBoundToPassword(), earlier, later).isEmpty()) {
+      boolean isEmpty =
+          account.passwordFields().stream().noneMatch(name -> isNonZero(later.get(name)));
+      if (isEmpty && differingFields(account.boundFields(), earlier, later).isEmpty()) {
         erasedFields.addAll(changed);
       } else {
         unsafeToRevertFields.addAll(changed);
@@ -206,11 +208,9 @@ public final class FieldRules {
   public JsonObject flatten(JsonObject record) {
     JsonObject flatRecord = new JsonObject();
     for (Map.Entry<String, JsonElement> field : record.entrySet()) {
-      if (field.getValue() instanceof JsonObject nestedObject
+      if (field.getValue() instanceof JsonObject nested
           && flattenedObjects.contains(field.getKey())) {
-        nestedObject
-            .asMap()
-            .forEach((name, value) -> flatRecord.add(field.getKey() + "." + name, value));
+        nested.asMap().forEach((name, value) -> flatRecord.add(field.getKey() + "." + name, value));
       } else {
         flatRecord.add(field.getKey(), field.getValue());
       }
@@ -224,9 +224,9 @@ public final class FieldRules {
     for (String field : flatRecord.keySet()) {
       String objectName = field.substring(0, Math.max(field.indexOf('.'), 0));
       if (flattenedObjects.contains(objectName)) {
-        JsonObject nestedObject = Json.objectOrEmpty(record, objectName);
-        nestedObject.add(field.substring(objectName.length() + 1), flatRecord.get(field));
-        record.add(objectName, nestedObject);
+        JsonObject nested = Json.objectOrEmpty(record, objectName);
+        nested.add(field.substring(objectName.length() + 1), flatRecord.get(field));
+        record.add(objectName, nested);
       } else if (!record.has(field)) {
         record.add(field, flatRecord.get(field));
       }
@@ -247,7 +247,8 @@ public final class FieldRules {
 
   /** Returns those of the given fields that differ, even if the rules say to ignore them. */
   public List<String> differingFields(Collection<String> fields, JsonObject one, JsonObject other) {
-    boolean hasSameUrl = isSet(one.get(urlField)) && one.get(urlField).equals(other.get(urlField));
+    boolean hasSameUrl =
+        isNonZero(one.get(urlField)) && one.get(urlField).equals(other.get(urlField));
     return fields.stream()
         .filter(field -> !(hasSameUrl && downloadedFields.contains(field)))
         .filter(field -> !isSame(field, normalizedValue(one, field), normalizedValue(other, field)))
@@ -280,12 +281,12 @@ public final class FieldRules {
       return JsonNull.INSTANCE;
     }
     int dot = field.indexOf('.');
-    boolean isEntryOfMap = dot > 0 && userMapFields.contains(field.substring(0, dot));
-    return isEntryOfMap || isSet(value) ? value : JsonNull.INSTANCE;
+    boolean isEntryOfMap = dot > 0 && freeFormMaps.contains(field.substring(0, dot));
+    return isEntryOfMap || isNonZero(value) ? value : JsonNull.INSTANCE;
   }
 
   /** The server stores Go's zero value for an unset field. */
-  public static boolean isSet(@Nullable JsonElement value) {
+  public static boolean isNonZero(@Nullable JsonElement value) {
     if (!(value instanceof JsonPrimitive primitive)) {
       return value != null && !isEmpty(value);
     }
@@ -297,10 +298,10 @@ public final class FieldRules {
   }
 
   private boolean isSame(String field, JsonElement one, JsonElement other) {
-    if (serverDefinedObjects.contains(field)) {
-      return isSame(UpgradeRules.withoutUnsetFields(one), UpgradeRules.withoutUnsetFields(other));
+    if (fixedSchemaFields.contains(field)) {
+      return isSame(UpgradeRules.withoutZeroValues(one), UpgradeRules.withoutZeroValues(other));
     }
-    if (shownFields.contains(field) && isList(one) && isList(other)) {
+    if (visibleFields.contains(field) && isScalarList(one) && isScalarList(other)) {
       return Set.copyOf(elementsOf(one)).equals(Set.copyOf(elementsOf(other)));
     }
     return isSame(one, other);
@@ -319,7 +320,7 @@ public final class FieldRules {
           && entries.keySet().stream()
               .allMatch(key -> isSame(entries.get(key), otherFields.get(key)));
     }
-    return Json.isIdentical(one, other);
+    return Json.equalsExactly(one, other);
   }
 
   private static boolean isEmpty(JsonElement value) {
@@ -330,8 +331,8 @@ public final class FieldRules {
 
   /** Includes the values only if the rules allow displaying them. */
   public FieldChange toFieldChange(String field, JsonElement from, JsonElement to) {
-    FieldChange change = FieldChange.of(planFieldName(field), credentialFields.contains(field));
-    if (shownFields.contains(field) && isList(from) && isList(to)) {
+    FieldChange change = FieldChange.of(displayName(field), credentialFields.contains(field));
+    if (visibleFields.contains(field) && isScalarList(from) && isScalarList(to)) {
       return change.withElements(elementsNotIn(from, to), elementsNotIn(to, from));
     }
     if (mayShow(field, from) && mayShow(field, to)) {
@@ -342,19 +343,19 @@ public final class FieldRules {
 
   private boolean mayShow(String field, JsonElement value) {
     if (value instanceof JsonPrimitive primitive) {
-      return shownFields.contains(field) || (showsNumbersAndBooleans && !primitive.isString());
+      return visibleFields.contains(field) || (showsNumbersAndBooleans && !primitive.isString());
     }
     return value.isJsonNull();
   }
 
   /** Returns a stored field's name in plans and diffs. {@link ApiFields} has the API's name. */
-  public static String planFieldName(String field) {
+  public static String displayName(String field) {
     String name = API_NAMES.getOrDefault(field, field.substring(field.indexOf('.') + 1));
     return ApiFields.snakeCase(name);
   }
 
   /** Returns whether a value is a list of JSON primitives. Null counts as an empty list. */
-  public static boolean isList(JsonElement value) {
+  public static boolean isScalarList(JsonElement value) {
     return value.isJsonNull()
         || (value instanceof JsonArray list
             && list.asList().stream().allMatch(JsonElement::isJsonPrimitive));

@@ -65,14 +65,14 @@ public final class Identity {
   /** The result has no MFA secrets, because the API doesn't return them. */
   public static Identity fromApi(JsonObject apiJson) {
     List<ProtobufMessage> metadata = toMapEntries(Json.objectOrEmpty(apiJson, "metadata"));
-    List<String> policies = Json.texts(apiJson, "policies");
+    List<String> policies = Json.textList(apiJson, "policies");
     boolean isEntity = !apiJson.has("type");
     if (isEntity) {
       ProtobufMessage message =
-          messageFromStrings(apiJson, Map.of("id", EntityField.ID, "name", EntityField.NAME))
+          textsToProtobuf(apiJson, Map.of("id", EntityField.ID, "name", EntityField.NAME))
               .withMessages(EntityField.METADATA, metadata)
               .withTexts(EntityField.POLICIES, policies)
-              .withFlag(EntityField.DISABLED, Json.flag(apiJson, "disabled").orElse(false));
+              .withFlag(EntityField.DISABLED, Json.bool(apiJson, "disabled").orElse(false));
       Stream<Alias> aliases = Json.objects(apiJson, "aliases").stream().map(Alias::fromApi);
       return entity(message).withAliases(aliases);
     }
@@ -80,18 +80,18 @@ public final class Identity {
     Map<String, Integer> textFields =
         Map.of("id", GroupField.ID, "name", GroupField.NAME, "type", GroupField.TYPE);
     ProtobufMessage message =
-        messageFromStrings(apiJson, textFields)
+        textsToProtobuf(apiJson, textFields)
             .withTexts(GroupField.POLICIES, policies)
             .withMessages(GroupField.METADATA, metadata);
     Optional<JsonObject> alias = Json.object(apiJson, "alias").filter(json -> !json.isEmpty());
     return group(message)
-        .withParentIds(Json.texts(apiJson, "parent_group_ids"))
-        .withMemberIds(Json.texts(apiJson, "member_entity_ids"))
+        .withParentIds(Json.textList(apiJson, "parent_group_ids"))
+        .withMemberIds(Json.textList(apiJson, "member_entity_ids"))
         .withAliases(alias.map(Alias::fromApi).stream());
   }
 
   /** Copies string fields of an API response into the protobuf fields with the given numbers. */
-  static ProtobufMessage messageFromStrings(JsonObject apiJson, Map<String, Integer> fieldNumbers) {
+  static ProtobufMessage textsToProtobuf(JsonObject apiJson, Map<String, Integer> fieldNumbers) {
     ProtobufMessage message = ProtobufMessage.empty();
     for (Map.Entry<String, Integer> field : fieldNumbers.entrySet()) {
       message =
@@ -103,7 +103,7 @@ public final class Identity {
   static List<ProtobufMessage> toMapEntries(JsonObject map) {
     return map.keySet().stream()
         .map(key ->
-            messageFromStrings(map, Map.of(key, MapEntryField.VALUE))
+            textsToProtobuf(map, Map.of(key, MapEntryField.VALUE))
                 .withTexts(MapEntryField.KEY, List.of(key)))
         .toList();
   }
@@ -155,7 +155,7 @@ public final class Identity {
   }
 
   public boolean isDisabled() {
-    return isEntity() && storedMessage.number(EntityField.DISABLED) != 0;
+    return isEntity() && storedMessage.varint(EntityField.DISABLED) != 0;
   }
 
   public JsonObject metadata() {
@@ -173,11 +173,11 @@ public final class Identity {
   }
 
   /** Returns no entities for an external group, because logins determine its members. */
-  public List<String> memberIds() {
-    return kind == Kind.INTERNAL_GROUP ? allMemberIds() : List.of();
+  public List<String> internalMemberIds() {
+    return kind == Kind.INTERNAL_GROUP ? storedMemberIds() : List.of();
   }
 
-  public List<String> allMemberIds() {
+  public List<String> storedMemberIds() {
     return isGroup() ? storedMessage.texts(GroupField.MEMBER_ENTITY_IDS) : List.of();
   }
 
@@ -201,7 +201,7 @@ public final class Identity {
   }
 
   /** Returns the identity's by-name API path, relative to {@code identity/}. */
-  public String path() {
+  public String namePath() {
     return switch (kind) {
       case ENTITY -> "entity/name/" + name();
       case INTERNAL_GROUP, EXTERNAL_GROUP -> "group/name/" + name();
@@ -209,10 +209,10 @@ public final class Identity {
     };
   }
 
-  /** Returns {@link #path}, and the paths of the identity's local aliases. */
+  /** Returns {@link #namePath}, and the paths of the identity's local aliases. */
   public Stream<String> itemPaths() {
     return Stream.concat(
-        Stream.of(path()), aliases().stream().filter(Alias::isLocal).map(Alias::path));
+        Stream.of(namePath()), aliases().stream().filter(Alias::isLocal).map(Alias::path));
   }
 
   /** Returns the identity's by-ID API path, relative to {@code identity/}. */
@@ -221,24 +221,24 @@ public final class Identity {
   }
 
   /** Returns the path in lowercase, because the server ignores case when it compares names. */
-  public String nameKey() {
-    return path().toLowerCase(Locale.ROOT);
+  public String lowercasePath() {
+    return namePath().toLowerCase(Locale.ROOT);
   }
 
-  public List<String> aliasNameKeys() {
-    return aliases().stream().map(this::aliasNameKey).toList();
+  public List<String> loginKeys() {
+    return aliases().stream().map(this::loginKey).toList();
   }
 
   /** Returns the values that no other identity's aliases may share. */
-  List<String> aliasIdsAndNameKeys() {
-    return Stream.concat(aliasNameKeys().stream(), aliases().stream().map(Alias::id)).toList();
+  List<String> aliasIdsAndLoginKeys() {
+    return Stream.concat(loginKeys().stream(), aliases().stream().map(Alias::id)).toList();
   }
 
   /**
    * Returns a map key made of an alias's mount accessor and name, ignoring case as the server does.
    * No two entity aliases, and no two group aliases, may have the same key.
    */
-  public String aliasNameKey(Alias alias) {
+  public String loginKey(Alias alias) {
     return (isEntity() ? "entity " : "group ") + alias.accessorAndName().toLowerCase(Locale.ROOT);
   }
 
@@ -252,19 +252,19 @@ public final class Identity {
     return hasGeneratedName && policies().isEmpty() && metadata().isEmpty();
   }
 
-  private Identity withMessage(ProtobufMessage changedMessage) {
-    return new Identity(kind, changedMessage);
+  private Identity withMessage(ProtobufMessage changed) {
+    return new Identity(kind, changed);
   }
 
   private Identity withAliases(Stream<Alias> aliases) {
     return withMessage(
-        storedMessage.withMessages(aliasesField(), aliases.map(Alias::storedMessage).toList()));
+        storedMessage.withMessages(aliasesField(), aliases.map(Alias::message).toList()));
   }
 
   /** Replaces any alias of the same auth method, because an entity has only one per method. */
   public Identity withAlias(Alias alias) {
     Stream<Alias> otherAliases =
-        aliases().stream().filter(other -> !other.accessor().equals(alias.accessor()));
+        aliases().stream().filter(other -> !other.mountAccessor().equals(alias.mountAccessor()));
     return withAliases(Stream.concat(otherAliases, Stream.of(alias)));
   }
 
@@ -279,7 +279,7 @@ public final class Identity {
         aliases().stream()
             .map(alias -> alias.withOwnerId(newId).withId(alias.id().replace(id(), newId)));
     return withMessage(storedMessage.withTexts(idField(), List.of(newId)))
-        .withMemberIds(allMemberIds().stream().map(ids).toList())
+        .withMemberIds(storedMemberIds().stream().map(ids).toList())
         .withParentIds(parentIds().stream().map(ids).toList())
         .withAliases(aliases);
   }
@@ -290,7 +290,7 @@ public final class Identity {
    * owner's ID, the mount accessor and the alias's name.
    */
   public Identity withOnlyApiWritableFields() {
-    return withMfaSecrets(Map.of())
+    return withMfaSecretsFrom(Map.of())
         .withAliases(
             aliases().stream().map(alias -> alias.withId(id() + " " + alias.accessorAndName())));
   }
@@ -321,23 +321,23 @@ public final class Identity {
                 "metadata", EntityField.METADATA,
                 "disabled", EntityField.DISABLED)
             : Map.of("name", GroupField.NAME, "metadata", GroupField.METADATA);
-    ProtobufMessage changedMessage =
-        storedMessage.withTexts(policiesField(), Json.texts(settings, "policies"));
+    ProtobufMessage changed =
+        storedMessage.withTexts(policiesField(), Json.textList(settings, "policies"));
     JsonObject currentSettings = settings();
     for (Map.Entry<String, Integer> field : fieldNumbers.entrySet()) {
       boolean differs = !currentSettings.get(field.getKey()).equals(settings.get(field.getKey()));
       if (differs) {
-        changedMessage = changedMessage.withFieldOf(source.storedMessage, field.getValue());
+        changed = changed.withFieldFrom(source.storedMessage, field.getValue());
       }
     }
-    return withMessage(changedMessage);
+    return withMessage(changed);
   }
 
-  public List<String> mergedIds() {
+  public List<String> mergedEntityIds() {
     return isEntity() ? storedMessage.texts(EntityField.MERGED_ENTITY_IDS) : List.of();
   }
 
-  public Identity withMergedIds(Collection<String> ids) {
+  public Identity withMergedEntityIds(Collection<String> ids) {
     return isEntity()
         ? withMessage(storedMessage.withTexts(EntityField.MERGED_ENTITY_IDS, ids))
         : this;
@@ -356,7 +356,7 @@ public final class Identity {
   }
 
   /** Returns whether one of this entity's MFA secrets is missing or different in a later state. */
-  public boolean hasMfaSecretsMissingFrom(Identity later) {
+  public boolean hasMfaSecretsNotIn(Identity later) {
     Map<String, ProtobufMessage> laterSecrets = later.mfaSecrets();
     for (Map.Entry<String, ProtobufMessage> secret : mfaSecrets().entrySet()) {
       byte[] earlierValue = secret.getValue().bytes(MapEntryField.VALUE);
@@ -370,7 +370,7 @@ public final class Identity {
   }
 
   /** Replaces all MFA secrets. {@code sources} maps each method's ID to the entity to copy from. */
-  public Identity withMfaSecrets(Map<String, Identity> sources) {
+  public Identity withMfaSecretsFrom(Map<String, Identity> sources) {
     List<ProtobufMessage> secrets = new ArrayList<>();
     sources.forEach(
         (method, entity) -> secrets.add(Objects.requireNonNull(entity.mfaSecrets().get(method))));
@@ -390,7 +390,7 @@ public final class Identity {
           : Optional.empty();
     }
     List<ProtobufMessage> localAliases =
-        aliases().stream().filter(Alias::isLocal).map(Alias::storedMessage).toList();
+        aliases().stream().filter(Alias::isLocal).map(Alias::message).toList();
     return switch (bucketKind) {
       case ENTITIES ->
           Optional.of(
@@ -412,7 +412,7 @@ public final class Identity {
     JsonObject customMetadata = new JsonObject();
     aliases().stream()
         .filter(alias -> !alias.customMetadata().isEmpty())
-        .forEach(alias -> customMetadata.add(alias.accessor(), alias.customMetadata()));
+        .forEach(alias -> customMetadata.add(alias.mountAccessor(), alias.customMetadata()));
     JsonObject secrets = new JsonObject();
     mfaSecrets()
         .forEach((method, pair) ->
@@ -422,7 +422,7 @@ public final class Identity {
         "type", type(),
         "policies", policies(),
         "disabled", isDisabled(),
-        "members", memberIds(),
+        "members", internalMemberIds(),
         "parent_groups", parentIds(),
         "aliases", aliases().stream().map(Alias::accessorAndName).sorted().toList(),
         "alias_ids", aliases().stream().map(Alias::id).sorted().toList(),
@@ -441,36 +441,38 @@ public final class Identity {
     };
   }
 
-  public static boolean hasRecreatedAliases(ItemPart one, ItemPart other) {
+  public static boolean hasRecreatedAliases(ItemRecord one, ItemRecord other) {
     boolean hasSameAliasNames = one.fields().get("aliases").equals(other.fields().get("aliases"));
     return hasSameAliasNames
         && !one.fields().get(ALIAS_IDS_FIELD).equals(other.fields().get(ALIAS_IDS_FIELD));
   }
 
   /** Compares as {@code diff} does. Each change leads from the later state back to this one. */
-  public ItemComparison compareWithLater(Identity later) {
-    return ItemComparison.laterToEarlier(
-        toPartWithoutStorageKey(), later.toPartWithoutStorageKey());
+  public ItemComparison diffBackFrom(Identity later) {
+    return ItemComparison.backward(toKeylessRecord(), later.toKeylessRecord());
   }
 
-  public ItemPart toPartWithoutStorageKey() {
-    return toPart(new ParsedStorageKey(ItemTable.IDENTITIES, "", "", "", ""));
+  public ItemRecord toKeylessRecord() {
+    return toRecord(new ParsedStorageKey(ItemTable.IDENTITIES, "", "", "", ""));
   }
 
-  ItemPart toPart(ParsedStorageKey parsedKey) {
-    ItemPart part =
-        new ItemPart(
-            parsedKey, parsedKey.type(), id(), parsedKey.mountPath() + path(), comparedFields());
-    part.isCreatedByServer = kind == Kind.LOCAL_ALIAS || isAutoCreatedByLogin();
-    return part;
+  ItemRecord toRecord(ParsedStorageKey parsedKey) {
+    ItemRecord record =
+        new ItemRecord(
+            parsedKey,
+            parsedKey.type(),
+            id(),
+            parsedKey.mountPath() + namePath(),
+            comparedFields());
+    record.isAutoCreated = kind == Kind.LOCAL_ALIAS || isAutoCreatedByLogin();
+    return record;
   }
 
   static JsonObject mapEntriesToJson(List<ProtobufMessage> pairs) {
-    Map<String, String> sortedEntries = new TreeMap<>();
-    pairs.forEach(
-        pair -> sortedEntries.put(pair.text(MapEntryField.KEY), pair.text(MapEntryField.VALUE)));
+    Map<String, String> sorted = new TreeMap<>();
+    pairs.forEach(pair -> sorted.put(pair.text(MapEntryField.KEY), pair.text(MapEntryField.VALUE)));
     JsonObject map = new JsonObject();
-    sortedEntries.forEach(map::addProperty);
+    sorted.forEach(map::addProperty);
     return map;
   }
 }

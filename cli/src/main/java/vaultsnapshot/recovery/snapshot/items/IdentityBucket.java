@@ -107,7 +107,7 @@ public final class IdentityBucket {
   }
 
   /** Adds or replaces the message for an entity or group, or removes it if the message is empty. */
-  public void put(Kind kind, String id, Optional<ProtobufMessage> message) {
+  public void putOrRemove(Kind kind, String id, Optional<ProtobufMessage> message) {
     if (message.isEmpty()) {
       items.remove(id);
       return;

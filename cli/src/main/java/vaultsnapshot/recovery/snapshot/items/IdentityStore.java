@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.names.PolicyName;
 
 /** All entities and groups of a namespace. Entities include their local aliases. */
@@ -33,9 +33,9 @@ public final class IdentityStore {
   private IdentityStore(Map<String, Identity> byId) {
     this.byId = byId;
     for (Identity identity : byId.values()) {
-      byName.put(identity.nameKey(), identity);
-      identity.aliasIdsAndNameKeys().forEach(key -> byAlias.put(key, identity));
-      for (String id : identity.allMemberIds()) {
+      byName.put(identity.lowercasePath(), identity);
+      identity.aliasIdsAndLoginKeys().forEach(key -> byAlias.put(key, identity));
+      for (String id : identity.storedMemberIds()) {
         groupsByReferencedId.computeIfAbsent(id, _ -> new ArrayList<>()).add(identity);
       }
       for (String id : identity.parentIds()) {
@@ -51,7 +51,7 @@ public final class IdentityStore {
   }
 
   /** Reads the identities under the storage prefix of an {@code identity/} mount. */
-  public static IdentityStore read(OpenSnapshot snapshot, String prefix) throws IOException {
+  public static IdentityStore read(UnsealedSnapshot snapshot, String prefix) throws IOException {
     Map<String, Identity> identitiesById = new LinkedHashMap<>();
     List<Alias> localAliases = new ArrayList<>();
     snapshot.scan(
@@ -82,14 +82,16 @@ public final class IdentityStore {
     Map<String, Identity> identitiesById = new LinkedHashMap<>(byId);
     for (IdentityChange change : changes) {
       identitiesById.remove(change.id());
-      change.after().ifPresent(after -> identitiesById.put(change.id(), withCurrentMembers(after)));
+      change
+          .after()
+          .ifPresent(after -> identitiesById.put(change.id(), fillExternalMembers(after)));
     }
     return new IdentityStore(identitiesById);
   }
 
   /** Returns the sorted names of the entities in an internal or external group. */
   public Set<String> memberNames(Identity group) {
-    return group.allMemberIds().stream()
+    return group.storedMemberIds().stream()
         .flatMap(id -> get(id).stream())
         .map(Identity::name)
         .collect(Collectors.toCollection(TreeSet::new));
@@ -97,8 +99,8 @@ public final class IdentityStore {
 
   /** Returns the names of the members that both states of a group have, matched by ID. */
   public Set<String> commonMemberNames(Identity group, Identity olderGroup) {
-    Set<String> ids = new HashSet<>(group.allMemberIds());
-    ids.retainAll(Set.copyOf(olderGroup.allMemberIds()));
+    Set<String> ids = new HashSet<>(group.storedMemberIds());
+    ids.retainAll(Set.copyOf(olderGroup.storedMemberIds()));
     return memberNames(group.withMemberIds(ids));
   }
 
@@ -106,18 +108,17 @@ public final class IdentityStore {
    * Returns a copy of an external group with the members of the group in this store that has the
    * same alias, as {@link #withChanges} would write it. Other identities are returned unchanged.
    */
-  public Identity withCurrentMembers(Identity identity) {
+  public Identity fillExternalMembers(Identity identity) {
     if (identity.kind() != Identity.Kind.EXTERNAL_GROUP) {
       return identity;
     }
     Optional<Identity> currentGroup = get(identity.id());
-    if (currentGroup.isPresent()
-        && currentGroup.get().aliasNameKeys().equals(identity.aliasNameKeys())) {
-      return identity.withMemberIds(currentGroup.get().allMemberIds());
+    if (currentGroup.isPresent() && currentGroup.get().loginKeys().equals(identity.loginKeys())) {
+      return identity.withMemberIds(currentGroup.get().storedMemberIds());
     }
     Set<String> members = new LinkedHashSet<>();
-    for (String loginKey : identity.aliasNameKeys()) {
-      findByAlias(loginKey).ifPresent(group -> members.addAll(group.allMemberIds()));
+    for (String loginKey : identity.loginKeys()) {
+      findByAlias(loginKey).ifPresent(group -> members.addAll(group.storedMemberIds()));
     }
     return identity.withMemberIds(members);
   }
@@ -136,10 +137,10 @@ public final class IdentityStore {
 
   /** Ignores case. An entity never matches a group. */
   public Optional<Identity> findWithSameName(Identity other) {
-    return Optional.ofNullable(byName.get(other.nameKey()));
+    return Optional.ofNullable(byName.get(other.lowercasePath()));
   }
 
-  /** Takes one of the {@link Identity#aliasIdsAndNameKeys}. */
+  /** Takes one of the {@link Identity#aliasIdsAndLoginKeys}. */
   private Optional<Identity> findByAlias(String key) {
     return Optional.ofNullable(byAlias.get(key));
   }
@@ -160,10 +161,10 @@ public final class IdentityStore {
    * an earlier state. If the group didn't exist in the earlier state, all its subgroups count, even
    * those that still stored its ID.
    */
-  public List<Identity> groupsGainedSince(IdentityStore earlierStore, Identity identity) {
+  public List<Identity> groupsGainedSince(IdentityStore earlier, Identity identity) {
     Set<String> earlierGroupIds =
-        earlierStore.get(identity.id()).stream()
-            .flatMap(earlierIdentity -> earlierStore.groupsReferencing(earlierIdentity).stream())
+        earlier.get(identity.id()).stream()
+            .flatMap(old -> earlier.groupsReferencing(old).stream())
             .map(Identity::id)
             .collect(Collectors.toSet());
     return groupsReferencing(identity).stream()
@@ -176,15 +177,15 @@ public final class IdentityStore {
    * group's parent groups, child groups and, if it is internal, member entities.
    */
   public Set<Identity> directlyRelatedTo(Identity identity) {
-    Set<Identity> relatedIdentities = new LinkedHashSet<>(groupsReferencing(identity));
-    Stream.concat(identity.memberIds().stream(), identity.parentIds().stream())
-        .forEach(id -> get(id).ifPresent(relatedIdentities::add));
-    return relatedIdentities;
+    Set<Identity> related = new LinkedHashSet<>(groupsReferencing(identity));
+    Stream.concat(identity.internalMemberIds().stream(), identity.parentIds().stream())
+        .forEach(id -> get(id).ifPresent(related::add));
+    return related;
   }
 
   /** Returns the policies that an entity has by itself and through all of its groups. */
   public Set<PolicyName> policiesOf(Identity entity) {
-    Set<PolicyName> policies = PolicyName.allOf(entity.policies());
+    Set<PolicyName> policies = PolicyName.setOf(entity.policies());
     policies.addAll(policiesOfGroups(groupsByReferencedId.getOrDefault(entity.id(), List.of())));
     return policies;
   }
@@ -197,7 +198,7 @@ public final class IdentityStore {
     while (!groups.isEmpty()) {
       Identity group = groups.remove();
       if (visitedIds.add(group.id())) {
-        policies.addAll(PolicyName.allOf(group.policies()));
+        policies.addAll(PolicyName.setOf(group.policies()));
         group.parentIds().forEach(parent -> get(parent).ifPresent(groups::add));
       }
     }
@@ -213,7 +214,7 @@ public final class IdentityStore {
     Set<String> ids = new HashSet<>();
     for (Identity identity : byId.values()) {
       List<Identity> holders = new ArrayList<>(findWithSameName(identity).stream().toList());
-      identity.aliasIdsAndNameKeys().forEach(key -> findByAlias(key).ifPresent(holders::add));
+      identity.aliasIdsAndLoginKeys().forEach(key -> findByAlias(key).ifPresent(holders::add));
       for (Identity holder : holders) {
         if (!holder.id().equals(identity.id())) {
           ids.addAll(List.of(identity.id(), holder.id()));

@@ -10,29 +10,30 @@ import java.util.List;
  */
 public record ItemComparison(List<FieldChange> fieldChanges, boolean isRecreated) {
   /** Each field change leads from the earlier state to the later one. */
-  public static ItemComparison earlierToLater(ItemPart earlier, ItemPart later) {
+  public static ItemComparison forward(ItemRecord earlier, ItemRecord later) {
     return of(earlier, later, earlier, later);
   }
 
   /** Each field change leads from the later state back to the earlier one. */
-  public static ItemComparison laterToEarlier(ItemPart earlier, ItemPart later) {
+  public static ItemComparison backward(ItemRecord earlier, ItemRecord later) {
     return of(earlier, later, later, earlier);
   }
 
-  private static ItemComparison of(ItemPart earlier, ItemPart later, ItemPart from, ItemPart to) {
+  private static ItemComparison of(
+      ItemRecord earlier, ItemRecord later, ItemRecord from, ItemRecord to) {
     RecordType type = later.type();
     List<FieldChange> fieldChanges =
         new ArrayList<>(type.fieldRules().changesBetween(from.fields(), to.fields()));
-    if (type.form() == RecordType.RecordFormat.IDENTITIES
+    if (type.format() == RecordType.RecordFormat.IDENTITIES
         && Identity.hasRecreatedAliases(from, to)) {
       fieldChanges.add(FieldChange.of(Identity.ALIAS_IDS_FIELD, /* isCredential= */ false));
     }
-    if (type.form() == RecordType.RecordFormat.OIDC_KEY
-        && RecreationRule.lostSigningKeysEarly(earlier, later)) {
+    if (type.format() == RecordType.RecordFormat.OIDC_KEY
+        && RecreationDetector.lostUnexpiredKeys(earlier, later)) {
       fieldChanges.add(FieldChange.of("keys", /* isCredential= */ true));
     }
     boolean isRecreated =
-        !earlier.id().equals(later.id()) || type.recreationRule().wasRecreated(earlier, later);
+        !earlier.id().equals(later.id()) || type.recreationDetector().wasRecreated(earlier, later);
     return new ItemComparison(List.copyOf(fieldChanges), isRecreated);
   }
 
@@ -41,8 +42,8 @@ public record ItemComparison(List<FieldChange> fieldChanges, boolean isRecreated
    * as after restoring an older snapshot. Such a key counts as recreated, but replacing it with the
    * earlier state loses none of its current versions.
    */
-  public static boolean isTransitKeyRolledBack(ItemPart earlier, ItemPart later) {
-    return RecreationRule.isTransitKeyRolledBack(earlier, later);
+  public static boolean isTransitKeyRolledBack(ItemRecord earlier, ItemRecord later) {
+    return RecreationDetector.isTransitKeyRolledBack(earlier, later);
   }
 
   public boolean isSame() {

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
@@ -35,30 +35,31 @@ public final class ItemTable {
   public static final String BOOKKEEPING_CATEGORY = "bookkeeping";
 
   /** The pseudo mount type for records that are outside all mounts. */
-  static final String NO_MOUNT_KIND = "";
+  static final String CORE_KIND = "";
 
   /** {@code sys/} has its own rows in Vault, which has one more built-in policy than OpenBao. */
   static final String VAULT_SYSTEM_KIND = "system of Vault";
 
   public static final RecordType UNKNOWN = row(RecordFormat.UNKNOWN, ".*", "$0");
-  static final RecordType LOCKED = row(RecordFormat.LOCKED, ".*", "/");
+  static final RecordType UNDECRYPTABLE = row(RecordFormat.UNDECRYPTABLE, ".*", "/");
   public static final RecordType TUNING =
       row(RecordFormat.TUNING, "", "")
           .showing("options.version config.listing_visibility plugin_version")
           .showingDurations("config.default_lease_ttl config.max_lease_ttl")
-          .withUserMap("options")
-          .ignoring("path tainted running_plugin_version running_sha256 mount_state namespace_id");
+          .withFreeFormMap("options")
+          .notComparing(
+              "path tainted running_plugin_version running_sha256 mount_state namespace_id");
   static final RecordType IDENTITIES =
       row(RecordFormat.IDENTITIES, "packer/((group|local-aliases)/)?buckets/.+", "")
           .showing("name policies disabled type members parent_groups aliases")
           .withCredentials("mfa_secrets")
-          .ignoring(Identity.ALIAS_IDS_FIELD);
+          .notComparing(Identity.ALIAS_IDS_FIELD);
 
   /**
    * The auth method types whose alias names identify people or services, and may be displayed.
    * AppRole isn't among them, because its alias name is the role ID, a credential.
    */
-  static final Set<String> AUTH_TYPES_WITH_SAFE_ALIASES =
+  static final Set<String> VISIBLE_ALIAS_AUTH_TYPES =
       Set.of("userpass", "ldap", "jwt", "oidc", "cert", "kubernetes", "github", "okta", "radius");
 
   /** Write-ahead log (WAL) entries, which any mount except KV v1 can have. */
@@ -72,7 +73,7 @@ public final class ItemTable {
   private static Map<String, List<RecordType>> allRows() {
     Map<String, List<RecordType>> rows = new HashMap<>(EngineRows.all());
     rows.putAll(AuthMethodRows.all());
-    rows.put(NO_MOUNT_KIND, coreRows());
+    rows.put(CORE_KIND, coreRows());
     rows.put("system", systemRows());
     RecordType vaultOnlyPolicy =
         routine("policy/" + UpgradeRules.VAULT_ONLY_POLICY_NAME, BOOKKEEPING_CATEGORY);
@@ -89,7 +90,7 @@ public final class ItemTable {
         row(RecordFormat.MOUNTS, "core/(local-)?(mounts|auth)(/.*)?", "").showing("path tainted"),
         row(RecordFormat.AUDIT_DEVICES, "core/(local-)?audit(/.*)?", "/sys/audit/")
             .showing("type")
-            .ignoring("uuid accessor backend_aware_uuid namespace_id"),
+            .notComparing("uuid accessor backend_aware_uuid namespace_id"),
         row(RecordFormat.NAMESPACE, "core/namespaces/.+", "/sys/namespaces/")
             .showing("tainted locked manually_sealed")
             .withCredentials("unlock_key"),
@@ -118,7 +119,7 @@ public final class ItemTable {
         jsonWithTokenSettings("token/roles/(.+)", "/auth/token/roles/$1")
             .showing("allowed_policies disallowed_policies orphan renewable")
             .showing("allowed_policies_glob disallowed_policies_glob"),
-        row(RecordFormat.ENGINE_KEY, "token/salt", "$0"),
+        row(RecordFormat.SALT_OR_KEY, "token/salt", "$0"),
         routine("token/.*", "tokens"),
         routine("expire/.*", "leases"),
         routine("(counters|billing)/.*", "counters"),
@@ -127,12 +128,12 @@ public final class ItemTable {
             BOOKKEEPING_CATEGORY),
         json("policy/(.+)", "policies/acl/$1")
             .withPolicyTextField("Raw")
-            .ignoring("Version DataVersion Modified Templated")
+            .notComparing("Version DataVersion Modified Templated")
             .withExpiry(ExpiryRule.fromField("Expiration")),
         json("password_policy/(.+)", "policies/password/$1").withPolicyTextField("policy"),
-        json(Namespace.WORKFLOWS_PREFIX + "(.+)", "workflows/manage/$1")
+        json(NamespaceReader.WORKFLOWS_PREFIX + "(.+)", "workflows/manage/$1")
             .showing("allow_unauthenticated cas_required")
-            .ignoring("version"),
+            .notComparing("version"),
         settings("quotas/config", "$0")
             .showing("rate_limit_exempt_paths")
             .withDefaults(
@@ -151,18 +152,18 @@ public final class ItemTable {
         json("quotas/[^/]+/.+", "$0")
             .showing("rate mount_path namespace_path role")
             .showingDurations("interval block_interval")
-            .ignoring("id"),
+            .notComparing("id"),
         json("external-keys/configs/.+", "$0")
             .showing("plugin")
-            .withUserMap("values")
-            .withAccount("values.token", "values.address")
-            .withAccount("values.tls_client_key_bytes", "values.tls_client_cert_bytes")
-            .withAccount("values.pin", "values.lib values.slot values.token_label"),
+            .withFreeFormMap("values")
+            .withBoundSecret("values.token", "values.address")
+            .withBoundSecret("values.tls_client_key_bytes", "values.tls_client_cert_bytes")
+            .withBoundSecret("values.pin", "values.lib values.slot values.token_label"),
         json("external-keys/keys/([^/]+)/(.+)", "external-keys/configs/$1/keys/$2"),
         settings("config/cors", "$0").showing("enabled allowed_origins"),
         settings("audited-headers-config/.*", "config/auditing/request-headers"),
         settings("uiconfig", "config/ui/headers"),
-        row(RecordFormat.COMPANION, "uiconfig_plaintext", "config/ui/headers"),
+        row(RecordFormat.SECONDARY, "uiconfig_plaintext", "config/ui/headers"),
         row(RecordFormat.MFA_METHOD, "login-mfa/method/(.+)", "/identity/mfa/method/$1")
             .showing("name")
             .withExtraRecord("mfa/totpkeys/$1/"),
@@ -188,24 +189,26 @@ public final class ItemTable {
         row(RecordFormat.OIDC_KEY, "oidc_tokens/named_keys/(.+)", "oidc/key/$1")
             .showing("signing_algorithm")
             .showingDurations("rotation_period verification_ttl")
-            .withRotatedCredentials("key_ring signing_key next_signing_key next_rotation")
-            .withRecreationRule(RecreationRule::isOidcKeyRecreated),
+            .withRotatedFields("key_ring signing_key next_signing_key next_rotation")
+            .withDetector(RecreationDetector::isOidcKeyRecreated),
         json("oidc_tokens/roles/(.+)", "oidc/role/$1")
             .showing("key")
             .showingDurations("token_ttl")
             .withCredentials("client_id")
-            .withRecreationRule(RecreationRule.ifFieldChanges("client_id")),
+            .withDetector(RecreationDetector.ifFieldChanges("client_id")),
         json("oidc_provider/((?:assignment|provider|scope)/.+)", "oidc/$1")
             .showing("scopes_supported entity_ids group_ids"),
         json("oidc_provider/(client/.+)", "oidc/$1")
             .showing("assignments key")
             .showingDurations("id_token_ttl access_token_ttl")
             .withCredentials("client_id client_secret")
-            .withRecreationRule(RecreationRule.ifFieldChanges("client_id")));
+            .withDetector(RecreationDetector.ifFieldChanges("client_id")));
   }
 
-  /** Returns the first matching row, or {@code UNKNOWN}. {@code mount} is a {@link #kindOf}. */
-  public static RecordType findRow(String mount, String relativeKey) {
+  /**
+   * Returns the first matching row, or {@code UNKNOWN}. {@code mount} is a {@link #mountKindOf}.
+   */
+  public static RecordType recordTypeOf(String mount, String relativeKey) {
     for (RecordType row : ROWS.getOrDefault(mount, List.of())) {
       if (row.matches(relativeKey)) {
         return row;
@@ -215,8 +218,8 @@ public final class ItemTable {
   }
 
   /** Returns the key of a mount's rows, such as {@code KV v2} or {@code auth/ldap}. */
-  public static String kindOf(Mount mount) {
-    return (mount.isAuthMethod() ? "auth/" : "") + mount.typeAndVersion().replaceFirst("^ns_", "");
+  public static String mountKindOf(Mount mount) {
+    return (mount.isAuthMethod() ? "auth/" : "") + mount.typeLabel().replaceFirst("^ns_", "");
   }
 
   /**
@@ -224,8 +227,8 @@ public final class ItemTable {
    * defaults, and therefore exists even if it has no storage record.
    */
   public static boolean isSettingsPath(Mount mount, String path) {
-    return ROWS.getOrDefault(kindOf(mount), List.of()).stream()
-        .filter(row -> row.form() == RecordFormat.SETTINGS)
+    return ROWS.getOrDefault(mountKindOf(mount), List.of()).stream()
+        .filter(row -> row.format() == RecordFormat.SETTINGS)
         .anyMatch(row ->
             row.pathTemplate().equals("$0") ? row.matches(path) : row.pathTemplate().equals(path));
   }
@@ -238,9 +241,9 @@ public final class ItemTable {
     // A row's regex needs an item's name, so add a placeholder to a prefix, and remove it again.
     String placeholder = relativeKey.endsWith("/") ? "x" : "";
     String key = relativeKey + placeholder;
-    RecordType row = findRow(kindOf(mount), key);
+    RecordType row = recordTypeOf(mountKindOf(mount), key);
     String path = row.relativePathOf(key);
-    boolean hasApiPath = row.form() == RecordFormat.JSON || row.form() == RecordFormat.SETTINGS;
+    boolean hasApiPath = row.format() == RecordFormat.JSON || row.format() == RecordFormat.SETTINGS;
     return hasApiPath ? path.substring(0, path.length() - placeholder.length()) : relativeKey;
   }
 }

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
@@ -31,21 +31,21 @@ public final class OidcClients {
    * Reads the snapshot's OIDC roles and clients, and stores them in each of these parts that is an
    * OIDC key. A comparison needs them to tell whether the key was recreated.
    */
-  public static void attachToKeys(OpenSnapshot snapshot, Collection<ItemPart> parts)
+  public static void attachToOidcKeys(UnsealedSnapshot snapshot, Collection<ItemRecord> records)
       throws IOException {
-    Map<String, OidcClients> clientsByMountPrefix = new HashMap<>();
-    for (ItemPart part : parts) {
-      if (part.type().form() == RecordType.RecordFormat.OIDC_KEY) {
-        String prefix = part.parsedKey().mountStoragePrefix();
-        if (!clientsByMountPrefix.containsKey(prefix)) {
-          clientsByMountPrefix.put(prefix, read(snapshot, prefix));
+    Map<String, OidcClients> clientsByMount = new HashMap<>();
+    for (ItemRecord record : records) {
+      if (record.type().format() == RecordType.RecordFormat.OIDC_KEY) {
+        String prefix = record.parsedKey().mountStoragePrefix();
+        if (!clientsByMount.containsKey(prefix)) {
+          clientsByMount.put(prefix, read(snapshot, prefix));
         }
-        part.oidcClients = Objects.requireNonNull(clientsByMountPrefix.get(prefix));
+        record.oidcKeyUsers = Objects.requireNonNull(clientsByMount.get(prefix));
       }
     }
   }
 
-  private static OidcClients read(OpenSnapshot snapshot, String prefix) throws IOException {
+  private static OidcClients read(UnsealedSnapshot snapshot, String prefix) throws IOException {
     OidcClients clients = new OidcClients();
     snapshot.scan(
         List.of(prefix + "oidc_tokens/roles/", prefix + "oidc_provider/client/"),
@@ -60,7 +60,7 @@ public final class OidcClients {
   }
 
   /** Returns whether the named OIDC key had roles or clients, and none of them exists later. */
-  boolean haveAllClientsDisappeared(String key, OidcClients laterClients) {
+  boolean areAllGone(String key, OidcClients laterClients) {
     Set<String> clientIds = clientIdsByKey.getOrDefault(key, Set.of());
     return !clientIds.isEmpty()
         && laterClients.clientIdsByKey.values().stream()

@@ -1,6 +1,6 @@
 package vaultsnapshot.recovery.snapshot.items;
 
-import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
 
 /**
  * A storage key split into namespace, mount and name, with the {@code ItemTable} row that matches
@@ -30,7 +30,8 @@ public record ParsedStorageKey(
    * stored outside that mount's prefix.
    */
   public String storagePrefix() {
-    return relativeKey.startsWith(Namespace.WORKFLOWS_PREFIX) && mountStoragePrefix.endsWith("sys/")
+    return relativeKey.startsWith(NamespaceReader.WORKFLOWS_PREFIX)
+            && mountStoragePrefix.endsWith("sys/")
         ? mountStoragePrefix.substring(0, mountStoragePrefix.length() - "sys/".length())
         : mountStoragePrefix;
   }
@@ -41,26 +42,26 @@ public record ParsedStorageKey(
    * content.
    */
   public String path() {
-    return (type.pathTemplate().startsWith("/") ? namespace : mountPath) + itemName();
+    return (type.pathTemplate().startsWith("/") ? namespace : mountPath) + relativePath();
   }
 
   /** Returns the item's path below its mount, or its namespace if the template starts with "/". */
-  public String itemName() {
+  public String relativePath() {
     return type.relativePathOf(relativeKey);
   }
 
   /** The name is the end of the item's path that {@link #path} lacks, or empty if it lacks none. */
   public String itemId(String nameInContent) {
-    return mountStoragePrefix + itemName() + nameInContent;
+    return mountStoragePrefix + relativePath() + nameInContent;
   }
 
   /** Returns a copy with the row for unrecognized records, which are named by storage key. */
-  public ParsedStorageKey asUnknown() {
+  public ParsedStorageKey withUnknownType() {
     return new ParsedStorageKey(
         ItemTable.UNKNOWN, namespace, mountPath, mountStoragePrefix, relativeKey);
   }
 
-  /** For an AppRole secret ID, this equals its role's {@link ItemPart#secretIdPrefix}. */
+  /** For an AppRole secret ID, this equals its role's {@link ItemRecord#secretIdPrefix}. */
   public String secretIdPrefix() {
     return mountStoragePrefix + relativeKey.substring(0, relativeKey.lastIndexOf('/') + 1);
   }
@@ -79,7 +80,7 @@ public record ParsedStorageKey(
 
   /** A transit key's {@code archive/NAME} entry holds all of the key's versions. */
   public boolean isTransitArchive() {
-    return type.form() == RecordType.RecordFormat.COMPANION && relativeKey.startsWith("archive/");
+    return type.format() == RecordType.RecordFormat.SECONDARY && relativeKey.startsWith("archive/");
   }
 
   public boolean belongsToAuthMethod() {

@@ -14,7 +14,7 @@ public final class Quotas {
   private Quotas() {}
 
   /** Returns a stored quota's {@code path}, as the API returns it. */
-  public static String limitedPathOf(JsonObject quota) {
+  public static String targetPathOf(JsonObject quota) {
     return mountPathOf(quota) + pathSuffixOf(quota);
   }
 
@@ -25,7 +25,7 @@ public final class Quotas {
   }
 
   /** Returns whether a quota limits a mount, and not the cluster or a namespace. */
-  public static boolean limitsMount(JsonObject quota) {
+  public static boolean isMountScoped(JsonObject quota) {
     return !Json.text(quota, "mount_path").orElse("").isEmpty();
   }
 

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * with {@code a.b} for a nested field.
  */
 public final class RecordType {
-  private final RecordFormat form;
+  private final RecordFormat format;
 
   /** Matches the records' storage keys, relative to their mount's prefix. */
   private final Pattern keyPattern;
@@ -19,13 +19,13 @@ public final class RecordType {
   /**
    * The template for the item's API path, in which {@code $1} stands for a group of {@link
    * #keyPattern}. It is relative to the mount, or to the namespace if it starts with a slash. For
-   * routine records ({@code NOISE}), it is instead the category under which they are counted, such
-   * as "leases".
+   * routine records ({@code ROUTINE}), it is instead the category under which they are counted,
+   * such as "leases".
    */
   private final String pathTemplate;
 
   private final FieldRules fieldRules = new FieldRules();
-  private RecreationRule recreationRule = RecreationRule.UNDETECTABLE;
+  private RecreationDetector recreationDetector = RecreationDetector.UNDETECTABLE;
   private Optional<String> extraKeyTemplate = Optional.empty();
   private ExpiryRule expiryRule = ExpiryRule.NEVER;
   private boolean holdsKeyMaterial;
@@ -41,11 +41,11 @@ public final class RecordType {
      * A JSON item that is stored under its ID, such as a PKI issuer. If its field {@code name} is
      * set, the item's path has the name instead of the ID.
      */
-    NAMED_JSON,
+    JSON_BY_ID,
     /** A configuration that is stored as JSON. If the record is missing, the defaults apply. */
     SETTINGS,
     /** An item such as a KV v1 secret, of which not even the field names may be displayed. */
-    OPAQUE,
+    KV_V1_SECRET,
     /** A login MFA method, stored as protobuf. Only its name may be displayed. */
     MFA_METHOD,
     /** A login MFA enforcement, stored as protobuf under its ID. Its path has its name. */
@@ -55,16 +55,16 @@ public final class RecordType {
     /** Autopilot's configuration, which stores a zero for each default. See {@link Autopilot}. */
     AUTOPILOT,
     /** A record that changes together with its item's main record, such as a transit archive. */
-    COMPANION,
+    SECONDARY,
     KV_METADATA,
     KV_SETTINGS,
-    /** The data of one version of a KV v2 secret. See {@link ItemPart#versionKeys}. */
+    /** The data of one version of a KV v2 secret. See {@link ItemRecord#versionStorageKeys}. */
     KV_VERSION,
     /** A role of the AppRole auth method. Its secret IDs are separate records. */
     APP_ROLE,
     /** The index entry that maps a role ID to its AppRole. */
     ROLE_ID,
-    /** An AppRole secret ID. See {@link ItemPart#secretIdPrefix}. */
+    /** An AppRole secret ID. See {@link ItemRecord#secretIdPrefix}. */
     SECRET_ID,
     /** A secret ID's accessor. Its {@code secret_id_hmac} ends the secret ID's storage key. */
     SECRET_ID_ACCESSOR,
@@ -76,46 +76,46 @@ public final class RecordType {
     AUDIT_DEVICES,
     NAMESPACE,
     /** A salt or internal encryption key that a mount creates for itself, once. */
-    ENGINE_KEY,
+    SALT_OR_KEY,
     /** A record that changes with the unseal keys or the seal. */
     SEAL,
     /** A record in {@code core/} that has no more specific form. */
     CORE,
     /** A record in a namespace that the cluster's keyring can't decrypt. */
-    LOCKED,
+    UNDECRYPTABLE,
     /** A record that changes during normal operation, such as a token, lease or counter. */
-    NOISE,
+    ROUTINE,
     /** A record that matches no row. Its item is named after its storage key. */
     UNKNOWN;
 
     /** Returns whether the item exists even without a record, and then has its defaults. */
-    public boolean hasDefaults() {
+    public boolean isSettings() {
       return this == SETTINGS || this == KV_SETTINGS || this == AUTOPILOT;
     }
 
     /** Returns whether the storage key contains the item's ID, which changes if it is recreated. */
     public boolean isStoredById() {
-      return this == NAMED_JSON
+      return this == JSON_BY_ID
           || this == MFA_METHOD
           || this == MFA_ENFORCEMENT
           || this == IDENTITIES;
     }
 
     /** Returns whether this is a recoverable item's main record, in JSON that is used as is. */
-    public boolean isJson() {
+    public boolean isPlainJson() {
       return this == JSON
-          || this == NAMED_JSON
+          || this == JSON_BY_ID
           || this == SETTINGS
           || this == OIDC_KEY
           || this == APP_ROLE;
     }
 
     /** Returns whether the record counts as one user-created item, such as a secret or a role. */
-    public boolean isUserItem() {
+    public boolean isUserManaged() {
       return switch (this) {
         case JSON,
-            NAMED_JSON,
-            OPAQUE,
+            JSON_BY_ID,
+            KV_V1_SECRET,
             MFA_METHOD,
             MFA_ENFORCEMENT,
             OIDC_KEY,
@@ -128,14 +128,14 @@ public final class RecordType {
     }
   }
 
-  private RecordType(RecordFormat form, String keyRegex, String pathTemplate) {
-    this.form = form;
+  private RecordType(RecordFormat format, String keyRegex, String pathTemplate) {
+    this.format = format;
     this.keyPattern = Pattern.compile(keyRegex, Pattern.DOTALL);
     this.pathTemplate = pathTemplate;
   }
 
-  static RecordType row(RecordFormat form, String keyRegex, String pathTemplate) {
-    return new RecordType(form, keyRegex, pathTemplate);
+  static RecordType row(RecordFormat format, String keyRegex, String pathTemplate) {
+    return new RecordType(format, keyRegex, pathTemplate);
   }
 
   static RecordType json(String keyRegex, String pathTemplate) {
@@ -147,7 +147,7 @@ public final class RecordType {
   }
 
   static RecordType routine(String keyRegex, String category) {
-    return row(RecordFormat.NOISE, keyRegex, category);
+    return row(RecordFormat.ROUTINE, keyRegex, category);
   }
 
   /** Returns a row for a password that the server rotates, and stores apart from its role. */
@@ -162,15 +162,16 @@ public final class RecordType {
     return jsonWithTokenSettings(RecordFormat.JSON, keyRegex, pathTemplate);
   }
 
-  static RecordType jsonWithTokenSettings(RecordFormat form, String keyRegex, String pathTemplate) {
-    return row(form, keyRegex, pathTemplate)
+  static RecordType jsonWithTokenSettings(
+      RecordFormat format, String keyRegex, String pathTemplate) {
+    return row(format, keyRegex, pathTemplate)
         .showing("token_policies policies Policies token_bound_cidrs token_num_uses")
         .showing("token_no_default_policy")
         .showingDurations("token_ttl token_max_ttl token_explicit_max_ttl token_period");
   }
 
   RecordType showing(String fieldNames) {
-    fieldRules.showValues(fieldNames);
+    fieldRules.markVisible(fieldNames);
     return this;
   }
 
@@ -180,7 +181,7 @@ public final class RecordType {
   }
 
   RecordType showingDurations(String fieldNames) {
-    fieldRules.showDurations(fieldNames);
+    fieldRules.markDurations(fieldNames);
     return this;
   }
 
@@ -189,24 +190,26 @@ public final class RecordType {
     return this;
   }
 
-  /** Declares a credential, and the fields it is tied to. See {@link FieldRules.AccountFields}. */
-  RecordType withAccount(String passwordFields, String boundFields) {
-    fieldRules.addAccount(passwordFields, boundFields);
+  /**
+   * Declares a credential, and the fields it is tied to. See {@link FieldRules.CredentialGroup}.
+   */
+  RecordType withBoundSecret(String passwordFields, String boundFields) {
+    fieldRules.addCredentialGroup(passwordFields, boundFields);
     return this;
   }
 
-  RecordType ignoring(String ignored) {
-    fieldRules.ignore(ignored);
+  RecordType notComparing(String ignored) {
+    fieldRules.ignoreFields(ignored);
     return this;
   }
 
-  RecordType withUserMap(String field) {
-    fieldRules.markUserMap(field);
+  RecordType withFreeFormMap(String field) {
+    fieldRules.markFreeFormMap(field);
     return this;
   }
 
-  RecordType withServerDefinedObjects(String fieldNames) {
-    fieldRules.markServerDefinedObjects(fieldNames);
+  RecordType withFixedSchema(String fieldNames) {
+    fieldRules.markFixedSchema(fieldNames);
     return this;
   }
 
@@ -216,13 +219,13 @@ public final class RecordType {
   }
 
   /** Marks credentials that the server rotates on its own, which isn't reported as a change. */
-  RecordType withRotatedCredentials(String fieldNames) {
-    return withCredentials(fieldNames).ignoring(fieldNames);
+  RecordType withRotatedFields(String fieldNames) {
+    return withCredentials(fieldNames).notComparing(fieldNames);
   }
 
-  /** See {@link FieldRules#markDownloaded}. */
-  RecordType withDownloadedFields(String fieldNames, String addressField) {
-    fieldRules.markDownloaded(fieldNames, addressField);
+  /** See {@link FieldRules#markFromUrl}. */
+  RecordType withFieldsFromUrl(String fieldNames, String urlField) {
+    fieldRules.markFromUrl(fieldNames, urlField);
     return this;
   }
 
@@ -231,8 +234,8 @@ public final class RecordType {
     return this;
   }
 
-  RecordType withRecreationRule(RecreationRule rule) {
-    recreationRule = rule;
+  RecordType withDetector(RecreationDetector rule) {
+    recreationDetector = rule;
     return this;
   }
 
@@ -270,8 +273,8 @@ public final class RecordType {
     return this;
   }
 
-  public RecordFormat form() {
-    return form;
+  public RecordFormat format() {
+    return format;
   }
 
   public String pathTemplate() {
@@ -288,8 +291,9 @@ public final class RecordType {
 
   /** Returns whether a recreated item can always be distinguished from the original. */
   public boolean canDetectRecreation() {
-    return form.isStoredById()
-        || (!recreationRule.equals(RecreationRule.UNDETECTABLE) && form != RecordFormat.OIDC_KEY);
+    return format.isStoredById()
+        || (!recreationDetector.equals(RecreationDetector.UNDETECTABLE)
+            && format != RecordFormat.OIDC_KEY);
   }
 
   /** This is true for roles, and false for a mount's single configuration. */
@@ -313,8 +317,8 @@ public final class RecordType {
     return expiryRule;
   }
 
-  RecreationRule recreationRule() {
-    return recreationRule;
+  RecreationDetector recreationDetector() {
+    return recreationDetector;
   }
 
   Optional<String> extraKeyTemplate() {

@@ -53,7 +53,7 @@ public enum RotatingEngine {
    * The AWS engine has no {@code rotate-role} endpoint, so the CLI can't rotate a recovered role's
    * password. It can only time a pause so that no scheduled rotation falls into it.
    */
-  public boolean rotatesOnRequest() {
+  public boolean hasRotateEndpoint() {
     return this != AWS;
   }
 }

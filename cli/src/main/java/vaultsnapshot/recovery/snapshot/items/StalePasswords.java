@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
@@ -36,12 +36,12 @@ public final class StalePasswords {
 
   private StalePasswords() {}
 
-  public static boolean hasStaticRoles(Mount mount) {
-    return RotatingEngine.of(mount).filter(RotatingEngine::rotatesOnRequest).isPresent();
+  public static boolean supportsRotateRole(Mount mount) {
+    return RotatingEngine.of(mount).filter(RotatingEngine::hasRotateEndpoint).isPresent();
   }
 
-  public static boolean hasLibraries(Mount mount) {
-    return Set.of("ldap", "openldap", "ad").contains(ItemTable.kindOf(mount));
+  public static boolean supportsLibraries(Mount mount) {
+    return Set.of("ldap", "openldap", "ad").contains(ItemTable.mountKindOf(mount));
   }
 
   /**
@@ -49,19 +49,19 @@ public final class StalePasswords {
    * static role with the mark added, and a check-out without a borrower in place of each LDAP
    * library check-out.
    */
-  public static Map<String, byte[]> markedRecordsOf(SnapshotMounts mounts, NamespacedMount mount)
+  public static Map<String, byte[]> buildMarkedRecords(SnapshotMounts mounts, NamespacedMount mount)
       throws IOException {
     String prefix = mounts.storagePrefixOf(mount);
-    OpenSnapshot snapshot = mounts.snapshot();
+    UnsealedSnapshot snapshot = mounts.snapshot();
     Map<String, byte[]> records = new HashMap<>();
-    if (hasStaticRoles(mount.entry())) {
+    if (supportsRotateRole(mount.tableEntry())) {
       snapshot.scan(
           List.of(prefix + STATIC_ROLE_PREFIX),
           (key, role) -> records.put(key, withRotationMark(role.read())));
     }
-    if (hasLibraries(mount.entry())) {
+    if (supportsLibraries(mount.tableEntry())) {
       snapshot.scan(
-          List.of(prefix + CHECK_OUT_PREFIX), (key, _) -> records.put(key, blockingCheckOut()));
+          List.of(prefix + CHECK_OUT_PREFIX), (key, _) -> records.put(key, blockedCheckOut()));
     }
     return records;
   }
@@ -80,11 +80,11 @@ public final class StalePasswords {
    * Returns a check-out record without a borrower, which keeps anyone from checking out a library
    * account until a check-in rotates its password.
    */
-  public static byte[] blockingCheckOut() {
+  public static byte[] blockedCheckOut() {
     return Json.of("is_available", false).toString().getBytes(UTF_8);
   }
 
-  /** Returns the library accounts whose {@link #blockingCheckOut} still awaits a rotation. */
+  /** Returns the library accounts whose {@link #blockedCheckOut} still awaits a rotation. */
   public static Set<String> blockedAccounts(SnapshotMounts mounts, NamespacedMount mount)
       throws IOException {
     String prefix = mounts.storagePrefixOf(mount) + CHECK_OUT_PREFIX;
@@ -94,7 +94,7 @@ public final class StalePasswords {
         .scan(
             List.of(prefix),
             (key, checkOut) -> {
-              if (Arrays.equals(checkOut.read(), blockingCheckOut())) {
+              if (Arrays.equals(checkOut.read(), blockedCheckOut())) {
                 accounts.add(key.substring(prefix.length()));
               }
             });

@@ -7,41 +7,41 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.Namespace;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /** Resolves a snapshot's storage keys to their namespace, mount and {@link ItemTable} row. */
 public final class StorageKeyParser {
-  private final Map<String, String> namespacePathsByPrefix = new HashMap<>(Map.of("", ""));
+  private final Map<String, String> namespacesByPrefix = new HashMap<>(Map.of("", ""));
 
   private final String systemMountKind;
   private final Set<String> readablePrefixes = new HashSet<>();
   private final Map<String, OwningMount> mountsByPrefix = new HashMap<>();
   private final Map<String, OwningMount> mountsByAccessor = new HashMap<>();
 
-  /** A record's mount. See {@link Mount#isDefaultMount} and {@link Mount#isSelfContained}. */
+  /** A record's mount. See {@link Mount#isBuiltIn} and {@link Mount#hasNoExternalDependency}. */
   private record OwningMount(
       String path, String kind, boolean isBuiltIn, boolean isSelfContained) {}
 
-  public StorageKeyParser(OpenSnapshot snapshot) throws IOException {
+  public StorageKeyParser(UnsealedSnapshot snapshot) throws IOException {
     systemMountKind = snapshot.namespace("").isOpenBao() ? "system" : ItemTable.VAULT_SYSTEM_KIND;
-    Namespace.storagePrefixesByPath(snapshot)
-        .forEach((path, prefix) -> namespacePathsByPrefix.put(prefix, path));
+    NamespaceReader.storagePrefixesByPath(snapshot)
+        .forEach((path, prefix) -> namespacesByPrefix.put(prefix, path));
     for (String path : snapshot.readableNamespacePaths()) {
-      Namespace namespace = snapshot.namespace(path);
+      NamespaceReader namespace = snapshot.namespace(path);
       readablePrefixes.add(namespace.storagePrefix());
       for (Mount mount : namespace.mounts()) {
         OwningMount owner =
             new OwningMount(
                 FullPath.of(path, mount.path()).text(),
-                ItemTable.kindOf(mount),
-                mount.isDefaultMount(),
-                mount.isSelfContained());
+                ItemTable.mountKindOf(mount),
+                mount.isBuiltIn(),
+                mount.hasNoExternalDependency());
         mountsByPrefix.put(namespace.storagePrefixOf(mount), owner);
-        mountsByAccessor.put(Json.text(mount.tableEntry(), "accessor").orElse(""), owner);
+        mountsByAccessor.put(Json.text(mount.json(), "accessor").orElse(""), owner);
       }
     }
   }
@@ -50,13 +50,13 @@ public final class StorageKeyParser {
     String namespacePrefix = key.substring(0, endOfIdSegment(key, 0, "namespaces/"));
     // A record of an unknown namespace or mount is named by its path in Vault's sys/raw/ API.
     String rawPath = "sys/raw/" + namespacePrefix;
-    String namespace = namespacePathsByPrefix.getOrDefault(namespacePrefix, rawPath);
+    String namespace = namespacesByPrefix.getOrDefault(namespacePrefix, rawPath);
 
     // Recognize sys/ by the storage key and not by the mount table, so that tokens and leases are
     // identified even in a namespace that can't be decrypted. OpenBao's workflows belong to sys/,
     // but are stored outside its prefix.
     int start = namespacePrefix.length();
-    boolean isWorkflow = key.startsWith(Namespace.WORKFLOWS_PREFIX, start);
+    boolean isWorkflow = key.startsWith(NamespaceReader.WORKFLOWS_PREFIX, start);
     if (isWorkflow || key.startsWith("sys/", start)) {
       String sysPrefix = namespacePrefix + "sys/";
       String relativeKey = key.substring(isWorkflow ? start : sysPrefix.length());
@@ -68,7 +68,7 @@ public final class StorageKeyParser {
     OwningMount owner = mountsByPrefix.get(mountPrefix);
     if (owner == null) {
       String relativeKey = key.substring(start);
-      RecordType type = typeOf(namespacePrefix, ItemTable.NO_MOUNT_KIND, relativeKey);
+      RecordType type = typeOf(namespacePrefix, ItemTable.CORE_KIND, relativeKey);
       return new ParsedStorageKey(type, namespace, rawPath, namespacePrefix, relativeKey);
     }
 
@@ -79,9 +79,9 @@ public final class StorageKeyParser {
 
   /** Routine records are only counted, so they keep their type even if they can't be decrypted. */
   private RecordType typeOf(String namespacePrefix, String mountKind, String relativeKey) {
-    RecordType type = ItemTable.findRow(mountKind, relativeKey);
+    RecordType type = ItemTable.recordTypeOf(mountKind, relativeKey);
     boolean isReadable = readablePrefixes.contains(namespacePrefix);
-    return isReadable || type.form() == RecordFormat.NOISE ? type : ItemTable.LOCKED;
+    return isReadable || type.format() == RecordFormat.ROUTINE ? type : ItemTable.UNDECRYPTABLE;
   }
 
   /**
@@ -107,18 +107,18 @@ public final class StorageKeyParser {
    * cluster. Vault doesn't check that: it would accept even an old keyring or salt, and then be
    * unable to read its newer data.
    */
-  public boolean isRecoverable(ParsedStorageKey parsedKey) {
+  public boolean isSafeToCopy(ParsedStorageKey parsedKey) {
     OwningMount owner = mountsByPrefix.get(parsedKey.mountStoragePrefix());
     return owner != null
-        && switch (parsedKey.type().form()) {
+        && switch (parsedKey.type().format()) {
           case JSON,
-              NAMED_JSON,
+              JSON_BY_ID,
               SETTINGS,
-              OPAQUE,
+              KV_V1_SECRET,
               MFA_METHOD,
               MFA_ENFORCEMENT,
               OIDC_KEY,
-              COMPANION,
+              SECONDARY,
               APP_ROLE,
               ROLE_ID,
               SECRET_ID,
@@ -140,7 +140,7 @@ public final class StorageKeyParser {
   }
 
   /** Returns whether this storage prefix belongs to a mount that a user enabled. */
-  public boolean hasUserMount(String prefix) {
+  public boolean isUserMountPrefix(String prefix) {
     OwningMount owner = mountsByPrefix.get(prefix);
     return owner != null && !owner.isBuiltIn();
   }
@@ -154,8 +154,7 @@ public final class StorageKeyParser {
     int slash = alias.indexOf('/');
     return Optional.ofNullable(mountsByAccessor.get(alias.substring(0, slash)))
         .map(authMount ->
-            ItemTable.AUTH_TYPES_WITH_SAFE_ALIASES.contains(
-                    authMount.kind().replaceFirst("^auth/", ""))
+            ItemTable.VISIBLE_ALIAS_AUTH_TYPES.contains(authMount.kind().replaceFirst("^auth/", ""))
                 ? authMount.path() + alias.substring(slash + 1)
                 : authMount.path());
   }

@@ -22,7 +22,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
@@ -30,23 +30,23 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * The records can contain secrets.
  */
 public final class StoredItem {
-  private final ItemPart firstPart;
-  private Optional<ItemPart> mainPart = Optional.empty();
+  private final ItemRecord firstRecord;
+  private Optional<ItemRecord> mainRecord = Optional.empty();
 
   /** The decrypted content of all the item's records, by storage key. */
   private final Map<String, byte[]> records = new TreeMap<>();
 
   /** The comparable fields of the item's secondary records, by storage key. */
-  private final Map<String, JsonObject> companionFieldsByKey = new HashMap<>();
+  private final Map<String, JsonObject> secondaryFields = new HashMap<>();
 
-  /** The storage keys of the records that were found at {@link ItemPart#extraStorageKeys}. */
+  /** The storage keys of the records that were found at {@link ItemRecord#extraStorageKeys}. */
   private final Set<String> extraStorageKeys = new TreeSet<>();
 
   /** An AppRole's secret IDs, each with the storage keys of its record and of its accessor's. */
-  private final Map<ItemPart, List<String>> storageKeysBySecretId = new LinkedHashMap<>();
+  private final Map<ItemRecord, List<String>> storageKeysBySecretId = new LinkedHashMap<>();
 
-  private StoredItem(ItemPart firstPart) {
-    this.firstPart = firstPart;
+  private StoredItem(ItemRecord firstRecord) {
+    this.firstRecord = firstRecord;
   }
 
   /**
@@ -59,7 +59,7 @@ public final class StoredItem {
    *     storage key
    */
   public static Map<String, StoredItem> find(
-      OpenSnapshot snapshot,
+      UnsealedSnapshot snapshot,
       StorageKeyParser keyParser,
       Collection<String> prefixes,
       BiPredicate<String, ParsedStorageKey> filter)
@@ -72,33 +72,33 @@ public final class StoredItem {
           ParsedStorageKey parsedKey = keyParser.parse(key);
           if (mayBeWanted(parsedKey, filter)) {
             byte[] content = lazyContent.read();
-            ItemPart part = RecordReader.read(parsedKey, content, takenAt).getFirst();
-            if (filter.test(part.path(), parsedKey)) {
-              items.computeIfAbsent(part.id(), _ -> new StoredItem(part)).add(part, content);
+            ItemRecord record = RecordParser.parse(parsedKey, content, takenAt).getFirst();
+            if (filter.test(record.path(), parsedKey)) {
+              items.computeIfAbsent(record.id(), _ -> new StoredItem(record)).add(record, content);
             }
           }
         });
     addSecretIds(snapshot, keyParser, items.values());
     addExtraRecords(snapshot, items.values());
-    OidcClients.attachToKeys(
-        snapshot, items.values().stream().flatMap(item -> item.mainPart.stream()).toList());
+    OidcClients.attachToOidcKeys(
+        snapshot, items.values().stream().flatMap(item -> item.mainRecord.stream()).toList());
     return items;
   }
 
   /** Returns an item that has only this record. */
   public static StoredItem of(ParsedStorageKey parsedKey, byte[] content, Instant takenAt) {
-    ItemPart part = RecordReader.read(parsedKey, content, takenAt).getFirst();
-    StoredItem item = new StoredItem(part);
-    item.add(part, content);
+    ItemRecord record = RecordParser.parse(parsedKey, content, takenAt).getFirst();
+    StoredItem item = new StoredItem(record);
+    item.add(record, content);
     return item;
   }
 
   /** Returns a copy whose main record is rebuilt from these flattened {@link #fields}. */
   public StoredItem withFields(JsonObject fields) {
     byte[] content = fieldRules().unflatten(fields).toString().getBytes(UTF_8);
-    StoredItem copy = of(parsedKey(), content, firstPart.takenAt());
+    StoredItem copy = of(parsedKey(), content, firstRecord.takenAt());
     records.forEach(copy.records::putIfAbsent);
-    copy.companionFieldsByKey.putAll(companionFieldsByKey);
+    copy.secondaryFields.putAll(secondaryFields);
     copy.extraStorageKeys.addAll(extraStorageKeys);
     copy.storageKeysBySecretId.putAll(storageKeysBySecretId);
     return copy;
@@ -106,10 +106,10 @@ public final class StoredItem {
 
   /** Returns a copy without the secret IDs that are stored at these storage keys. */
   public StoredItem withoutSecretIds(Set<String> keys) {
-    StoredItem copy = new StoredItem(firstPart);
-    copy.mainPart = mainPart;
+    StoredItem copy = new StoredItem(firstRecord);
+    copy.mainRecord = mainRecord;
     copy.records.putAll(records);
-    copy.companionFieldsByKey.putAll(companionFieldsByKey);
+    copy.secondaryFields.putAll(secondaryFields);
     copy.extraStorageKeys.addAll(extraStorageKeys);
     storageKeysBySecretId.forEach((secretId, recordKeys) -> {
       if (keys.contains(secretId.parsedKey().storageKey())) {
@@ -124,28 +124,28 @@ public final class StoredItem {
   /** Avoids decrypting a record if its storage key already shows that it isn't wanted. */
   private static boolean mayBeWanted(
       ParsedStorageKey parsedKey, BiPredicate<String, ParsedStorageKey> filter) {
-    return switch (parsedKey.type().form()) {
-      case NAMED_JSON, MFA_ENFORCEMENT, MFA_METHOD, ROLE_ID -> true;
-      case NOISE, IDENTITIES, KV_METADATA, KV_SETTINGS, SECRET_ID, SECRET_ID_ACCESSOR -> false;
+    return switch (parsedKey.type().format()) {
+      case JSON_BY_ID, MFA_ENFORCEMENT, MFA_METHOD, ROLE_ID -> true;
+      case ROUTINE, IDENTITIES, KV_METADATA, KV_SETTINGS, SECRET_ID, SECRET_ID_ACCESSOR -> false;
       default -> filter.test(parsedKey.path(), parsedKey);
     };
   }
 
-  private void add(ItemPart part, byte[] content) {
-    records.put(part.parsedKey().storageKey(), content);
-    if (part.isMainRecord()) {
-      mainPart = Optional.of(part);
+  private void add(ItemRecord record, byte[] content) {
+    records.put(record.parsedKey().storageKey(), content);
+    if (record.isMainRecord()) {
+      mainRecord = Optional.of(record);
     } else {
-      companionFieldsByKey.put(part.parsedKey().storageKey(), part.fields());
+      secondaryFields.put(record.parsedKey().storageKey(), record.fields());
     }
   }
 
-  private static void addExtraRecords(OpenSnapshot snapshot, Collection<StoredItem> items)
+  private static void addExtraRecords(UnsealedSnapshot snapshot, Collection<StoredItem> items)
       throws IOException {
     Map<String, StoredItem> owners = new HashMap<>();
     for (StoredItem item : items) {
-      item.mainPart.ifPresent(
-          part -> part.extraStorageKeys().forEach(key -> owners.put(key, item)));
+      item.mainRecord.ifPresent(
+          record -> record.extraStorageKeys().forEach(key -> owners.put(key, item)));
     }
     snapshot.scan(
         owners.keySet(),
@@ -164,7 +164,7 @@ public final class StoredItem {
    * where its secret IDs are stored, and each accessor is matched to a secret ID by HMAC.
    */
   private static void addSecretIds(
-      OpenSnapshot snapshot, StorageKeyParser keyParser, Collection<StoredItem> items)
+      UnsealedSnapshot snapshot, StorageKeyParser keyParser, Collection<StoredItem> items)
       throws IOException {
     Map<String, StoredItem> roles = new HashMap<>();
     items.forEach(item -> item.secretIdPrefix().ifPresent(prefix -> roles.put(prefix, item)));
@@ -179,7 +179,7 @@ public final class StoredItem {
           List<String> keys = new ArrayList<>(List.of(key));
           role.records.put(key, content);
           role.storageKeysBySecretId.put(
-              RecordReader.read(parsedKey, content, role.firstPart.takenAt()).getFirst(), keys);
+              RecordParser.parse(parsedKey, content, role.firstRecord.takenAt()).getFirst(), keys);
           String hmac = key.substring(parsedKey.secretIdPrefix().length());
           roleAndKeysByHmac.put(parsedKey.mountStoragePrefix() + hmac, Map.entry(role, keys));
           accessorPrefixes.add(parsedKey.mountStoragePrefix() + "accessor");
@@ -200,22 +200,22 @@ public final class StoredItem {
 
   /** Returns the item's ID, which is the same in all snapshots, even after its mount was moved. */
   public String id() {
-    return firstPart.id();
+    return firstRecord.id();
   }
 
   /** Returns the item's Vault path, including its namespace. */
   public String path() {
-    return mainPart.orElse(firstPart).path();
+    return mainRecord.orElse(firstRecord).path();
   }
 
   /** Returns the main record's storage key, or a secondary record's if the main one is missing. */
   public ParsedStorageKey parsedKey() {
-    return mainPart.orElse(firstPart).parsedKey();
+    return mainRecord.orElse(firstRecord).parsedKey();
   }
 
   /** Returns the item's main record, or nothing if only leftover secondary records are stored. */
-  public Optional<ItemPart> mainPart() {
-    return mainPart;
+  public Optional<ItemRecord> mainRecord() {
+    return mainRecord;
   }
 
   public FieldRules fieldRules() {
@@ -224,7 +224,7 @@ public final class StoredItem {
 
   /** Returns the fields of the item's main record, in the flattened form that comparisons use. */
   public JsonObject fields() {
-    return mainPart.orElseThrow().fields();
+    return mainRecord.orElseThrow().fields();
   }
 
   /** Returns the item's main record as a new JSON object, in its stored form and not flattened. */
@@ -243,7 +243,7 @@ public final class StoredItem {
   }
 
   public Optional<String> secretIdPrefix() {
-    return mainPart.flatMap(ItemPart::secretIdPrefix);
+    return mainRecord.flatMap(ItemRecord::secretIdPrefix);
   }
 
   public int secretIdCount() {
@@ -251,7 +251,7 @@ public final class StoredItem {
   }
 
   /** Returns the storage keys of the matching secret IDs and of their accessors. */
-  public Set<String> secretIdKeys(Predicate<ItemPart> filter) {
+  public Set<String> secretIdStorageKeys(Predicate<ItemRecord> filter) {
     return storageKeysBySecretId.entrySet().stream()
         .filter(secretId -> filter.test(secretId.getKey()))
         .flatMap(secretId -> secretId.getValue().stream())
@@ -262,8 +262,9 @@ public final class StoredItem {
    * Returns the storage keys of this AppRole's secret IDs that may have expired or been used up by
    * the time of the later state's snapshot, and those of their accessors.
    */
-  public Set<String> secretIdKeysPossiblySpentBy(StoredItem later) {
-    return secretIdKeys(secretId -> !secretId.isSecretIdSurelyValidAt(later.firstPart.takenAt()));
+  public Set<String> possiblySpentSecretIdKeys(StoredItem later) {
+    return secretIdStorageKeys(
+        secretId -> !secretId.isSecretIdSurelyValidAt(later.firstRecord.takenAt()));
   }
 
   /**
@@ -271,21 +272,19 @@ public final class StoredItem {
    * for messages. Besides field names, the list can contain "secret IDs" or "key material".
    */
   public List<String> credentialsLostIn(StoredItem later) {
-    List<String> lostCredentials =
+    List<String> lost =
         new ArrayList<>(
-            ItemComparison.earlierToLater(mainPart.orElseThrow(), later.mainPart.orElseThrow())
+            ItemComparison.forward(mainRecord.orElseThrow(), later.mainRecord.orElseThrow())
                 .changedCredentialNames());
-    Set<String> allSecretIdKeys = secretIdKeys(_ -> true);
-    Set<String> possiblySpentKeys = secretIdKeysPossiblySpentBy(later);
+    Set<String> allSecretIdKeys = secretIdStorageKeys(_ -> true);
+    Set<String> possiblySpentKeys = possiblySpentSecretIdKeys(later);
     if (allSecretIdKeys.stream()
         .anyMatch(key -> !possiblySpentKeys.contains(key) && !later.records.containsKey(key))) {
-      lostCredentials.add("secret IDs");
+      lost.add("secret IDs");
     }
-    boolean companionsDiffer =
-        !later.companionFieldsByKey.entrySet().containsAll(companionFieldsByKey.entrySet());
-    return lostCredentials.isEmpty() && companionsDiffer
-        ? List.of("key material")
-        : lostCredentials;
+    boolean secondariesDiffer =
+        !later.secondaryFields.entrySet().containsAll(secondaryFields.entrySet());
+    return lost.isEmpty() && secondariesDiffer ? List.of("key material") : lost;
   }
 
   /**
@@ -294,7 +293,7 @@ public final class StoredItem {
    */
   public List<String> accessorsRevivedSince(StoredItem earlier) {
     // A snapshot's time is rounded to the nearest second.
-    Instant issueCutoff = earlier.firstPart.takenAt().minusMillis(500);
+    Instant issueCutoff = earlier.firstRecord.takenAt().minusMillis(500);
     return storageKeysBySecretId.keySet().stream()
         .filter(secretId -> !earlier.records.containsKey(secretId.parsedKey().storageKey()))
         .filter(secretId -> secretId.wasIssuedBefore(issueCutoff))
@@ -304,13 +303,13 @@ public final class StoredItem {
   }
 
   /** Returns whether a later item is the same item, and not one recreated under its name. */
-  public boolean isSameItemAs(StoredItem later) {
-    return !ItemComparison.earlierToLater(mainPart.orElseThrow(), later.mainPart.orElseThrow())
+  public boolean isNotRecreatedIn(StoredItem later) {
+    return !ItemComparison.forward(mainRecord.orElseThrow(), later.mainRecord.orElseThrow())
         .isRecreated();
   }
 
   /** Returns whether the item is a config record, whose defaults apply if it is missing. */
   public boolean isSettings() {
-    return parsedKey().type().form() == RecordType.RecordFormat.SETTINGS;
+    return parsedKey().type().format() == RecordType.RecordFormat.SETTINGS;
   }
 }

@@ -15,9 +15,9 @@ import vaultsnapshot.core.text.Json;
  * <ul>
  *   <li>OpenBao 2.7 rewrites the policy {@code response-wrapping}: {@link #SERVER_MANAGED_POLICIES}
  *   <li>OpenBao 2.7 adds an empty {@code external_key_ref} to each version of a transit key: {@link
- *       #withoutUnsetFields}
+ *       #withoutZeroValues}
  *   <li>Vault 2.0 allows the header {@code Location} in {@code identity/}: {@link
- *       #withLocationHeaderAllowed}
+ *       #withUpgradeDefaults}
  * </ul>
  */
 public final class UpgradeRules {
@@ -38,16 +38,16 @@ public final class UpgradeRules {
   }
 
   /** Recursively removes unset fields. Use it only for server-defined fields, not for maps. */
-  public static JsonElement withoutUnsetFields(JsonElement value) {
+  public static JsonElement withoutZeroValues(JsonElement value) {
     if (value instanceof JsonArray list) {
       JsonArray members = new JsonArray();
-      list.forEach(member -> members.add(withoutUnsetFields(member)));
+      list.forEach(member -> members.add(withoutZeroValues(member)));
       return members;
     }
     if (value instanceof JsonObject object) {
       JsonObject fields = new JsonObject();
-      object.asMap().forEach((name, field) -> fields.add(name, withoutUnsetFields(field)));
-      fields.entrySet().removeIf(field -> !FieldRules.isSet(field.getValue()));
+      object.asMap().forEach((name, field) -> fields.add(name, withoutZeroValues(field)));
+      fields.entrySet().removeIf(field -> !FieldRules.isNonZero(field.getValue()));
       return fields;
     }
     return value;
@@ -59,7 +59,7 @@ public final class UpgradeRules {
    *
    * @param entry a mount's JSON, from the stored mount table or from the API
    */
-  public static JsonObject withLocationHeaderAllowed(JsonObject entry) {
+  public static JsonObject withUpgradeDefaults(JsonObject entry) {
     if (!Json.text(entry, "type").orElse("").matches("(ns_)?identity")) {
       return entry;
     }

@@ -27,7 +27,7 @@ import vaultsnapshot.recovery.snapshot.storage.Protos.VersionMetadataField;
 public final class KvMetadata {
   private final String name;
   private final long currentVersion;
-  private final long storedOldestVersion;
+  private final long rawOldestVersion;
 
   /** This protobuf timestamp is decoded on demand, because only comparisons need it. */
   private final byte[] encodedCreatedTime;
@@ -44,7 +44,7 @@ public final class KvMetadata {
      * snapshot was taken. It allows one more second, because a snapshot's time is rounded to
      * seconds.
      */
-    boolean isDeletedBy(Instant takenAt) {
+    boolean isDeletedAt(Instant takenAt) {
       return deletionTime.isAfter(Instant.EPOCH) && !deletionTime.isAfter(takenAt.plusSeconds(1));
     }
   }
@@ -63,18 +63,18 @@ public final class KvMetadata {
       List<Integer> unknownFieldNumbers) {
     static Settings ofSecret(ProtobufMessage metadata) {
       return new Settings(
-          metadata.number(KeyMetadataField.MAX_VERSIONS),
-          metadata.number(KeyMetadataField.CAS_REQUIRED) > 0,
-          metadata.message(KeyMetadataField.DELETE_VERSION_AFTER).number(TimeField.SECONDS),
+          metadata.varint(KeyMetadataField.MAX_VERSIONS),
+          metadata.varint(KeyMetadataField.CAS_REQUIRED) > 0,
+          metadata.message(KeyMetadataField.DELETE_VERSION_AFTER).varint(TimeField.SECONDS),
           requiresMetadataCas(metadata),
           unknownFields(metadata, KeyMetadataField.LAST_UPDATED_BY));
     }
 
     static Settings ofEngine(ProtobufMessage config) {
       return new Settings(
-          config.number(KvConfigField.MAX_VERSIONS),
-          config.number(KvConfigField.CAS_REQUIRED) > 0,
-          config.message(KvConfigField.DELETE_VERSION_AFTER).number(TimeField.SECONDS),
+          config.varint(KvConfigField.MAX_VERSIONS),
+          config.varint(KvConfigField.CAS_REQUIRED) > 0,
+          config.message(KvConfigField.DELETE_VERSION_AFTER).varint(TimeField.SECONDS),
           requiresMetadataCas(config),
           unknownFields(config, KvConfigField.DELETE_VERSION_AFTER));
     }
@@ -108,8 +108,8 @@ public final class KvMetadata {
 
   private KvMetadata(ProtobufMessage message) {
     name = message.text(KeyMetadataField.KEY);
-    currentVersion = message.number(KeyMetadataField.CURRENT_VERSION);
-    storedOldestVersion = message.number(KeyMetadataField.OLDEST_VERSION);
+    currentVersion = message.varint(KeyMetadataField.CURRENT_VERSION);
+    rawOldestVersion = message.varint(KeyMetadataField.OLDEST_VERSION);
     encodedCreatedTime = message.bytes(KeyMetadataField.CREATED_TIME);
     settings = Settings.ofSecret(message);
     for (ProtobufMessage entry : message.messages(KeyMetadataField.VERSIONS)) {
@@ -117,10 +117,10 @@ public final class KvMetadata {
       ProtobufMessage createdBy = version.message(VersionMetadataField.CREATED_BY);
       versions.add(
           new Version(
-              entry.number(MapEntryField.KEY),
+              entry.varint(MapEntryField.KEY),
               toInstant(version.message(VersionMetadataField.CREATED_TIME)),
               toInstant(version.message(VersionMetadataField.DELETION_TIME)),
-              version.number(VersionMetadataField.DESTROYED) != 0,
+              version.varint(VersionMetadataField.DESTROYED) != 0,
               // Many versions share a few authors.
               createdBy.text(AttributionField.ACTOR).intern()));
     }
@@ -143,9 +143,9 @@ public final class KvMetadata {
   }
 
   private static Optional<Instant> deletionTime(ProtobufMessage metadata) {
-    long newestVersion = metadata.number(KeyMetadataField.CURRENT_VERSION);
+    long newestVersion = metadata.varint(KeyMetadataField.CURRENT_VERSION);
     for (ProtobufMessage entry : metadata.messages(KeyMetadataField.VERSIONS)) {
-      if (entry.number(MapEntryField.KEY) == newestVersion) {
+      if (entry.varint(MapEntryField.KEY) == newestVersion) {
         Instant deletionTime =
             toInstant(
                 entry.message(MapEntryField.VALUE).message(VersionMetadataField.DELETION_TIME));
@@ -252,31 +252,30 @@ public final class KvMetadata {
       return List.of();
     }
     List<Instant> times = new ArrayList<>();
-    for (Version laterVersion : versions) {
+    for (Version later : versions) {
       Version earlierVersion =
           earlier
-              .version(laterVersion.number())
+              .version(later.number())
               .orElse(
                   new Version(
-                      laterVersion.number(),
-                      laterVersion.createdAt(),
+                      later.number(),
+                      later.createdAt(),
                       Instant.EPOCH,
                       /* isDestroyed= */ false,
-                      laterVersion.author()));
-      boolean isNew = laterVersion.number() > earlier.currentVersion;
-      boolean hasNewDeletionTime =
-          !laterVersion.deletionTime().equals(earlierVersion.deletionTime());
-      boolean isDeleted = isDeleted(laterVersion.number(), takenAt);
-      if (!laterVersion.createdAt().equals(earlierVersion.createdAt())
-          || laterVersion.isDestroyed() != earlierVersion.isDestroyed()
+                      later.author()));
+      boolean isNew = later.number() > earlier.currentVersion;
+      boolean hasNewDeletionTime = !later.deletionTime().equals(earlierVersion.deletionTime());
+      boolean isDeleted = isDeleted(later.number(), takenAt);
+      if (!later.createdAt().equals(earlierVersion.createdAt())
+          || later.isDestroyed() != earlierVersion.isDestroyed()
           || (hasNewDeletionTime && !isDeleted && !isNew)) {
         return List.of();
       }
       if (isNew) {
-        times.add(laterVersion.createdAt());
+        times.add(later.createdAt());
       }
       if (hasNewDeletionTime && isDeleted) {
-        times.add(laterVersion.deletionTime());
+        times.add(later.deletionTime());
       }
     }
     return times.stream().sorted().toList();
@@ -288,8 +287,8 @@ public final class KvMetadata {
   }
 
   /** Unlike {@link #oldestVersion}, the stored field doesn't always name an existing version. */
-  public long storedOldestVersion() {
-    return storedOldestVersion;
+  public long rawOldestVersion() {
+    return rawOldestVersion;
   }
 
   /** Returns when the secret's metadata was created. */
@@ -302,26 +301,26 @@ public final class KvMetadata {
   public Optional<Instant> changedAt(Instant takenAt) {
     return versions.stream()
         .max(Comparator.comparingLong(Version::number))
-        .map(newest -> newest.isDeletedBy(takenAt) ? newest.deletionTime() : newest.createdAt())
+        .map(newest -> newest.isDeletedAt(takenAt) ? newest.deletionTime() : newest.createdAt())
         .filter(Instant.EPOCH::isBefore);
   }
 
   /** Returns the versions whose deletion time had passed when the snapshot was taken. */
   public List<Long> deletedVersions(Instant takenAt) {
     return versions.stream()
-        .filter(version -> version.isDeletedBy(takenAt))
+        .filter(version -> version.isDeletedAt(takenAt))
         .map(Version::number)
         .sorted()
         .toList();
   }
 
-  List<KvVersion> history(Instant takenAt) {
+  List<KvVersion> versionStates(Instant takenAt) {
     return versions.stream()
         .map(version ->
             new KvVersion(
                 version.number(),
                 version.createdAt(),
-                KvVersion.State.of(version.isDestroyed(), version.isDeletedBy(takenAt)),
+                KvVersion.State.of(version.isDestroyed(), version.isDeletedAt(takenAt)),
                 version.number() == currentVersion,
                 Optional.of(version.author()).filter(name -> !name.isEmpty())))
         .toList();
@@ -347,7 +346,7 @@ public final class KvMetadata {
   }
 
   /** Returns when a version was written, or an empty string if it doesn't exist. */
-  public String createdTime(long number) {
+  public String versionCreatedTime(long number) {
     return version(number).map(version -> formatTime(version.createdAt())).orElse("");
   }
 
@@ -365,7 +364,7 @@ public final class KvMetadata {
 
   /** Reads this OpenBao-only setting from a secret's metadata or an engine's configuration. */
   public static boolean requiresMetadataCas(ProtobufMessage message) {
-    return message.number(OpenBaoKvField.METADATA_CAS_REQUIRED) > 0;
+    return message.varint(OpenBaoKvField.METADATA_CAS_REQUIRED) > 0;
   }
 
   /** Formats as the server does, such as {@code 1h0m0s}, or {@code -1s}, which means never. */
@@ -394,6 +393,6 @@ public final class KvMetadata {
 
   private static Instant toInstant(ProtobufMessage timestamp) {
     return Instant.ofEpochSecond(
-        timestamp.number(TimeField.SECONDS), timestamp.number(TimeField.NANOS));
+        timestamp.varint(TimeField.SECONDS), timestamp.varint(TimeField.NANOS));
   }
 }

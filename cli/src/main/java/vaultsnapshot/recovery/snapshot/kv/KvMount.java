@@ -4,24 +4,24 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.util.Arrays;
 import java.util.Optional;
-import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
 /**
  * A KV secrets engine.
  *
  * @param path the mount path, with a trailing slash
- * @param dataStoragePrefix the storage prefix of the engine's entries
+ * @param rootStoragePrefix the storage prefix of the engine's entries
  * @param isVersioned whether the engine is KV v2
  */
-public record KvMount(String path, String dataStoragePrefix, boolean isVersioned) {
+public record KvMount(String path, String rootStoragePrefix, boolean isVersioned) {
   private static final byte[] NAMESPACES_PREFIX = "namespaces/".getBytes(US_ASCII);
   private static final byte[] METADATA_PREFIX = "metadata/".getBytes(US_ASCII);
 
   /** Returns the mount as a KV engine, or nothing if it has another type. */
-  public static Optional<KvMount> of(Mount engine, Namespace namespace) {
+  public static Optional<KvMount> of(Mount engine, NamespaceReader namespace) {
     String prefix = namespace.storagePrefixOf(engine);
-    return switch (engine.typeAndVersion()) {
+    return switch (engine.typeLabel()) {
       case Mount.KV_V1 -> Optional.of(new KvMount(engine.path(), prefix, /* isVersioned= */ false));
       case Mount.KV_V2 ->
           Optional.of(
@@ -33,12 +33,12 @@ public record KvMount(String path, String dataStoragePrefix, boolean isVersioned
 
   /** Returns the whole mount's prefix. KV v2 keeps its entries below it, under a second UUID. */
   String mountStoragePrefix() {
-    return isVersioned ? dataStoragePrefix.replaceFirst("[^/]+/$", "") : dataStoragePrefix;
+    return isVersioned ? rootStoragePrefix.replaceFirst("[^/]+/$", "") : rootStoragePrefix;
   }
 
   /** Returns the prefix with one entry per secret: its metadata in KV v2, its data in KV v1. */
-  public String listingStoragePrefix() {
-    return isVersioned ? dataStoragePrefix + "metadata/" : dataStoragePrefix;
+  public String secretIndexPrefix() {
+    return isVersioned ? rootStoragePrefix + "metadata/" : rootStoragePrefix;
   }
 
   /**

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.archive.Sha256;
-import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.storage.AesGcm;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
@@ -25,9 +25,9 @@ public final class KvPathCipher {
   private static final int BASE = DIGITS.length();
 
   /** The most digits that fit into an int. One BigInteger division per digit would be slow. */
-  private static final int DIGITS_PER_GROUP = 5;
+  private static final int GROUP_DIGITS = 5;
 
-  private static final BigInteger GROUP_DIVISOR = BigInteger.valueOf(BASE).pow(DIGITS_PER_GROUP);
+  private static final BigInteger GROUP_DIVISOR = BigInteger.valueOf(BASE).pow(GROUP_DIGITS);
 
   /** The version of the key that encrypts secret names. The engine never rotates that key. */
   private static final String KEY_VERSION = "1";
@@ -35,9 +35,9 @@ public final class KvPathCipher {
   private final KvMount mount;
 
   /** The result of HKDF's extract step, which is the same for all names. */
-  private final byte[] extractedKey;
+  private final byte[] hkdfKey;
 
-  private record Policy(Map<String, Key> keys) {}
+  private record NameKeys(Map<String, Key> keys) {}
 
   private record Key(String key) {
     byte[] bytes() {
@@ -47,18 +47,19 @@ public final class KvPathCipher {
 
   private KvPathCipher(KvMount mount, byte[] key) {
     this.mount = mount;
-    this.extractedKey = Sha256.hmac(new byte[32], key);
+    this.hkdfKey = Sha256.hmac(new byte[32], key);
   }
 
   /** Returns nothing if the engine's key for names is missing or has an unknown format. */
-  public static Optional<KvPathCipher> of(Namespace namespace, KvMount mount) throws IOException {
-    try (EntryReader reader = namespace.openSnapshotReader()) {
-      if (!reader.find(mount.dataStoragePrefix() + "policy/metadata")) {
+  public static Optional<KvPathCipher> of(NamespaceReader namespace, KvMount mount)
+      throws IOException {
+    try (EntryReader reader = namespace.openEntryReader()) {
+      if (!reader.seekTo(mount.rootStoragePrefix() + "policy/metadata")) {
         return Optional.empty();
       }
       byte[] content = namespace.decrypt(reader);
       try {
-        Key key = StoredJson.read(reader.key(), content, Policy.class).keys().get(KEY_VERSION);
+        Key key = StoredJson.read(reader.key(), content, NameKeys.class).keys().get(KEY_VERSION);
         return Optional.ofNullable(key).map(stored -> new KvPathCipher(mount, stored.bytes()));
       } catch (IOException | IllegalArgumentException unknownFormat) {
         return Optional.empty();
@@ -67,9 +68,8 @@ public final class KvPathCipher {
   }
 
   /** Returns the storage key of a secret's metadata, given the secret's path below its mount. */
-  public String metadataKey(String name) {
-    String prefix =
-        mount.listingStoragePrefix().substring(0, mount.listingStoragePrefix().length() - 1);
+  public String storageKeyOf(String name) {
+    String prefix = mount.secretIndexPrefix().substring(0, mount.secretIndexPrefix().length() - 1);
     StringBuilder key = new StringBuilder(prefix);
     // Each segment is encrypted with its parent path as the context. That path is relative to the
     // mount's storage prefix, so it starts with UUID/metadata.
@@ -83,15 +83,15 @@ public final class KvPathCipher {
   }
 
   /** Returns the secret's path below its mount, or nothing if the storage key doesn't decrypt. */
-  public Optional<String> decryptName(String metadataKey) {
+  public Optional<String> decryptPath(String metadataKey) {
     String parentPath =
         mount
-            .listingStoragePrefix()
+            .secretIndexPrefix()
             .substring(mount.mountStoragePrefix().length())
             .replaceFirst("/$", "");
     List<String> parts = new ArrayList<>();
     for (String ciphertext :
-        metadataKey.substring(mount.listingStoragePrefix().length()).split("/", -1)) {
+        metadataKey.substring(mount.secretIndexPrefix().length()).split("/", -1)) {
       Optional<String> part = decrypt(parentPath, ciphertext);
       if (part.isEmpty()) {
         return Optional.empty();
@@ -134,7 +134,7 @@ public final class KvPathCipher {
     byte[] info = (parentPath + (char) blockNumber).getBytes(StandardCharsets.UTF_8);
     byte[] message = Arrays.copyOf(previousBlock, previousBlock.length + info.length);
     System.arraycopy(info, 0, message, previousBlock.length, info.length);
-    return Sha256.hmac(extractedKey, message);
+    return Sha256.hmac(hkdfKey, message);
   }
 
   private static String encodeBase62(String text) {
@@ -145,7 +145,7 @@ public final class KvPathCipher {
       rest = quotientAndRemainder[0];
       int group = quotientAndRemainder[1].intValue();
       // Pad every group with zeros, except the most significant one.
-      for (int i = 0; i < DIGITS_PER_GROUP && (group > 0 || rest.signum() > 0); i++) {
+      for (int i = 0; i < GROUP_DIGITS && (group > 0 || rest.signum() > 0); i++) {
         digits.append(DIGITS.charAt(group % BASE));
         group /= BASE;
       }

@@ -8,16 +8,17 @@ import java.util.Optional;
  * One version of a KV secret, with its data.
  *
  * @param path the secret's path, including the mount path
- * @param value the secret's data as a JSON object, or JSON null, which KV v2 can also store
- * @param metadata the version's {@code metadata} as Vault's API returns it, or empty for KV v1
+ * @param rawData the secret's data as a JSON object, or JSON null, which KV v2 can also store
+ * @param versionMetadata the version's {@code versionMetadata} as Vault's API returns it, or empty
+ *     for KV v1
  * @param settings the secret's custom metadata and its settings, such as {@code max_versions};
  *     empty for KV v1
  * @param isDeleted whether this version was soft-deleted when the snapshot was taken
  */
 public record KvSecret(
     String path,
-    JsonElement value,
-    Optional<JsonObject> metadata,
+    JsonElement rawData,
+    Optional<JsonObject> versionMetadata,
     JsonObject settings,
     boolean isDeleted) {
   KvSecret(String path, JsonObject data) {
@@ -26,7 +27,7 @@ public record KvSecret(
 
   /** Returns the secret's key-value pairs, or an empty object if its stored value is null. */
   public JsonObject data() {
-    return value instanceof JsonObject fields ? fields : new JsonObject();
+    return rawData instanceof JsonObject fields ? fields : new JsonObject();
   }
 
   /** Returns only the path, so that logs never contain the data. */

@@ -12,10 +12,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.snapshot.LazyContent;
 import vaultsnapshot.recovery.snapshot.MissingFromSnapshotException;
-import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.names.PathPrefixes;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
@@ -24,7 +24,7 @@ import vaultsnapshot.recovery.snapshot.storage.Protos.UpgradeInfoField;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /** Reads the KV secrets of a namespace in a snapshot. */
-public record KvSecretReader(Namespace namespace) {
+public record KvSecretReader(NamespaceReader namespace) {
   /**
    * Matches the secret paths that are safe to look up directly, because neither the server nor the
    * CLI could interpret them as a different path, or as the engine's {@code config}.
@@ -41,7 +41,7 @@ public record KvSecretReader(Namespace namespace) {
    *     incomplete in the snapshot, for example during an upgrade to KV v2
    */
   public void list(String path, Consumer<ListedSecret> found) throws IOException {
-    for (KvMount mount : listReadable(path, found)) {
+    for (KvMount mount : listUnchecked(path, found)) {
       requireComplete(mount);
     }
   }
@@ -57,34 +57,35 @@ public record KvSecretReader(Namespace namespace) {
         mount.isPresent() ? KvPathCipher.of(namespace, mount.get()) : Optional.empty();
     if (cipher.isEmpty()
         || !UNAMBIGUOUS_NAME.matcher(name).matches()
-        || !hasFinishedUpgrade(mount.get())) {
+        || !isUpgradeDone(mount.get())) {
       return false;
     }
-    try (EntryReader sampleReader = namespace.openSnapshotReader();
-        EntryReader lookupReader = namespace.openSnapshotReader()) {
+    try (EntryReader sampleReader = namespace.openEntryReader();
+        EntryReader lookupReader = namespace.openEntryReader()) {
       // First check that the computed storage key is right for an existing secret, because another
       // server version may encrypt names differently.
-      if (!sampleReader.next(mount.get().listingStoragePrefix())) {
+      if (!sampleReader.nextUnder(mount.get().secretIndexPrefix())) {
         return false;
       }
       KvMetadata sample = KvMetadata.read(sampleReader.key(), namespace.decrypt(sampleReader));
-      return cipher.get().metadataKey(sample.name()).equals(sampleReader.key())
-          && !lookupReader.next(cipher.get().metadataKey(name.replaceFirst("/$", "")));
+      return cipher.get().storageKeyOf(sample.name()).equals(sampleReader.key())
+          && !lookupReader.nextUnder(cipher.get().storageKeyOf(name.replaceFirst("/$", "")));
     }
   }
 
   /** Lists the secrets at and below a path. Returns their engines, which may be incomplete. */
-  private List<KvMount> listReadable(String path, Consumer<ListedSecret> found) throws IOException {
+  private List<KvMount> listUnchecked(String path, Consumer<ListedSecret> found)
+      throws IOException {
     String prefix = path.isEmpty() ? "" : path + "/";
     List<KvMount> mounts =
         namespace.mounts().stream()
             .flatMap(engine -> KvMount.of(engine, namespace).stream())
             .filter(mount -> mount.path().startsWith(prefix) || prefix.startsWith(mount.path()))
-            .sorted(Comparator.comparing(KvMount::listingStoragePrefix))
+            .sorted(Comparator.comparing(KvMount::secretIndexPrefix))
             .toList();
-    try (EntryReader reader = namespace.openSnapshotReader()) {
+    try (EntryReader reader = namespace.openEntryReader()) {
       for (KvMount mount : mounts) {
-        while (reader.next(mount.listingStoragePrefix())) {
+        while (reader.nextUnder(mount.secretIndexPrefix())) {
           ListedSecret secret = toListedSecret(mount, reader);
           if (secret.path().startsWith(prefix) || secret.path().equals(path)) {
             found.accept(secret);
@@ -96,7 +97,7 @@ public record KvSecretReader(Namespace namespace) {
   }
 
   private void requireComplete(KvMount mount) throws IOException {
-    namespace.requireComplete(namespace.mountOf(mount.path()).orElseThrow());
+    namespace.requireNotBeingRemoved(namespace.mountOf(mount.path()).orElseThrow());
     requireNotMidUpgrade(mount);
   }
 
@@ -106,41 +107,41 @@ public record KvSecretReader(Namespace namespace) {
    * outside KV v2's prefix.
    */
   private void requireNotMidUpgrade(KvMount mount) throws IOException {
-    if (!mount.isVersioned() || hasFinishedUpgrade(mount)) {
+    if (!mount.isVersioned() || isUpgradeDone(mount)) {
       return;
     }
-    try (EntryReader reader = namespace.openSnapshotReader()) {
-      while (reader.next(mount.mountStoragePrefix())) {
-        if (!reader.key().startsWith(mount.dataStoragePrefix())) {
+    try (EntryReader reader = namespace.openEntryReader()) {
+      while (reader.nextUnder(mount.mountStoragePrefix())) {
+        if (!reader.key().startsWith(mount.rootStoragePrefix())) {
           throw new ExplainedException(
               "%s was being upgraded to KV v2 when the snapshot was taken, so only some of its secrets can be read. Choose an earlier or later snapshot with --snapshot."
-                  .formatted(Printable.escapeLine(mount.path())));
+                  .formatted(TerminalText.escapeLine(mount.path())));
         }
       }
     }
   }
 
-  private boolean hasFinishedUpgrade(KvMount mount) throws IOException {
-    try (EntryReader reader = namespace.openSnapshotReader()) {
-      return reader.find(mount.dataStoragePrefix() + "upgrading")
+  private boolean isUpgradeDone(KvMount mount) throws IOException {
+    try (EntryReader reader = namespace.openEntryReader()) {
+      return reader.seekTo(mount.rootStoragePrefix() + "upgrading")
           && ProtobufMessage.read(
                   reader.key(),
                   namespace.decrypt(reader),
-                  info -> info.number(UpgradeInfoField.DONE))
+                  info -> info.varint(UpgradeInfoField.DONE))
               != 0;
     }
   }
 
   private ListedSecret toListedSecret(KvMount mount, EntryReader reader) throws IOException {
     if (!mount.isVersioned()) {
-      String path = mount.path() + reader.key().substring(mount.dataStoragePrefix().length());
+      String path = mount.path() + reader.key().substring(mount.rootStoragePrefix().length());
       return new ListedSecret(path, Optional.empty(), /* isDeleted= */ false);
     }
     KvMetadata metadata = KvMetadata.read(reader.key(), namespace.decrypt(reader));
     return new ListedSecret(
         mount.path() + metadata.name(),
         metadata.newestVersion(),
-        metadata.isDeleted(reader.archive().time()));
+        metadata.isDeleted(reader.archiveContent().takenAt()));
   }
 
   /** Returns the settings of a KV v2 engine, such as {@code max_versions}. */
@@ -149,10 +150,10 @@ public record KvSecretReader(Namespace namespace) {
     if (mount.isEmpty()) {
       return new JsonObject();
     }
-    try (EntryReader reader = namespace.openSnapshotReader()) {
+    try (EntryReader reader = namespace.openEntryReader()) {
       // There is no entry until the settings are changed. An empty message gives the defaults.
       byte[] settings =
-          reader.find(mount.get().dataStoragePrefix() + "config")
+          reader.seekTo(mount.get().rootStoragePrefix() + "config")
               ? namespace.decrypt(reader)
               : new byte[0];
       return ProtobufMessage.read(engine.path(), settings, KvMetadata::engineSettings);
@@ -160,9 +161,9 @@ public record KvSecretReader(Namespace namespace) {
   }
 
   /** Selects which secrets of a KV engine to read and, for KV v2, which version of each. */
-  public interface SecretFilter extends KvVersionReader.VersionFilter {
+  public interface SecretSelector extends KvVersionReader.VersionChooser {
     /** Returns whether to read the KV v1 secret with this path below its mount. */
-    boolean recordAndTestWanted(String name);
+    boolean visitAndSelect(String name);
   }
 
   /**
@@ -174,7 +175,7 @@ public record KvSecretReader(Namespace namespace) {
   public void read(
       Mount engine,
       Collection<String> names,
-      SecretFilter filter,
+      SecretSelector filter,
       LazyContent.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
     KvMount mount = requireKvMount(engine.path());
@@ -187,21 +188,21 @@ public record KvSecretReader(Namespace namespace) {
     } else if (includesPrefix) {
       new KvVersionReader(namespace, mount).read(filter, receiver);
     } else {
-      new KvVersionReader(namespace, mount).scanByName(names, filter, receiver);
+      new KvVersionReader(namespace, mount).readNamed(names, filter, receiver);
     }
   }
 
   private void readKvV1Secrets(
       KvMount mount,
       Collection<String> names,
-      SecretFilter filter,
+      SecretSelector filter,
       LazyContent.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
-    try (EntryReader reader = namespace.openSnapshotReader()) {
-      for (String prefix : EntryReader.inStoredOrder(names)) {
-        while (reader.next(mount.dataStoragePrefix() + prefix)) {
-          String name = reader.key().substring(mount.dataStoragePrefix().length());
-          if (filter.recordAndTestWanted(name)) {
+    try (EntryReader reader = namespace.openEntryReader()) {
+      for (String prefix : EntryReader.inArchiveOrder(names)) {
+        while (reader.nextUnder(mount.rootStoragePrefix() + prefix)) {
+          String name = reader.key().substring(mount.rootStoragePrefix().length());
+          if (filter.visitAndSelect(name)) {
             receiver.accept(mount.path() + name, lazyKvV1Secret(mount.path() + name, reader));
           }
         }
@@ -210,25 +211,25 @@ public record KvSecretReader(Namespace namespace) {
   }
 
   private LazyContent<KvSecret> lazyKvV1Secret(String path, EntryReader entry) {
-    LazyContent<byte[]> data = namespace.content(entry);
+    LazyContent<byte[]> data = namespace.decryptLazily(entry);
     return () -> new KvSecret(path, StoredJson.parse(path, data.read()));
   }
 
   /** Reads the given version, or else the newest. Fails if the snapshot doesn't contain it. */
   public KvSecret read(String path, Optional<Long> version)
       throws IOException, InterruptedException {
-    return find(path, version).read();
+    return readLazily(path, version).read();
   }
 
   /** Like {@link #read}, but decrypts the secret's data only when the result is read. */
-  public LazyContent<KvSecret> find(String path, Optional<Long> version)
+  public LazyContent<KvSecret> readLazily(String path, Optional<Long> version)
       throws IOException, InterruptedException {
     KvMount mount = requireKvMount(path);
     String name = path.substring(mount.path().length());
     List<LazyContent<KvSecret>> found = new ArrayList<>();
     if (mount.isVersioned()) {
       new KvVersionReader(namespace, mount)
-          .scanByName(
+          .readNamed(
               List.of(name),
               (metadata, _) ->
                   metadata.name().equals(name)
@@ -239,15 +240,15 @@ public record KvSecretReader(Namespace namespace) {
       throw new ExplainedException(
           mount.path() + " is KV v1, which has no versions. Omit --secret-version.");
     } else {
-      try (EntryReader reader = namespace.openSnapshotReader()) {
-        if (reader.find(mount.dataStoragePrefix() + name)) {
+      try (EntryReader reader = namespace.openEntryReader()) {
+        if (reader.seekTo(mount.rootStoragePrefix() + name)) {
           found.add(lazyKvV1Secret(path, reader));
         }
       }
     }
     if (found.isEmpty()) {
       requireComplete(mount);
-      throw notFoundError(path);
+      throw diagnoseNotFound(path);
     }
     return found.getFirst();
   }
@@ -287,7 +288,7 @@ public record KvSecretReader(Namespace namespace) {
   private KvMount requireKvMount(String path) throws IOException {
     Optional<Mount> engine = namespace.mountOf(path);
     if (engine.isEmpty()) {
-      throw notFoundError(path);
+      throw diagnoseNotFound(path);
     }
     return KvMount.of(engine.get(), namespace)
         .orElseThrow(() ->
@@ -296,7 +297,7 @@ public record KvSecretReader(Namespace namespace) {
                     .formatted(engine.get().path(), engine.get().type())));
   }
 
-  private ExplainedException notFoundError(String path) throws IOException {
+  private ExplainedException diagnoseNotFound(String path) throws IOException {
     requireNoneMistyped(List.of(path));
     return new MissingFromSnapshotException(notFoundMessage(path));
   }
@@ -307,36 +308,36 @@ public record KvSecretReader(Namespace namespace) {
   }
 
   /** Fails if a lookup missed secrets because of an upgrade to KV v2, or a mistyped path. */
-  public void requireTrulyAbsent(Mount engine, Collection<String> paths) throws IOException {
+  public void confirmAbsent(Mount engine, Collection<String> paths) throws IOException {
     requireNotMidUpgrade(requireKvMount(engine.path()));
     requireNoneMistyped(paths);
   }
 
   private void requireNoneMistyped(Collection<String> paths) throws IOException {
-    Map<String, String> messagesByIntendedPath = new HashMap<>();
+    Map<String, String> messagesByPath = new HashMap<>();
     for (String path : paths) {
       // People copy the API's form of a path, with data/ or metadata/, from policies and logs.
-      String pathWithoutApiSegment = path.replaceFirst("/(data|metadata)/", "/");
-      if (!pathWithoutApiSegment.equals(path)) {
-        messagesByIntendedPath.put(
-            pathWithoutApiSegment,
+      String plainPath = path.replaceFirst("/(data|metadata)/", "/");
+      if (!plainPath.equals(path)) {
+        messagesByPath.put(
+            plainPath,
             ("%s isn't in this snapshot, but %s is. Specify the path without 'data/' or"
                     + " 'metadata/'.")
-                .formatted(path, pathWithoutApiSegment));
+                .formatted(path, plainPath));
       }
       String prefix = path.endsWith("/") ? path : path + "/";
-      messagesByIntendedPath.put(
+      messagesByPath.put(
           prefix,
           "%s is a path that contains secrets, not a secret itself. List its secrets with 'kv list'. To recover all of them, end the path with a slash."
               .formatted(path));
     }
     List<String> found = new ArrayList<>();
-    listReadable(
+    listUnchecked(
         "",
         secret -> {
           for (String path : PathPrefixes.selfAndParents(secret.path())) {
-            if (found.isEmpty() && messagesByIntendedPath.containsKey(path)) {
-              found.add(messagesByIntendedPath.get(path));
+            if (found.isEmpty() && messagesByPath.containsKey(path)) {
+              found.add(messagesByPath.get(path));
             }
           }
         });

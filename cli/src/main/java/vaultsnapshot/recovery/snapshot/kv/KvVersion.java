@@ -30,7 +30,7 @@ public record KvVersion(
   }
 
   /** Compares times too: numbers repeat after a secret is recreated or a cluster is restored. */
-  public boolean isSameAs(KvVersion other) {
+  public boolean isSameWrite(KvVersion other) {
     return number == other.number && writtenAt.equals(other.writtenAt);
   }
 }

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.snapshot.LazyContent;
-import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
 import vaultsnapshot.recovery.snapshot.storage.Protos.KvVersionField;
@@ -32,21 +32,21 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * has the metadata first, then the salt, and then the versions.
  */
 public final class KvVersionReader {
-  private static final byte[] JSON_NULL_BYTES = "null".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] JSON_NULL = "null".getBytes(StandardCharsets.US_ASCII);
 
-  private final Namespace namespace;
+  private final NamespaceReader namespace;
   private final KvMount mount;
 
   private record Version(KvMetadata metadata, long number) {}
 
-  KvVersionReader(Namespace namespace, KvMount mount) {
+  KvVersionReader(NamespaceReader namespace, KvMount mount) {
     this.namespace = namespace;
     this.mount = mount;
   }
 
   /** Chooses which version of a secret to read, if any. */
   @FunctionalInterface
-  public interface VersionFilter {
+  public interface VersionChooser {
     Optional<Long> chooseVersion(KvMetadata secret, Instant takenAt) throws IOException;
   }
 
@@ -54,9 +54,9 @@ public final class KvVersionReader {
    * Reads, for each of the engine's secrets, the version that the filter selects. If a version's
    * data is missing from the snapshot, the receiver gets content that throws when it is read.
    */
-  void read(VersionFilter filter, LazyContent.Visitor<KvSecret> receiver)
+  void read(VersionChooser filter, LazyContent.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
-    read(List.of(mount.listingStoragePrefix()), filter, receiver);
+    read(List.of(mount.secretIndexPrefix()), filter, receiver);
   }
 
   /**
@@ -64,41 +64,41 @@ public final class KvVersionReader {
    * directly where possible. Otherwise the filter sees all of the engine's secrets, so it must
    * reject those that aren't named.
    */
-  void scanByName(
-      Collection<String> names, VersionFilter filter, LazyContent.Visitor<KvSecret> receiver)
+  void readNamed(
+      Collection<String> names, VersionChooser filter, LazyContent.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
     Set<String> keys = new HashSet<>();
     KvPathCipher.of(namespace, mount)
-        .ifPresent(cipher -> names.forEach(name -> keys.add(cipher.metadataKey(name))));
+        .ifPresent(cipher -> names.forEach(name -> keys.add(cipher.storageKeyOf(name))));
     // If a computed storage key isn't in the snapshot, search all secrets, because the server may
     // encrypt names differently.
     boolean foundAllKeys = namespace.snapshot().readRecords(keys).size() == names.size();
-    read(foundAllKeys ? keys : List.of(mount.listingStoragePrefix()), filter, receiver);
+    read(foundAllKeys ? keys : List.of(mount.secretIndexPrefix()), filter, receiver);
   }
 
   private void read(
-      Collection<String> prefixes, VersionFilter filter, LazyContent.Visitor<KvSecret> receiver)
+      Collection<String> prefixes, VersionChooser filter, LazyContent.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
-    List<Version> selectedVersions = new ArrayList<>();
-    List<Version> missingVersions;
-    try (EntryReader reader = namespace.openSnapshotReader()) {
-      for (String prefix : EntryReader.inStoredOrder(prefixes)) {
-        while (reader.next(prefix)) {
+    List<Version> selected = new ArrayList<>();
+    List<Version> missing;
+    try (EntryReader reader = namespace.openEntryReader()) {
+      for (String prefix : EntryReader.inArchiveOrder(prefixes)) {
+        while (reader.nextUnder(prefix)) {
           KvMetadata secret = KvMetadata.read(reader.key(), namespace.decrypt(reader));
           filter
-              .chooseVersion(secret, reader.archive().time())
-              .ifPresent(number -> selectedVersions.add(new Version(secret, number)));
+              .chooseVersion(secret, reader.archiveContent().takenAt())
+              .ifPresent(number -> selected.add(new Version(secret, number)));
         }
       }
-      Instant takenAt = reader.archive().time();
-      missingVersions =
+      Instant takenAt = reader.archiveContent().takenAt();
+      missing =
           readData(
               reader,
-              selectedVersions,
+              selected,
               (version, content) ->
                   receiver.accept(path(version), () -> toSecret(version, content, takenAt)));
     }
-    for (Version missingVersion : missingVersions) {
+    for (Version missingVersion : missing) {
       receiver.accept(
           path(missingVersion),
           () -> {
@@ -114,7 +114,7 @@ public final class KvVersionReader {
    * version. The data is an empty array if it is missing from the snapshot.
    */
   public static void readNewest(
-      Namespace namespace,
+      NamespaceReader namespace,
       KvMount mount,
       Collection<KvMetadata> secrets,
       BiConsumer<String, byte[]> receiver)
@@ -122,9 +122,9 @@ public final class KvVersionReader {
     KvVersionReader versions = new KvVersionReader(namespace, mount);
     List<Version> newestVersions =
         secrets.stream().map(secret -> new Version(secret, secret.currentVersion())).toList();
-    List<Version> missingVersions;
-    try (EntryReader reader = namespace.openSnapshotReader()) {
-      missingVersions =
+    List<Version> missing;
+    try (EntryReader reader = namespace.openEntryReader()) {
+      missing =
           versions.readData(
               reader,
               newestVersions,
@@ -138,7 +138,7 @@ public final class KvVersionReader {
     }
     // Pass missing data as empty instead of failing, so that the other secrets can still be
     // recovered. Writing the affected secret later fails with an explanation.
-    missingVersions.forEach(
+    missing.forEach(
         missingVersion -> receiver.accept(missingVersion.metadata().name(), new byte[0]));
   }
 
@@ -151,7 +151,7 @@ public final class KvVersionReader {
   /** Passes each version's data to the receiver, and returns the versions that have none. */
   private List<Version> readData(EntryReader reader, List<Version> versions, DataReceiver receiver)
       throws IOException, InterruptedException {
-    if (!reader.find(mount.dataStoragePrefix() + "salt")) {
+    if (!reader.seekTo(mount.rootStoragePrefix() + "salt")) {
       return readByCreationTime(reader, versions, receiver);
     }
     String salt = new String(namespace.decrypt(reader), StandardCharsets.UTF_8);
@@ -160,15 +160,15 @@ public final class KvVersionReader {
     versions.forEach(version ->
         versionsByKey.put(
             dataStorageKey(mount, salt, version.metadata().name(), version.number()), version));
-    List<Version> missingVersions = new ArrayList<>();
-    for (Map.Entry<String, Version> keyAndVersion : versionsByKey.entrySet()) {
-      if (reader.find(keyAndVersion.getKey())) {
-        receiver.accept(keyAndVersion.getValue(), namespace.content(reader));
+    List<Version> missing = new ArrayList<>();
+    for (Map.Entry<String, Version> entry : versionsByKey.entrySet()) {
+      if (reader.seekTo(entry.getKey())) {
+        receiver.accept(entry.getValue(), namespace.decryptLazily(reader));
       } else {
-        missingVersions.add(keyAndVersion.getValue());
+        missing.add(entry.getValue());
       }
     }
-    return missingVersions;
+    return missing;
   }
 
   private String path(Version version) {
@@ -191,25 +191,24 @@ public final class KvVersionReader {
   private List<Version> readByCreationTime(
       EntryReader reader, List<Version> versions, DataReceiver receiver)
       throws IOException, InterruptedException {
-    Map<String, List<Version>> unreadVersionsByTime =
+    Map<String, List<Version>> unreadByTime =
         versions.stream()
             .collect(
                 Collectors.groupingBy(
-                    version -> version.metadata().createdTime(version.number()),
+                    version -> version.metadata().versionCreatedTime(version.number()),
                     TreeMap::new,
                     Collectors.toList()));
-    while (!unreadVersionsByTime.isEmpty()
-        && reader.next(mount.dataStoragePrefix() + "versions/")) {
-      LazyContent<byte[]> content = namespace.content(reader);
+    while (!unreadByTime.isEmpty() && reader.nextUnder(mount.rootStoragePrefix() + "versions/")) {
+      LazyContent<byte[]> content = namespace.decryptLazily(reader);
       String time = readCreatedTime(reader.key(), content);
-      List<Version> matchingVersions = unreadVersionsByTime.getOrDefault(time, List.of());
+      List<Version> matches = unreadByTime.getOrDefault(time, List.of());
       // Versions with the same creation time can't be told apart, so they count as missing.
-      if (matchingVersions.size() == 1) {
-        unreadVersionsByTime.remove(time);
-        receiver.accept(matchingVersions.getFirst(), content);
+      if (matches.size() == 1) {
+        unreadByTime.remove(time);
+        receiver.accept(matches.getFirst(), content);
       }
     }
-    return unreadVersionsByTime.values().stream().flatMap(List::stream).toList();
+    return unreadByTime.values().stream().flatMap(List::stream).toList();
   }
 
   private KvSecret toSecret(Version version, LazyContent<byte[]> content, Instant takenAt)
@@ -219,7 +218,7 @@ public final class KvVersionReader {
         ProtobufMessage.read(path, content.read(), message -> message.bytes(KvVersionField.DATA));
     return new KvSecret(
         path,
-        Arrays.equals(data, JSON_NULL_BYTES) ? JsonNull.INSTANCE : StoredJson.parse(path, data),
+        Arrays.equals(data, JSON_NULL) ? JsonNull.INSTANCE : StoredJson.parse(path, data),
         version.metadata().apiMetadataOf(version.number()),
         version.metadata().settings(),
         version.metadata().isDeleted(version.number(), takenAt));
@@ -229,7 +228,7 @@ public final class KvVersionReader {
   public static String dataStorageKey(KvMount mount, String salt, String name, long version) {
     String hash =
         HexFormat.of().formatHex(saltedVersionHash(Sha256.newDigest(), salt, name, version));
-    return mount.dataStoragePrefix() + "versions/" + hash.substring(0, 3) + "/" + hash.substring(3);
+    return mount.rootStoragePrefix() + "versions/" + hash.substring(0, 3) + "/" + hash.substring(3);
   }
 
   public static byte[] saltedVersionHash(

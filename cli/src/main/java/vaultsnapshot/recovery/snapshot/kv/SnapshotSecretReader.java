@@ -5,18 +5,18 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
 /** Reads the versions at one path of a snapshot's KV engine. The secret may not exist. */
 public final class SnapshotSecretReader {
-  private final Namespace namespace;
+  private final NamespaceReader namespace;
   private final NamespacedMount mount;
   private final String name;
 
-  private SnapshotSecretReader(Namespace namespace, NamespacedMount mount, String name) {
+  private SnapshotSecretReader(NamespaceReader namespace, NamespacedMount mount, String name) {
     this.namespace = namespace;
     this.mount = mount;
     this.name = name;
@@ -26,13 +26,14 @@ public final class SnapshotSecretReader {
   public static Optional<SnapshotSecretReader> at(SnapshotMounts mounts, String path) {
     return mounts
         .findMountOf(path)
-        .filter(mount -> path.length() > mount.pathText().length())
-        .filter(mount -> KvMount.of(mount.entry(), mounts.namespaceContaining(mount)).isPresent())
+        .filter(mount -> path.length() > mount.fullPathText().length())
+        .filter(
+            mount -> KvMount.of(mount.tableEntry(), mounts.namespaceReaderOf(mount)).isPresent())
         .map(mount ->
             new SnapshotSecretReader(
-                mounts.namespaceContaining(mount),
+                mounts.namespaceReaderOf(mount),
                 mount,
-                path.substring(mount.pathText().length())));
+                path.substring(mount.fullPathText().length())));
   }
 
   public NamespacedMount mount() {
@@ -47,15 +48,15 @@ public final class SnapshotSecretReader {
   /** Lists the versions. A snapshot has the data of all but the destroyed ones. */
   public List<KvVersion> versions() throws IOException, InterruptedException {
     List<KvVersion> versions = new ArrayList<>();
-    KvMount engine = KvMount.of(mount.entry(), namespace).orElseThrow();
+    KvMount engine = KvMount.of(mount.tableEntry(), namespace).orElseThrow();
     if (engine.isVersioned()) {
       // The filter collects the history and chooses no version, so that no data is read.
       new KvVersionReader(namespace, engine)
-          .scanByName(
+          .readNamed(
               List.of(name),
               (metadata, takenAt) -> {
                 if (metadata.name().equals(name)) {
-                  versions.addAll(metadata.history(takenAt));
+                  versions.addAll(metadata.versionStates(takenAt));
                 }
                 return Optional.empty();
               },
@@ -69,8 +70,8 @@ public final class SnapshotSecretReader {
     // KV v1 has only one value, whatever version is requested.
     return new KvSecretReader(namespace)
         .read(
-            mount.entry().path() + name,
-            version.filter(_ -> mount.entry().typeAndVersion().equals(Mount.KV_V2)))
+            mount.tableEntry().path() + name,
+            version.filter(_ -> mount.tableEntry().typeLabel().equals(Mount.KV_V2)))
         .data();
   }
 }

@@ -23,13 +23,13 @@ public record Lease(
     Optional<Instant> expiresAt,
     boolean isRenewable) {
   /** Returns the full path that issued the lease, such as {@code team/database/creds/app}. */
-  public String path() {
+  public String issuingPath() {
     return namespace + id.substring(0, Math.max(0, id.lastIndexOf('/')));
   }
 
   /** Returns the issuing path and the role, such as {@code auth/approle/login (role web)}. */
-  public String groupLabel() {
-    return path() + loginRole.map(name -> " (role " + name + ")").orElse("");
+  public String pathAndRole() {
+    return issuingPath() + loginRole.map(name -> " (role " + name + ")").orElse("");
   }
 
   /** Returns whether the lease will have expired by the given time, unless a client renews it. */

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.Namespace;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /** Reads the leases and tokens of a snapshot one at a time, because there can be millions. */
@@ -25,20 +25,21 @@ public final class Leases {
    * Passes each lease to the receiver, in archive order, skipping namespaces that have their own
    * unseal keys. Batch tokens aren't stored, and the initial root token has no lease.
    */
-  public static void forEach(OpenSnapshot snapshot, Consumer<Lease> receiver) throws IOException {
-    Map<String, String> namespacesByLeasePrefix = new HashMap<>(Map.of(STORAGE_PREFIX, ""));
-    Namespace.storagePrefixesByPath(snapshot)
+  public static void forEach(UnsealedSnapshot snapshot, Consumer<Lease> receiver)
+      throws IOException {
+    Map<String, String> namespacesByPrefix = new HashMap<>(Map.of(STORAGE_PREFIX, ""));
+    NamespaceReader.storagePrefixesByPath(snapshot)
         .forEach((path, prefix) -> {
-          if (!Namespace.hasSeparateKeyring(snapshot, prefix)) {
-            namespacesByLeasePrefix.put(prefix + STORAGE_PREFIX, path);
+          if (!NamespaceReader.hasSeparateKeyring(snapshot, prefix)) {
+            namespacesByPrefix.put(prefix + STORAGE_PREFIX, path);
           }
         });
     snapshot.scan(
-        namespacesByLeasePrefix.keySet(),
+        namespacesByPrefix.keySet(),
         (key, content) -> {
           int idStart = key.indexOf(STORAGE_PREFIX) + STORAGE_PREFIX.length();
           String namespace =
-              Objects.requireNonNull(namespacesByLeasePrefix.get(key.substring(0, idStart)));
+              Objects.requireNonNull(namespacesByPrefix.get(key.substring(0, idStart)));
           receiver.accept(read(namespace, key.substring(idStart), content.read()));
         });
   }
@@ -46,8 +47,8 @@ public final class Leases {
   static Lease read(String namespace, String id, byte[] content) throws IOException {
     String errorSubject = "The lease " + namespace + id;
     JsonObject storedLease = StoredJson.parse(errorSubject, content);
-    Optional<JsonObject> loginAuth = Json.object(storedLease, "auth");
-    JsonObject leaseOptions = loginAuth.orElseGet(() -> Json.objectOrEmpty(storedLease, "secret"));
+    Optional<JsonObject> tokenAuth = Json.object(storedLease, "auth");
+    JsonObject authOrSecret = tokenAuth.orElseGet(() -> Json.objectOrEmpty(storedLease, "secret"));
     Optional<Instant> expiresAt;
     try {
       // Treat Go's zero time, in the year 1, as "never expires".
@@ -60,12 +61,12 @@ public final class Leases {
     // Vault keeps a lease that it failed to revoke, but never renews it, so it isn't renewable.
     boolean isIrrevocable = !Json.text(storedLease, "revokeErr").orElse("").isEmpty();
     boolean isRenewable =
-        Json.flag(leaseOptions, "renewable").orElse(false)
+        Json.bool(authOrSecret, "renewable").orElse(false)
             && expiresAt.isPresent()
             && !isIrrevocable;
-    Optional<String> role = loginAuth.flatMap(auth -> loginRole(storedLease, auth));
+    Optional<String> role = tokenAuth.flatMap(auth -> loginRole(storedLease, auth));
     return new Lease(
-        /* isToken= */ loginAuth.isPresent(), namespace, id, role, expiresAt, isRenewable);
+        /* isToken= */ tokenAuth.isPresent(), namespace, id, role, expiresAt, isRenewable);
   }
 
   /** Vault can leave {@code login_role} empty, but most methods put the role in the metadata. */

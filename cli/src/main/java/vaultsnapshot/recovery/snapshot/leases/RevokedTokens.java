@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import vaultsnapshot.recovery.snapshot.LazyContent;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
@@ -21,7 +21,7 @@ public final class RevokedTokens {
    * missing from the later snapshot, because there can be millions of others.
    */
   public static long countBetween(
-      OpenSnapshot earlierSnapshot, OpenSnapshot laterSnapshot, String namespace)
+      UnsealedSnapshot earlierSnapshot, UnsealedSnapshot laterSnapshot, String namespace)
       throws IOException {
     List<String> prefixes = new ArrayList<>();
     for (String namespacePath : earlierSnapshot.readableNamespacePaths()) {
@@ -36,7 +36,7 @@ public final class RevokedTokens {
       earlierSnapshot.scan(
           prefixes,
           (key, lease) -> {
-            if (!laterReader.find(key) && isUnexpiredAt(key, lease, cutoff)) {
+            if (!laterReader.seekTo(key) && isUnexpiredAt(key, lease, cutoff)) {
               count.incrementAndGet();
             }
           });

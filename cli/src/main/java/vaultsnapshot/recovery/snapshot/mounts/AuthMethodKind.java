@@ -29,8 +29,8 @@ public enum AuthMethodKind {
   private static final String COMMON_POLICY_FIELDS = "token_policies policies Policies";
 
   private final List<String> types;
-  private final List<String> loginItemPrefixes;
-  private final List<String> mappingPrefixes;
+  private final List<String> roleOrUserPrefixes;
+  private final List<String> policyMapPrefixes;
   private final List<String> configPaths;
   private final List<String> extraPolicyFields;
 
@@ -41,8 +41,8 @@ public enum AuthMethodKind {
       String configPaths,
       String extraPolicyFields) {
     this.types = splitWords(types);
-    this.loginItemPrefixes = splitWords(loginItemPrefixes);
-    this.mappingPrefixes = splitWords(mappingPrefixes);
+    this.roleOrUserPrefixes = splitWords(loginItemPrefixes);
+    this.policyMapPrefixes = splitWords(mappingPrefixes);
     this.configPaths = splitWords(configPaths);
     this.extraPolicyFields = splitWords(extraPolicyFields);
   }
@@ -61,16 +61,16 @@ public enum AuthMethodKind {
   }
 
   /** Returns the prefixes of the roles or users that must exist for a login to succeed. */
-  public List<String> loginItemPrefixes() {
-    return loginItemPrefixes;
+  public List<String> roleOrUserPrefixes() {
+    return roleOrUserPrefixes;
   }
 
   /**
    * Returns the prefixes of the items that give policies to externally authenticated people. If
    * such an item is lost, they may still log in, without its policies' {@code deny} rules.
    */
-  public List<String> mappingPrefixes() {
-    return mappingPrefixes;
+  public List<String> policyMapPrefixes() {
+    return policyMapPrefixes;
   }
 
   /** Returns the paths of the settings that give policies to every login. */

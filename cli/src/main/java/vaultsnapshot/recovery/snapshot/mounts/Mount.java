@@ -15,22 +15,22 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 /**
  * A secrets engine or auth method of a snapshot.
  *
- * @param table the mount table that lists the mount, such as {@code core/mounts}
- * @param tableEntry the mount's entry in that table, with all settings
+ * @param tableName the mount table that lists the mount, such as {@code core/mounts}
+ * @param json the mount's entry in that table, with all settings
  */
-public record Mount(String table, JsonObject tableEntry) {
+public record Mount(String tableName, JsonObject json) {
   public static final String KV_V1 = "KV v1";
   public static final String KV_V2 = "KV v2";
 
   /** Matches the storage keys of static roles and of write-ahead log entries. */
-  private static final Pattern EXTERNAL_CHANGE_TRIGGERS = Pattern.compile("(static-roles?|wal)/");
+  private static final Pattern STATIC_ROLE_OR_WAL = Pattern.compile("(static-roles?|wal)/");
 
   /** The JSON texts of a setting that has its default. */
   private static final Set<String> UNSET_JSON_VALUES =
       Set.of("null", "0", "false", "\"\"", "[]", "{}");
 
   /** The types that both Vault and OpenBao have, although their plugin catalogs omit them. */
-  private static final Set<String> UNCATALOGED_BUILT_IN_TYPES =
+  private static final Set<String> UNCATALOGED_TYPES =
       Set.of("system", "cubbyhole", "identity", "token", "generic", "database");
 
   /** The types that never connect to external systems. {@code cert} does, to download CRLs. */
@@ -53,10 +53,10 @@ public record Mount(String table, JsonObject tableEntry) {
    * Reads a mount from the mount table at the storage key {@code key}. The mount's JSON is kept
    * whole, because it may be written to other snapshots.
    */
-  public static Mount read(String key, String table, JsonObject tableEntry)
+  public static Mount read(String key, String tableName, JsonObject json)
       throws ExplainedException {
-    Mount mount = new Mount(table, tableEntry);
-    boolean isVersioned = typeAndVersionOf(tableEntry).equals(KV_V2);
+    Mount mount = new Mount(tableName, json);
+    boolean isVersioned = typeLabelOf(json).equals(KV_V2);
     if (Stream.of("path", "type", "uuid").map(mount::textField).anyMatch(String::isEmpty)
         || (isVersioned && mount.backendUuid().isEmpty())) {
       throw StoredJson.unknownFormatError(key);
@@ -65,7 +65,7 @@ public record Mount(String table, JsonObject tableEntry) {
   }
 
   private String textField(String field) {
-    return Json.text(tableEntry, field).orElse("");
+    return Json.text(json, field).orElse("");
   }
 
   /** Returns the UUID under which KV v2 stores its data, inside {@link #storagePrefix}. */
@@ -79,14 +79,14 @@ public record Mount(String table, JsonObject tableEntry) {
   }
 
   public Mount withPath(String path) {
-    JsonObject movedEntry = tableEntry.deepCopy();
+    JsonObject movedEntry = json.deepCopy();
     movedEntry.addProperty("path", isAuthMethod() ? path.substring("auth/".length()) : path);
-    return new Mount(table, movedEntry);
+    return new Mount(tableName, movedEntry);
   }
 
   /** Returns whether every namespace has this mount, like {@code sys/} and {@code auth/token/}. */
-  public boolean isDefaultMount() {
-    return !isUserMounted() || typeWithoutNsPrefix().equals("token");
+  public boolean isBuiltIn() {
+    return !isUserMountedOrToken() || baseType().equals("token");
   }
 
   /** Returns the plugin's name, such as {@code kv}. */
@@ -95,7 +95,7 @@ public record Mount(String table, JsonObject tableEntry) {
   }
 
   /** Returns a text such as {@code KV v2} or {@code pki}, for a stored or an API mount entry. */
-  public static String typeAndVersionOf(JsonObject mount) {
+  public static String typeLabelOf(JsonObject mount) {
     String type = Json.text(mount, "type").orElse("");
     if (!Set.of("kv", "generic").contains(type)) {
       return type;
@@ -104,15 +104,15 @@ public record Mount(String table, JsonObject tableEntry) {
     return version.equals(Optional.of("2")) ? KV_V2 : KV_V1;
   }
 
-  public String typeAndVersion() {
-    return typeAndVersionOf(tableEntry);
+  public String typeLabel() {
+    return typeLabelOf(json);
   }
 
   /** Returns the catalog path of the mount's plugin, such as {@code auth/ldap}. */
   public String pluginCatalogPath() {
     // Before Vault 1.0, external plugins had the type "plugin", with their name in the config.
     String name =
-        Json.object(tableEntry, "config")
+        Json.object(json, "config")
             .flatMap(config -> Json.text(config, "plugin_name"))
             .filter(_ -> type().equals("plugin"))
             .orElse(type());
@@ -121,40 +121,39 @@ public record Mount(String table, JsonObject tableEntry) {
 
   /** Returns the storage prefix of the mount's entries within its namespace. */
   public String storagePrefix() {
-    return typeWithoutNsPrefix().equals("system")
+    return baseType().equals("system")
         ? "sys/"
         : (isAuthMethod() ? "auth/" : "logical/") + uuid() + "/";
   }
 
   public boolean isAuthMethod() {
-    return table.endsWith("auth");
+    return tableName.endsWith("auth");
   }
 
-  public boolean needsNoCatalogEntry() {
-    return UNCATALOGED_BUILT_IN_TYPES.contains(typeWithoutNsPrefix());
+  public boolean isAlwaysSupported() {
+    return UNCATALOGED_TYPES.contains(baseType());
   }
 
   /** Strips the {@code ns_} prefix that some built-in types have inside a namespace. */
-  public String typeWithoutNsPrefix() {
+  public String baseType() {
     return type().startsWith("ns_") ? type().substring("ns_".length()) : type();
   }
 
   /** Returns false for internal mounts such as {@code sys/}, but true for {@code auth/token/}. */
-  public boolean isUserMounted() {
+  public boolean isUserMountedOrToken() {
     // Vault 2.0 Community has an agent registry, but no way to use it.
-    return !Set.of("system", "identity", "cubbyhole", "agent_registry")
-        .contains(typeWithoutNsPrefix());
+    return !Set.of("system", "identity", "cubbyhole", "agent_registry").contains(baseType());
   }
 
   /** Vault taints a mount before removing it. It stays tainted if its leases can't be revoked. */
   public boolean isTainted() {
-    return Json.flag(tableEntry, "tainted").orElse(false);
+    return Json.bool(json, "tainted").orElse(false);
   }
 
   /** Returns a pattern for the storage keys that a newly enabled, empty mount already has. */
   public Pattern initialKeysPattern() {
     return Pattern.compile(
-        switch (typeAndVersionOf(tableEntry)) {
+        switch (typeLabelOf(json)) {
           case KV_V2 -> "[^/]+/(archive/metadata|policy/metadata|config|salt|upgrading)";
           case "pki" -> "config/(legacyMigrationBundleLog|auto-tidy-last-run)";
           case "ssh" -> "config/migrationLog";
@@ -165,19 +164,19 @@ public record Mount(String table, JsonObject tableEntry) {
   }
 
   /** Returns whether the mount needs neither an external system nor an external plugin. */
-  public boolean isSelfContained() {
-    String version = Json.text(tableEntry, "plugin_version").orElse("");
-    return SELF_CONTAINED_TYPES.contains(typeWithoutNsPrefix())
+  public boolean hasNoExternalDependency() {
+    String version = Json.text(json, "plugin_version").orElse("");
+    return SELF_CONTAINED_TYPES.contains(baseType())
         && (version.isEmpty() || version.contains("builtin"));
   }
 
   /** Returns the mount's description and its non-default tuning, in the API's format. */
-  public JsonObject settings() {
-    JsonObject settings = Json.objectOrEmpty(tableEntry, "config").deepCopy();
+  public JsonObject tuning() {
+    JsonObject settings = Json.objectOrEmpty(json, "config").deepCopy();
     settings
         .asMap()
         .replaceAll((name, value) -> name.endsWith("_lease_ttl") ? nanosToSeconds(value) : value);
-    settings.add("description", tableEntry.get("description"));
+    settings.add("description", json.get("description"));
     settings
         .asMap()
         .values()
@@ -194,7 +193,7 @@ public record Mount(String table, JsonObject tableEntry) {
 
   /** Vault Enterprise sets {@code namespace_id} for the mounts of other namespaces. */
   public boolean isInRootNamespace() {
-    return Set.of("", "root").contains(Json.text(tableEntry, "namespace_id").orElse(""));
+    return Set.of("", "root").contains(Json.text(json, "namespace_id").orElse(""));
   }
 
   public String uuid() {
@@ -207,15 +206,15 @@ public record Mount(String table, JsonObject tableEntry) {
    *
    * @param key the storage key, relative to the mount's prefix
    */
-  public boolean triggersExternalChanges(String key) {
+  public boolean isStaticRoleOrWal(String key) {
     // In these mounts, users choose the storage keys, so a secret could match by accident.
     return !Set.of("kv", "generic", "cubbyhole").contains(type())
-        && EXTERNAL_CHANGE_TRIGGERS.matcher(key).lookingAt();
+        && STATIC_ROLE_OR_WAL.matcher(key).lookingAt();
   }
 
   /** Returns only the mount table's name, because the mount's settings can contain passwords. */
   @Override
   public String toString() {
-    return table;
+    return tableName;
   }
 }

@@ -8,30 +8,31 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  *
  * @param namespace the namespace's path without a trailing slash; empty for the root namespace
  */
-public record NamespacedMount(String namespace, Mount entry) {
+public record NamespacedMount(String namespace, Mount tableEntry) {
   /** Includes the namespace, because several namespaces can have the same mount path. */
-  public String pathText() {
+  public String fullPathText() {
     return path().text();
   }
 
   public FullPath path() {
-    return FullPath.of(namespace, entry.path());
+    return FullPath.of(namespace, tableEntry.path());
   }
 
-  public FullPath tuningPath() {
+  public FullPath tunePath() {
     return FullPath.of(
-        namespace, (entry.isAuthMethod() ? "sys/" : "sys/mounts/") + entry.path() + "tune");
+        namespace,
+        (tableEntry.isAuthMethod() ? "sys/" : "sys/mounts/") + tableEntry.path() + "tune");
   }
 
   /** Returns an item's new path after the move. A path outside the old mount stays the same. */
   public FullPath pathAfterMove(FullPath itemPath, NamespacedMount mountBeforeMove) {
-    return mountBeforeMove.path().contains(itemPath)
-        ? path().resolve(itemPath.text().substring(mountBeforeMove.pathText().length()))
+    return mountBeforeMove.path().covers(itemPath)
+        ? path().append(itemPath.text().substring(mountBeforeMove.fullPathText().length()))
         : itemPath;
   }
 
   public NamespacedMount withPath(String path) {
-    return new NamespacedMount(namespace, entry.withPath(path));
+    return new NamespacedMount(namespace, tableEntry.withPath(path));
   }
 
   public String namespacePrefix() {
@@ -40,11 +41,11 @@ public record NamespacedMount(String namespace, Mount entry) {
 
   /** Returns the mount's UUID, which survives a move, but changes if the mount is enabled again. */
   public String uuid() {
-    return entry.uuid();
+    return tableEntry.uuid();
   }
 
   /** Aliases, MFA enforcements and policies refer to the mount by its accessor. */
   public String accessor() {
-    return Json.text(entry.tableEntry(), "accessor").orElse("");
+    return Json.text(tableEntry.json(), "accessor").orElse("");
   }
 }

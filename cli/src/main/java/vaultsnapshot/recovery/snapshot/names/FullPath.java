@@ -23,27 +23,27 @@ public record FullPath(String text) implements Comparable<FullPath> {
     return text.startsWith(prefix) ? text.substring(prefix.length()) : "/" + text;
   }
 
-  public boolean isPrefix() {
+  public boolean endsWithSlash() {
     return text.endsWith("/");
   }
 
   public FullPath asPrefix() {
-    return isPrefix() ? this : resolve("/");
+    return endsWithSlash() ? this : append("/");
   }
 
   /** Appends {@code name} without a separator. */
-  public FullPath resolve(String name) {
+  public FullPath append(String name) {
     return new FullPath(text + name);
   }
 
   /** Returns whether this path equals the other one, or is one of its parent prefixes. */
-  public boolean contains(FullPath other) {
-    return isPrefix() ? other.text.startsWith(text) : equals(other);
+  public boolean covers(FullPath other) {
+    return endsWithSlash() ? other.text.startsWith(text) : equals(other);
   }
 
   /** Returns whether either path contains the other. Vault doesn't allow two mounts to overlap. */
   public boolean overlaps(FullPath other) {
-    return contains(other) || other.contains(this);
+    return covers(other) || other.covers(this);
   }
 
   /** Returns this path, and then each of its parent prefixes. */

@@ -24,7 +24,7 @@ public record IdentityPath(String mountPath, String kind, Optional<String> name)
             new IdentityPath(parts.group(1), parts.group(2), Optional.ofNullable(parts.group(3))));
   }
 
-  public static Optional<IdentityPath> parseIfByName(String path) {
+  public static Optional<IdentityPath> parseNamePath(String path) {
     return parse(path).filter(identity -> identity.name().isPresent());
   }
 }

@@ -13,20 +13,20 @@ import java.util.stream.Collectors;
  */
 public record PolicyName(String text) implements Comparable<PolicyName> {
   /** The API prefix of a namespace's ACL policies. */
-  public static final String API_PREFIX = "sys/policies/acl/";
+  public static final String SYS_ACL_PREFIX = "sys/policies/acl/";
 
   public PolicyName {
     text = text.strip().toLowerCase(Locale.ROOT);
   }
 
   /** Returns a new, sorted set. */
-  public static Set<PolicyName> allOf(Collection<String> spellings) {
+  public static Set<PolicyName> setOf(Collection<String> spellings) {
     return spellings.stream().map(PolicyName::new).collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** The namespace must have no trailing slash. */
   public FullPath pathIn(String namespace) {
-    return FullPath.of(namespace, API_PREFIX + text);
+    return FullPath.of(namespace, SYS_ACL_PREFIX + text);
   }
 
   /**
@@ -40,7 +40,7 @@ public record PolicyName(String text) implements Comparable<PolicyName> {
                 .filter(namespaces::contains)
                 .findFirst()
                 .orElse("")
-            + API_PREFIX;
+            + SYS_ACL_PREFIX;
     return Optional.of(path.text())
         .filter(text -> text.startsWith(prefix))
         .map(text -> new FullPath(prefix + new PolicyName(text.substring(prefix.length())).text()));

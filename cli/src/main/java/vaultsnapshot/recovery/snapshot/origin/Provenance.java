@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.recovery.snapshot.Authenticity;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.SealKeys;
 
 /**
@@ -43,7 +43,8 @@ public record Provenance(Proof proof, boolean isAuthentic, boolean hasSameCluste
   }
 
   /** {@code cluster} must be a fresh snapshot of the running cluster, opened with its seal. */
-  public static Provenance of(OpenSnapshot snapshot, OpenSnapshot cluster) throws IOException {
+  public static Provenance of(UnsealedSnapshot snapshot, UnsealedSnapshot cluster)
+      throws IOException {
     boolean isAuthentic = snapshot.isAuthentic() || areChecksumsSealedByCluster(cluster, snapshot);
     Optional<String> clusterId = clusterIdOf(cluster);
     boolean hasSameClusterId = clusterId.isPresent() && clusterId.equals(clusterIdOf(snapshot));
@@ -59,7 +60,7 @@ public record Provenance(Proof proof, boolean isAuthentic, boolean hasSameCluste
     return new Provenance(proof, isAuthentic, hasSameClusterId);
   }
 
-  public Origin verdict() {
+  public Origin origin() {
     return switch (proof) {
       case ENCRYPTION_KEY, SEAL_KEY -> Origin.RUNNING_CLUSTER;
       case DERIVED_KEY -> Origin.COPY_SOURCE;
@@ -68,11 +69,11 @@ public record Provenance(Proof proof, boolean isAuthentic, boolean hasSameCluste
   }
 
   public boolean isFromRunningCluster() {
-    return verdict() == Origin.RUNNING_CLUSTER;
+    return origin() == Origin.RUNNING_CLUSTER;
   }
 
   /** Returns whether the snapshot's stored records may be merged into the running cluster. */
-  public boolean allowsMergeIntoCluster() {
+  public boolean isTrustedForMerge() {
     return switch (proof) {
       case ENCRYPTION_KEY, DERIVED_KEY -> true;
       // Clusters that share a KMS key must not get each other's users by mistake.
@@ -82,39 +83,38 @@ public record Provenance(Proof proof, boolean isAuthentic, boolean hasSameCluste
   }
 
   /** Returns whether the snapshot has the cluster's ID, although no key ties it to the cluster. */
-  public boolean hasUnprovenClusterId() {
-    return hasSameClusterId && verdict() == Origin.UNRELATED;
+  public boolean hasSameIdButOtherKeys() {
+    return hasSameClusterId && origin() == Origin.UNRELATED;
   }
 
-  private static boolean areChecksumsSealedByCluster(OpenSnapshot cluster, OpenSnapshot snapshot)
-      throws IOException {
+  private static boolean areChecksumsSealedByCluster(
+      UnsealedSnapshot cluster, UnsealedSnapshot snapshot) throws IOException {
     return snapshot.authenticity() == Authenticity.TWO_SEAL_KEYS
-        && cluster.sealKeys().canDecryptMessageOf(snapshot.sealKeys().checksumsSeal());
+        && cluster.sealKeys().canDecryptBlobOf(snapshot.sealKeys().checksumsSeal());
   }
 
-  private static boolean isRootKeySealedByCluster(OpenSnapshot cluster, OpenSnapshot snapshot)
-      throws IOException {
-    SealKeys snapshotSealKeys = snapshot.sealKeys();
-    Optional<byte[]> rootKeys =
-        cluster.sealKeys().decryptWithTheseKeysOnly(snapshotSealKeys.rootKeySeal());
-    if (rootKeys.isEmpty()) {
+  private static boolean isRootKeySealedByCluster(
+      UnsealedSnapshot cluster, UnsealedSnapshot snapshot) throws IOException {
+    SealKeys sealKeys = snapshot.sealKeys();
+    Optional<byte[]> rootKeyJson = cluster.sealKeys().decryptIfSameKey(sealKeys.rootKeySeal());
+    if (rootKeyJson.isEmpty()) {
       return false;
     }
     // Compare the root keys too. A forger can copy the cluster's encrypted root key into a snapshot
     // whose own keyring is then opened by a spare key.
-    boolean hasSameRootKeys =
-        MessageDigest.isEqual(rootKeys.get(), snapshot.keyMaterial().rootKeyJson());
-    Arrays.fill(rootKeys.get(), (byte) 0);
-    return hasSameRootKeys;
+    boolean isSame = MessageDigest.isEqual(rootKeyJson.get(), snapshot.keyMaterial().rootKeyJson());
+    Arrays.fill(rootKeyJson.get(), (byte) 0);
+    return isSame;
   }
 
-  private static boolean isCopyOf(OpenSnapshot cluster, OpenSnapshot snapshot) throws IOException {
+  private static boolean isCopyOf(UnsealedSnapshot cluster, UnsealedSnapshot snapshot)
+      throws IOException {
     // The derivation needs the cluster's ID.
     return clusterIdOf(cluster).isPresent()
-        && cluster.testCopyKeys().containsDerivedKey(cluster.keyring(), snapshot.keyring());
+        && cluster.keysForTestCopy().containsDerivedKey(cluster.keyring(), snapshot.keyring());
   }
 
-  private static Optional<String> clusterIdOf(OpenSnapshot snapshot) throws IOException {
+  private static Optional<String> clusterIdOf(UnsealedSnapshot snapshot) throws IOException {
     try {
       return snapshot.clusterId().filter(id -> !id.isEmpty());
     } catch (DamagedArchiveException damagedRecord) {

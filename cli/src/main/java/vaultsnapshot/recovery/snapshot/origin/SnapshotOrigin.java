@@ -8,12 +8,12 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import vaultsnapshot.core.archive.SealLayout;
+import vaultsnapshot.core.archive.SealLayoutCheck;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
-import vaultsnapshot.recovery.snapshot.seal.SealedMessage;
+import vaultsnapshot.recovery.snapshot.seal.SealedBlob;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /**
@@ -21,27 +21,27 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
  * and version. {@link vaultsnapshot.core.archive.ArchiveVerifier} feeds it the entries.
  */
 public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
-  private static final String ENGINE_STORAGE_PREFIX = "logical/";
+  private static final String ENGINE_PREFIX = "logical/";
 
   private final Set<String> engineUuids = new HashSet<>();
-  private final Set<String> coreKeys = new HashSet<>();
+  private final Set<String> coreStorageKeys = new HashSet<>();
   private final Map<String, byte[]> sealEntries = new HashMap<>();
-  private final SealLayout sealLayout = new SealLayout();
+  private final SealLayoutCheck sealLayoutCheck = new SealLayoutCheck();
   private Set<String> nonVoterIds = Set.of();
   private KeyFingerprints keyFingerprints = KeyFingerprints.NONE;
 
   @Override
   public void accept(String key, byte[] value) {
-    sealLayout.add(key);
+    sealLayoutCheck.add(key);
     keyFingerprints = keyFingerprints.withEntry(key, value);
-    if (key.startsWith(ENGINE_STORAGE_PREFIX)) {
-      int end = key.indexOf('/', ENGINE_STORAGE_PREFIX.length());
-      engineUuids.add(key.substring(ENGINE_STORAGE_PREFIX.length(), end < 0 ? key.length() : end));
+    if (key.startsWith(ENGINE_PREFIX)) {
+      int end = key.indexOf('/', ENGINE_PREFIX.length());
+      engineUuids.add(key.substring(ENGINE_PREFIX.length(), end < 0 ? key.length() : end));
     } else if (key.equals(SealedSnapshot.SEAL_CONFIG_ENTRY)
         || key.equals(SealedSnapshot.ROOT_KEY_ENTRY)) {
       sealEntries.put(key, value);
-    } else if (key.startsWith("core/") || key.equals(ServerVersion.VAULT_POLICY_ENTRY)) {
-      coreKeys.add(key);
+    } else if (key.startsWith("core/") || key.equals(ServerVersion.VAULT_2_POLICY_KEY)) {
+      coreStorageKeys.add(key);
     } else if (key.equals(SealedSnapshot.NON_VOTERS_ENTRY)) {
       nonVoterIds =
           Json.parseObject(new String(value, StandardCharsets.UTF_8)).orElse(Json.of()).keySet();
@@ -52,12 +52,12 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
    * Reads only the beginning of an archive, up to the entries in {@code core/} that show the seal,
    * product and version. It doesn't verify the archive, and leaves {@link #engineUuids} empty.
    */
-  public static SnapshotOrigin readBeginning(InputStream archive) throws IOException {
+  public static SnapshotOrigin fromArchiveStart(InputStream archive) throws IOException {
     SnapshotOrigin origin = new SnapshotOrigin();
     try (EntryReader reader = new EntryReader(archive)) {
       // Stop after core/, but only once the seal was found: a later server may use another order.
       boolean isPastCore = false;
-      while (!isPastCore && reader.next("")) {
+      while (!isPastCore && reader.nextUnder("")) {
         String key = reader.key();
         if (key.startsWith("core/") || key.equals(SealedSnapshot.NON_VOTERS_ENTRY)) {
           origin.accept(key, reader.value());
@@ -66,16 +66,16 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
         }
       }
       // Policies are near the end, so read that far only to tell Vault 2.0 from OpenBao 2.0.
-      if (ServerVersion.isOpenBaoVersion2Point0(origin.coreKeys)
-          && reader.find(ServerVersion.VAULT_POLICY_ENTRY)) {
+      if (ServerVersion.looksLikeOpenBao20(origin.coreStorageKeys)
+          && reader.seekTo(ServerVersion.VAULT_2_POLICY_KEY)) {
         origin.accept(reader.key(), reader.value());
       }
     }
     return origin;
   }
 
-  public ServerVersion newestVersion() {
-    return ServerVersion.highestEverRun(coreKeys);
+  public ServerVersion highestVersionRun() {
+    return ServerVersion.highestEverRun(coreStorageKeys);
   }
 
   /**
@@ -83,12 +83,12 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
    * root key. Also includes the storage key of the built-in policy that identifies Vault 2.0, if
    * present.
    */
-  public Set<String> coreKeys() {
-    return coreKeys;
+  public Set<String> coreStorageKeys() {
+    return coreStorageKeys;
   }
 
   public boolean isOpenBao() {
-    return ServerVersion.isOpenBao(coreKeys);
+    return ServerVersion.isOpenBao(coreStorageKeys);
   }
 
   /** Returns the IDs of OpenBao's nodes that must never vote. */
@@ -102,16 +102,16 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
   }
 
   public Seal seal() {
-    if (sealLayout.describeIfUnsupported().isPresent()) {
-      return Seal.NOT_FOUND;
+    if (sealLayoutCheck.unsupportedReason().isPresent()) {
+      return Seal.UNKNOWN;
     }
     byte[] configuration = sealEntries.getOrDefault(SealedSnapshot.SEAL_CONFIG_ENTRY, new byte[0]);
     byte[] rootKey = sealEntries.getOrDefault(SealedSnapshot.ROOT_KEY_ENTRY, new byte[0]);
     String type =
         Json.parseObject(new String(configuration, StandardCharsets.UTF_8))
-            .flatMap(json -> Json.printableText(json, "type"))
+            .flatMap(json -> Json.escapedText(json, "type"))
             .orElse("");
-    return Seal.of(type, new SealedMessage(rootKey));
+    return Seal.of(type, new SealedBlob(rootKey));
   }
 
   public KeyFingerprints keyFingerprints() {

@@ -70,7 +70,7 @@ final class EndpointTable {
   }
 
   /** Returns the item of the first matching row. Both paths are relative to the mount. */
-  static Optional<String> itemOf(String mountKind, String endpoint) {
+  static Optional<String> itemPathOf(String mountKind, String endpoint) {
     for (Row row : ROWS) {
       Matcher match = row.endpointPattern().matcher(endpoint);
       if (row.mountKindPattern().matcher(mountKind).matches() && match.matches()) {

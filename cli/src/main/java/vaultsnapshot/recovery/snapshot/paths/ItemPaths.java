@@ -3,9 +3,9 @@ package vaultsnapshot.recovery.snapshot.paths;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
-import vaultsnapshot.recovery.snapshot.items.RecordReader;
+import vaultsnapshot.recovery.snapshot.items.RecordParser;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 
@@ -19,7 +19,7 @@ public final class ItemPaths {
 
   private ItemPaths() {}
 
-  public static void scan(OpenSnapshot snapshot, List<String> storagePrefixes, Visitor visitor)
+  public static void scan(UnsealedSnapshot snapshot, List<String> storagePrefixes, Visitor visitor)
       throws IOException {
     if (storagePrefixes.isEmpty()) {
       return;
@@ -30,11 +30,11 @@ public final class ItemPaths {
         storagePrefixes,
         (key, content) -> {
           ParsedStorageKey parsedKey = keyParser.parse(key);
-          RecordType.RecordFormat form = parsedKey.type().form();
+          RecordType.RecordFormat form = parsedKey.type().format();
           if (form.isStoredById() || form == RecordType.RecordFormat.KV_METADATA) {
-            RecordReader.read(parsedKey, content.read(), takenAt)
-                .forEach(part -> visitor.accept(part.path(), part.id()));
-          } else if (form.isUserItem()) {
+            RecordParser.parse(parsedKey, content.read(), takenAt)
+                .forEach(record -> visitor.accept(record.path(), record.id()));
+          } else if (form.isUserManaged()) {
             visitor.accept(parsedKey.path(), parsedKey.path());
           }
         });

@@ -1,6 +1,6 @@
 package vaultsnapshot.recovery.snapshot.paths;
 
-import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
@@ -20,31 +20,29 @@ public record PathCorrection(String typedPath, FullPath correctedPath, Kind kind
     SSH_CA
   }
 
-  public boolean isReachableFrom(String namespace) {
+  public boolean isInNamespace(String namespace) {
     return correctedPath.text().startsWith(FullPath.namespacePrefix(namespace));
   }
 
   /** Returns a sentence that tells a user in this namespace which path to use. */
   public String advice(String namespace) {
     String path =
-        Printable.shellWord(
-            isReachableFrom(namespace)
-                ? correctedPath.relativeTo(namespace)
-                : correctedPath.text());
+        TerminalText.shellQuote(
+            isInNamespace(namespace) ? correctedPath.relativeTo(namespace) : correctedPath.text());
     String instruction =
-        (isReachableFrom(namespace) ? "use " : "unset VAULT_NAMESPACE and use ") + path;
+        (isInNamespace(namespace) ? "use " : "unset VAULT_NAMESPACE and use ") + path;
     return switch (kind) {
       case KV_API_PATH, ENDPOINT_OR_GLOB ->
           "If %s is from a policy or an API request, %s instead."
-              .formatted(Printable.shellWord(typedPath), instruction);
+              .formatted(TerminalText.shellQuote(typedPath), instruction);
       case URL ->
           "Instead of the URL on %s, %s as the path."
               .formatted(
-                  Printable.escapeLine(VaultUrl.parse(typedPath).orElseThrow().host()),
+                  TerminalText.escapeLine(VaultUrl.parse(typedPath).orElseThrow().host()),
                   instruction);
       case SSH_CA ->
           "OpenBao stores %s as an issuer and a setting, so %s instead."
-              .formatted(Printable.shellWord(typedPath), instruction);
+              .formatted(TerminalText.shellQuote(typedPath), instruction);
     };
   }
 }

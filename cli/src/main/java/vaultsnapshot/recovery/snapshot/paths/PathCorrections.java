@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.archive.DamagedArchiveException;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.names.PathPrefixes;
@@ -26,7 +26,7 @@ public final class PathCorrections {
 
   /** Returns a correction for each path that needs one. Paths are relative to the namespace. */
   public static List<PathCorrection> findCorrections(
-      OpenSnapshot snapshot, String namespace, Collection<String> typed) throws IOException {
+      UnsealedSnapshot snapshot, String namespace, Collection<String> typed) throws IOException {
     try {
       return typed.isEmpty()
           ? List.of()
@@ -54,7 +54,7 @@ public final class PathCorrections {
 
   /** Returns the advice for a path at which a command found nothing. */
   public static Optional<String> correctionAdvice(
-      OpenSnapshot snapshot, String namespace, String typed) throws IOException {
+      UnsealedSnapshot snapshot, String namespace, String typed) throws IOException {
     return findCorrections(snapshot, namespace, List.of(typed)).stream()
         .findFirst()
         .map(correction -> correction.advice(namespace));
@@ -65,7 +65,8 @@ public final class PathCorrections {
     Map<String, String> mountKinds = new HashMap<>();
     mounts
         .all()
-        .forEach(mount -> mountKinds.put(mount.pathText(), ItemTable.kindOf(mount.entry())));
+        .forEach(mount ->
+            mountKinds.put(mount.fullPathText(), ItemTable.mountKindOf(mount.tableEntry())));
     PathCorrector corrector =
         new PathCorrector(mountKinds, namespace, mounts.namespace("").orElseThrow().isOpenBao());
     List<PathCorrection> corrections =
@@ -86,7 +87,7 @@ public final class PathCorrections {
     List<String> storagePrefixes =
         prefixes.stream()
             .flatMap(prefix -> mounts.findMountOf(prefix).stream())
-            .flatMap(mount -> mounts.storagePrefixesOf(mount).stream())
+            .flatMap(mount -> mounts.itemPrefixesOf(mount).stream())
             .distinct()
             .toList();
     Set<String> prefixesWithItems = new HashSet<>();

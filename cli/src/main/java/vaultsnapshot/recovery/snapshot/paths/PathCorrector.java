@@ -30,7 +30,7 @@ record PathCorrector(Map<String, String> mountKinds, String namespace, boolean i
 
   // Vault's pages for KV v2 start with kv/. It uses the others for KV v1, and OpenBao for both.
   // Examples: kv/list/team/ for a prefix, and kv/team%2Fapp/details or show/team/app for a secret.
-  private static final List<Pattern> PREFIX_PAGES =
+  private static final List<Pattern> LIST_PAGES =
       patterns("(?:kv/)?list(?:/|$)(.*)", "kv/([^/]+)/directory");
   private static final List<Pattern> SECRET_PAGES =
       patterns(
@@ -80,7 +80,7 @@ record PathCorrector(Map<String, String> mountKinds, String namespace, boolean i
 
   private Optional<String> pathFromApiUrl(VaultUrl url) {
     String prefix = FullPath.namespacePrefix(namespace);
-    List<String> candidatePaths =
+    List<String> candidates =
         API_ROOT
             .matcher(url.encodedPath())
             .results()
@@ -95,10 +95,10 @@ record PathCorrector(Map<String, String> mountKinds, String namespace, boolean i
 
     // A gateway's prefix can contain /v1/ too, so behind one, prefer a path that is in a mount.
     boolean isBehindGateway = !url.encodedPath().startsWith("/v1/");
-    return candidatePaths.stream()
+    return candidates.stream()
         .filter(path -> isBehindGateway && !mountPathOf(path).isEmpty())
         .findFirst()
-        .or(() -> candidatePaths.stream().findFirst())
+        .or(() -> candidates.stream().findFirst())
         .map(this::itemPathOf);
   }
 
@@ -113,13 +113,13 @@ record PathCorrector(Map<String, String> mountKinds, String namespace, boolean i
     if (!Set.of(Mount.KV_V1, Mount.KV_V2, "").contains(kindOf(mount.text()))) {
       return Optional.empty();
     }
-    return decodeFirstMatch(PREFIX_PAGES, pageMatch.group("page"))
-        .map(prefix -> mount.resolve(prefix).asPrefix())
-        .or(() -> decodeFirstMatch(SECRET_PAGES, pageMatch.group("page")).map(mount::resolve))
+    return decodeMatch(LIST_PAGES, pageMatch.group("page"))
+        .map(prefix -> mount.append(prefix).asPrefix())
+        .or(() -> decodeMatch(SECRET_PAGES, pageMatch.group("page")).map(mount::append))
         .map(FullPath::text);
   }
 
-  private static Optional<String> decodeFirstMatch(List<Pattern> patterns, String encodedPage) {
+  private static Optional<String> decodeMatch(List<Pattern> patterns, String encodedPage) {
     return patterns.stream()
         .map(pattern -> pattern.matcher(encodedPage))
         .filter(Matcher::matches)
@@ -136,7 +136,7 @@ record PathCorrector(Map<String, String> mountKinds, String namespace, boolean i
               + path.substring(mount.length() + MOUNT_LOOKUP_PREFIX.length());
       return mountKinds.containsKey(secret + "/") ? secret + "/" : secret;
     }
-    return EndpointTable.itemOf(kindOf(mount), path.substring(mount.length()))
+    return EndpointTable.itemPathOf(kindOf(mount), path.substring(mount.length()))
         .map(mount::concat)
         .orElse(path);
   }

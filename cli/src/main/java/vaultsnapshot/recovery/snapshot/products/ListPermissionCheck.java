@@ -42,14 +42,14 @@ public final class ListPermissionCheck {
             ruleSegment.endsWith("*")
                 ? other.startsWith(ruleSegment.substring(0, ruleSegment.length() - 1))
                 : other.equals(ruleSegment);
-        if (!isMatch && !matchesAnySegment(ruleSegment) && !matchesAnySegment(other)) {
+        if (!isMatch && !isWildcard(ruleSegment) && !isWildcard(other)) {
           return false;
         }
       }
       return true;
     }
 
-    private static boolean matchesAnySegment(String segment) {
+    private static boolean isWildcard(String segment) {
       return segment.equals("+") || segment.contains("{{");
     }
   }
@@ -90,12 +90,12 @@ public final class ListPermissionCheck {
   }
 
   private static List<Rule> wildcardRulesOf(PolicyText policy) {
-    return PathRule.allIn(policy).stream()
+    return PathRule.parseAll(policy).stream()
         .filter(rule -> rule.path().endsWith("*") || rule.path().contains("+"))
         .map(rule ->
             new Rule(
                 List.of(rule.path().split("/", -1)),
-                !rule.body().hasDeny() && rule.body().grants("list"),
+                !rule.body().hasDeny() && rule.body().hasCapability("list"),
                 rule.body().hasDeny()))
         .toList();
   }

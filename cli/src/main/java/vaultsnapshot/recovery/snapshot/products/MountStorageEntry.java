@@ -28,11 +28,11 @@ public record MountStorageEntry(
   }
 
   public boolean hasTypeAndPrefix(String type, String prefix) {
-    return relativeKey.startsWith(prefix) && mount.typeWithoutNsPrefix().equals(type);
+    return relativeKey.startsWith(prefix) && mount.baseType().equals(type);
   }
 
   /** With {@code keys/}, the entry {@code policy/app} has the path {@code transit/keys/app}. */
-  public String apiPathUnder(String apiPrefix) {
+  public String toApiPath(String apiPrefix) {
     return mountPath + apiPrefix + relativeKey.substring(relativeKey.indexOf('/') + 1);
   }
 }

@@ -49,7 +49,7 @@ record ParameterBlocks(String policyText) {
       return false;
     }
     return deniesNone(deniedNames.get(), sentParameters)
-        && allowsAll(allowedNames.get(), sentParameters);
+        && leavesUnlimited(allowedNames.get(), sentParameters);
   }
 
   private static boolean deniesNone(Set<String> deniedNames, Set<String> sentParameters) {
@@ -57,7 +57,7 @@ record ParameterBlocks(String policyText) {
   }
 
   /** A parameter that is listed by name may be limited to some values, even beside {@code *}. */
-  private static boolean allowsAll(Set<String> allowedNames, Set<String> sentParameters) {
+  private static boolean leavesUnlimited(Set<String> allowedNames, Set<String> sentParameters) {
     return allowedNames.isEmpty()
         || (allowedNames.contains("*") && Collections.disjoint(allowedNames, sentParameters));
   }
@@ -68,9 +68,9 @@ record ParameterBlocks(String policyText) {
    */
   private Optional<Set<String>> parameterNamesIn(String blockName) {
     String upToNextBrace = "(?<content>(?:" + QUOTED_STRING_REGEX + "|[^{}\"])*+)";
-    String endWithoutSecondObject = "(?<end>}(?!\\s*,\\s*\\{))?";
+    String singleObjectEnd = "(?<end>}(?!\\s*,\\s*\\{))?";
     Matcher blockMatcher =
-        Pattern.compile(openingRegex(blockName) + upToNextBrace + endWithoutSecondObject)
+        Pattern.compile(openingRegex(blockName) + upToNextBrace + singleObjectEnd)
             .matcher(policyText.toLowerCase(Locale.ROOT));
 
     Set<String> names = new HashSet<>();
@@ -91,12 +91,12 @@ record ParameterBlocks(String policyText) {
   /** An empty list doesn't count, because it means all values in both Vault and OpenBao. */
   boolean hasValueListIn(String blockName) {
     String emptyList = "\\[\\s*]";
-    String upToListWithValues = "(?:" + QUOTED_STRING_REGEX + "|[^}\"\\[]|" + emptyList + ")*+\\[";
-    return Pattern.compile(openingRegex(blockName) + upToListWithValues).matcher(policyText).find();
+    String upToValues = "(?:" + QUOTED_STRING_REGEX + "|[^}\"\\[]|" + emptyList + ")*+\\[";
+    return Pattern.compile(openingRegex(blockName) + upToValues).matcher(policyText).find();
   }
 
   /** Empties the parameter blocks, whose words could be taken for settings or capabilities. */
-  String textWithoutBlockContents() {
+  String textWithoutParameters() {
     StringBuilder keptText = new StringBuilder();
     String previousToken = "";
     boolean followsBlockName = false;

@@ -31,8 +31,8 @@ record PathRule(String path, PolicyText body) {
           .thenComparingInt(rule -> rule.path().length())
           .thenComparing(PathRule::path);
 
-  static List<PathRule> allIn(PolicyText policy) {
-    String text = policy.rules();
+  static List<PathRule> parseAll(PolicyText policy) {
+    String text = policy.text();
     List<MatchResult> pathMatches = QUOTED_PATH.matcher(text).results().toList();
     List<PathRule> rules = new ArrayList<>();
     for (int i = 0; i < pathMatches.size(); i++) {

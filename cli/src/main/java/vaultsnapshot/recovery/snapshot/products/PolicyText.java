@@ -13,9 +13,9 @@ import vaultsnapshot.core.text.Json;
  * capabilities and for the features in which Vault and OpenBao differ. Each check searches the
  * whole text, so on a policy it tells whether any rule has the feature.
  *
- * @param rules the policy in HCL or JSON, with its comments removed
+ * @param text the policy in HCL or JSON, with its comments removed
  */
-public record PolicyText(String rules) {
+public record PolicyText(String text) {
   static final String QUOTED_STRING_REGEX = "\"(?:\\\\.|[^\"\\\\])*+\"";
 
   private static final Pattern STRING_OR_COMMENT =
@@ -55,7 +55,7 @@ public record PolicyText(String rules) {
           "delete", capabilityPattern("delete", "write|sudo"));
 
   public PolicyText {
-    rules = STRING_OR_COMMENT.matcher(rules).replaceAll("$1");
+    text = STRING_OR_COMMENT.matcher(text).replaceAll("$1");
   }
 
   public static PolicyText of(JsonObject storedPolicy) {
@@ -63,19 +63,19 @@ public record PolicyText(String rules) {
   }
 
   public boolean hasDeny() {
-    return DENY_PATTERN.matcher(rules).find();
+    return DENY_PATTERN.matcher(text).find();
   }
 
   /** Returns whether the rule can refuse a request despite granting its capability. */
-  boolean hasConditionsFor(Set<String> sentParameters) {
+  boolean constrainsRequest(Set<String> sentParameters) {
     return !parameterBlocks().allowsAnyValuesFor(sentParameters)
-        || REQUIRED_PARAMETERS_PATTERN.matcher(rules).find()
-        || CONDITION_SETTING.matcher(rules).find();
+        || REQUIRED_PARAMETERS_PATTERN.matcher(text).find()
+        || CONDITION_SETTING.matcher(text).find();
   }
 
   /** Supports only {@code read}, {@code list}, {@code update} and {@code delete}. */
-  boolean grants(String capability) {
-    return Objects.requireNonNull(CAPABILITY_PATTERNS.get(capability)).matcher(rules).find();
+  boolean hasCapability(String capability) {
+    return Objects.requireNonNull(CAPABILITY_PATTERNS.get(capability)).matcher(text).find();
   }
 
   /**
@@ -107,7 +107,7 @@ public record PolicyText(String rules) {
 
   private List<String> findKeywords(Pattern keywords) {
     return keywords
-        .matcher(parameterBlocks().textWithoutBlockContents())
+        .matcher(parameterBlocks().textWithoutParameters())
         .results()
         .map(keyword -> keyword.group().replaceAll("\\W", ""))
         .toList();
@@ -115,12 +115,12 @@ public record PolicyText(String rules) {
 
   boolean hasBlock(String block) {
     Pattern opening = Pattern.compile(ParameterBlocks.openingRegex(block));
-    return opening.matcher(parameterBlocks().textWithoutBlockContents()).find();
+    return opening.matcher(parameterBlocks().textWithoutParameters()).find();
   }
 
   /** Finds identity templates, other than those that every {@code default} policy has. */
-  boolean hasTemplate() {
-    return IDENTITY_TEMPLATE.matcher(DEFAULT_ENTITY_PATH.matcher(rules).replaceAll("")).find();
+  boolean hasCustomTemplate() {
+    return IDENTITY_TEMPLATE.matcher(DEFAULT_ENTITY_PATH.matcher(text).replaceAll("")).find();
   }
 
   /** If a client sends a list, Vault checks each element, but OpenBao only the whole list. */
@@ -133,6 +133,6 @@ public record PolicyText(String rules) {
   }
 
   private ParameterBlocks parameterBlocks() {
-    return new ParameterBlocks(rules);
+    return new ParameterBlocks(text);
   }
 }

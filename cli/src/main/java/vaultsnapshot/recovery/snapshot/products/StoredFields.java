@@ -11,7 +11,7 @@ public final class StoredFields {
 
   public static List<String> findUnknownFields(Set<String> knownFields, JsonObject storedEntry) {
     return storedEntry.keySet().stream()
-        .filter(name -> !knownFields.contains(name) && FieldRules.isSet(storedEntry.get(name)))
+        .filter(name -> !knownFields.contains(name) && FieldRules.isNonZero(storedEntry.get(name)))
         .toList();
   }
 }

@@ -6,7 +6,7 @@ import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.LazyContent;
-import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * <p>A key's current versions are in the storage entry {@code policy/NAME}, and all its versions
  * are in {@code archive/NAME}.
  */
-public record TransitBackups(Namespace namespace, Mount engine) {
+public record TransitBackups(NamespaceReader namespace, Mount engine) {
   /**
    * OpenBao's number for the transit key type {@code hmac}. Key types are stored as numbers, and
    * all lower numbers mean the same type in Vault and OpenBao.
@@ -31,17 +31,17 @@ public record TransitBackups(Namespace namespace, Mount engine) {
   public void forEachBackup(boolean forOpenBao, LazyContent.Visitor<JsonObject> receiver)
       throws IOException, InterruptedException {
     String prefix = namespace.storagePrefixOf(engine);
-    try (EntryReader archiveReader = namespace.openSnapshotReader();
-        EntryReader policyReader = namespace.openSnapshotReader()) {
-      while (policyReader.next(prefix + "policy/")) {
+    try (EntryReader oldKeysReader = namespace.openEntryReader();
+        EntryReader policyReader = namespace.openEntryReader()) {
+      while (policyReader.nextUnder(prefix + "policy/")) {
         String name = policyReader.key().substring((prefix + "policy/").length());
         // Skip import/wrapping-key, which the server creates itself whenever it needs one.
         if (!name.contains("/")) {
-          LazyContent<byte[]> policy = namespace.content(policyReader);
+          LazyContent<byte[]> policy = namespace.decryptLazily(policyReader);
           // Both prefixes have the same order, so a forward-only reader finds every archive entry.
           Optional<LazyContent<byte[]>> archive =
-              archiveReader.find(prefix + "archive/" + name)
-                  ? Optional.of(namespace.content(archiveReader))
+              oldKeysReader.seekTo(prefix + "archive/" + name)
+                  ? Optional.of(namespace.decryptLazily(oldKeysReader))
                   : Optional.empty();
           receiver.accept(
               name,

@@ -1,6 +1,6 @@
 /**
  * How Vault and OpenBao differ in what they store and allow. Start reading at {@code
- * ProductOptions}.
+ * ProductDifferences}.
  */
 @NullMarked
 package vaultsnapshot.recovery.snapshot.products;

@@ -23,14 +23,14 @@ public final class EnteredKeys implements AutoCloseable {
 
   /** Tries one combination of keys. An implementation must not keep references to them. */
   @FunctionalInterface
-  public interface Opener<T> {
+  public interface KeyAttempt<T> {
     /** Throws {@link WrongKeyException} if the keys are wrong. */
     T open(List<byte[]> keys) throws IOException;
   }
 
   /** Why an input line added no key, ordered from the least to the most informative reason. */
   public enum RejectionReason {
-    NO_KEY,
+    NOT_A_KEY,
     DUPLICATE,
     WRONG_LENGTH,
     ENCRYPTED
@@ -41,15 +41,15 @@ public final class EnteredKeys implements AutoCloseable {
   }
 
   /** Adds the keys in a line, and zeroes the line. Returns a reason only if it had no new key. */
-  public Optional<RejectionReason> addKeysIn(byte[] line) {
-    RejectionReason rejectionReason =
-        KeyLine.looksEncrypted(line) ? RejectionReason.ENCRYPTED : RejectionReason.NO_KEY;
+  public Optional<RejectionReason> tryAddKeysIn(byte[] line) {
+    RejectionReason reason =
+        KeyLine.looksEncrypted(line) ? RejectionReason.ENCRYPTED : RejectionReason.NOT_A_KEY;
     int countBefore = keys.size();
     for (byte[] key : KeyLine.keysIn(line)) {
       if (thresholds.stream().noneMatch(threshold -> key.length == keyLengthFor(threshold))) {
-        rejectionReason = RejectionReason.WRONG_LENGTH;
+        reason = RejectionReason.WRONG_LENGTH;
       } else if (keys.stream().anyMatch(enteredKey -> Arrays.equals(enteredKey, key))) {
-        rejectionReason = RejectionReason.DUPLICATE;
+        reason = RejectionReason.DUPLICATE;
       } else {
         keys.add(key.clone());
       }
@@ -60,7 +60,7 @@ public final class EnteredKeys implements AutoCloseable {
     while (keys.size() > Math.max(MAX_KEYS, thresholds.getLast())) {
       Arrays.fill(keys.removeFirst(), (byte) 0);
     }
-    return hasNewKey ? Optional.empty() : Optional.of(rejectionReason);
+    return hasNewKey ? Optional.empty() : Optional.of(reason);
   }
 
   /** A share has 32 bytes plus an x coordinate. With a threshold of 1, the key isn't split. */
@@ -73,7 +73,7 @@ public final class EnteredKeys implements AutoCloseable {
   }
 
   /** Returns whether enough keys were entered to reach at least one of the possible thresholds. */
-  public boolean areEnough() {
+  public boolean reachAnyThreshold() {
     return thresholds.stream()
         .anyMatch(threshold -> keysWithLengthFor(threshold).size() >= threshold);
   }
@@ -87,7 +87,7 @@ public final class EnteredKeys implements AutoCloseable {
   }
 
   /** Returns the first success, or throws {@link WrongKeyException} if no combination works. */
-  public <T> T open(Opener<T> opener) throws IOException {
+  public <T> T open(KeyAttempt<T> opener) throws IOException {
     WrongKeyException failure = new WrongKeyException("Enter more keys.");
     for (int threshold : thresholds) {
       try {
@@ -103,7 +103,7 @@ public final class EnteredKeys implements AutoCloseable {
 
   /** Adds each combination of the remaining keys to those chosen, and throws the last failure. */
   private static <T> T tryCombinations(
-      Opener<T> opener, List<byte[]> chosenKeys, List<byte[]> remainingKeys, int missingCount)
+      KeyAttempt<T> opener, List<byte[]> chosenKeys, List<byte[]> remainingKeys, int missingCount)
       throws IOException {
     if (missingCount == 0) {
       return opener.open(chosenKeys);

@@ -26,17 +26,17 @@ public final class KeyLine {
 
   /** Returns the keys in a line. The caller zeroes both the line and the keys. */
   public static List<byte[]> keysIn(byte[] line) {
-    List<byte[]> keys = plainKeysIn(line);
+    List<byte[]> keys = directKeysIn(line);
     if (keys.isEmpty()) {
       // Retry without spaces, because a key may be written in space-separated groups.
       byte[] compactLine = withoutSpaces(line);
-      keys.addAll(plainKeysIn(compactLine));
+      keys.addAll(directKeysIn(compactLine));
       erase(compactLine);
     }
     if (keys.isEmpty()) {
       // Decode once more, because a Kubernetes Secret contains the key's text in base64.
       for (byte[] value : decodeWords(line)) {
-        keys.addAll(plainKeysIn(value));
+        keys.addAll(directKeysIn(value));
         erase(value);
       }
     }
@@ -55,7 +55,7 @@ public final class KeyLine {
     return values.stream().anyMatch(value -> value.length > MAX_UNENCRYPTED_BYTES);
   }
 
-  private static List<byte[]> plainKeysIn(byte[] line) {
+  private static List<byte[]> directKeysIn(byte[] line) {
     List<byte[]> keys = new ArrayList<>();
     for (byte[] word : words(line)) {
       byte[] value = decode(word);

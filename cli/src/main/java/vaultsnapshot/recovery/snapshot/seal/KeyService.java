@@ -37,7 +37,7 @@ interface KeyService {
    * It is empty for most seal types, because they store only the version. When you add a service,
    * remove its seal type from this method.
    */
-  static String stableKeyIdOfUnsupportedSeal(String type, String keyId) {
+  static String unsupportedSealKeyId(String type, String keyId) {
     return type.equals("gcpckms") ? keyId.replaceFirst("/cryptoKeyVersions/.*", "") : "";
   }
 
@@ -52,7 +52,7 @@ interface KeyService {
    * @return the name, or nothing if the stored ID is only a version, and the user's settings choose
    *     the key
    */
-  Optional<String> stableKeyName(String keyId);
+  Optional<String> versionlessKeyId(String keyId);
 
   /**
    * Asks the service to decrypt the wrapped AES key of one message. The caller zeroes the result
@@ -66,6 +66,7 @@ interface KeyService {
    *     deleted, denied or unreachable, or if the user's settings name a different key. The caller
    *     adds to the message which snapshot or cluster is affected
    */
-  byte[] unwrap(String keyId, byte[] wrappedKey, SealAccess access, Consumer<String> announceKey)
+  byte[] unwrap(
+      String keyId, byte[] wrappedKey, SealCredentials access, Consumer<String> announceKey)
       throws IOException;
 }

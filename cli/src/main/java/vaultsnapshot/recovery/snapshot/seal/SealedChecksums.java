@@ -12,14 +12,14 @@ import vaultsnapshot.core.archive.DamagedArchiveException;
  * attacker who changes the archive can recompute the plain file, but not the encrypted copy.
  */
 @SuppressWarnings("ArrayRecordComponent") // They are never compared as records.
-public record SealedChecksums(byte[] plainSums, SealedMessage sealedSums) {
+public record SealedChecksums(byte[] plainSums, SealedBlob sealedSums) {
   /** Returns whether this AES key decrypts the sealed checksums, and they match SHA256SUMS. */
   public boolean areSealedWith(byte[] key) {
     return matchesPlainSums(sealedSums.decrypt(key));
   }
 
   public boolean areSealedWithOneOf(SealKeys keys) throws IOException {
-    return matchesPlainSums(keys.decryptIgnoringDeclaredSeal(sealedSums));
+    return matchesPlainSums(keys.decryptIgnoringKeyId(sealedSums));
   }
 
   private boolean matchesPlainSums(Optional<byte[]> decryptedSums) {
@@ -27,8 +27,8 @@ public record SealedChecksums(byte[] plainSums, SealedMessage sealedSums) {
   }
 
   /** Fails unless the seal decrypts the sealed checksums, and they match SHA256SUMS. */
-  public void requireSealedWith(SealKeyUnwrapper unwrapper) throws IOException {
-    if (!matchesPlainSums(sealedSums.open(unwrapper))) {
+  public void requireSealedWith(SealCipher unwrapper) throws IOException {
+    if (!matchesPlainSums(sealedSums.decryptWithSeal(unwrapper))) {
       throw tamperedError();
     }
   }

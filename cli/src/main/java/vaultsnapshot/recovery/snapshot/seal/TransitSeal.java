@@ -29,17 +29,16 @@ import vaultsnapshot.vault.VaultVariables;
  * Decrypts and encrypts through the transit engine of the Vault server that auto-unseals a cluster.
  * Messages of a transit seal have no AES key, because the engine encrypts their content directly.
  *
- * @param environmentVariables name the transit server and key, because a snapshot contains neither
- * @param announceKey receives the key's name and the server's address before each decryption
+ * @param variables name the transit server and key, because a snapshot contains neither
+ * @param onKeyUse receives the key's name and the server's address before each decryption
  */
-record TransitSeal(Map<String, String> environmentVariables, Consumer<String> announceKey)
-    implements SealKeyUnwrapper {
+record TransitSeal(Map<String, String> variables, Consumer<String> onKeyUse) implements SealCipher {
   static final String VARIABLE_PREFIX = "VAULT_TRANSIT_SEAL_";
   private static final String NAME_REGEX = "\\w[\\w.@-]*";
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   /** Matches the transit engine's errors for a ciphertext from a different key. */
-  private static final Pattern WRONG_KEY_ERROR_PATTERN =
+  private static final Pattern WRONG_KEY_ERROR =
       Pattern.compile("authentication failed|invalid ciphertext|too new");
 
   private record Settings(
@@ -64,13 +63,13 @@ record TransitSeal(Map<String, String> environmentVariables, Consumer<String> an
   }
 
   @Override
-  public Optional<byte[]> decrypt(SealedMessage message, byte[] unusedAesKey) throws IOException {
+  public Optional<byte[]> decrypt(SealedBlob message, byte[] unusedAesKey) throws IOException {
     return decrypt(parseSettings(), message)
         .map(decryption -> Base64.getDecoder().decode(decryption.plaintextBase64()));
   }
 
   @Override
-  public SealedMessage encrypt(SealedMessage template, byte[] content, byte[] unusedAesKey)
+  public SealedBlob encrypt(SealedBlob template, byte[] content, byte[] unusedAesKey)
       throws IOException {
     Settings settings = parseSettings();
     String keyName =
@@ -86,7 +85,7 @@ record TransitSeal(Map<String, String> environmentVariables, Consumer<String> an
   }
 
   @Override
-  public boolean needDifferentKeys(SealedMessage message, SealedMessage other) throws IOException {
+  public boolean haveDifferentKeys(SealedBlob message, SealedBlob other) throws IOException {
     Settings settings = parseSettings();
     return !decrypt(settings, message)
         .map(Decrypted::keyName)
@@ -94,7 +93,7 @@ record TransitSeal(Map<String, String> environmentVariables, Consumer<String> an
   }
 
   /** Returns the name of the key that decrypts a message, if the user has configured several. */
-  Optional<String> findKeyNameAmongSeveral(SealedMessage message) throws IOException {
+  Optional<String> findKeyIfSeveral(SealedBlob message) throws IOException {
     Settings settings = parseSettings();
     return settings.keyNames().size() > 1
         ? decrypt(settings, message).map(Decrypted::keyName)
@@ -102,17 +101,17 @@ record TransitSeal(Map<String, String> environmentVariables, Consumer<String> an
   }
 
   /** Tries each configured key, because the snapshot and the target can use different ones. */
-  private Optional<Decrypted> decrypt(Settings settings, SealedMessage message) throws IOException {
+  private Optional<Decrypted> decrypt(Settings settings, SealedBlob message) throws IOException {
     Secret ciphertext = new Secret(new String(message.ciphertext(), StandardCharsets.UTF_8));
     if (!message.isTransit()) {
       return Optional.empty();
     }
     for (String keyName : settings.keyNames()) {
-      announceKey.accept(
+      onKeyUse.accept(
           "transit key %s at %s".formatted(keyName, settings.server().addresses().getFirst()));
       VaultResponse response = send(settings, "decrypt/" + keyName, "ciphertext", ciphertext);
       boolean isWrongKey =
-          response.status() == 400 && WRONG_KEY_ERROR_PATTERN.matcher(response.body()).find();
+          response.status() == 400 && WRONG_KEY_ERROR.matcher(response.body()).find();
       if (!isWrongKey) {
         return Optional.of(new Decrypted(keyName, requireDataField(response, "plaintext")));
       }
@@ -142,7 +141,7 @@ record TransitSeal(Map<String, String> environmentVariables, Consumer<String> an
     return response
         .json()
         .flatMap(json -> Json.object(json, "data"))
-        .flatMap(data -> Json.printableText(data, name))
+        .flatMap(data -> Json.escapedText(data, name))
         .filter(text -> text.matches("(vault:v\\d+:)?[A-Za-z0-9+/]+={0,2}"))
         .orElseThrow(() ->
             new UnavailableKeyException(
@@ -164,20 +163,20 @@ record TransitSeal(Map<String, String> environmentVariables, Consumer<String> an
    */
   private Settings parseSettings() throws UnavailableKeyException {
     // Rename the variables to VAULT_*, so that the usual parser reads them.
-    Map<String, String> transitVariables = new HashMap<>(environmentVariables);
+    Map<String, String> transitVariables = new HashMap<>(variables);
     transitVariables.keySet().removeIf(name -> name.startsWith("VAULT_"));
-    environmentVariables.forEach((name, value) -> {
+    variables.forEach((name, value) -> {
       if (name.startsWith(VARIABLE_PREFIX)) {
         transitVariables.put("VAULT_" + name.substring(VARIABLE_PREFIX.length()), value);
       }
     });
     Environment environment = new Environment(transitVariables, new InputProblems());
-    environment.textOrReportMissing("VAULT_ADDR", "the address of the server with the transit key");
+    environment.textOrAddProblem("VAULT_ADDR", "the address of the server with the transit key");
     String token =
-        environment.textOrReportMissing(
+        environment.textOrAddProblem(
             "VAULT_TOKEN", "a token with permission to use the transit key");
     String keyNames =
-        environment.textOrReportMissing("VAULT_KEY_NAME", "the seal's key_name").replace(" ", "");
+        environment.textOrAddProblem("VAULT_KEY_NAME", "the seal's key_name").replace(" ", "");
     String mount = environment.text("VAULT_MOUNT_PATH").orElse("transit").replaceAll("^/|/$", "");
     if (!keyNames.isEmpty() && !keyNames.matches("%s(,%s)*".formatted(NAME_REGEX, NAME_REGEX))) {
       environment
@@ -191,7 +190,7 @@ record TransitSeal(Map<String, String> environmentVariables, Consumer<String> an
     }
     try {
       environment.problems().throwIfAny("Configuration error");
-      VaultSettings server = VaultVariables.settings(environment);
+      VaultSettings server = VaultVariables.readSettings(environment);
       environment.problems().throwIfAny("Configuration error");
       return new Settings(server, new Secret(token), mount, List.of(keyNames.split(",", -1)));
     } catch (InvalidInputException invalid) {

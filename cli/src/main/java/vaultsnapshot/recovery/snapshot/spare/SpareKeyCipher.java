@@ -9,7 +9,7 @@ import java.util.Base64;
 import java.util.Optional;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.catalog.SpareKey;
-import vaultsnapshot.recovery.snapshot.seal.SealedMessage;
+import vaultsnapshot.recovery.snapshot.seal.SealedBlob;
 import vaultsnapshot.recovery.snapshot.storage.AesGcm;
 
 /** Encrypts and decrypts the root key in a {@link SpareKey}. */
@@ -22,29 +22,28 @@ final class SpareKeyCipher {
   /** Encrypts the plaintext root key with a key derived from the combined recovery key. */
   static SpareKey encrypt(
       Instant now,
-      SealedMessage storedRootKey,
-      SealedMessage storedRecoveryKey,
+      SealedBlob sealedRootKey,
+      SealedBlob sealedRecoveryKey,
       int threshold,
       byte[] rootKey,
       byte[] recoveryKey) {
     byte[] salt = new byte[SALT_BYTES];
     RANDOM.nextBytes(salt);
     Base64.Encoder base64 = Base64.getEncoder();
-    SpareKey unfinishedSpareKey =
+    SpareKey draft =
         new SpareKey(
             now.truncatedTo(ChronoUnit.SECONDS).toString(),
-            storedRootKey.keyId(),
-            base64.encodeToString(storedRootKey.wrappedKey()),
+            sealedRootKey.keyId(),
+            base64.encodeToString(sealedRootKey.wrappedKey()),
             threshold,
-            Sha256.hex(storedRootKey.bytes()),
-            Sha256.hex(storedRecoveryKey.bytes()),
+            Sha256.hex(sealedRootKey.bytes()),
+            Sha256.hex(sealedRecoveryKey.bytes()),
             base64.encodeToString(salt),
             "");
-    byte[] key = deriveWrappingKey(unfinishedSpareKey, recoveryKey);
-    byte[] encryptedRootKey =
-        AesGcm.encrypt(key, rootKey, unfinishedSpareKey.additionalAuthenticatedData());
+    byte[] key = deriveWrappingKey(draft, recoveryKey);
+    byte[] encryptedRootKey = AesGcm.encrypt(key, rootKey, draft.additionalAuthenticatedData());
     Arrays.fill(key, (byte) 0);
-    return unfinishedSpareKey.withEncryptedRootKey(base64.encodeToString(encryptedRootKey));
+    return draft.withEncryptedRootKey(base64.encodeToString(encryptedRootKey));
   }
 
   /** Returns the root key, or nothing if the recovery keys are wrong or a field was changed. */

@@ -10,12 +10,12 @@ import java.util.Optional;
 import vaultsnapshot.core.archive.SealFingerprint;
 import vaultsnapshot.core.catalog.SpareKey;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
+import vaultsnapshot.recovery.snapshot.seal.SealedBlob;
 import vaultsnapshot.recovery.snapshot.seal.SealedChecksums;
-import vaultsnapshot.recovery.snapshot.seal.SealedMessage;
 import vaultsnapshot.recovery.snapshot.seal.ShamirShares;
 import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
@@ -27,31 +27,31 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 public final class SpareKeyMaker implements AutoCloseable {
   private static final String RECOVERY_CONFIG_ENTRY = "core/recovery-config";
 
-  private final OpenSnapshot snapshot;
-  private final SealedMessage storedRecoveryKey;
+  private final UnsealedSnapshot snapshot;
+  private final SealedBlob sealedRecoveryKey;
   private final byte[] recoveryKey;
   private final int threshold;
 
   private record RecoveryConfig(@SerializedName("secret_threshold") Optional<Integer> threshold) {}
 
-  /** Fails if a spare key wouldn't work for this cluster. Call {@link #requireKms} first. */
-  public SpareKeyMaker(OpenSnapshot snapshot) throws IOException {
+  /** Fails if a spare key wouldn't work for this cluster. Call {@link #requireKmsSeal} first. */
+  public SpareKeyMaker(UnsealedSnapshot snapshot) throws IOException {
     this.snapshot = snapshot;
     byte[] config =
-        snapshot.coreEntries().getOrDefault(RECOVERY_CONFIG_ENTRY, new byte[] {'{', '}'});
+        snapshot.rawCoreEntries().getOrDefault(RECOVERY_CONFIG_ENTRY, new byte[] {'{', '}'});
     threshold =
         StoredJson.read(RECOVERY_CONFIG_ENTRY, config, RecoveryConfig.class).threshold().orElse(0);
-    byte[] recoveryKeyEntry = snapshot.coreEntries().get(SealFingerprint.RECOVERY_KEY_PATH);
+    byte[] recoveryKeyEntry = snapshot.rawCoreEntries().get(SealFingerprint.RECOVERY_KEY_PATH);
     if (recoveryKeyEntry == null || threshold < 1) {
       throw new ExplainedException(
           "The cluster has no recovery keys, which are required to encrypt a spare key."
               + " Generate recovery keys, take a backup, and try again.");
     }
-    storedRecoveryKey = new SealedMessage(recoveryKeyEntry);
+    sealedRecoveryKey = new SealedBlob(recoveryKeyEntry);
     Seal seal = snapshot.sealKeys().rootKeySeal();
     if (!snapshot.isAuthentic()
         || !seal.hasSameTypeAndKeyId(snapshot.sealKeys().checksumsSeal())
-        || !seal.hasSameTypeAndKeyId(Seal.of(seal.type(), storedRecoveryKey))) {
+        || !seal.hasSameTypeAndKeyId(Seal.of(seal.type(), sealedRecoveryKey))) {
       throw new ExplainedException(
           "No spare key can be created, because the snapshot is sealed with two KMS keys instead of one."
               + " If you changed the cluster's KMS key, restart its nodes, take a backup, and"
@@ -60,15 +60,15 @@ public final class SpareKeyMaker implements AutoCloseable {
     recoveryKey =
         snapshot
             .sealKeys()
-            .decryptWithAnyKey(storedRecoveryKey)
+            .decryptTrustingKeyId(sealedRecoveryKey)
             .orElseThrow(SealedChecksums::tamperedError);
   }
 
-  public static void requireKms(Seal seal) throws ExplainedException {
+  public static void requireKmsSeal(Seal seal) throws ExplainedException {
     if (!seal.allowsSpareKey()) {
       throw new ExplainedException(
           "Spare keys are only for clusters that unseal with AWS KMS, but the snapshot has the seal '%s'."
-              .formatted(Printable.escapeLine(seal.type())));
+              .formatted(TerminalText.escapeLine(seal.type())));
     }
   }
 
@@ -93,8 +93,8 @@ public final class SpareKeyMaker implements AutoCloseable {
       SpareKey newKey =
           SpareKeyCipher.encrypt(
               now,
-              snapshot.sealKeys().rootKeySeal().sealedMessage(),
-              storedRecoveryKey,
+              snapshot.sealKeys().rootKeySeal().sealedBlob(),
+              sealedRecoveryKey,
               threshold,
               rootKey,
               recoveryKey);

@@ -11,10 +11,10 @@ import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.SealFingerprint;
 import vaultsnapshot.core.catalog.SpareKey;
 import vaultsnapshot.core.errors.InputProblems;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
-import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.SealCipher;
 import vaultsnapshot.recovery.snapshot.seal.ShamirShares;
 import vaultsnapshot.recovery.snapshot.seal.UnavailableKeyException;
 import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
@@ -58,7 +58,7 @@ public final class SpareKeys {
    * key saved. The snapshot's own ciphertexts can't test this: KMS also returns "access denied" for
    * a ciphertext from someone else's key.
    */
-  public boolean kmsWorks(SealKeyUnwrapper kms) throws IOException {
+  public boolean kmsWorks(SealCipher kms) throws IOException {
     Set<String> triedCiphertexts = new HashSet<>();
     for (SpareKey spareKey : candidates) {
       try {
@@ -79,15 +79,15 @@ public final class SpareKeys {
    * Unseals the snapshot with the first spare key that the recovery keys decrypt and that fits.
    * Throws {@link WrongKeyException} if there is none. The caller closes the result.
    */
-  public OpenSnapshot unseal(List<byte[]> shares) throws IOException {
+  public UnsealedSnapshot unseal(List<byte[]> shares) throws IOException {
     byte[] recoveryKey = ShamirShares.combine(shares);
-    boolean decryptedAnySpareKey = false;
+    boolean decryptedAny = false;
     try {
       for (SpareKey spareKey : candidates) {
         Optional<byte[]> rootKey = SpareKeyCipher.decrypt(spareKey, recoveryKey);
         try {
           if (rootKey.isPresent()) {
-            decryptedAnySpareKey = true;
+            decryptedAny = true;
             return snapshot.unsealWithRootKey(rootKey.get());
           }
         } catch (DamagedArchiveException unsealFailure) {
@@ -103,11 +103,11 @@ public final class SpareKeys {
       Arrays.fill(recoveryKey, (byte) 0);
     }
     throw new WrongKeyException(
-        wrongKeyAdviceFormat(decryptedAnySpareKey).formatted(describeCreationTimes()));
+        wrongKeyAdviceFormat(decryptedAny).formatted(describeCreationTimes()));
   }
 
-  private String wrongKeyAdviceFormat(boolean decryptedAnySpareKey) {
-    if (!decryptedAnySpareKey) {
+  private String wrongKeyAdviceFormat(boolean decryptedAny) {
+    if (!decryptedAny) {
       return "These recovery keys don't unlock your spare key. Check for typos, and use the recovery keys that were valid when you ran 'vault-snapshot spare-key' (%s). If they are correct, the spare key file has been modified.";
     }
     return candidates.stream().anyMatch(this::hasRootKeyOfSnapshot)
@@ -121,7 +121,7 @@ public final class SpareKeys {
         .equals(snapshot.sha256OfEntry(SealFingerprint.ROOT_KEY_PATH));
   }
 
-  public boolean hasRecoveryKeysOfSnapshot() {
+  public boolean anyMatchesRecoveryKeys() {
     String recoveryKeyHash = snapshot.sha256OfEntry(SealFingerprint.RECOVERY_KEY_PATH);
     return candidates.stream()
         .anyMatch(spareKey -> spareKey.recoveryKeyEntrySha256().equals(recoveryKeyHash));

@@ -16,7 +16,7 @@ public final class AesGcm {
   public static final int NONCE_BYTES = 12;
   private static final int TAG_BYTES = 16;
   private static final SecureRandom RANDOM = new SecureRandom();
-  private static final Set<Integer> VALID_KEY_LENGTHS = Set.of(16, 24, 32);
+  private static final Set<Integer> KEY_LENGTHS = Set.of(16, 24, 32);
 
   /** Ciphers are reused, because creating one takes longer than decrypting a storage entry. */
   private static final ThreadLocal<Cipher> DECRYPTOR = ThreadLocal.withInitial(AesGcm::newCipher);
@@ -34,7 +34,7 @@ public final class AesGcm {
   public static Optional<byte[]> decrypt(
       byte[] key, byte[] message, int start, byte[] additionalData) {
     int ciphertextStart = start + NONCE_BYTES;
-    if (message.length < ciphertextStart + TAG_BYTES || !VALID_KEY_LENGTHS.contains(key.length)) {
+    if (message.length < ciphertextStart + TAG_BYTES || !KEY_LENGTHS.contains(key.length)) {
       return Optional.empty();
     }
     try {
@@ -52,7 +52,7 @@ public final class AesGcm {
   /** Tests whether an array-backed buffer's remaining bytes decrypt, and zeroes the plaintext. */
   static boolean isAuthentic(byte[] key, ByteBuffer message, byte[] additionalData) {
     int length = message.remaining() - NONCE_BYTES;
-    if (length < TAG_BYTES || !VALID_KEY_LENGTHS.contains(key.length)) {
+    if (length < TAG_BYTES || !KEY_LENGTHS.contains(key.length)) {
       return false;
     }
     byte[] content = length <= ZEROS.length ? SCRATCH.get() : new byte[length];

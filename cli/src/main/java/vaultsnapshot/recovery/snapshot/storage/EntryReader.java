@@ -11,14 +11,14 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import vaultsnapshot.core.archive.ArchiveContent;
+import vaultsnapshot.core.archive.ArchiveCursor;
 import vaultsnapshot.core.archive.ArchiveReader;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.recovery.snapshot.storage.Protos.StorageEntryField;
 
 /** A forward-only cursor over a snapshot's storage entries, in key order. It doesn't decrypt. */
 public final class EntryReader implements Closeable {
-  private final ArchiveContent archive;
+  private final ArchiveCursor archiveContent;
   private byte[] entryBytes = {};
 
   /** Whether the cursor stopped beyond a prefix, at an entry that the next call must examine. */
@@ -32,16 +32,16 @@ public final class EntryReader implements Closeable {
 
   /** Doesn't verify the archive. Closing the reader closes {@code in}. */
   public EntryReader(InputStream in) throws IOException {
-    this(ArchiveReader.openUnverified(in));
+    this(ArchiveReader.openOwning(in));
   }
 
   /** Closing the reader closes {@code archive}. */
-  public EntryReader(ArchiveContent archive) {
-    this.archive = archive;
+  public EntryReader(ArchiveCursor archiveContent) {
+    this.archiveContent = archiveContent;
   }
 
-  public ArchiveContent archive() {
-    return archive;
+  public ArchiveCursor archiveContent() {
+    return archiveContent;
   }
 
   /**
@@ -49,7 +49,7 @@ public final class EntryReader implements Closeable {
    * there is none. Entries are sorted by the bytes of their keys, so the search stops at the first
    * key beyond the prefix.
    */
-  public boolean next(String prefix) throws IOException {
+  public boolean nextUnder(String prefix) throws IOException {
     byte[] prefixBytes = prefix.getBytes(StandardCharsets.UTF_8);
     while (hasPendingEntry || readNextEntry()) {
       int length = Math.min(key.length, prefixBytes.length);
@@ -58,13 +58,13 @@ public final class EntryReader implements Closeable {
       if (comparison >= 0) {
         return comparison == 0;
       }
-      archive.skipTowards(prefixBytes);
+      archiveContent.skipTowards(prefixBytes);
     }
     return false;
   }
 
   /** Sorts keys or prefixes as in an archive, so that one forward-only reader finds them all. */
-  public static List<String> inStoredOrder(Collection<String> keys) {
+  public static List<String> inArchiveOrder(Collection<String> keys) {
     return keys.stream()
         .map(key -> key.getBytes(StandardCharsets.UTF_8))
         .sorted(Arrays::compareUnsigned)
@@ -79,11 +79,11 @@ public final class EntryReader implements Closeable {
   public void trySkipPrefix(String prefix) {
     byte[] keyAfterPrefix = prefix.getBytes(StandardCharsets.UTF_8);
     keyAfterPrefix[keyAfterPrefix.length - 1]++;
-    archive.skipTowards(keyAfterPrefix);
+    archiveContent.skipTowards(keyAfterPrefix);
   }
 
   private boolean readNextEntry() throws IOException {
-    Optional<byte[]> nextEntry = archive.readEntry();
+    Optional<byte[]> nextEntry = archiveContent.readEntry();
     if (nextEntry.isPresent()) {
       entryBytes = nextEntry.get();
       try {
@@ -99,8 +99,8 @@ public final class EntryReader implements Closeable {
   }
 
   /** Moves to this storage key. Returns false if it doesn't exist or was already passed. */
-  public boolean find(String key) throws IOException {
-    return next(key) && key().equals(key);
+  public boolean seekTo(String key) throws IOException {
+    return nextUnder(key) && key().equals(key);
   }
 
   /** Returns the current entry as a serialized protobuf message, with its key and its value. */
@@ -131,6 +131,6 @@ public final class EntryReader implements Closeable {
 
   @Override
   public void close() throws IOException {
-    archive.close();
+    archiveContent.close();
   }
 }

@@ -23,7 +23,7 @@ import vaultsnapshot.core.errors.ExplainedException;
  */
 public final class Keyring implements AutoCloseable {
   /** The storage key of the keyring's own entry, which is encrypted with the root key. */
-  public static final String ENTRY_KEY = "core/keyring";
+  public static final String STORAGE_KEY = "core/keyring";
 
   /** An encrypted value begins with its key's term (number) and one byte for the format. */
   private static final int HEADER_BYTES = Integer.BYTES + 1;
@@ -52,13 +52,13 @@ public final class Keyring implements AutoCloseable {
   }
 
   public Keyring(byte[] entry, byte[] rootKey) throws IOException {
-    byte[] json = decrypt(ENTRY_KEY, entry, rootKey);
-    for (Key key : StoredJson.read(ENTRY_KEY, json, StoredKeyring.class).keys()) {
-      keysByTerm.put(key.term(), key.decodeValue(ENTRY_KEY));
+    byte[] json = decrypt(STORAGE_KEY, entry, rootKey);
+    for (Key key : StoredJson.read(STORAGE_KEY, json, StoredKeyring.class).keys()) {
+      keysByTerm.put(key.term(), key.decodeValue(STORAGE_KEY));
     }
     Arrays.fill(json, (byte) 0);
     if (keysByTerm.isEmpty()) {
-      throw StoredJson.unknownFormatError(ENTRY_KEY);
+      throw StoredJson.unknownFormatError(STORAGE_KEY);
     }
   }
 
@@ -68,7 +68,7 @@ public final class Keyring implements AutoCloseable {
   }
 
   /** Parses an entry with a single key, such as {@code core/master}, and zeroes the content. */
-  public static byte[] parseKeyAndErase(String entryKey, byte[] content) throws IOException {
+  public static byte[] parseKeyZeroInput(String entryKey, byte[] content) throws IOException {
     byte[] key = StoredJson.read(entryKey, content, Key.class).decodeValue(entryKey);
     Arrays.fill(content, (byte) 0);
     return key;
@@ -93,7 +93,7 @@ public final class Keyring implements AutoCloseable {
    * Returns whether a stored value looks encrypted by a keyring. An encrypted value begins with its
    * key's term, a small 4-byte integer, so its first byte is zero. Unencrypted values are text.
    */
-  public static boolean isEncrypted(byte[] value) {
+  public static boolean looksEncrypted(byte[] value) {
     return value.length > HEADER_BYTES && value[0] == 0;
   }
 
@@ -114,7 +114,7 @@ public final class Keyring implements AutoCloseable {
   }
 
   private byte @Nullable [] encryptionKeyFor(byte[] value) {
-    return isEncrypted(value) ? keysByTerm.get(ByteBuffer.wrap(value).getInt()) : null;
+    return looksEncrypted(value) ? keysByTerm.get(ByteBuffer.wrap(value).getInt()) : null;
   }
 
   public boolean canDecrypt(String entryKey, byte[] value) {

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import vaultsnapshot.core.archive.ArchiveContent;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.archive.ArchiveCursor;
+import vaultsnapshot.core.tasks.IoSupplier;
 
 /** Reads the entries of an archive on two threads, if the archive can be split. */
 public final class ParallelScan {
@@ -16,13 +16,13 @@ public final class ParallelScan {
   /** Reads one thread's part of the entries, in key order. It must be thread-safe. */
   @FunctionalInterface
   public interface Worker {
-    void read(EntryReader share) throws IOException;
+    void read(EntryReader entries) throws IOException;
   }
 
   /** Gives each entry to exactly one call of {@code worker}, and closes the archive. */
-  public static void run(ArchiveContent archive, Worker worker) throws IOException {
+  public static void run(ArchiveCursor archive, Worker worker) throws IOException {
     try (EntryReader firstReader = new EntryReader(archive)) {
-      Optional<ArchiveContent> secondHalf = firstReader.archive().split();
+      Optional<ArchiveCursor> secondHalf = firstReader.archiveContent().splitOffHalf();
       if (secondHalf.isEmpty()) {
         worker.read(firstReader);
         return;
@@ -37,7 +37,7 @@ public final class ParallelScan {
               return true;
             });
         worker.read(firstReader);
-        Task.await(secondRead);
+        IoSupplier.await(secondRead);
       }
     } catch (InterruptedException interrupted) {
       // Report the interrupt as a read of the file does.

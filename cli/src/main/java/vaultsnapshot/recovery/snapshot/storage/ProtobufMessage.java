@@ -94,7 +94,7 @@ public final class ProtobufMessage {
     return List.copyOf(numbers);
   }
 
-  public long number(int field) {
+  public long varint(int field) {
     return lastFieldWithTag(field << 3).varint();
   }
 
@@ -180,7 +180,7 @@ public final class ProtobufMessage {
     return parse(copy.toByteArray());
   }
 
-  public ProtobufMessage withFieldOf(ProtobufMessage other, int number) {
+  public ProtobufMessage withFieldFrom(ProtobufMessage other, int number) {
     ByteArrayOutputStream copy = serializeFields(field -> field != number);
     copy.writeBytes(other.serializeFields(field -> field == number).toByteArray());
     return parse(copy.toByteArray());

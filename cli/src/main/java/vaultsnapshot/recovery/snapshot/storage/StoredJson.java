@@ -8,11 +8,11 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.util.zip.GZIPInputStream;
-import vaultsnapshot.core.archive.EntryLimit;
+import vaultsnapshot.core.archive.EntrySizeLimit;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
+import vaultsnapshot.core.text.TerminalText;
 
 /**
  * Deserializes Vault's stored JSON into Java records. Declare only the fields that you need, with
@@ -33,14 +33,14 @@ public final class StoredJson {
     if (content.length > 0 && content[0] == 'G') {
       try (InputStream in =
           new GZIPInputStream(new ByteArrayInputStream(content, 1, content.length - 1))) {
-        json = in.readNBytes(EntryLimit.MAX_BYTES + 1);
+        json = in.readNBytes(EntrySizeLimit.MAX_BYTES + 1);
       } catch (IOException notGzip) {
         throw unknownFormatError(name);
       }
-      if (json.length > EntryLimit.MAX_BYTES) {
+      if (json.length > EntrySizeLimit.MAX_BYTES) {
         throw new ExplainedException(
             "%s can't be read, because it exceeds %d MiB when decompressed."
-                .formatted(name, EntryLimit.MAX_BYTES >> 20));
+                .formatted(name, EntrySizeLimit.MAX_BYTES >> 20));
       }
     }
     return Json.parseObject(new String(json, StandardCharsets.UTF_8))
@@ -59,7 +59,7 @@ public final class StoredJson {
   public static <T extends Record> T read(String name, JsonObject json, Class<T> recordClass)
       throws ExplainedException {
     try {
-      return RecordJson.read(json, recordClass);
+      return JsonMapper.read(json, recordClass);
     } catch (JsonParseException
         | IllegalStateException
         | IllegalArgumentException
@@ -73,6 +73,6 @@ public final class StoredJson {
   public static ExplainedException unknownFormatError(String name) {
     return new ExplainedException(
         "The snapshot's storage entry '%s' is stored in a format that this version of the CLI doesn't recognize. Upgrade the CLI, or use another snapshot."
-            .formatted(Printable.escapeLine(name)));
+            .formatted(TerminalText.escapeLine(name)));
   }
 }

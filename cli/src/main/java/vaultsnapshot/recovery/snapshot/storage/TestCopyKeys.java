@@ -73,23 +73,23 @@ public final class TestCopyKeys {
   }
 
   /**
-   * Returns the copy's {@value Keyring#ENTRY_KEY} as stored, given the source's. Only the rotation
-   * settings are carried over, because an unknown field could hold a key.
+   * Returns the copy's {@value Keyring#STORAGE_KEY} as stored, given the source's. Only the
+   * rotation settings are carried over, because an unknown field could hold a key.
    */
   public byte[] deriveKeyringEntry(byte[] sourceEntry, byte[] sourceRootKey) throws IOException {
-    byte[] content = Keyring.decrypt(Keyring.ENTRY_KEY, sourceEntry, sourceRootKey);
+    byte[] content = Keyring.decrypt(Keyring.STORAGE_KEY, sourceEntry, sourceRootKey);
     byte[] rootKey = derive(sourceRootKey);
     try (Keyring sourceKeyring = new Keyring(sourceEntry, sourceRootKey)) {
       List<JsonObject> keys =
           sourceKeyring.keysByTerm().entrySet().stream()
-              .map(key -> storedKey(key.getKey(), derive(key.getValue())))
+              .map(key -> keyJson(key.getKey(), derive(key.getValue())))
               .toList();
       JsonObject keyring =
           Json.of("MasterKey", Base64.getEncoder().encodeToString(rootKey), "Keys", keys);
-      Json.object(StoredJson.parse(Keyring.ENTRY_KEY, content), "RotationConfig")
+      Json.object(StoredJson.parse(Keyring.STORAGE_KEY, content), "RotationConfig")
           .ifPresent(settings -> keyring.add("RotationConfig", settings));
       return Keyring.encrypt(
-          Keyring.ENTRY_KEY.getBytes(UTF_8),
+          Keyring.STORAGE_KEY.getBytes(UTF_8),
           keyring.toString().getBytes(UTF_8),
           ROOT_TERM,
           rootKey);
@@ -101,10 +101,10 @@ public final class TestCopyKeys {
 
   /** Returns the content of the record from which standbys read the root key. */
   public static JsonObject rootKeyRecord(byte[] rootKey) {
-    return storedKey(ROOT_TERM, rootKey);
+    return keyJson(ROOT_TERM, rootKey);
   }
 
-  private static JsonObject storedKey(int term, byte[] key) {
+  private static JsonObject keyJson(int term, byte[] key) {
     return Json.of(
         "Term",
         term,

@@ -2,7 +2,7 @@ package vaultsnapshot.recovery.snapshot.unpacked;
 
 import java.io.IOException;
 import java.util.Arrays;
-import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.stream.TempFile;
 
 /**
  * A buffered position in an unpacked {@code state.bin}, which moves forward from entry to entry.
@@ -14,14 +14,14 @@ final class EntryCursor {
   private static final int BUFFER_BYTES = 64 << 10;
   private static final int MAX_VARINT_BYTES = 10;
 
-  private final StagedFile stateFile;
+  private final TempFile stateFile;
   private final long sizeBytes;
   private final byte[] buffer = new byte[BUFFER_BYTES];
-  private long bufferStart;
-  private long bufferEnd;
+  private long bufferStartOffset;
+  private long bufferEndOffset;
   private long position;
 
-  EntryCursor(StagedFile stateFile, long sizeBytes) {
+  EntryCursor(TempFile stateFile, long sizeBytes) {
     this.stateFile = stateFile;
     this.sizeBytes = sizeBytes;
   }
@@ -44,7 +44,7 @@ final class EntryCursor {
     if (entry.length > BUFFER_BYTES) {
       readFully(entry, entry.length);
     } else {
-      System.arraycopy(buffer, ensureBuffered(entry.length), entry, 0, entry.length);
+      System.arraycopy(buffer, bufferAndGetIndex(entry.length), entry, 0, entry.length);
     }
     position += entry.length;
     return entry;
@@ -62,8 +62,8 @@ final class EntryCursor {
     if (byteCount > BUFFER_BYTES || byteCount > other.sizeBytes - other.position) {
       return false;
     }
-    int bufferIndex = ensureBuffered(byteCount);
-    int otherBufferIndex = other.ensureBuffered(byteCount);
+    int bufferIndex = bufferAndGetIndex(byteCount);
+    int otherBufferIndex = other.bufferAndGetIndex(byteCount);
     if (!Arrays.equals(
         buffer,
         bufferIndex,
@@ -79,7 +79,7 @@ final class EntryCursor {
   }
 
   private int readLength() throws IOException {
-    int bufferIndex = ensureBuffered(MAX_VARINT_BYTES);
+    int bufferIndex = bufferAndGetIndex(MAX_VARINT_BYTES);
     int length = 0;
     for (int shift = 0, nextByte = -1; nextByte < 0; shift += 7, position++) {
       nextByte = buffer[bufferIndex++];
@@ -92,14 +92,14 @@ final class EntryCursor {
    * Buffers the next {@code byteCount} bytes, or the rest of the file if that is less. Returns the
    * buffer index of the first byte.
    */
-  private int ensureBuffered(int byteCount) throws IOException {
-    if (position + byteCount > bufferEnd && bufferEnd < sizeBytes) {
+  private int bufferAndGetIndex(int byteCount) throws IOException {
+    if (position + byteCount > bufferEndOffset && bufferEndOffset < sizeBytes) {
       int bytesToRead = (int) Math.min(BUFFER_BYTES, sizeBytes - position);
       readFully(buffer, bytesToRead);
-      bufferStart = position;
-      bufferEnd = position + bytesToRead;
+      bufferStartOffset = position;
+      bufferEndOffset = position + bytesToRead;
     }
-    return (int) (position - bufferStart);
+    return (int) (position - bufferStartOffset);
   }
 
   /** Reads at the current position, without advancing it. */

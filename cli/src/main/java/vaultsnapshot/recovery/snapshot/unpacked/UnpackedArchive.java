@@ -11,13 +11,13 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
-import vaultsnapshot.core.archive.ArchiveContent;
+import vaultsnapshot.core.archive.ArchiveCursor;
 import vaultsnapshot.core.archive.ArchiveReader;
 import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.archive.EntryHead;
-import vaultsnapshot.core.archive.EntryLimit;
+import vaultsnapshot.core.archive.EntrySizeLimit;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
-import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.stream.TempFile;
 
 /**
  * A verified snapshot whose {@code state.bin} is unpacked in a temporary file. The archive is read
@@ -40,12 +40,12 @@ public final class UnpackedArchive {
   /** Room for the tags and lengths of an entry's two Protobuf fields. */
   private static final int MAX_HEADERS_BYTES = 32;
 
-  private final StagedFile stateFile;
+  private final TempFile stateFile;
   private final EntryOrderCheck orderCheck = new EntryOrderCheck();
   private final NavigableMap<byte[], Long> sparseIndex = new TreeMap<>(Arrays::compareUnsigned);
   private final List<Long> stripeStarts = new ArrayList<>(List.of(0L));
   private final String metaJson;
-  private final Instant time;
+  private final Instant takenAt;
   private final long sizeBytes;
   private final long raftIndex;
   private final byte[] sums;
@@ -59,9 +59,9 @@ public final class UnpackedArchive {
    * @param stateFile an empty file that receives {@code state.bin}. The caller closes it after the
    *     last pass
    */
-  public UnpackedArchive(InputStream archive, StagedFile stateFile) throws IOException {
+  public UnpackedArchive(InputStream archive, TempFile stateFile) throws IOException {
     this.stateFile = stateFile;
-    try (ArchiveReader reader = ArchiveReader.openForUnpacking(archive)) {
+    try (ArchiveReader reader = ArchiveReader.openHashing(archive)) {
       sizeBytes = reader.meta().stateSizeBytes();
       raftIndex = reader.meta().index();
       stateFile.requireSpace(sizeBytes);
@@ -69,14 +69,14 @@ public final class UnpackedArchive {
           ArchiveVerifier.unpack(
               reader, stateFile, MAX_KEY_BYTES + MAX_HEADERS_BYTES, this::checkAndIndex);
       metaJson = reader.metaJson();
-      time = reader.time();
+      takenAt = reader.takenAt();
       sums = reader.readSums();
       sealedSums = reader.readSealedSums();
     }
   }
 
   private void checkAndIndex(EntryHead entry, long offset, long entryBytes) throws IOException {
-    EntryLimit.requireWithinLimit(entryBytes);
+    EntrySizeLimit.requireWithinLimit(entryBytes);
     orderCheck.add(entry, entryBytes);
     if (offset >= nextIndexedOffset) {
       sparseIndex.putIfAbsent(entry.key(), offset);
@@ -101,11 +101,11 @@ public final class UnpackedArchive {
   }
 
   /** Several passes can run at once. {@code onPosition} gets offsets in {@code state.bin}. */
-  public Pass startPass(LongConsumer onPosition, Runnable onClose) {
+  public Pass openPass(LongConsumer onPosition, Runnable onClose) {
     return new Pass(onPosition, onClose);
   }
 
-  public final class Pass implements ArchiveContent {
+  public final class Pass implements ArchiveCursor {
     private final LongConsumer onPosition;
     private final Runnable onClose;
     private final EntryCursor cursor = new EntryCursor(stateFile, sizeBytes);
@@ -143,7 +143,7 @@ public final class UnpackedArchive {
     }
 
     @Override
-    public void skipIdenticalEntries(ArchiveContent other) throws IOException {
+    public void skipIdenticalEntries(ArchiveCursor other) throws IOException {
       if (other instanceof Pass pass) {
         while (isInStripe() && pass.isInStripe() && cursor.skipIfIdentical(pass.cursor)) {
           reportPosition();
@@ -152,7 +152,7 @@ public final class UnpackedArchive {
     }
 
     @Override
-    public Optional<ArchiveContent> split() {
+    public Optional<ArchiveCursor> splitOffHalf() {
       if (stripeStarts.size() == 1) {
         return Optional.empty();
       }
@@ -195,8 +195,8 @@ public final class UnpackedArchive {
     }
 
     @Override
-    public Instant time() {
-      return time;
+    public Instant takenAt() {
+      return takenAt;
     }
 
     @Override

@@ -7,8 +7,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
 import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
 
@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
  */
 final class EnteredKeyUnsealer implements AutoCloseable {
   private final UnsealDialog dialog;
-  private final RememberedKeys lastKeys = new RememberedKeys();
+  private final RememberedKeys snapshotKeys = new RememberedKeys();
 
   /** The running cluster's keys, which a pause needs again after a snapshot's were entered. */
   private final RememberedKeys clusterKeys = new RememberedKeys();
@@ -33,35 +33,35 @@ final class EnteredKeyUnsealer implements AutoCloseable {
     this.dialog = dialog;
   }
 
-  OpenSnapshot unseal(SealedSnapshot snapshot, KeyRequest.Owner owner)
+  UnsealedSnapshot unseal(SealedSnapshot snapshot, KeyRequest.KeysOf keysOf)
       throws IOException, InterruptedException {
-    for (RememberedKeys rememberedKeys : List.of(lastKeys, clusterKeys)) {
+    for (RememberedKeys remembered : List.of(snapshotKeys, clusterKeys)) {
       try {
-        if (!rememberedKeys.isEmpty()) {
-          return snapshot.unseal(rememberedKeys.get());
+        if (!remembered.isEmpty()) {
+          return snapshot.unseal(remembered.get());
         }
       } catch (WrongKeyException wrongKeys) {
         // Try the other keys, or ask the user.
       }
     }
-    OpenSnapshot openSnapshot =
+    UnsealedSnapshot opened =
         snapshot.seal().isShamir()
             ? dialog.ask(
-                KeyRequest.unsealKeys(owner, snapshot.requiredKeyCount())
-                    .withSubject(snapshot.location(), snapshot.takenAt()),
+                KeyRequest.unsealKeys(keysOf, snapshot.requiredKeyCount())
+                    .forSnapshot(snapshot.location(), snapshot.takenAt()),
                 snapshot::unseal)
-            : unsealStatic(snapshot, owner);
-    (owner == KeyRequest.Owner.RUNNING_CLUSTER ? clusterKeys : lastKeys)
-        .replace(openSnapshot.unsealKeys());
-    return openSnapshot;
+            : unsealStatic(snapshot, keysOf);
+    (keysOf == KeyRequest.KeysOf.RUNNING_CLUSTER ? clusterKeys : snapshotKeys)
+        .replace(opened.enteredKeys());
+    return opened;
   }
 
-  private OpenSnapshot unsealStatic(SealedSnapshot snapshot, KeyRequest.Owner owner)
+  private UnsealedSnapshot unsealStatic(SealedSnapshot snapshot, KeyRequest.KeysOf keysOf)
       throws IOException, InterruptedException {
     List<byte[]> keys = new ArrayList<>();
     try {
       for (String keyId : snapshot.staticKeyIds()) {
-        keys.add(findOrAskForStaticKey(snapshot, keyId, owner));
+        keys.add(findOrAskForStaticKey(snapshot, keyId, keysOf));
       }
       return snapshot.unseal(keys);
     } finally {
@@ -70,14 +70,14 @@ final class EnteredKeyUnsealer implements AutoCloseable {
   }
 
   /** Prompts for the key unless it was already entered. The caller zeroes the result. */
-  byte[] findOrAskForStaticKey(SealedSnapshot snapshot, String keyId, KeyRequest.Owner owner)
+  byte[] findOrAskForStaticKey(SealedSnapshot snapshot, String keyId, KeyRequest.KeysOf keysOf)
       throws IOException, InterruptedException {
     try {
-      return snapshot.requireStaticKey(keyId, staticKeys.get()).clone();
+      return snapshot.selectStaticKey(keyId, staticKeys.get()).clone();
     } catch (WrongKeyException notYetEntered) {
       return dialog.ask(
-          KeyRequest.staticKey(owner, keyId).withSubject(snapshot.location(), snapshot.takenAt()),
-          enteredKeys -> snapshot.requireStaticKey(keyId, rememberAndGetAll(enteredKeys)).clone());
+          KeyRequest.staticKey(keysOf, keyId).forSnapshot(snapshot.location(), snapshot.takenAt()),
+          enteredKeys -> snapshot.selectStaticKey(keyId, rememberAndGetAll(enteredKeys)).clone());
     }
   }
 
@@ -85,7 +85,7 @@ final class EnteredKeyUnsealer implements AutoCloseable {
    * Decrypts an older snapshot with the static seal key that the cluster used at that time, and
    * prompts for the key if needed. Returns nothing if the user no longer has that key.
    */
-  Optional<OpenSnapshot> unsealWithFormerKey(SealedSnapshot snapshot)
+  Optional<UnsealedSnapshot> unsealWithFormerKey(SealedSnapshot snapshot)
       throws IOException, InterruptedException {
     String keyId = snapshot.seal().keyId();
     if (hasStaticKeyOf(snapshot)) {
@@ -94,17 +94,17 @@ final class EnteredKeyUnsealer implements AutoCloseable {
     if (skippedKeyIds.contains(keyId)) {
       return Optional.empty();
     }
-    dialog.show(new UnsealNotice.NeedsFormerKey(snapshot.takenAt(), keyId));
-    Optional<OpenSnapshot> openSnapshot =
+    dialog.show(new UnsealNotice.NeedsOldStaticKey(snapshot.takenAt(), keyId));
+    Optional<UnsealedSnapshot> opened =
         dialog.askOrSkip(
-            KeyRequest.staticKey(KeyRequest.Owner.SNAPSHOT, keyId),
+            KeyRequest.staticKey(KeyRequest.KeysOf.SNAPSHOT, keyId),
             enteredKeys -> snapshot.unseal(rememberAndGetAll(enteredKeys)));
-    if (openSnapshot.isPresent()) {
-      lastKeys.replace(openSnapshot.get().unsealKeys());
+    if (opened.isPresent()) {
+      snapshotKeys.replace(opened.get().enteredKeys());
     } else {
       skippedKeyIds.add(keyId);
     }
-    return openSnapshot;
+    return opened;
   }
 
   private List<byte[]> rememberAndGetAll(List<byte[]> enteredKeys) {
@@ -114,7 +114,7 @@ final class EnteredKeyUnsealer implements AutoCloseable {
 
   private boolean hasStaticKeyOf(SealedSnapshot snapshot) throws IOException {
     try {
-      snapshot.requireStaticKey(snapshot.seal().keyId(), staticKeys.get());
+      snapshot.selectStaticKey(snapshot.seal().keyId(), staticKeys.get());
       return true;
     } catch (WrongKeyException notEntered) {
       return false;
@@ -123,7 +123,7 @@ final class EnteredKeyUnsealer implements AutoCloseable {
 
   @Override
   public void close() {
-    lastKeys.erase();
+    snapshotKeys.erase();
     clusterKeys.erase();
     staticKeys.erase();
   }

@@ -6,10 +6,10 @@ import java.util.Optional;
 import vaultsnapshot.core.catalog.SpareKey;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InputProblems;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
-import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.SealCipher;
 import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
 import vaultsnapshot.recovery.snapshot.spare.SpareKeyMaker;
 import vaultsnapshot.recovery.snapshot.spare.SpareKeys;
@@ -33,8 +33,8 @@ final class SpareKeyUnsealer implements AutoCloseable {
    * check, which a forger could exploit by making KMS fail for one snapshot. So this returns
    * nothing if the cluster's KMS key turns out to work.
    */
-  Optional<OpenSnapshot> unsealUnlessKmsWorks(
-      SealKeyUnwrapper kms, SealedSnapshot snapshot, String failureMessage)
+  Optional<UnsealedSnapshot> unsealIfKmsIsDown(
+      SealCipher kms, SealedSnapshot snapshot, String failureMessage)
       throws IOException, InterruptedException {
     SpareKeys spareKeys = requireSpareKeys(snapshot, failureMessage);
     if (spareKeys.kmsWorks(kms)) {
@@ -50,9 +50,9 @@ final class SpareKeyUnsealer implements AutoCloseable {
     return !lastRecoveryKeys.isEmpty();
   }
 
-  OpenSnapshot unsealForRehearsal(SealedSnapshot snapshot)
+  UnsealedSnapshot unsealForRehearsal(SealedSnapshot snapshot)
       throws IOException, InterruptedException {
-    SpareKeyMaker.requireKms(snapshot.seal());
+    SpareKeyMaker.requireKmsSeal(snapshot.seal());
     String noSpareKeyMessage =
         "The snapshot can't be decrypted without KMS, because no spare key was found. A spare key is a copy of Vault's root key, encrypted with your recovery keys. You must create it in advance: run 'vault-snapshot spare-key' while the KMS key still works.";
     return unseal(snapshot, requireSpareKeys(snapshot, noSpareKeyMessage));
@@ -61,14 +61,13 @@ final class SpareKeyUnsealer implements AutoCloseable {
   /** If no spare key is for the snapshot's KMS key, adds advice to the message and throws it. */
   private SpareKeys requireSpareKeys(SealedSnapshot snapshot, String failureMessage)
       throws IOException, InterruptedException {
-    SpareKeySource.FoundSpareKeys searchResult = source.find(snapshot);
-    if (searchResult.keys().isEmpty()) {
-      throw new ExplainedException(failureMessage + "\n" + searchResult.adviceIfNone());
+    SpareKeySource.FoundSpareKeys found = source.find(snapshot);
+    if (found.keys().isEmpty()) {
+      throw new ExplainedException(failureMessage + "\n" + found.adviceIfNone());
     }
-    SpareKeys matchingKeys = new SpareKeys(snapshot, searchResult.keys());
+    SpareKeys matchingKeys = new SpareKeys(snapshot, found.keys());
     if (matchingKeys.isEmpty()) {
-      List<String> kmsKeyArns =
-          searchResult.keys().stream().map(SpareKey::kmsKeyArn).distinct().toList();
+      List<String> kmsKeyArns = found.keys().stream().map(SpareKey::kmsKeyArn).distinct().toList();
       throw new ExplainedException(
           "%s\nYour spare keys can't decrypt this snapshot either. They work only for snapshots sealed with the KMS key %s, and this one has a different KMS key. It may come from another cluster, predate a key change, or be forged. Use another snapshot."
               .formatted(failureMessage, InputProblems.joinFirstTen(kmsKeyArns, ", ")));
@@ -76,27 +75,27 @@ final class SpareKeyUnsealer implements AutoCloseable {
     return matchingKeys;
   }
 
-  private OpenSnapshot unseal(SealedSnapshot snapshot, SpareKeys spareKeys)
+  private UnsealedSnapshot unseal(SealedSnapshot snapshot, SpareKeys spareKeys)
       throws IOException, InterruptedException {
     if (!lastRecoveryKeys.isEmpty()) {
       try {
-        OpenSnapshot openSnapshot = spareKeys.unseal(lastRecoveryKeys.get());
+        UnsealedSnapshot opened = spareKeys.unseal(lastRecoveryKeys.get());
         dialog.show(new UnsealNotice.UsedSpareKeyAgain(snapshot.source()));
-        return openSnapshot;
+        return opened;
       } catch (WrongKeyException wrongKeys) {
         // Fall through, and ask the user for the keys.
       }
     }
     dialog.show(new UnsealNotice.UsesSpareKey(snapshot.source()));
-    if (!spareKeys.hasRecoveryKeysOfSnapshot()) {
+    if (!spareKeys.anyMatchesRecoveryKeys()) {
       dialog.show(new UnsealNotice.RecoveryKeysReplaced(spareKeys.describeCreationTimes()));
     }
     return dialog.ask(
-        KeyRequest.recoveryKeys(KeyRequest.Owner.SNAPSHOT, spareKeys.thresholds()),
+        KeyRequest.recoveryKeys(KeyRequest.KeysOf.SNAPSHOT, spareKeys.thresholds()),
         shares -> {
-          OpenSnapshot openSnapshot = spareKeys.unseal(shares);
+          UnsealedSnapshot opened = spareKeys.unseal(shares);
           lastRecoveryKeys.replace(shares);
-          return openSnapshot;
+          return opened;
         });
   }
 

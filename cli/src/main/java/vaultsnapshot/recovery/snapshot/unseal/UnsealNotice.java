@@ -18,7 +18,7 @@ public sealed interface UnsealNotice {
    * A newer snapshot's keyring decrypts an older snapshot, but checking the older one for tampering
    * needs the former static seal key with this ID.
    */
-  record NeedsFormerKey(Instant takenAt, String staticKeyId) implements UnsealNotice {}
+  record NeedsOldStaticKey(Instant takenAt, String staticKeyId) implements UnsealNotice {}
 
   /** KMS couldn't decrypt the snapshot, so a spare key is used. */
   record KmsFailed(String reason) implements UnsealNotice {}

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.compare.DifferenceAndWrite;
 import vaultsnapshot.recovery.snapshot.LazyContent;
 import vaultsnapshot.recovery.snapshot.items.Autopilot;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
@@ -22,7 +22,7 @@ import vaultsnapshot.recovery.snapshot.products.TransitBackups;
  * Compares single items from a snapshot with the running cluster that the snapshot was taken from.
  * Each comparison includes an action that writes the item through the API.
  */
-public record ApiComparer(LiveMount liveMount, SourceAndTargetProducts products) {
+public record ApiComparer(MountClient mountClient, ServerKinds products) {
   private static final Map<String, Pattern> SUPPORTED_KEYS_BY_KIND =
       Map.of(
           "system", Pattern.compile("(?s)(password_)?policy/.+|workflows/.+|quotas/config"),
@@ -30,26 +30,26 @@ public record ApiComparer(LiveMount liveMount, SourceAndTargetProducts products)
           "pki", Pattern.compile("(?s)role/.+|urls|config/(crl|cluster)"));
 
   /** Returns whether {@link #compare} supports the item that has this main storage record. */
-  public static boolean supports(Mount mount, ParsedStorageKey parsedKey) {
-    Pattern supportedKeys = SUPPORTED_KEYS_BY_KIND.get(ItemTable.kindOf(mount));
+  public static boolean canWrite(Mount mount, ParsedStorageKey parsedKey) {
+    Pattern supportedKeys = SUPPORTED_KEYS_BY_KIND.get(ItemTable.mountKindOf(mount));
     return supportedKeys != null && supportedKeys.matcher(parsedKey.relativeKey()).matches();
   }
 
   /** {@code item} is empty for settings that have no storage record, and so have their defaults. */
-  public LiveComparison compare(ParsedStorageKey parsedKey, Optional<StoredItem> item)
+  public DifferenceAndWrite compare(ParsedStorageKey parsedKey, Optional<StoredItem> item)
       throws IOException, InterruptedException {
-    String name = parsedKey.itemName();
+    String name = parsedKey.relativePath();
     JsonObject stored =
         item.isPresent() ? item.get().json() : parsedKey.type().fieldRules().defaults();
     if (parsedKey.isTransitKey()) {
-      return TransitComparer.compare(liveMount, name, backupOf(item.orElseThrow()));
+      return TransitComparer.compare(mountClient, name, transitBackupOf(item.orElseThrow()));
     }
-    return liveMount.typeAndVersion().equals("pki")
-        ? PkiComparer.compare(liveMount, name, stored)
-        : SystemComparer.compare(liveMount, products, name, stored);
+    return mountClient.typeAndVersion().equals("pki")
+        ? PkiComparer.compare(mountClient, name, stored)
+        : SystemComparer.compare(mountClient, products, name, stored);
   }
 
-  private JsonObject backupOf(StoredItem key) throws IOException {
+  private JsonObject transitBackupOf(StoredItem key) throws IOException {
     String archiveKey =
         key.parsedKey().mountStoragePrefix()
             + key.parsedKey().relativeKey().replaceFirst("^policy/", "archive/");
@@ -64,18 +64,20 @@ public record ApiComparer(LiveMount liveMount, SourceAndTargetProducts products)
   }
 
   /** Compares the settings of a mount, a KV v2 engine or autopilot, in {@code diff}'s format. */
-  public LiveComparison compareSettings(RecordType type, NamespacedMount mount, JsonObject fields)
+  public DifferenceAndWrite compareSettings(
+      RecordType type, NamespacedMount mount, JsonObject fields)
       throws IOException, InterruptedException {
-    if (type.form() == RecordFormat.TUNING) {
+    if (type.format() == RecordFormat.TUNING) {
       return MountSettings.compare(
-          new Mount(mount.entry().table(), type.fieldRules().unflatten(fields)), liveMount);
+          new Mount(mount.tableEntry().tableName(), type.fieldRules().unflatten(fields)),
+          mountClient);
     }
-    String name = type.form() == RecordFormat.AUTOPILOT ? Autopilot.API_PATH : "config";
-    JsonObject fieldsWithDefaults = type.fieldRules().defaults();
-    fieldsWithDefaults.asMap().putAll(fields.asMap());
-    return new JsonItem(
-            fieldsWithDefaults, FieldRules.forApiFormat().addDefaults(type.fieldRules().defaults()))
-        .asSettings(name, liveMount)
+    String name = type.format() == RecordFormat.AUTOPILOT ? Autopilot.API_PATH : "config";
+    JsonObject allFields = type.fieldRules().defaults();
+    allFields.asMap().putAll(fields.asMap());
+    return new JsonComparer(
+            allFields, FieldRules.forApiJson().addDefaults(type.fieldRules().defaults()))
+        .toConfigItem(name, mountClient)
         .comparer()
         .compare(name);
   }

@@ -3,7 +3,7 @@ package vaultsnapshot.recovery.write.api;
 import java.io.IOException;
 import java.util.List;
 import vaultsnapshot.recovery.compare.Difference;
-import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.compare.DifferenceAndWrite;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.snapshot.LazyContent;
 
@@ -13,43 +13,42 @@ import vaultsnapshot.recovery.snapshot.LazyContent;
  * lost in the item's {@link Difference}.
  *
  * @param name the item's path, relative to its mount
- * @param differenceInNewEngine supplies the difference to report if the item's mount doesn't exist
+ * @param differenceIfNoMount supplies the difference to report if the item's mount doesn't exist
  *     yet, so that there is nothing to compare with
- * @param sharedPathSuffix text that is appended to the path in the plan, to tell apart two items
- *     with the same path. Usually empty
+ * @param distinguishingSuffix text that is appended to the path in the plan, to tell apart two
+ *     items with the same path. Usually empty
  */
 public record ApiItem(
     String name,
     Comparer comparer,
-    LazyContent<Difference> differenceInNewEngine,
-    String sharedPathSuffix) {
+    LazyContent<Difference> differenceIfNoMount,
+    String distinguishingSuffix) {
   public ApiItem(String name, Comparer comparer) {
     this(name, comparer, () -> Difference.MISSING);
   }
 
-  public ApiItem(String name, Comparer comparer, LazyContent<Difference> differenceInNewEngine) {
-    this(name, comparer, differenceInNewEngine, "");
+  public ApiItem(String name, Comparer comparer, LazyContent<Difference> differenceIfNoMount) {
+    this(name, comparer, differenceIfNoMount, "");
   }
 
   @FunctionalInterface
   public interface Comparer {
     /** The path is relative to the live mount. It is the item's name, except with {@code --to}. */
-    LiveComparison compare(String targetPath) throws IOException, InterruptedException;
+    DifferenceAndWrite compare(String targetPath) throws IOException, InterruptedException;
   }
 
   /**
    * Returns a copy whose comparisons also report fields that can't be recovered. The notes must be
    * derived from the snapshot alone, because they are also used if the mount doesn't exist yet.
    */
-  public ApiItem withOmissions(LazyContent<List<Note>> omissionNotes) {
+  public ApiItem plusOmissionNotes(LazyContent<List<Note>> notes) {
     return new ApiItem(
         name,
         targetPath -> {
-          LiveComparison comparison = comparer.compare(targetPath);
-          return comparison.withDifference(
-              comparison.difference().withOmissions(omissionNotes.read()));
+          DifferenceAndWrite comparison = comparer.compare(targetPath);
+          return comparison.withDifference(comparison.difference().withOmissions(notes.read()));
         },
-        () -> differenceInNewEngine.read().withOmissions(omissionNotes.read()),
-        sharedPathSuffix);
+        () -> differenceIfNoMount.read().withOmissions(notes.read()),
+        distinguishingSuffix);
   }
 }

@@ -10,7 +10,7 @@ import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.merge.SecretState;
 import vaultsnapshot.recovery.plan.FieldDiff;
@@ -39,10 +39,9 @@ public record KvVersionLimits(
    * max_versions}. Its pull request 3998 lets the secret's own limit win.
    */
   private static final ServerVersion LAST_WHERE_HIGHER_LIMIT_WINS =
-      new ServerVersion(/* isOpenBao= */ true, /* number= */ Optional.empty())
-          .withReportedVersion("2.7.2");
+      new ServerVersion(/* isOpenBao= */ true, /* number= */ Optional.empty()).withNumber("2.7.2");
 
-  public static boolean includesLimitField(List<FieldDiff> fields) {
+  public static boolean changesLimits(List<FieldDiff> fields) {
     return fields.stream().map(FieldDiff::name).anyMatch(FIELD_NAMES::contains);
   }
 
@@ -50,9 +49,9 @@ public record KvVersionLimits(
    * Fails if a KV engine's version limits have changed since planning, because the plan's warnings
    * about lost versions are based on them. Passes if the token may not read the limits.
    */
-  public static void requireAsPlanned(LiveMount mount, JsonObject plannedConfig)
+  public static void requireAsPlanned(MountClient mount, JsonObject plannedConfig)
       throws IOException, InterruptedException {
-    JsonObject liveConfig = mount.readConfig();
+    JsonObject liveConfig = mount.readKvConfig();
     if (!liveConfig.isEmpty()
         && !SecretState.FIELD_RULES
             .differingFields(FIELD_NAMES, liveConfig, plannedConfig)
@@ -63,13 +62,13 @@ public record KvVersionLimits(
   }
 
   /** Returns a note if {@code delete_version_after} will delete the new version. */
-  public Optional<Note> expiryNote() {
+  public Optional<Note> autoDeleteNote() {
     return lifetimeText(wantedSettings, engineConfig).map(SideEffect.DELETED_AFTER::note);
   }
 
   /** Returns the shorter of the two {@code delete_version_after}, or empty if none applies. */
-  public static Optional<Duration> versionLifetime(JsonObject own, JsonObject engineConfig) {
-    return lifetimeText(own, engineConfig).map(KvVersionLimits::parseDuration);
+  public static Optional<Duration> versionLifetime(JsonObject secret, JsonObject engineConfig) {
+    return lifetimeText(secret, engineConfig).map(KvVersionLimits::parseDuration);
   }
 
   /** An engine stores any negative duration as -1s, which also turns off its secrets' expiry. */
@@ -77,23 +76,22 @@ public record KvVersionLimits(
     return Json.text(engineConfig, "delete_version_after").equals(Optional.of("-1s"));
   }
 
-  private static Optional<String> lifetimeText(JsonObject own, JsonObject engineConfig) {
+  private static Optional<String> lifetimeText(JsonObject secret, JsonObject engineConfig) {
     if (disablesExpiry(engineConfig)) {
       return Optional.empty();
     }
-    return Stream.of(own, engineConfig)
+    return Stream.of(secret, engineConfig)
         .flatMap(settings -> Json.text(settings, "delete_version_after").stream())
-        .filter(durationText ->
-            durationText.matches("(\\d+h)?(\\d+m)?[\\d.]+s") && !durationText.equals("0s"))
+        .filter(text -> text.matches("(\\d+h)?(\\d+m)?[\\d.]+s") && !text.equals("0s"))
         .min(Comparator.comparing(KvVersionLimits::parseDuration));
   }
 
-  private static Duration parseDuration(String durationText) {
-    return Duration.parse("PT" + durationText);
+  private static Duration parseDuration(String text) {
+    return Duration.parse("PT" + text);
   }
 
   /** Returns whether the secret keeps only one version under its current or its wanted settings. */
-  boolean hasLimitOfOne() {
+  boolean hasOrGetsLimitOfOne() {
     return effectiveMaxVersions(currentSettings) == 1 || effectiveMaxVersions(wantedSettings) == 1;
   }
 
@@ -103,13 +101,15 @@ public record KvVersionLimits(
    * unknown.
    */
   public boolean losesCurrentVersion() {
-    return engineConfig.isEmpty() ? hasLimitOfOne() : effectiveMaxVersions(wantedSettings) == 1;
+    return engineConfig.isEmpty()
+        ? hasOrGetsLimitOfOne()
+        : effectiveMaxVersions(wantedSettings) == 1;
   }
 
   /** Unlike {@code !losesCurrentVersion()}, this is false whenever the outcome is uncertain. */
-  public boolean surelyKeepsCurrentVersion(Task<ServerVersion> readServerVersion)
+  public boolean surelyKeepsCurrentVersion(IoSupplier<ServerVersion> readServerVersion)
       throws IOException, InterruptedException {
-    if (hasLimitOfOne() || isMaxVersionsUnknown()) {
+    if (hasOrGetsLimitOfOne() || isMaxVersionsUnknown()) {
       return false;
     }
     long secretLimit = Json.wholeNumber(wantedSettings, "max_versions").orElse(0L);
@@ -117,7 +117,7 @@ public record KvVersionLimits(
       return true;
     }
     // The secret's limit is below the engine's. This record assumes that the higher one applies.
-    return appliesHigherLimit(readServerVersion.run());
+    return appliesHigherLimit(readServerVersion.get());
   }
 
   private static boolean appliesHigherLimit(ServerVersion server) {
@@ -146,7 +146,7 @@ public record KvVersionLimits(
     long oldest = currentVersion - versionCount + 1;
     long newVersion = currentVersion + 1;
     long lastEvicted = Math.min(currentVersion, newVersion - limit);
-    return SideEffect.EVICTS_VERSIONS.noteListIfAny(
+    return SideEffect.EVICTS_VERSIONS.noteIfAny(
         LongStream.rangeClosed(oldest, lastEvicted).filter(isDestroyed.negate()).boxed().toList());
   }
 
@@ -156,14 +156,14 @@ public record KvVersionLimits(
         && Json.wholeNumber(wantedSettings, "max_versions").orElse(0L) == 0;
   }
 
-  private long effectiveMaxVersions(JsonObject own) {
-    return maxVersions(own, engineConfig);
+  private long effectiveMaxVersions(JsonObject secret) {
+    return maxVersions(secret, engineConfig);
   }
 
   /** Returns the higher of the two {@code max_versions}, or Vault's default if neither is set. */
-  public static long maxVersions(JsonObject own, JsonObject engineConfig) {
+  public static long maxVersions(JsonObject secret, JsonObject engineConfig) {
     long limit =
-        Stream.of(own, engineConfig)
+        Stream.of(secret, engineConfig)
             .mapToLong(settings -> Json.wholeNumber(settings, "max_versions").orElse(0L))
             .max()
             .orElse(0);

@@ -5,38 +5,39 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FieldDiffs;
 import vaultsnapshot.recovery.snapshot.kv.KvVersion;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 /**
  * Reads the versions at one path of the running cluster's KV engine. The secret may not exist.
  *
  * @param name the secret's path below its mount
  */
-public record LiveSecretReader(LiveMount engine, String name) {
+public record LiveSecretReader(MountClient engine, String name) {
 
   /** Returns nothing unless the path is inside a KV v2 engine that the token can see. */
-  public static Optional<LiveSecretReader> findInKvV2(DataApi api, FullPath path)
+  public static Optional<LiveSecretReader> findInKvV2(LogicalApi api, FullPath path)
       throws IOException, InterruptedException {
     // Without a snapshot, only a lookup shows which leading segments are a namespace.
     String text = path.text();
     String namespacePrefix = FullPath.namespacePrefix(api.namespace());
     int start = text.startsWith(namespacePrefix) ? namespacePrefix.length() : 0;
     do {
-      DataApi namespaceApi = api.inNamespace(text.substring(0, Math.max(0, start - 1)));
+      LogicalApi namespaceApi = api.inNamespace(text.substring(0, Math.max(0, start - 1)));
       String pathInNamespace = text.substring(start);
-      Optional<LiveMount> engine =
-          Task.runOrEmptyOnPermanentFailure(() -> LiveMount.find(namespaceApi, pathInNamespace))
+      Optional<MountClient> engine =
+          IoSupplier.emptyOnPermanentFailure(
+                  () -> MountClient.findByPath(namespaceApi, pathInNamespace))
               .orElse(Optional.empty())
               .filter(mount -> pathInNamespace.startsWith(mount.path()));
       if (engine.isPresent()) {
         return engine
-            .filter(LiveMount::isVersioned)
+            .filter(MountClient::isKvV2)
             .map(mount ->
                 new LiveSecretReader(mount, pathInNamespace.substring(mount.path().length())));
       }
@@ -51,7 +52,7 @@ public record LiveSecretReader(LiveMount engine, String name) {
 
   /** Lists the versions, newest first. This reads only the metadata. */
   public List<KvVersion> listVersions() throws IOException, InterruptedException {
-    return engine.isVersioned()
+    return engine.isKvV2()
         ? new SecretVersions(engine.read("metadata/" + name)).newestFirst()
         : List.of();
   }
@@ -59,13 +60,13 @@ public record LiveSecretReader(LiveMount engine, String name) {
   /** Returns the fields of a KV v2 version, or nothing if it is deleted or destroyed. */
   public Optional<JsonObject> read(long version) throws IOException, InterruptedException {
     return LiveSecret.readOrEmptyIfDataLost(
-            () -> engine.api().read(engine.path() + "data/" + name, Long.toString(version)))
+            () -> engine.api().readVersion(engine.path() + "data/" + name, Long.toString(version)))
         .flatMap(response -> Json.object(response, "data"));
   }
 
   public Optional<JsonObject> readCurrent() throws IOException, InterruptedException {
     // To KV v2, version 0 means the newest.
-    return engine.isVersioned() ? read(0) : engine.read(name);
+    return engine.isKvV2() ? read(0) : engine.read(name);
   }
 
   /** Tolerates rounded numbers only in KV v2, because KV v1 returns numbers unchanged. */
@@ -73,6 +74,6 @@ public record LiveSecretReader(LiveMount engine, String name) {
     return FieldDiffs.betweenSecrets(
         current.asMap(),
         wanted.asMap(),
-        engine.isVersioned() ? JsonElement::equals : Json::isIdentical);
+        engine.isKvV2() ? JsonElement::equals : Json::equalsExactly);
   }
 }

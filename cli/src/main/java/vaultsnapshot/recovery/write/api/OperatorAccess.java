@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.login.TokenStatus;
-import vaultsnapshot.recovery.apply.PolicySources;
+import vaultsnapshot.recovery.apply.TokenPolicies;
 import vaultsnapshot.recovery.snapshot.items.Identity;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 /**
  * The CLI's own Vault token, and the entity and groups from which it gets its policies.
@@ -20,22 +20,23 @@ import vaultsnapshot.vault.DataApi;
  * @param groupIds the entity's groups, or absent if the token has no entity or may not read it
  */
 public record OperatorAccess(TokenStatus token, Optional<List<String>> groupIds) {
-  public static final OperatorAccess NONE =
+  public static final OperatorAccess NOT_AT_RISK =
       new OperatorAccess(TokenStatus.UNKNOWN, Optional.empty());
 
-  /** Returns {@link #NONE} for a root token, because no write can change its permissions. */
-  public static OperatorAccess read(DataApi api) throws IOException, InterruptedException {
+  /** Returns {@link #NOT_AT_RISK} for a root token, because no write can change its permissions. */
+  public static OperatorAccess read(LogicalApi api) throws IOException, InterruptedException {
     TokenStatus token = api.lookUpToken();
     if (token.isRoot()) {
-      return NONE;
+      return NOT_AT_RISK;
     }
     JsonObject entity =
         token.entityId().isEmpty()
             ? Json.of()
             : api.inNamespace(token.namespace())
-                .readIfAllowed("identity/entity/id/" + token.entityId());
+                .readOrEmpty("identity/entity/id/" + token.entityId());
     return new OperatorAccess(
-        token, entity.isEmpty() ? Optional.empty() : Optional.of(Json.texts(entity, "group_ids")));
+        token,
+        entity.isEmpty() ? Optional.empty() : Optional.of(Json.textList(entity, "group_ids")));
   }
 
   public String namespace() {
@@ -51,7 +52,7 @@ public record OperatorAccess(TokenStatus token, Optional<List<String>> groupIds)
   }
 
   /** Returns whether this is the ID of the token's entity, or of one of its known groups. */
-  public boolean isEntityOrGroupId(String id) {
+  public boolean hasIdentity(String id) {
     return id.equals(entityId()) || groupIds.orElse(List.of()).contains(id);
   }
 
@@ -59,9 +60,9 @@ public record OperatorAccess(TokenStatus token, Optional<List<String>> groupIds)
    * Returns whether this may be the token's entity or group. If the token's groups are unknown, a
    * group counts if it has policies and the token has all of them.
    */
-  public boolean mayBeEntityOrGroup(Identity current) {
+  public boolean mayHaveIdentity(Identity current) {
     if (groupIds.isPresent() || current.isEntity()) {
-      return isEntityOrGroupId(current.id());
+      return hasIdentity(current.id());
     }
     return !current.policies().isEmpty()
         && Policies.lowerCaseNamesNotIn(current.policies(), token.identityPolicies()).isEmpty();
@@ -71,7 +72,7 @@ public record OperatorAccess(TokenStatus token, Optional<List<String>> groupIds)
    * Reads the policies and direct parent groups of the token's entity and of each of its groups.
    * Entities and groups that the token may not read are omitted.
    */
-  public PolicySources readPolicySources(DataApi api) throws IOException, InterruptedException {
+  public TokenPolicies readPolicySources(LogicalApi api) throws IOException, InterruptedException {
     Map<String, Set<String>> policies = new HashMap<>();
     Map<String, Set<String>> parents = new HashMap<>();
     List<String> ids = new ArrayList<>(groupIds.orElse(List.of()));
@@ -80,14 +81,15 @@ public record OperatorAccess(TokenStatus token, Optional<List<String>> groupIds)
       boolean isEntity = id.equals(entityId());
       JsonObject identity =
           api.inNamespace(namespace())
-              .readIfAllowed((isEntity ? "identity/entity/id/" : "identity/group/id/") + id);
+              .readOrEmpty((isEntity ? "identity/entity/id/" : "identity/group/id/") + id);
       if (!identity.isEmpty()) {
-        policies.put(id, Policies.lowerCaseNames(Json.texts(identity, "policies")));
+        policies.put(id, Policies.lowerCaseNames(Json.textList(identity, "policies")));
         parents.put(
             id,
-            Set.copyOf(Json.texts(identity, isEntity ? "direct_group_ids" : "parent_group_ids")));
+            Set.copyOf(
+                Json.textList(identity, isEntity ? "direct_group_ids" : "parent_group_ids")));
       }
     }
-    return new PolicySources(token.policies(), entityId(), policies, parents);
+    return new TokenPolicies(token.policies(), entityId(), policies, parents);
   }
 }

@@ -13,7 +13,7 @@ import java.util.Optional;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
-import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.compare.DifferenceAndWrite;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
@@ -22,9 +22,9 @@ import vaultsnapshot.recovery.snapshot.mounts.Mount;
 public final class PkiComparer {
   public static final String ISSUER_FIELD = "issuer_ref";
 
-  private static final String NETWORKS_FIELD = "allowed_ip_sans_cidr";
+  private static final String CIDRS_FIELD = "allowed_ip_sans_cidr";
 
-  private static final Map<String, String> API_NAMES_BY_STORED_NAME =
+  private static final Map<String, String> RENAMED_FIELDS =
       Map.of("extended_key_usage_list", "ext_key_usage", "issuer", ISSUER_FIELD);
 
   /**
@@ -53,7 +53,7 @@ public final class PkiComparer {
           "permit");
 
   /** The API paths and the storage keys are both relative to the mount. */
-  public static final Map<String, String> SETTINGS_KEYS_BY_API_PATH =
+  public static final Map<String, String> STORAGE_KEYS_BY_API_PATH =
       Map.of("config/cluster", "config/cluster", "config/crl", "config/crl", "config/urls", "urls");
 
   private PkiComparer() {}
@@ -62,14 +62,14 @@ public final class PkiComparer {
    * Compares a stored PKI role or group of settings with the same engine in the running cluster.
    * Because it is the same engine, references to issuers by name or ID need no translation.
    */
-  static LiveComparison compare(LiveMount engine, String name, JsonObject stored)
+  static DifferenceAndWrite compare(MountClient engine, String name, JsonObject stored)
       throws IOException, InterruptedException {
-    if (SETTINGS_KEYS_BY_API_PATH.containsKey(name)) {
+    if (STORAGE_KEYS_BY_API_PATH.containsKey(name)) {
       return settingsItem(engine, name, toApiSettings(stored)).comparer().compare(name);
     }
     JsonObject role = toApiRole(stored);
     Optional<Difference> difference = engine.read(name).map(live -> differenceOfRole(live, role));
-    return new LiveComparison(
+    return new DifferenceAndWrite(
         difference.orElse(Difference.MISSING), () -> engine.write(name, role));
   }
 
@@ -81,24 +81,24 @@ public final class PkiComparer {
     return settings;
   }
 
-  public static ApiItem settingsItem(LiveMount engine, String name, JsonObject wanted) {
+  public static ApiItem settingsItem(MountClient engine, String name, JsonObject wanted) {
     JsonObject defaults =
-        ItemTable.findRow("pki", Objects.requireNonNull(SETTINGS_KEYS_BY_API_PATH.get(name)))
+        ItemTable.recordTypeOf("pki", Objects.requireNonNull(STORAGE_KEYS_BY_API_PATH.get(name)))
             .fieldRules()
             .defaults();
-    return new JsonItem(wanted, FieldRules.forApiFormat().addDefaults(defaults))
-        .asSettings(name, engine);
+    return new JsonComparer(wanted, FieldRules.forApiJson().addDefaults(defaults))
+        .toConfigItem(name, engine);
   }
 
   /** Compares two roles in the API's format. This may modify {@code current}. */
   public static Difference differenceOfRole(JsonObject current, JsonObject role) {
     // If the wanted signature_bits is 0, which lets Vault choose, treat a live value of 256 as
     // equal. Vault shows 0 as 256 while the role has no CA.
-    if (!FieldRules.isSet(role.get("signature_bits"))) {
+    if (!FieldRules.isNonZero(role.get("signature_bits"))) {
       current.asMap().replace("signature_bits", new JsonPrimitive(256), new JsonPrimitive(0));
     }
-    return new JsonItem(role, FieldRules.forApiFormat().addDefaults(ROLE_DEFAULTS))
-        .differenceTo(current, State.DIFFERENT);
+    return new JsonComparer(role, FieldRules.forApiJson().addDefaults(ROLE_DEFAULTS))
+        .differenceFromLive(current, State.DIFFERENT);
   }
 
   /** Keeps unknown fields, so that the comparison reports those that Vault ignores. */
@@ -108,14 +108,13 @@ public final class PkiComparer {
       if (name.endsWith("_duration")) {
         role.add(
             name.replaceFirst("(ttl)_duration$", "$1"), Mount.nanosToSeconds(stored.get(name)));
-      } else if (name.equals(NETWORKS_FIELD)) {
+      } else if (name.equals(CIDRS_FIELD)) {
         JsonArray networks = new JsonArray();
         Json.objects(stored, name).forEach(network -> networks.add(toCidr(network)));
         role.add(name, networks);
       } else if (!name.matches(UNSENT_FIELDS_PATTERN)) {
         role.add(
-            API_NAMES_BY_STORED_NAME.getOrDefault(name, name.replaceFirst("_list$", "")),
-            stored.get(name));
+            RENAMED_FIELDS.getOrDefault(name, name.replaceFirst("_list$", "")), stored.get(name));
       }
     }
     // Remove empty fields that have a default, so that the default applies. A server upgrade leaves

@@ -13,7 +13,7 @@ import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.merge.ItemRef;
-import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
@@ -32,13 +32,13 @@ public final class PkiIssuerChecks {
   /** Returns whether a private key with this name (or ID, if unnamed) exists without an issuer. */
   public static boolean hasKeyWithoutIssuer(
       SnapshotMounts snapshot, NamespacedMount engine, String name) throws IOException {
-    Namespace namespace = snapshot.namespaceContaining(engine);
+    NamespaceReader namespace = snapshot.namespaceReaderOf(engine);
     Set<String> usedKeyIds = new HashSet<>();
     for (JsonObject issuer :
-        namespace.readEntries(engine.entry(), ISSUER_RECORD_PATTERN).values()) {
+        namespace.readJsonRecords(engine.tableEntry(), ISSUER_RECORD_PATTERN).values()) {
       usedKeyIds.add(text(issuer, "key_id"));
     }
-    return namespace.readEntries(engine.entry(), KEY_RECORD_PATTERN).values().stream()
+    return namespace.readJsonRecords(engine.tableEntry(), KEY_RECORD_PATTERN).values().stream()
         .anyMatch(key -> nameOrId(key).equals(name) && !usedKeyIds.contains(text(key, "id")));
   }
 
@@ -56,10 +56,10 @@ public final class PkiIssuerChecks {
     Map<String, ItemRef> issuersBySerial = new HashMap<>();
     for (NamespacedMount engine : pkiEngines(mountsToSearch)) {
       snapshot
-          .namespaceContaining(engine)
-          .readEntries(engine.entry(), ISSUER_RECORD_PATTERN)
+          .namespaceReaderOf(engine)
+          .readJsonRecords(engine.tableEntry(), ISSUER_RECORD_PATTERN)
           .forEach((name, issuer) -> {
-            FullPath path = engine.path().resolve("issuer/" + nameOrId(issuer));
+            FullPath path = engine.path().append("issuer/" + nameOrId(issuer));
             ItemRef item = ItemRef.of(snapshot.storagePrefixOf(engine) + name, path);
             if (isWanted.test(engine, item)) {
               issuersBySerial.put(text(issuer, "serial_number").replace(':', '-'), item);
@@ -69,39 +69,39 @@ public final class PkiIssuerChecks {
     // Look for each CA's parent among all PKI engines. The engine that signed a certificate keeps a
     // copy of it under certs/.
     List<NamespacedMount> signers = pkiEngines(snapshot.all());
-    Set<String> keys = new HashSet<>();
+    Set<String> storageKeys = new HashSet<>();
     for (NamespacedMount signer : signers) {
       String prefix = snapshot.storagePrefixOf(signer);
       for (String serial : issuersBySerial.keySet()) {
-        keys.add(prefix + "certs/" + serial);
-        keys.add(prefix + "revoked/" + serial);
+        storageKeys.add(prefix + "certs/" + serial);
+        storageKeys.add(prefix + "revoked/" + serial);
       }
     }
-    Set<String> existingKeys = snapshot.snapshot().readRecords(keys).keySet();
-    Map<ItemRef, String> revokerPathsByIssuer = new HashMap<>();
+    Set<String> existingKeys = snapshot.snapshot().readRecords(storageKeys).keySet();
+    Map<ItemRef, String> revokerPaths = new HashMap<>();
     for (NamespacedMount signer : signers) {
       String prefix = snapshot.storagePrefixOf(signer);
       for (Map.Entry<String, ItemRef> issuer : issuersBySerial.entrySet()) {
         if (existingKeys.contains(prefix + "certs/" + issuer.getKey())
             && !existingKeys.contains(prefix + "revoked/" + issuer.getKey())) {
-          Optional<LiveMount> liveSigner = liveMounts.find(signer);
+          Optional<MountClient> liveSigner = liveMounts.findByUuid(signer);
           if (liveSigner.isPresent() && hasRevoked(liveSigner.get(), issuer.getKey())) {
-            revokerPathsByIssuer.put(issuer.getValue(), liveSigner.get().fullPath());
+            revokerPaths.put(issuer.getValue(), liveSigner.get().fullPath());
           }
         }
       }
     }
-    return revokerPathsByIssuer;
+    return revokerPaths;
   }
 
   private static List<NamespacedMount> pkiEngines(Collection<NamespacedMount> engines) {
-    return engines.stream().filter(engine -> engine.entry().type().equals("pki")).toList();
+    return engines.stream().filter(engine -> engine.tableEntry().type().equals("pki")).toList();
   }
 
-  private static boolean hasRevoked(LiveMount engine, String serial)
+  private static boolean hasRevoked(MountClient engine, String serial)
       throws IOException, InterruptedException {
-    JsonObject certificate = engine.api().readIfAllowed(engine.path() + "cert/" + serial);
-    return FieldRules.isSet(certificate.get("revocation_time"));
+    JsonObject certificate = engine.api().readOrEmpty(engine.path() + "cert/" + serial);
+    return FieldRules.isNonZero(certificate.get("revocation_time"));
   }
 
   private static String nameOrId(JsonObject record) {

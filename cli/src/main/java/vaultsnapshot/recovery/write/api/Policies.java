@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.WriteProbe;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.compare.Difference.State;
-import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.compare.DifferenceAndWrite;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.PlannedChange;
@@ -27,14 +27,14 @@ import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.UpgradeRules;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.names.PolicyName;
-import vaultsnapshot.recovery.snapshot.products.ProductOptions;
+import vaultsnapshot.recovery.snapshot.products.ProductDifferences;
 import vaultsnapshot.recovery.snapshot.products.StoredFields;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
-import vaultsnapshot.recovery.tasks.Receiver;
+import vaultsnapshot.recovery.tasks.IoConsumer;
 
 /** Compares and writes ACL policies. */
-public record Policies(LiveMount systemMount, SourceAndTargetProducts products) {
-  public static final String API_PREFIX = "policies/acl/";
+public record Policies(MountClient systemMount, ServerKinds products) {
+  public static final String PREFIX_IN_SYS = "policies/acl/";
   private static final String EXPIRATION = "expiration";
 
   /** Fields that are recovered or computed by the server. Others are reported as unsupported. */
@@ -65,7 +65,7 @@ public record Policies(LiveMount systemMount, SourceAndTargetProducts products) 
   }
 
   public static boolean isPolicy(String namespace, FullPath path) {
-    return pathOf(namespace, "").contains(path);
+    return pathOf(namespace, "").covers(path);
   }
 
   /** Vault ignores the case of policy names. */
@@ -87,31 +87,32 @@ public record Policies(LiveMount systemMount, SourceAndTargetProducts products) 
     String name = change.path().text().substring(pathOf(namespace, "").text().length());
     return List.of(
         WriteStep.ofCheck(namespace, List.of(change), probe),
-        WriteStep.of(Phase.POLICIES, namespace, List.of(change), probe)
+        WriteStep.of(Phase.POLICY_TEXTS, namespace, List.of(change), probe)
             .withAccessGain(AccessGain.NONE.withWidened(Set.of(name)))
             .withLockoutRiskIf(
                 operator.namespace().equals(namespace) && operator.policies().contains(name),
-                AccessGain.ofAttached(Set.of(name))));
+                AccessGain.ofAttaching(Set.of(name))));
   }
 
   /** Converts the stored policies, keyed by name, except those that the server manages. */
-  public void forEachItem(Map<String, JsonObject> policies, Receiver<ApiItem> receiver)
+  public void forEachItem(Map<String, JsonObject> policies, IoConsumer<ApiItem> ioConsumer)
       throws IOException, InterruptedException {
     for (Map.Entry<String, JsonObject> policy : policies.entrySet()) {
       if (!UpgradeRules.isServerManagedPolicy(policy.getKey(), products.isSourceOpenBao())) {
-        String name = API_PREFIX + policy.getKey();
+        String name = PREFIX_IN_SYS + policy.getKey();
         JsonObject stored = policy.getValue();
-        receiver.accept(
+        ioConsumer.accept(
             new ApiItem(name, targetPath -> compareStored(targetPath, stored))
-                .withOmissions(() ->
-                    OmissionReason.UNSUPPORTED_FIELDS.noteListIfAny(
+                .plusOmissionNotes(() ->
+                    OmissionReason.UNSUPPORTED_FIELDS.noteIfAny(
                         StoredFields.findUnknownFields(KNOWN_FIELDS, stored)))
-                .withOmissions(() -> products.lostOptionNotes(ProductOptions.POLICY, stored)));
+                .plusOmissionNotes(
+                    () -> products.lostFieldNotes(ProductDifferences.POLICY, stored)));
       }
     }
   }
 
-  LiveComparison compareStored(String targetPath, JsonObject stored)
+  DifferenceAndWrite compareStored(String targetPath, JsonObject stored)
       throws IOException, InterruptedException {
     StoredPolicy policy = StoredJson.read("sys/" + targetPath, stored, StoredPolicy.class);
     return compare(targetPath, toRequestBody(policy));
@@ -153,7 +154,7 @@ public record Policies(LiveMount systemMount, SourceAndTargetProducts products) 
         .map(time -> OffsetDateTime.parse(time).toInstant());
   }
 
-  private LiveComparison compare(String targetPath, JsonObject wanted)
+  private DifferenceAndWrite compare(String targetPath, JsonObject wanted)
       throws IOException, InterruptedException {
     Optional<JsonObject> live = systemMount.read(targetPath);
     if (live.isPresent()) {
@@ -171,10 +172,10 @@ public record Policies(LiveMount systemMount, SourceAndTargetProducts products) 
     }
     // Send the complete policy, because a write replaces all fields.
     FieldRules rules =
-        FieldRules.forApiFormat().markPolicyText("policy").ignore("name version modified");
-    LiveComparison comparison =
-        new JsonItem(wanted, rules)
-            .compare(live, State.WOULD_DESTROY_VALUE, _ -> systemMount.write(targetPath, body));
+        FieldRules.forApiJson().markPolicyText("policy").ignoreFields("name version modified");
+    DifferenceAndWrite comparison =
+        new JsonComparer(wanted, rules)
+            .compare(live, State.WOULD_OVERWRITE, _ -> systemMount.write(targetPath, body));
     Optional<String> expiration = Json.text(wanted, EXPIRATION);
     if (live.isPresent() || expiration.isEmpty()) {
       return comparison;

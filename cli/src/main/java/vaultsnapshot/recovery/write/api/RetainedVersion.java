@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.tasks.IoRunnable;
-import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.WritePlan;
@@ -23,7 +23,7 @@ import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FieldDiffs;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.NoteValues.RetainedVersionValues;
+import vaultsnapshot.recovery.plan.NoteValues.RetainedVersionNote;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.kv.KvVersion;
@@ -36,12 +36,12 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * contain a different version.
  */
 public final class RetainedVersion {
-  private final LiveMount engine;
+  private final MountClient engine;
   private final String name;
   private final LiveSecret secret;
   private final long number;
 
-  private RetainedVersion(LiveMount engine, String name, LiveSecret secret, long number) {
+  private RetainedVersion(MountClient engine, String name, LiveSecret secret, long number) {
     this.engine = engine;
     this.name = name;
     this.secret = secret;
@@ -56,9 +56,9 @@ public final class RetainedVersion {
    *     newest one, but must have existed at that time
    */
   public static Optional<RetainedVersion> find(
-      LiveMount engine, String name, Instant time, Optional<Long> version)
+      MountClient engine, String name, Instant time, Optional<Long> version)
       throws IOException, InterruptedException {
-    LiveSecret secret = new LiveSecret(engine, name, engine.readConfig());
+    LiveSecret secret = new LiveSecret(engine, name, engine.readKvConfig());
     SecretVersions versions = secret.versions();
     Optional<Long> number = version.or(() -> versions.newestAt(time));
     if (number.isEmpty()
@@ -71,29 +71,28 @@ public final class RetainedVersion {
       return Optional.empty();
     }
 
-    RetainedVersion retainedVersion = new RetainedVersion(engine, name, secret, number.get());
+    RetainedVersion retained = new RetainedVersion(engine, name, secret, number.get());
     // If the token may not read the values, trust the metadata.
-    boolean isUseful =
-        Task.runOrEmptyOnPermanentFailure(retainedVersion::isWorthRecovering).orElse(true);
-    return isUseful ? Optional.of(retainedVersion) : Optional.empty();
+    boolean isUseful = IoSupplier.emptyOnPermanentFailure(retained::isWorthRecovering).orElse(true);
+    return isUseful ? Optional.of(retained) : Optional.empty();
   }
 
   /** Returns the note with the {@code vault kv} commands that make this version current. */
-  public Note adviceNote() {
-    return new RetainedVersionValues(
+  public Note commandsNote() {
+    return new RetainedVersionNote(
             Long.toString(number),
             secret.versions().isDeleted(number),
-            number != secret.versions().current())
+            number != secret.versions().currentNumber())
         .note();
   }
 
   /** Returns a warning if the secret has been written more than once since this version. */
-  public List<Note> laterWritesWarning() {
-    return secret.versions().laterWritesWarning(number);
+  public List<Note> laterWriteNotes() {
+    return secret.versions().laterWriteNotes(number);
   }
 
   public KvVersion version() {
-    return secret.versions().describe(number);
+    return secret.versions().toKvVersion(number);
   }
 
   public LiveSecretReader secretReader() {
@@ -110,63 +109,64 @@ public final class RetainedVersion {
    * Returns empty if that isn't possible or safe, so that the value must come from the snapshot.
    */
   public Optional<WritePlan> plan() throws IOException, InterruptedException {
-    return number == secret.versions().current() ? planUndelete() : planRollback();
+    return number == secret.versions().currentNumber() ? planUndelete() : planRollback();
   }
 
   private Optional<WritePlan> planUndelete() throws IOException, InterruptedException {
     if (!secret.canUndelete()) {
       return Optional.empty();
     }
-    return Optional.of(planOf(secret.describeUndelete(), secret::undelete, this::isUndeleted));
+    return Optional.of(planOf(secret.undeleteDifference(), secret::undelete, this::isUndeleted));
   }
 
-  private boolean isUndeleted(SecretVersions currentVersions)
-      throws IOException, InterruptedException {
+  private boolean isUndeleted(SecretVersions latest) throws IOException, InterruptedException {
     // The creation time tells this version from one with the same number in a recreated secret.
-    if (currentVersions.current() != number
-        || !currentVersions.isReadable(number)
-        || !currentVersions.hasVersionCreatedAt(number, secret.versions().createdTime(number))) {
+    if (latest.currentNumber() != number
+        || !latest.isReadable(number)
+        || !latest.hasVersionCreatedAt(number, secret.versions().createdTime(number))) {
       return false;
     }
     // If the token may not read the value, trust the metadata.
-    return Task.runOrEmptyOnPermanentFailure(() -> read(number).isPresent()).orElse(true);
+    return IoSupplier.emptyOnPermanentFailure(() -> read(number).isPresent()).orElse(true);
   }
 
   private Optional<WritePlan> planRollback() throws IOException, InterruptedException {
     Optional<JsonObject> value = read(number);
-    if (value.isEmpty() || mayBeRounded(value.get()) || secret.currentLimits().hasLimitOfOne()) {
+    if (value.isEmpty()
+        || mayBeRounded(value.get())
+        || secret.currentLimits().hasOrGetsLimitOfOne()) {
       return Optional.empty();
     }
-    Difference difference = describeRollback(value.get());
+    Difference difference = rollbackDifference(value.get());
     Optional<JsonObject> expectedValue = read(number);
     return Optional.of(
         planOf(
             difference,
             () -> rollBack(value.get()),
-            currentVersions -> isRolledBack(currentVersions, expectedValue)));
+            latest -> isRolledBack(latest, expectedValue)));
   }
 
-  private Difference describeRollback(JsonObject value) throws IOException, InterruptedException {
+  private Difference rollbackDifference(JsonObject value) throws IOException, InterruptedException {
     KvVersionLimits limits = secret.currentLimits();
     List<Note> notes = new ArrayList<>(secret.versions().evictionNotes(limits));
-    notes.add(secret.keptVersionNote(limits));
-    notes.addAll(laterWritesWarning());
+    notes.add(secret.keepsVersionNote(limits));
+    notes.addAll(laterWriteNotes());
     Difference difference =
         Difference.of(State.DIFFERENT, notes)
-            .withEffectOnHistory(secret.surelyKeepsCurrentVersion(limits))
-            .withFormerVersion(secret.formerVersion(limits));
+            .withHistoryKept(secret.isCurrentVersionSafe(limits))
+            .withFormerVersion(secret.rollbackVersion(limits));
 
-    JsonObject current = read(secret.versions().current()).orElseGet(JsonObject::new);
+    JsonObject current = read(secret.versions().currentNumber()).orElseGet(JsonObject::new);
     List<FieldDiff> edits =
         FieldDiffs.betweenSecrets(current.asMap(), value.asMap(), JsonElement::equals);
-    return difference.withFields(State.DIFFERENT, edits);
+    return difference.withFieldDiffs(State.DIFFERENT, edits);
   }
 
-  private boolean isRolledBack(SecretVersions currentVersions, Optional<JsonObject> expectedValue)
+  private boolean isRolledBack(SecretVersions latest, Optional<JsonObject> expectedValue)
       throws IOException, InterruptedException {
-    long nextVersion = secret.versions().current() + 1;
-    return currentVersions.current() == nextVersion
-        && currentVersions.isReadable(nextVersion)
+    long nextVersion = secret.versions().currentNumber() + 1;
+    return latest.currentNumber() == nextVersion
+        && latest.isReadable(nextVersion)
         && read(nextVersion).equals(expectedValue);
   }
 
@@ -185,7 +185,7 @@ public final class RetainedVersion {
   /** Tells whether a secret's changed versions are the result of the planned write. */
   @FunctionalInterface
   private interface WriteCheck {
-    boolean isDone(SecretVersions currentVersions) throws IOException, InterruptedException;
+    boolean isDone(SecretVersions latest) throws IOException, InterruptedException;
   }
 
   private WritePlan planOf(Difference difference, IoRunnable write, WriteCheck check) {
@@ -201,32 +201,32 @@ public final class RetainedVersion {
         /* skips= */ List.of(),
         List.of(chosenByDateNotice()),
         /* unchangedCount= */ 0,
-        engine.api()::ping);
+        engine.api()::requireReachable);
   }
 
   /** Reads the secret's state. This runs before the write, and again afterwards. */
   private WriteProbe.ItemState probe(IoRunnable write, WriteCheck check)
       throws IOException, InterruptedException {
-    engine.requireUnchanged();
+    engine.requireSameMount();
     KvVersionLimits.requireAsPlanned(engine, secret.currentLimits().engineConfig());
     Optional<JsonObject> metadata = engine.read("metadata/" + name);
     if (metadata.equals(secret.metadata())) {
-      return new WriteProbe.Pending(write);
+      return new WriteProbe.AsBefore(write);
     }
-    return check.isDone(new SecretVersions(metadata)) ? WriteProbe.DONE : WriteProbe.CHANGED;
+    return check.isDone(new SecretVersions(metadata)) ? WriteProbe.AS_WANTED : WriteProbe.DRIFTED;
   }
 
   private void rollBack(JsonObject value) throws IOException, InterruptedException {
-    JsonObject options = Json.of("cas", secret.versions().current());
+    JsonObject options = Json.of("cas", secret.versions().currentNumber());
     JsonObject body = Json.of("options", options, "data", value);
-    engine.api().write(engine.path() + "data/" + name, body, value);
+    engine.api().writeRedacting(engine.path() + "data/" + name, body, value);
   }
 
   /** Returns whether this version still has its data, and may differ from the current value. */
   private boolean isWorthRecovering() throws IOException, InterruptedException {
     Optional<JsonObject> value = read(number);
     if (value.isPresent()) {
-      return !value.equals(read(secret.versions().current()));
+      return !value.equals(read(secret.versions().currentNumber()));
     }
     // Vault hides the data of a soft-deleted version. If a readable version has none, it is lost.
     return !secret.versions().isReadable(number);

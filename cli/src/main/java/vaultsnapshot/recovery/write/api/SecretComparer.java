@@ -10,7 +10,7 @@ import java.util.Optional;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
-import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.compare.DifferenceAndWrite;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FieldDiffs;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
@@ -33,110 +33,107 @@ public final class SecretComparer {
     EXACT_PATH_WITH_OVERWRITE
   }
 
-  private final LiveSecret liveSecret;
+  private final LiveSecret secret;
   private final SecretVersions versions;
   private final KvSecret wanted;
   private final SelectedBy selectedBy;
 
   /** The version limits that apply once the secret has the wanted settings. */
-  private final KvVersionLimits limits;
+  private final KvVersionLimits newLimits;
 
-  public SecretComparer(LiveSecret liveSecret, KvSecret wanted, SelectedBy selectedBy) {
-    this.liveSecret = liveSecret;
-    this.versions = liveSecret.versions();
+  public SecretComparer(LiveSecret secret, KvSecret wanted, SelectedBy selectedBy) {
+    this.secret = secret;
+    this.versions = secret.versions();
     this.wanted = wanted;
     this.selectedBy = selectedBy;
-    this.limits = liveSecret.limitsWith(wanted.settings());
+    this.newLimits = secret.limitsWith(wanted.settings());
   }
 
-  public LiveComparison compare() throws IOException, InterruptedException {
-    Optional<JsonElement> value = liveSecret.readValue(wanted);
-    Difference settingsDifference = liveSecret.compareSettings(wanted.settings());
-    boolean undeletes = settingsDifference.state() == State.SAME && shouldUndelete();
+  public DifferenceAndWrite compare() throws IOException, InterruptedException {
+    Optional<JsonElement> value = secret.readOrInferValue(wanted);
+    Difference settingsDiff = secret.compareSettings(wanted.settings());
+    boolean undeletes = settingsDiff.state() == State.SAME && shouldUndelete();
 
     Difference difference =
-        undeletes ? liveSecret.describeUndelete() : describeWrite(value, settingsDifference);
-    difference = difference.withOmissions(settingsDifference.omissions());
+        undeletes ? secret.undeleteDifference() : describeWrite(value, settingsDiff);
+    difference = difference.withOmissions(settingsDiff.omissions());
     // For an existing KV v2 secret, the hash lets the run detect a write since planning.
-    if (liveSecret.hasMetadata() && difference.state() != State.SAME) {
+    if (secret.hasMetadata() && difference.state() != State.SAME) {
       boolean keepsHistory =
-          settingsDifference.state() == State.SAME && (undeletes || writeKeepsCurrentVersion());
+          settingsDiff.state() == State.SAME && (undeletes || writeKeepsCurrentVersion());
       difference =
           difference
-              .withLiveValuesHashed(
-                  List.of(settingsDifference.liveValuesHash(), versions.current()))
-              .withEffectOnHistory(keepsHistory);
+              .withLiveStateHash(List.of(settingsDiff.liveValuesHash(), versions.currentNumber()))
+              .withHistoryKept(keepsHistory);
     }
     difference = difference.withOmissions(destroyedVersionsNotes());
-    return new LiveComparison(difference, undeletes ? liveSecret::undelete : () -> write(value));
+    return new DifferenceAndWrite(difference, undeletes ? secret::undelete : () -> write(value));
   }
 
   private boolean shouldUndelete() throws IOException, InterruptedException {
     boolean isCurrentVersion =
-        liveSecret.findMatchingVersion(wanted).equals(Optional.of(versions.current()));
+        secret.findSnapshotVersion(wanted).equals(Optional.of(versions.currentNumber()));
     // A secret with its own delete_version_after gets a new version, even if the mount turns expiry
     // off. Plans saved by earlier releases have that write, and must still match.
     return selectedBy == SelectedBy.EXACT_PATH
         && isCurrentVersion
         && KvVersionLimits.versionLifetime(wanted.settings(), /* engineConfig= */ Json.of())
             .isEmpty()
-        && liveSecret.canUndelete();
+        && secret.canUndelete();
   }
 
   private boolean writeKeepsCurrentVersion() throws IOException, InterruptedException {
-    return versions.current() == 0
-        || liveSecret.surelyKeepsCurrentVersion(liveSecret.currentLimits());
+    return versions.currentNumber() == 0 || secret.isCurrentVersionSafe(secret.currentLimits());
   }
 
   /** Makes the write that {@link #describeWrite} predicts, so change the two together. */
   private void write(Optional<JsonElement> comparedValue) throws IOException, InterruptedException {
     boolean needsVersion =
-        !liveSecret.isVersioned()
-            || !liveSecret.isWantedValue(comparedValue, wanted)
+        !secret.isVersioned()
+            || !secret.isWantedValue(comparedValue, wanted)
             || newVersionStopsDeletion();
-    liveSecret.write(wanted.settings(), needsVersion ? Optional.of(wanted) : Optional.empty());
+    secret.write(wanted.settings(), needsVersion ? Optional.of(wanted) : Optional.empty());
   }
 
-  private Difference describeWrite(Optional<JsonElement> value, Difference settingsDifference)
+  private Difference describeWrite(Optional<JsonElement> value, Difference settingsDiff)
       throws IOException, InterruptedException {
-    List<FieldDiff> changedSettings =
-        liveSecret.hasMetadata() ? settingsDifference.fieldDiffs() : List.of();
-    if (liveSecret.isWantedValue(value, wanted)) {
+    List<FieldDiff> changedSettings = secret.hasMetadata() ? settingsDiff.fieldDiffs() : List.of();
+    if (secret.isWantedValue(value, wanted)) {
       return describeSameValue(changedSettings);
     }
     List<Note> notes = new ArrayList<>(newVersionNotes(changedSettings));
-    notes.addAll(liveSecret.evictionNotes(limits, value.isPresent()));
+    notes.addAll(secret.evictionNotes(newLimits, value.isPresent()));
     if (value.isEmpty()) {
-      return Difference.of(State.MISSING, notes).withFields(State.MISSING, changedSettings);
+      return Difference.of(State.MISSING, notes).withFieldDiffs(State.MISSING, changedSettings);
     }
 
-    boolean losesValue = !liveSecret.isVersioned() || limits.losesCurrentVersion();
-    notes.add(losesValue ? SideEffect.LOSES_VALUE.note() : liveSecret.keptVersionNote(limits));
+    boolean losesValue = !secret.isVersioned() || newLimits.losesCurrentVersion();
+    notes.add(losesValue ? SideEffect.LOSES_VALUE.note() : secret.keepsVersionNote(newLimits));
     // Raising max_versions from 1 also requires --overwrite, because a revert would set it back
     // to 1 and evict the older versions.
     State state =
-        losesValue || limits.hasLimitOfOne() ? State.WOULD_DESTROY_VALUE : State.DIFFERENT;
+        losesValue || newLimits.hasOrGetsLimitOfOne() ? State.WOULD_OVERWRITE : State.DIFFERENT;
     JsonObject currentFields = value.get() instanceof JsonObject object ? object : new JsonObject();
     return Difference.of(state, notes)
-        .withFields(
+        .withFieldDiffs(
             state,
             FieldDiffs.betweenSecrets(
-                currentFields.asMap(), wanted.data().asMap(), liveSecret::isSameValue))
-        .withFields(state, changedSettings)
-        .withFormerVersion(losesValue ? Optional.empty() : liveSecret.formerVersion(limits))
-        .withLiveValuesHashed(value.get());
+                currentFields.asMap(), wanted.data().asMap(), secret::isSameValue))
+        .withFieldDiffs(state, changedSettings)
+        .withFormerVersion(losesValue ? Optional.empty() : secret.rollbackVersion(newLimits))
+        .withLiveStateHash(value.get());
   }
 
   /** Describes a secret with the wanted value, whose settings or deletion time may still differ. */
   private Difference describeSameValue(List<FieldDiff> changedSettings) {
-    Optional<Note> limitWarning = limits.loweredLimitWarning(versions.count());
+    Optional<Note> limitWarning = newLimits.loweredLimitWarning(versions.count());
     boolean keepsSettings = changedSettings.isEmpty() && limitWarning.isEmpty();
     List<Note> notes = new ArrayList<>(limitWarning.stream().toList());
 
     Optional<Instant> deletionTime = unwantedDeletionTime();
     if (newVersionStopsDeletion()) {
       notes.add(SideEffect.REPLACES_EXPIRING_VERSION.note());
-      notes.addAll(versions.evictionNotes(limits));
+      notes.addAll(versions.evictionNotes(newLimits));
     } else if (deletionTime.isPresent() && keepsSettings) {
       // A new version would expire too, so only warn.
       return Difference.of(
@@ -150,19 +147,19 @@ public final class SecretComparer {
 
   private List<Note> newVersionNotes(List<FieldDiff> changedSettings) {
     List<Note> notes = new ArrayList<>();
-    limits.loweredLimitWarning(versions.count()).ifPresent(notes::add);
-    limits.expiryNote().ifPresent(notes::add);
-    Optional<Long> destroyed = liveSecret.findMatchingVersion(wanted).filter(versions::isDestroyed);
+    newLimits.loweredLimitWarning(versions.count()).ifPresent(notes::add);
+    newLimits.autoDeleteNote().ifPresent(notes::add);
+    Optional<Long> destroyed = secret.findSnapshotVersion(wanted).filter(versions::isDestroyed);
     destroyed.map(SideEffect.FROM_DESTROYED_VERSION::note).ifPresent(notes::add);
 
-    boolean isFirstVersion = liveSecret.isVersioned() && versions.current() == 0;
-    if (isFirstVersion && liveSecret.hasMetadata() && changedSettings.isEmpty()) {
+    boolean isFirstVersion = secret.isVersioned() && versions.currentNumber() == 0;
+    if (isFirstVersion && secret.hasMetadata() && changedSettings.isEmpty()) {
       notes.add(SideEffect.HAS_NO_VERSION.note());
     }
-    long snapshotVersion =
-        wanted.metadata().map(version -> version.get("version").getAsLong()).orElse(1L);
-    if (isFirstVersion && snapshotVersion > 1 && selectedBy != SelectedBy.PREFIX) {
-      notes.add(SideEffect.RENUMBERED.note(snapshotVersion));
+    long oldNumber =
+        wanted.versionMetadata().map(version -> version.get("version").getAsLong()).orElse(1L);
+    if (isFirstVersion && oldNumber > 1 && selectedBy != SelectedBy.PREFIX) {
+      notes.add(SideEffect.RENUMBERED.note(oldNumber));
     }
     return notes;
   }
@@ -172,12 +169,12 @@ public final class SecretComparer {
    * contains that version. Otherwise, the version numbers of the two secrets are unrelated.
    */
   private List<Note> destroyedVersionsNotes() {
-    List<Long> destroyedVersions =
-        liveSecret.findMatchingVersion(wanted).map(versions::destroyedBefore).orElse(List.of());
-    if (selectedBy == SelectedBy.PREFIX || destroyedVersions.isEmpty()) {
+    List<Long> destroyed =
+        secret.findSnapshotVersion(wanted).map(versions::destroyedBefore).orElse(List.of());
+    if (selectedBy == SelectedBy.PREFIX || destroyed.isEmpty()) {
       return List.of();
     }
-    return List.of(MergeSkipReason.DESTROYED_VERSIONS.noteWithValues(destroyedVersions));
+    return List.of(MergeSkipReason.DESTROYED_VERSIONS.noteWithValues(destroyed));
   }
 
   /**
@@ -185,17 +182,17 @@ public final class SecretComparer {
    * version's deletion time when it is written, so new settings alone wouldn't.
    */
   private boolean newVersionStopsDeletion() {
-    return unwantedDeletionTime().isPresent() && limits.expiryNote().isEmpty();
+    return unwantedDeletionTime().isPresent() && newLimits.autoDeleteNote().isEmpty();
   }
 
   /** Returns the current version's deletion time, unless the snapshot's version had one too. */
   private Optional<Instant> unwantedDeletionTime() {
     Optional<String> oldTime =
-        wanted.metadata().map(json -> json.get("deletion_time").getAsString());
+        wanted.versionMetadata().map(json -> json.get("deletion_time").getAsString());
     boolean wasScheduled = !oldTime.orElse("").isEmpty();
-    if (!liveSecret.hasMetadata() || wasScheduled) {
+    if (!secret.hasMetadata() || wasScheduled) {
       return Optional.empty();
     }
-    return versions.deletionTime(versions.current());
+    return versions.deletionTime(versions.currentNumber());
   }
 }

@@ -9,7 +9,7 @@ import java.util.Optional;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
-import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.compare.DifferenceAndWrite;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
@@ -23,16 +23,15 @@ import vaultsnapshot.recovery.snapshot.kv.KvVersion;
  * nulls.
  */
 public final class SecretEdit {
-  private final LiveSecretReader targetReader;
+  private final LiveSecretReader reader;
   private final LiveSecret secret;
   private final List<String> chosenFields; // Top-level fields only.
 
   /** Reads the metadata. Without {@code chosenFields}, the edit replaces the whole value. */
-  public SecretEdit(
-      LiveSecretReader targetReader, JsonObject engineConfig, List<String> chosenFields)
+  public SecretEdit(LiveSecretReader reader, JsonObject engineConfig, List<String> chosenFields)
       throws IOException, InterruptedException {
-    this.targetReader = targetReader;
-    this.secret = new LiveSecret(targetReader.engine(), targetReader.name(), engineConfig);
+    this.reader = reader;
+    this.secret = new LiveSecret(reader.engine(), reader.name(), engineConfig);
     this.chosenFields = chosenFields;
   }
 
@@ -50,26 +49,26 @@ public final class SecretEdit {
    * @param isSameMount whether the value comes from this mount, so that version numbers are
    *     comparable
    */
-  public LiveComparison compareWithSnapshot(KvSecret source, boolean isSameMount)
+  public DifferenceAndWrite compareWithSnapshot(KvSecret source, boolean isSameMount)
       throws IOException, InterruptedException {
     List<Note> notes =
-        new ArrayList<>(adaptWarningsToFieldEdit(secret.laterWritesWarning(source, isSameMount)));
-    Optional<Long> destroyed = secret.findMatchingVersion(source).filter(secret::isDestroyed);
+        new ArrayList<>(adaptWarningsToFieldEdit(secret.laterWriteNotes(source, isSameMount)));
+    Optional<Long> destroyed = secret.findSnapshotVersion(source).filter(secret::isDestroyed);
     destroyed.map(SideEffect.FROM_DESTROYED_VERSION::note).ifPresent(notes::add);
     return compare(source.data(), /* unroundedFields= */ chosenFields, notes);
   }
 
   /** Compares with one of the secret's own versions, which must have all chosen fields. */
-  public LiveComparison compareWithVersion(KvVersion version, JsonObject value)
+  public DifferenceAndWrite compareWithVersion(KvVersion version, JsonObject value)
       throws IOException, InterruptedException {
     SecretVersions versions = secret.versions();
     List<Note> notes = new ArrayList<>();
     notes.add(
         SideEffect.FROM_LIVE_VERSION.note(
             version.number(), version.writtenAt().truncatedTo(ChronoUnit.SECONDS)));
-    notes.addAll(adaptWarningsToFieldEdit(versions.laterWritesWarning(version.number())));
+    notes.addAll(adaptWarningsToFieldEdit(versions.laterWriteNotes(version.number())));
     // This value has come through the API, so any of its fields may be rounded.
-    LiveComparison comparison = compare(value, /* unroundedFields= */ List.of(), notes);
+    DifferenceAndWrite comparison = compare(value, /* unroundedFields= */ List.of(), notes);
 
     // A version that someone has deleted since the plan must not come back. The write only happens
     // if the difference's hash is still as planned, so include this fact in the hash.
@@ -77,7 +76,7 @@ public final class SecretEdit {
         versions.hasVersionCreatedAt(version.number(), version.writtenAt())
             && versions.isReadable(version.number());
     return comparison.withDifference(
-        comparison.difference().withLiveValuesHashed(Boolean.toString(isStillReadable)));
+        comparison.difference().withLiveStateHash(Boolean.toString(isStillReadable)));
   }
 
   private boolean replacesWholeValue() {
@@ -85,13 +84,13 @@ public final class SecretEdit {
   }
 
   /** Writing single fields doesn't revert the later writes, so only say how many there are. */
-  private List<Note> adaptWarningsToFieldEdit(List<Note> revertsWritesWarnings) {
+  private List<Note> adaptWarningsToFieldEdit(List<Note> warnings) {
     if (replacesWholeValue()) {
-      return revertsWritesWarnings;
+      return warnings;
     }
     List<Note> adaptedWarnings = new ArrayList<>();
-    for (Note warning : revertsWritesWarnings) {
-      long writeCount = warning.number(0);
+    for (Note warning : warnings) {
+      long writeCount = warning.numberAt(0);
       adaptedWarnings.add(SideEffect.HAS_LATER_VERSIONS.note(writeCount));
     }
     return adaptedWarnings;
@@ -103,103 +102,102 @@ public final class SecretEdit {
    * @param unroundedFields the fields of that result that haven't come through KV v2's API, which
    *     rounds long numbers
    */
-  private LiveComparison compare(
+  private DifferenceAndWrite compare(
       JsonObject source, List<String> unroundedFields, List<Note> sourceNotes)
       throws IOException, InterruptedException {
     // Read the version that check-and-set will name, even if another has followed it.
-    Optional<JsonObject> currentValue =
+    Optional<JsonObject> current =
         secret.isVersioned()
-            ? targetReader.read(secret.versions().current())
-            : targetReader.readCurrent();
-    if (currentValue.isEmpty() && !replacesWholeValue()) {
-      return LiveComparison.withoutWrite(
-          Difference.notWrittenBecause(ItemProblem.NO_CURRENT_VALUE.note()));
+            ? reader.read(secret.versions().currentNumber())
+            : reader.readCurrent();
+    if (current.isEmpty() && !replacesWholeValue()) {
+      return DifferenceAndWrite.withNoOpWrite(
+          Difference.wontWrite(ItemProblem.NO_CURRENT_VALUE.note()));
     }
-    JsonObject wantedValue =
-        replacesWholeValue() ? source : withChosenFields(currentValue.orElseThrow(), source);
-    List<FieldDiff> edits =
-        targetReader.diffFields(currentValue.orElseGet(JsonObject::new), wantedValue);
-    if (currentValue.isPresent() && edits.isEmpty()) {
-      return LiveComparison.withoutWrite(Difference.SAME);
+    JsonObject wanted =
+        replacesWholeValue() ? source : withChosenFields(current.orElseThrow(), source);
+    List<FieldDiff> edits = reader.diffFields(current.orElseGet(JsonObject::new), wanted);
+    if (current.isPresent() && edits.isEmpty()) {
+      return DifferenceAndWrite.withNoOpWrite(Difference.SAME);
     }
 
-    List<Note> notes = new ArrayList<>(SideEffect.ONLY_FIELDS.noteListIfAny(chosenFields));
+    List<Note> notes = new ArrayList<>(SideEffect.ONLY_FIELDS.noteIfAny(chosenFields));
     notes.addAll(sourceNotes);
-    notes.addAll(roundingWarning(wantedValue, unroundedFields));
+    notes.addAll(roundingWarning(wanted, unroundedFields));
     Difference difference =
         secret.isVersioned()
-            ? describeNewVersion(currentValue, notes)
-            : describeKvV1Write(currentValue, notes);
-    return new LiveComparison(
-        difference.withFields(difference.state(), edits), () -> writeValue(wantedValue));
+            ? describeNewVersion(current, notes)
+            : describeKvV1Write(current, notes);
+    return new DifferenceAndWrite(
+        difference.withFieldDiffs(difference.state(), edits), () -> writeValue(wanted));
   }
 
-  private JsonObject withChosenFields(JsonObject currentValue, JsonObject source) {
-    JsonObject editedValue = currentValue.deepCopy();
+  private JsonObject withChosenFields(JsonObject current, JsonObject source) {
+    JsonObject editedValue = current.deepCopy();
     chosenFields.forEach(field -> editedValue.add(field, source.get(field)));
     return editedValue;
   }
 
-  private List<Note> roundingWarning(JsonObject wantedValue, List<String> unroundedFields) {
+  private List<Note> roundingWarning(JsonObject wanted, List<String> unroundedFields) {
     if (!secret.isVersioned()) {
       return List.of();
     }
     List<String> roundedFields =
-        possiblyRoundedFields(wantedValue).stream()
+        possiblyRoundedFields(wanted).stream()
             .filter(name -> !unroundedFields.contains(name))
             .toList();
-    return SideEffect.MAY_ROUND_NUMBERS.noteListIfAny(roundedFields);
+    return SideEffect.MAY_ROUND_NUMBERS.noteIfAny(roundedFields);
   }
 
   /** KV v1 has no history, so the write destroys the current value. */
-  private static Difference describeKvV1Write(Optional<JsonObject> currentValue, List<Note> notes) {
-    return Difference.of(State.WOULD_DESTROY_VALUE, notes)
-        .withRemarks(State.WOULD_DESTROY_VALUE, List.of(SideEffect.LOSES_VALUE.note()))
-        .withLiveValuesHashed(currentValue);
+  private static Difference describeKvV1Write(Optional<JsonObject> current, List<Note> notes) {
+    return Difference.of(State.WOULD_OVERWRITE, notes)
+        .withRemarks(State.WOULD_OVERWRITE, List.of(SideEffect.LOSES_VALUE.note()))
+        .withLiveStateHash(current);
   }
 
-  private Difference describeNewVersion(Optional<JsonObject> currentValue, List<Note> leadingNotes)
+  private Difference describeNewVersion(Optional<JsonObject> current, List<Note> leadingNotes)
       throws IOException, InterruptedException {
     SecretVersions versions = secret.versions();
-    if (versions.current() == 0) {
-      return Difference.notWrittenBecause(ItemProblem.NO_CURRENT_VALUE.note());
+    if (versions.currentNumber() == 0) {
+      return Difference.wontWrite(ItemProblem.NO_CURRENT_VALUE.note());
     }
 
     KvVersionLimits limits = secret.currentLimits();
     List<Note> notes = new ArrayList<>(leadingNotes);
-    limits.expiryNote().ifPresent(notes::add);
-    notes.addAll(secret.evictionNotes(limits, currentValue.isPresent()));
+    limits.autoDeleteNote().ifPresent(notes::add);
+    notes.addAll(secret.evictionNotes(limits, current.isPresent()));
     State state;
-    if (currentValue.isEmpty()) {
+    if (current.isEmpty()) {
       state = State.MISSING; // The current version is deleted or destroyed.
     } else if (limits.losesCurrentVersion()) {
-      state = State.WOULD_DESTROY_VALUE;
+      state = State.WOULD_OVERWRITE;
       notes.add(SideEffect.LOSES_VALUE.note());
     } else {
       state = State.DIFFERENT;
-      notes.add(secret.keptVersionNote(limits));
+      notes.add(secret.keepsVersionNote(limits));
     }
 
     // Hash which version is current instead of its value, which never changes. The reader of a plan
     // that is saved without keys could guess a value from its hash.
     List<Object> currentVersionId =
         List.of(
-            targetReader.engine().uuid(),
-            versions.current(),
-            versions.createdTime(versions.current()));
+            reader.engine().uuid(),
+            versions.currentNumber(),
+            versions.createdTime(versions.currentNumber()));
     return Difference.of(state, notes)
-        .withEffectOnHistory(secret.surelyKeepsCurrentVersion(limits))
-        .withFormerVersion(secret.formerVersion(limits))
-        .withLiveValuesHashed(currentVersionId);
+        .withHistoryKept(secret.isCurrentVersionSafe(limits))
+        .withFormerVersion(secret.rollbackVersion(limits))
+        .withLiveStateHash(currentVersionId);
   }
 
   private void writeValue(JsonObject value) throws IOException, InterruptedException {
     JsonObject noSettings = Json.of(); // Empty settings leave the secret's metadata alone.
     KvSecret version =
         new KvSecret(
-            targetReader.name(),
+            reader.name(),
             value,
-            /* metadata= */ Optional.empty(),
+            /* versionMetadata= */ Optional.empty(),
             noSettings,
             /* isDeleted= */ false);
     secret.write(noSettings, Optional.of(version));

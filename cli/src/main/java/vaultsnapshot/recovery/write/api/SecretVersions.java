@@ -23,17 +23,17 @@ final class SecretVersions {
 
   private static final int MAX_TIMES_SHOWN = 3;
 
-  private final long current;
+  private final long currentNumber;
   private final JsonObject versions;
 
   /** Parses a metadata response. If the secret doesn't exist, its current version is 0. */
   SecretVersions(Optional<JsonObject> metadata) {
-    current = metadata.map(json -> json.get("current_version").getAsLong()).orElse(0L);
+    currentNumber = metadata.map(json -> json.get("current_version").getAsLong()).orElse(0L);
     versions = metadata.map(json -> json.getAsJsonObject("versions")).orElseGet(JsonObject::new);
   }
 
-  long current() {
-    return current;
+  long currentNumber() {
+    return currentNumber;
   }
 
   boolean has(long version) {
@@ -41,15 +41,15 @@ final class SecretVersions {
   }
 
   List<KvVersion> newestFirst() {
-    return numbers().sorted(Comparator.reverseOrder()).map(this::describe).toList();
+    return numbers().sorted(Comparator.reverseOrder()).map(this::toKvVersion).toList();
   }
 
-  KvVersion describe(long number) {
+  KvVersion toKvVersion(long number) {
     return new KvVersion(
         number,
         createdTime(number),
         KvVersion.State.of(isDestroyed(number), isDeleted(number)),
-        number == current,
+        number == currentNumber,
         Json.object(Json.objectOrEmpty(versions, Long.toString(number)), "created_by")
             .flatMap(creator -> Json.text(creator, "actor"))
             .filter(actor -> !actor.isEmpty()));
@@ -64,11 +64,10 @@ final class SecretVersions {
    * was none, or if the rounding of that time makes the answer ambiguous.
    */
   Optional<Long> newestAt(Instant time) {
-    List<Long> earlierVersions = writtenBefore(time.minus(MAX_ROUNDING_ERROR));
-    return earlierVersions.isEmpty()
-            || !earlierVersions.equals(writtenBefore(time.plus(MAX_ROUNDING_ERROR)))
+    List<Long> earlier = writtenBefore(time.minus(MAX_ROUNDING_ERROR));
+    return earlier.isEmpty() || !earlier.equals(writtenBefore(time.plus(MAX_ROUNDING_ERROR)))
         ? Optional.empty()
-        : Optional.of(earlierVersions.getLast());
+        : Optional.of(earlier.getLast());
   }
 
   /** Returns whether the version was certainly written before a snapshot's rounded time. */
@@ -89,7 +88,7 @@ final class SecretVersions {
     List<Note> notes =
         new ArrayList<>(
             limits.evictionNotes(
-                current, count(), version -> !has(version) || isDestroyed(version)));
+                currentNumber, count(), version -> !has(version) || isDestroyed(version)));
     if (count() > 0 && limits.isMaxVersionsUnknown()) {
       notes.add(OmissionReason.UNREADABLE_LIMITS.note());
     }
@@ -101,17 +100,18 @@ final class SecretVersions {
    * those writes may be a colleague's. Versions that {@code max_versions} has removed are counted
    * too, but the warning can't show their times.
    */
-  List<Note> laterWritesWarning(long version) {
-    if (current - version < 2) {
+  List<Note> laterWriteNotes(long version) {
+    if (currentNumber - version < 2) {
       return List.of();
     }
     Stream<Instant> times =
-        LongStream.rangeClosed(Math.max(version + 1, current - MAX_TIMES_SHOWN + 1), current)
+        LongStream.rangeClosed(
+                Math.max(version + 1, currentNumber - MAX_TIMES_SHOWN + 1), currentNumber)
             .filter(this::has)
             .mapToObj(number -> createdTime(number).truncatedTo(ChronoUnit.SECONDS));
     return List.of(
         SideEffect.REVERTS_WRITES.noteWithValues(
-            Stream.concat(Stream.of(current - version), times).toList()));
+            Stream.concat(Stream.of(currentNumber - version), times).toList()));
   }
 
   boolean isReadable(long version) {

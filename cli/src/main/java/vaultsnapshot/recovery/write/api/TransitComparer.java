@@ -15,8 +15,8 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
-import vaultsnapshot.recovery.compare.LiveComparison;
-import vaultsnapshot.recovery.compare.OneWaySettings;
+import vaultsnapshot.recovery.compare.DifferenceAndWrite;
+import vaultsnapshot.recovery.compare.IrreversibleSettings;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
@@ -41,26 +41,26 @@ public final class TransitComparer {
           "auto_rotate_period",
           SOFT_DELETED);
 
-  public static final Difference MISSING_KEY =
+  public static final Difference KEY_MISSING_DIFFERENCE =
       Difference.MISSING.withOmissions(List.of(OmissionReason.NEWER_KEY_VERSIONS.note()));
 
   private TransitComparer() {}
 
   /** Returns the key's settings and versions, without its archive of older versions. */
-  public static JsonObject policyOf(JsonObject backup) {
+  public static JsonObject keyDataOf(JsonObject backup) {
     return Json.objectOrEmpty(backup, "policy");
   }
 
-  public static LiveComparison compare(LiveMount engine, String keyPath, JsonObject backup)
+  public static DifferenceAndWrite compare(MountClient engine, String keyPath, JsonObject backup)
       throws IOException, InterruptedException {
     Optional<JsonObject> liveKey = engine.read(keyPath);
     if (liveKey.isEmpty()) {
-      return new LiveComparison(MISSING_KEY, () -> restore(engine, keyPath, backup));
+      return new DifferenceAndWrite(KEY_MISSING_DIFFERENCE, () -> restore(engine, keyPath, backup));
     }
-    JsonObject policy = policyOf(backup);
+    JsonObject policy = keyDataOf(backup);
     if (!isSameKeyWithAllVersions(engine, keyPath, liveKey.get(), policy)) {
-      return LiveComparison.withoutWrite(
-          Difference.notWrittenBecause(ItemProblem.DIFFERENT_KEY.note()));
+      return DifferenceAndWrite.withNoOpWrite(
+          Difference.wontWrite(ItemProblem.DIFFERENT_KEY.note()));
     }
     JsonObject live = settingsOf(liveKey.get());
     JsonObject wanted = settingsOf(policy);
@@ -68,21 +68,21 @@ public final class TransitComparer {
         .asMap()
         .computeIfPresent("auto_rotate_period", (_, period) -> Mount.nanosToSeconds(period));
     List<Note> problems = new ArrayList<>();
-    for (String flag : OneWaySettings.flagsToTurnOff(policy, live)) {
+    for (String flag : IrreversibleSettings.newlyEnabledFlags(policy, live)) {
       wanted.addProperty(flag, true); // The API can't turn it off again.
       problems.add(ItemProblem.NEEDS_EXACT.note(flag));
     }
     // Compare only the settings that the running server has. Settings that exist in only one of
-    // Vault and OpenBao are reported separately, by SourceAndTargetProducts.
+    // Vault and OpenBao are reported separately, by ServerKinds.
     wanted.keySet().retainAll(live.keySet());
-    JsonItem item = new JsonItem(wanted, FieldRules.forApiFormat());
-    Difference difference = item.differenceTo(live, State.DIFFERENT).withProblems(problems);
+    JsonComparer item = new JsonComparer(wanted, FieldRules.forApiJson());
+    Difference difference = item.differenceFromLive(live, State.DIFFERENT).withProblems(problems);
     if (numberOrZero(liveKey.get(), "latest_version") > numberOrZero(policy, "latest_version")) {
       difference =
           difference.withOmissions(
               List.of(MergeSkipReason.KEPT_CREDENTIALS.note("latest_version")));
     }
-    return new LiveComparison(
+    return new DifferenceAndWrite(
         difference, () -> configure(engine, keyPath, item.patchBodyFor(live)));
   }
 
@@ -93,7 +93,7 @@ public final class TransitComparer {
   }
 
   private static boolean isSameKeyWithAllVersions(
-      LiveMount engine, String keyPath, JsonObject live, JsonObject policy)
+      MountClient engine, String keyPath, JsonObject live, JsonObject policy)
       throws IOException, InterruptedException {
     if (numberOrZero(live, "latest_version") < numberOrZero(policy, "latest_version")
         || numberOrZero(live, "min_available_version")
@@ -106,7 +106,7 @@ public final class TransitComparer {
       byte[] key = newestKeyMaterial(policy, "key");
       return key.length > 0 && acceptsHmac(engine, keyPath, policy, key);
     }
-    return hasSameVersions(live, policy) && !hasOtherHmacKey(engine, keyPath, policy);
+    return hasSameVersions(live, policy) && !rejectsHmac(engine, keyPath, policy);
   }
 
   /** OpenBao shows no creation times for an external key, so it is compared differently. */
@@ -119,7 +119,7 @@ public final class TransitComparer {
    * which proves that it is a different key. Creation times can't prove that, because two keys can
    * be created in the same second, but each key version has a random HMAC key.
    */
-  private static boolean hasOtherHmacKey(LiveMount engine, String keyPath, JsonObject policy)
+  private static boolean rejectsHmac(MountClient engine, String keyPath, JsonObject policy)
       throws IOException, InterruptedException {
     byte[] key = newestKeyMaterial(policy, "hmac_key");
     try {
@@ -138,15 +138,16 @@ public final class TransitComparer {
   }
 
   private static boolean acceptsHmac(
-      LiveMount engine, String keyPath, JsonObject policy, byte[] key)
+      MountClient engine, String keyPath, JsonObject policy, byte[] key)
       throws IOException, InterruptedException {
     long version = numberOrZero(policy, "latest_version");
     byte[] input = "vault-snapshot".getBytes(UTF_8);
     Base64.Encoder base64 = Base64.getEncoder();
     String hmac = "vault:v" + version + ":" + base64.encodeToString(Sha256.hmac(key, input));
     JsonObject body = Json.of("input", base64.encodeToString(input), "hmac", hmac);
-    JsonObject response = engine.api().write(operationPath(engine, "verify/", keyPath), body, body);
-    return Json.flag(response, "valid").orElse(false);
+    JsonObject response =
+        engine.api().writeRedacting(operationPath(engine, "verify/", keyPath), body, body);
+    return Json.bool(response, "valid").orElse(false);
   }
 
   private static boolean hasSameVersions(JsonObject live, JsonObject policy) {
@@ -161,17 +162,17 @@ public final class TransitComparer {
         });
   }
 
-  private static void restore(LiveMount engine, String keyPath, JsonObject backup)
+  private static void restore(MountClient engine, String keyPath, JsonObject backup)
       throws IOException, InterruptedException {
     byte[] json = backup.toString().getBytes(UTF_8);
     JsonObject body = Json.of("backup", Base64.getEncoder().encodeToString(json));
-    engine.api().write(operationPath(engine, "restore/", keyPath), body, body);
+    engine.api().writeRedacting(operationPath(engine, "restore/", keyPath), body, body);
   }
 
   /** OpenBao's {@code soft_deleted} flag isn't part of the config, and has its own endpoints. */
-  private static void configure(LiveMount engine, String keyPath, JsonObject changes)
+  private static void configure(MountClient engine, String keyPath, JsonObject changes)
       throws IOException, InterruptedException {
-    Optional<Boolean> softDeleted = Json.flag(changes, SOFT_DELETED);
+    Optional<Boolean> softDeleted = Json.bool(changes, SOFT_DELETED);
     changes.remove(SOFT_DELETED);
     if (softDeleted.equals(Optional.of(false))) {
       engine.write(keyPath + "/soft-delete-restore", Json.of());
@@ -184,7 +185,7 @@ public final class TransitComparer {
     }
   }
 
-  private static String operationPath(LiveMount engine, String operation, String key) {
+  private static String operationPath(MountClient engine, String operation, String key) {
     return engine.path() + key.replaceFirst("^keys/", operation);
   }
 

@@ -36,7 +36,7 @@ record GroupAncestry(Set<String> groupIds, Set<String> policies) {
     return new GroupAncestry(groupIds, Policies.lowerCaseNames(policies));
   }
 
-  Set<String> groupsAndPolicies() {
+  Set<String> groupIdsAndPolicies() {
     return Stream.concat(groupIds.stream(), policies.stream()).collect(Collectors.toSet());
   }
 }

@@ -4,8 +4,8 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.core.tasks.Task;
-import vaultsnapshot.recovery.write.api.LiveMount;
+import vaultsnapshot.core.tasks.IoSupplier;
+import vaultsnapshot.recovery.write.api.MountClient;
 
 /** The API of one {@code identity/} mount. Paths are relative to the mount. */
 interface IdentityApi {
@@ -21,29 +21,29 @@ interface IdentityApi {
   void delete(String path) throws IOException, InterruptedException;
 
   /** Sends requests to the running cluster. The task supplies a client for each request. */
-  record Live(Task<LiveMount> mount) implements IdentityApi {
+  record Live(IoSupplier<MountClient> mount) implements IdentityApi {
     @Override
     public Optional<JsonObject> read(String path) throws IOException, InterruptedException {
-      return mount.run().readIdentity(path);
+      return mount.get().readIdentity(path);
     }
 
     @Override
     public List<String> listEntityIds() throws IOException, InterruptedException {
-      LiveMount liveMount = mount.run();
-      return liveMount.api().list(liveMount.path() + "entity/id");
+      MountClient mountClient = mount.get();
+      return mountClient.api().list(mountClient.path() + "entity/id");
     }
 
     @Override
     public void write(String path, JsonObject body, JsonObject sensitiveFields)
         throws IOException, InterruptedException {
-      LiveMount liveMount = mount.run();
-      liveMount.api().write(liveMount.path() + path, body, sensitiveFields);
+      MountClient mountClient = mount.get();
+      mountClient.api().writeRedacting(mountClient.path() + path, body, sensitiveFields);
     }
 
     @Override
     public void delete(String path) throws IOException, InterruptedException {
-      LiveMount liveMount = mount.run();
-      liveMount.api().delete(liveMount.path() + path);
+      MountClient mountClient = mount.get();
+      mountClient.api().delete(mountClient.path() + path);
     }
   }
 }

@@ -20,10 +20,10 @@ import vaultsnapshot.recovery.write.api.Policies;
  *     be created
  */
 record IdentityEdit(Optional<Identity> current, Identity wanted) {
-  static final FieldRules RULES = FieldRules.forApiFormat().showValues("policies aliases");
+  static final FieldRules FIELD_RULES = FieldRules.forApiJson().markVisible("policies aliases");
 
   /** All fields except the memberships, which are added and removed individually. */
-  static final List<String> WHOLE_VALUE_FIELDS =
+  static final List<String> NON_MEMBER_FIELDS =
       List.of("name", "disabled", "policies", "metadata", "aliases", "custom_metadata");
 
   /**
@@ -46,7 +46,7 @@ record IdentityEdit(Optional<Identity> current, Identity wanted) {
   }
 
   List<String> changedFields() {
-    return RULES.differingFields(WHOLE_VALUE_FIELDS, currentFields(), wanted.comparedFields());
+    return FIELD_RULES.differingFields(NON_MEMBER_FIELDS, currentFields(), wanted.comparedFields());
   }
 
   JsonObject changedSettings() {
@@ -72,7 +72,7 @@ record IdentityEdit(Optional<Identity> current, Identity wanted) {
   }
 
   /** Returns the lost policies that must be detached before the run rewrites their text. */
-  Set<String> lostRewrittenPolicies(Predicate<String> isRewritten) {
+  Set<String> policiesToDetach(Predicate<String> isRewritten) {
     return lostPolicies().stream().filter(isRewritten).collect(Collectors.toSet());
   }
 
@@ -81,15 +81,15 @@ record IdentityEdit(Optional<Identity> current, Identity wanted) {
   }
 
   Set<Membership> gainedMemberships() {
-    Set<Membership> gained = Membership.storedIn(wanted).collect(Collectors.toSet());
-    current.stream().flatMap(Membership::storedIn).forEach(gained::remove);
+    Set<Membership> gained = Membership.allStoredIn(wanted).collect(Collectors.toSet());
+    current.stream().flatMap(Membership::allStoredIn).forEach(gained::remove);
     return gained;
   }
 
   Set<Membership> lostMemberships() {
     Set<Membership> lost =
-        current.stream().flatMap(Membership::storedIn).collect(Collectors.toSet());
-    Membership.storedIn(wanted).forEach(lost::remove);
+        current.stream().flatMap(Membership::allStoredIn).collect(Collectors.toSet());
+    Membership.allStoredIn(wanted).forEach(lost::remove);
     return lost;
   }
 }

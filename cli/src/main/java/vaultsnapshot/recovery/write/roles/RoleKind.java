@@ -155,7 +155,7 @@ enum RoleKind {
   /** Returns the kind of the role at a mount-relative storage key, if it is supported. */
   static Optional<RoleKind> of(Mount mount, String key) {
     return Stream.of(values())
-        .filter(kind -> ItemTable.kindOf(mount).matches(kind.mountTypeRegex))
+        .filter(kind -> ItemTable.mountKindOf(mount).matches(kind.mountTypeRegex))
         .filter(kind -> key.matches(kind.storagePrefix + "[^/]+"))
         .findFirst();
   }
@@ -176,7 +176,7 @@ enum RoleKind {
   }
 
   /** Returns whether a new role needs the {@code create} capability instead of {@code update}. */
-  boolean hasExistenceCheck() {
+  boolean needsCreateCapability() {
     return !isUserOrGroupMapping && this != SSH && this != CERT;
   }
 
@@ -204,7 +204,7 @@ enum RoleKind {
   }
 
   /** For example, {@code policies} is the deprecated equivalent of {@code token_policies}. */
-  boolean isDeprecated(String field) {
+  boolean isDeprecatedField(String field) {
     return writableFields().contains("token_" + field);
   }
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.plan.PlanReport.Operation;
 import vaultsnapshot.cli.plan.suggest.UndoArguments;
 import vaultsnapshot.core.errors.InvalidInputException;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
@@ -55,14 +55,14 @@ final class SavedPlanTest {
             TimeWindow.UNLIMITED,
             Optional.empty());
     SavedPlan.write(
-        file, report(Operation.UNDO, plan), RecordJson.toObject(request), MACS, SamplePlans.NOW);
+        file, report(Operation.UNDO, plan), JsonMapper.toObject(request), MACS, SamplePlans.NOW);
     return file;
   }
 
   private static List<Skip> outdated(Path file, Plan fresh)
       throws IOException, InterruptedException {
     return new SavedPlanCheck(SavedPlan.read(file, Operation.UNDO).approvedPlan(), MACS, true)
-        .findOutdatedReasons(fresh, _ -> true, fresh);
+        .findBlockers(fresh, _ -> true, fresh);
   }
 
   @Test

@@ -26,7 +26,7 @@ import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.core.text.JsonMapper;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.saved.PlanMacs;
@@ -63,7 +63,7 @@ final class ShowCommandTest {
                 out,
                 true,
                 InstantSource.system())
-            .with(new Layout.Streams(new Layout(100), new Layout(100), true));
+            .withLayouts(new Layout.StreamLayouts(new Layout(100), new Layout(100), true));
     String[] arguments =
         Stream.concat(Stream.of("show", home.resolve("plan.json").toString()), Stream.of(options))
             .toArray(String[]::new);
@@ -104,7 +104,7 @@ final class ShowCommandTest {
             "exact",
             false,
             "window",
-            RecordJson.toObject(report.window())),
+            JsonMapper.toObject(report.incident())),
         new PlanMacs(new byte[32]),
         SamplePlans.NOW);
     return Files.readString(home.resolve("plan.json"));
@@ -120,7 +120,7 @@ final class ShowCommandTest {
         .startsWith("Command:  undo\nSaved:    2026-12-24 16:30:00 UTC")
         .contains("by " + System.getProperty("user.name"))
         .contains(
-            Line.join(new PlanRenderer(report, Layout.PLAIN, SamplePlans.NOW).renderUnshortened())
+            Line.join(new PlanRenderer(report, Layout.PLAIN, SamplePlans.NOW).renderAllItems())
                 .replace("./vault", "vault"));
   }
 
@@ -147,7 +147,7 @@ final class ShowCommandTest {
   void wrongValueOfANoteIsNamed() throws IOException {
     Plan plan =
         SamplePlans.plan(
-            SamplePlans.rotated("a").withNotes(List.of(SideEffect.WITH_SECRET_IDS.note(77))));
+            SamplePlans.rotated("a").plusNotes(List.of(SideEffect.WITH_SECRET_IDS.note(77))));
 
     assertThat(
             show(

@@ -19,8 +19,8 @@ import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.PlanNotice;
+import vaultsnapshot.recovery.recover.model.KvChoice;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
-import vaultsnapshot.recovery.recover.model.SecretChoice;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
 
@@ -35,8 +35,8 @@ final class SuggestedCommandTest {
     return Stream.of(texts).map(FullPath::new).toList();
   }
 
-  private static Suggestions after(SuggestedCommand run, String... differing) {
-    return Suggestions.of(RENDERER, run, paths(differing), /* canSuggestInteractiveUndo= */ true);
+  private static Suggester after(SuggestedCommand run, String... differing) {
+    return Suggester.of(RENDERER, run, paths(differing), /* canSuggestInteractiveUndo= */ true);
   }
 
   private static SuggestedUndo undo(Exclusions exclusions) {
@@ -48,7 +48,7 @@ final class SuggestedCommandTest {
         "s.snap",
         new LinkedHashSet<>(List.of(paths)),
         Optional.empty(),
-        SecretChoice.WHOLE_VALUE,
+        KvChoice.WHOLE_VALUE,
         Set.of(),
         exclusions,
         false);
@@ -62,17 +62,17 @@ final class SuggestedCommandTest {
     return Exclusions.of(paths(paths), List.of());
   }
 
-  private static String text(Suggestions suggestions, String item, Note note) {
+  private static String text(Suggester suggester, String item, Note note) {
     PlanReport.Operation operation =
-        suggestions.runningCommand().orElseThrow() instanceof SuggestedUndo
+        suggester.runningCommand().orElseThrow() instanceof SuggestedUndo
             ? PlanReport.Operation.UNDO
             : PlanReport.Operation.RECOVER;
-    NoteRenderer words = new NoteRenderer(operation, suggestions, new FullPath(item), note);
+    NoteRenderer words = new NoteRenderer(operation, suggester, new FullPath(item), note);
     return words.text() + "\n" + String.join("\n", MergeSkipTexts.remedies(List.of(words)));
   }
 
-  private static List<String> commands(Suggestions suggestions, String item, Note note) {
-    return text(suggestions, item, note)
+  private static List<String> commands(Suggester suggester, String item, Note note) {
+    return text(suggester, item, note)
         .lines()
         .filter(line -> line.startsWith("  vs "))
         .map(line -> line.substring("  vs ".length()))
@@ -81,79 +81,76 @@ final class SuggestedCommandTest {
 
   @Test
   void repeatedUndoKeepsItsTimesAndExclusions() {
-    Suggestions suggestions = after(undo(excluded("kv/later")));
+    Suggester suggester = after(undo(excluded("kv/later")));
 
-    assertThat(suggestions.oldCredentialsUndoCommand(paths("auth/u/ann")))
+    assertThat(suggester.oldCredentialsUndoCommand(paths("auth/u/ann")))
         .hasValue(
             "\n  vs undo %s %s --exclude kv/later --old-credentials auth/u/ann".formatted(T1, T2));
-    assertThat(suggestions.addOptionAdvice(Flag.EXACT))
+    assertThat(suggester.addOptionAdvice(Flag.EXACT))
         .endsWith("%s %s --exclude kv/later --exact".formatted(T1, T2));
   }
 
   @Test
   void narrowedUndoKeepsOnlyTheExclusionsThatItNeeds() {
-    Suggestions suggestions =
-        after(undo(excluded("kv/later", "old/kept", "identity/entity/name/bob")));
+    Suggester suggester = after(undo(excluded("kv/later", "old/kept", "identity/entity/name/bob")));
 
     assertThat(
             commands(
-                suggestions,
+                suggester,
                 "old/a",
                 MergeSkipReason.ENGINE_DISABLED.noteAbout(new FullPath("old/"))))
         .containsExactly("undo " + T1 + " --path old/ --exclude old/kept");
-    assertThat(
-            commands(suggestions, "identity/group/name/dev", MergeSkipReason.DELETED_LATER.note()))
+    assertThat(commands(suggester, "identity/group/name/dev", MergeSkipReason.DELETED_LATER.note()))
         .containsExactly(
             "undo " + T1 + " --path identity/group/name/dev --exclude identity/entity/name/bob");
   }
 
   @Test
   void exclusionThatCannotBeTypedLeavesOnlyUnrelatedCommands() {
-    Suggestions suggestions = after(undo(Exclusions.of(List.of(), paths("moved/a"))));
+    Suggester suggester = after(undo(Exclusions.of(List.of(), paths("moved/a"))));
 
-    assertThat(suggestions.addOptionAdvice(Flag.EXACT)).isEqualTo("add --exact.");
-    assertThat(suggestions.undoUpToNowAdvice(paths("moved/"))).contains(T1).doesNotContain("\n");
-    assertThat(suggestions.undoUpToNowAdvice(paths("kv/a"))).endsWith("--path kv/a");
+    assertThat(suggester.addOptionAdvice(Flag.EXACT)).isEqualTo("add --exact.");
+    assertThat(suggester.undoUpToNowAdvice(paths("moved/"))).contains(T1).doesNotContain("\n");
+    assertThat(suggester.undoUpToNowAdvice(paths("kv/a"))).endsWith("--path kv/a");
   }
 
   @Test
   void changesBelowAConflictAreNotSelected() {
-    Suggestions suggestions = after(undo(Exclusions.NONE), "kv/app", "kv/app/db");
+    Suggester suggester = after(undo(Exclusions.NONE), "kv/app", "kv/app/db");
     Note conflict = MergeSkipReason.DELETED_LATER.note();
 
-    assertThat(commands(suggestions, "kv/app", conflict))
+    assertThat(commands(suggester, "kv/app", conflict))
         .containsExactly("undo " + T1 + " --path kv/app --exclude kv/app/");
-    assertThat(commands(suggestions, "kv/", conflict)).isEmpty();
+    assertThat(commands(suggester, "kv/", conflict)).isEmpty();
   }
 
   @Test
   void overwriteNeverSpreadsToAFolder() {
-    Suggestions suggestions = after(recover("kv/app/", "sys/policies/acl/web"));
+    Suggester suggester = after(recover("kv/app/", "sys/policies/acl/web"));
     FullPath group = new FullPath("identity/group/name/dev");
 
     assertThat(
             commands(
-                suggestions,
+                suggester,
                 "sys/policies/acl/web",
                 ItemProblem.DEAD_REFERENCE.noteAbout(group, "IDENTITY")))
         .containsExactly("recover identity/group/name/dev --exact --overwrite --snapshot s.snap");
     assertThat(
             commands(
-                suggestions,
+                suggester,
                 "sys/policies/acl/web",
                 ItemProblem.BREAKS_REFERENCE.noteAbout(group, "IDENTITY")))
         .containsExactly(
             "recover sys/policies/acl/web identity/group/name/dev --exact --overwrite --snapshot s.snap");
-    assertThat(commands(suggestions, "sys/policies/acl/web", ItemProblem.NEEDS_OVERWRITE.note()))
+    assertThat(commands(suggester, "sys/policies/acl/web", ItemProblem.NEEDS_OVERWRITE.note()))
         .containsExactly("recover sys/policies/acl/web --overwrite --snapshot s.snap");
   }
 
   @Test
   void copyIsOnlyEverRepeated() {
-    Suggestions folder =
+    Suggester folder =
         after(recover(Exclusions.NONE, RequestedPath.of("t/", Optional.of("copy/"))));
-    Suggestions item =
-        after(recover(Exclusions.NONE, RequestedPath.of("kv/a", Optional.of("kv/b"))));
+    Suggester item = after(recover(Exclusions.NONE, RequestedPath.of("kv/a", Optional.of("kv/b"))));
 
     assertThat(
             Stream.of(
@@ -190,15 +187,15 @@ final class SuggestedCommandTest {
 
   @Test
   void excludedPathIsNeverSuggested() {
-    Suggestions suggestions = after(recover(excluded("pki/issuer/"), RequestedPath.of("pki/")));
+    Suggester suggester = after(recover(excluded("pki/issuer/"), RequestedPath.of("pki/")));
 
     assertThat(
             commands(
-                suggestions,
+                suggester,
                 "pki/roles/web",
                 ItemProblem.ISSUER_MISSING.noteAbout(new FullPath("pki/issuer/a"))))
         .isEmpty();
-    assertThat(suggestions.interactiveUndoCommand()).isEmpty();
+    assertThat(suggester.interactiveUndoCommand()).isEmpty();
   }
 
   @Test

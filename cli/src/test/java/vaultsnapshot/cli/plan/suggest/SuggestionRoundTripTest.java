@@ -29,9 +29,9 @@ import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.cli.undo.UndoCommand;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.plan.TimeWindow;
+import vaultsnapshot.recovery.recover.model.KvChoice;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest.RecoverOption;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
-import vaultsnapshot.recovery.recover.model.SecretChoice;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.support.servers.WorkFolder;
 
@@ -116,7 +116,10 @@ final class SuggestionRoundTripTest {
   }
 
   private FullPath item() {
-    return Stream.generate(this::path).filter(path -> !path.isPrefix()).findFirst().orElseThrow();
+    return Stream.generate(this::path)
+        .filter(path -> !path.endsWithSlash())
+        .findFirst()
+        .orElseThrow();
   }
 
   private List<FullPath> paths(int least) {
@@ -149,7 +152,7 @@ final class SuggestionRoundTripTest {
             oldCredentials ? paths : List.of(),
             Optional.of(3L).filter(_ -> form == 1),
             options,
-            SecretChoice.WHOLE_VALUE),
+            KvChoice.WHOLE_VALUE),
         pick(List.of("a.snap", "s3://b/it's.snap")),
         Set.of());
   }
@@ -180,17 +183,17 @@ final class SuggestionRoundTripTest {
             .toArray(Flag[]::new);
     FullPath item = item();
     return switch (random.nextInt(7)) {
-      case 0 -> command.withAddedFlags(flags);
+      case 0 -> command.repeatedWith(flags);
       case 1 -> command.excluding(paths(1));
-      case 2 -> command.recoverSnapshotPaths(paths(1), flags);
-      case 3 -> command.recoverItems(paths(1), flags);
-      case 4 -> command.including(paths(1));
-      case 5 -> command.recoverTo(item, item.resolve("-recovered"));
+      case 2 -> command.asRecoverOfSources(paths(1), flags);
+      case 3 -> command.asRecoverOfItems(paths(1), flags);
+      case 4 -> command.covering(paths(1));
+      case 5 -> command.asRecoverTo(item, item.append("-recovered"));
       default ->
           switch (command) {
             case SuggestedRecover recover -> recover.interactiveUndo();
             case SuggestedUndo undo ->
-                undo.withOldCredentials(paths(0))
+                undo.withAddedOldCredentials(paths(0))
                     .limitedTo(paths(1), _ -> random.nextBoolean())
                     .map(SuggestedCommand.class::cast);
           };
@@ -230,7 +233,7 @@ final class SuggestionRoundTripTest {
             .parseArgs(words.subList(2, words.size()).toArray(String[]::new));
     return command instanceof UndoCommand undo
         ? SuggestedUndo.of(
-            undo.readArguments(),
+            undo.resolveArguments(),
             parsed.matchedPositionalValue(0, ""),
             parsed.matchedPositionalValue(1, Optional.empty()),
             Exclusions.NONE)

@@ -60,7 +60,7 @@ final class PlanRendererTest {
   }
 
   private static List<Line> screen(PlanReport report) {
-    return new PlanRenderer(report, TERMINAL, SamplePlans.NOW).renderFolded("type d");
+    return new PlanRenderer(report, TERMINAL, SamplePlans.NOW).renderToFit("type d");
   }
 
   private static RunResult resultOf(Plan plan, List<Skip> remaining) {
@@ -85,9 +85,9 @@ final class PlanRendererTest {
 
   @Test
   void unusualChangesStandOutInASmallWindow() throws IOException {
-    Layout window = new Layout(100, new Layout.Window(35, 100));
+    Layout window = new Layout(100, new Layout.TerminalSize(35, 100));
     List<Line> lines =
-        new PlanRenderer(SamplePlans.badApply(), window, SamplePlans.NOW).renderFolded("type d");
+        new PlanRenderer(SamplePlans.badApply(), window, SamplePlans.NOW).renderToFit("type d");
 
     assertThat(Line.height(lines, window)).isLessThanOrEqualTo(33);
     assertThat(Line.join(lines))
@@ -101,7 +101,7 @@ final class PlanRendererTest {
   void pageCountsWrappedLines(int width) {
     List<Line> lines = Collections.nCopies(50, new Line("x".repeat(101), Layout.Colour.NONE));
 
-    assertThat(Line.firstPage(lines, "More?", new Layout(width, new Layout.Window(35, 100))))
+    assertThat(Line.firstPage(lines, "More?", new Layout(width, new Layout.TerminalSize(35, 100))))
         .hasSize(17);
   }
 
@@ -130,16 +130,16 @@ final class PlanRendererTest {
     List<Note> token = List.of(PlanNotice.TOKENS_REVOKED.note(1));
     Plan plan = SamplePlans.policy().plan();
 
-    assertThat(Line.join(renderer(plan.withNotices(token)).renderUnshortened()))
+    assertThat(Line.join(renderer(plan.plusNotices(token)).renderAllItems()))
         .doesNotContain("token");
-    assertThat(Line.join(renderer(plan.withNotices(token)).renderAllDetails()))
+    assertThat(Line.join(renderer(plan.plusNotices(token)).renderAllDetails()))
         .contains("1 unexpired token");
-    assertThat(Line.join(renderer(plan().withNotices(token)).renderUnshortened()))
+    assertThat(Line.join(renderer(plan().plusNotices(token)).renderAllItems()))
         .contains("1 unexpired token");
     assertThat(
             Line.join(
-                renderer(plan.withNotices(List.of(PlanNotice.TOKENS_REVOKED.note(2))))
-                    .renderUnshortened()))
+                renderer(plan.plusNotices(List.of(PlanNotice.TOKENS_REVOKED.note(2))))
+                    .renderAllItems()))
         .contains("2 unexpired tokens");
   }
 
@@ -156,11 +156,11 @@ final class PlanRendererTest {
             .toList();
     PlanRenderer renderer = renderer(Plan.of(List.of(), conflicts, List.of(), 0));
 
-    assertThat(Line.join(renderer.renderUnshortened()))
+    assertThat(Line.join(renderer.renderAllItems()))
         .containsOnlyOnce("edited again")
         .contains("--path secret/0 --path secret/1", "--exclude secret/" + (size - 1));
-    assertThat(Line.join(renderer.renderFolded("type d"))).containsOnlyOnce("edited again");
-    assertThat(Line.height(renderer.renderFolded("type d"), TERMINAL)).isLessThanOrEqualTo(38);
+    assertThat(Line.join(renderer.renderToFit("type d"))).containsOnlyOnce("edited again");
+    assertThat(Line.height(renderer.renderToFit("type d"), TERMINAL)).isLessThanOrEqualTo(38);
   }
 
   private static PlanRenderer renderer(Plan plan) {
@@ -169,7 +169,8 @@ final class PlanRendererTest {
 
   @Test
   void resultsListWhatIsExcludedAndWhatIsLeft() throws IOException {
-    PlanReport report = incident(1).excluding(List.of(new FullPath("auth/userpass/users/ken")));
+    PlanReport report =
+        incident(1).withAddedExclusions(List.of(new FullPath("auth/userpass/users/ken")));
     List<String> screens = new ArrayList<>();
     for (Layout layout : List.of(TERMINAL, Layout.PLAIN)) {
       for (List<Skip> remaining : List.of(List.<Skip>of(), report.plan().skipped())) {
@@ -263,12 +264,12 @@ final class PlanRendererTest {
 
   @Test
   void smallPlanScrollsInASmallWindow() {
-    Layout window = new Layout(80, new Layout.Window(24, 80));
+    Layout window = new Layout(80, new Layout.TerminalSize(24, 80));
     PlanRenderer renderer = new PlanRenderer(incident(1), window, SamplePlans.NOW);
 
-    assertThat(renderer.renderFolded("type d"))
+    assertThat(renderer.renderToFit("type d"))
         .hasSizeGreaterThan(24)
-        .isEqualTo(renderer.renderUnshortened());
+        .isEqualTo(renderer.renderAllItems());
   }
 
   @Test
@@ -277,8 +278,8 @@ final class PlanRendererTest {
         IntStream.range(100, 200)
             .mapToObj(i -> change(Action.UPDATE, "secret/" + i))
             .toArray(PlannedChange[]::new);
-    changes[25] = changes[25].withNotes(List.of(SideEffect.REVERTS_WRITES.note(2)));
-    changes[50] = changes[50].withNotes(List.of(SideEffect.REPLACES_CREDENTIALS.note("password")));
+    changes[25] = changes[25].plusNotes(List.of(SideEffect.REVERTS_WRITES.note(2)));
+    changes[50] = changes[50].plusNotes(List.of(SideEffect.REPLACES_CREDENTIALS.note("password")));
 
     assertThat(Line.join(screen(report(Operation.RECOVER, plan(changes)))))
         .contains(
@@ -290,7 +291,7 @@ final class PlanRendererTest {
   @Test
   void shortenedUndoNamesALaterWriteAndEachGrantedPolicy() {
     FieldDiff policies =
-        new FieldDiff.Elements(
+        new FieldDiff.ListDiff(
             "token_policies", List.of("wide"), List.of("narrow", "payments-admin"));
     PlannedChange secret =
         change(Action.UPDATE, "secret/rotated")
@@ -354,9 +355,9 @@ final class PlanRendererTest {
                   Action.UPDATE,
                   "sys/" + fake,
                   new FieldDiff.Value(fake, fake, fake),
-                  new FieldDiff.Elements(fake, List.of(fake), List.of()),
+                  new FieldDiff.ListDiff(fake, List.of(fake), List.of()),
                   new FieldDiff.PolicyDocument("policy", "", fake))
-              .withNotes(List.of(SideEffect.JOINS_GROUPS.note(fake)));
+              .plusNotes(List.of(SideEffect.JOINS_GROUPS.note(fake)));
       for (Line line : screen(report(Operation.UNDO, plan(change)))) {
         assertThat(line.text()).matches("[ -~]*").doesNotMatch("(.{80})*Plan: fake.*");
       }

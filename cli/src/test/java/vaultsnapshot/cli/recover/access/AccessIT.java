@@ -55,7 +55,7 @@ final class AccessIT {
   }
 
   private static FieldDiff adds(String field, String member) {
-    return new FieldDiff.Elements(field, List.of(), List.of(member));
+    return new FieldDiff.ListDiff(field, List.of(), List.of(member));
   }
 
   private static void policy(String name) {
@@ -90,12 +90,12 @@ final class AccessIT {
     JsonObject login =
         vault.logIn(
             "auth/approle/login", "{'role_id':'%s'}", vault.read(role + "/role-id", "role_id"));
-    assertThat(Json.texts(login, "policies"))
+    assertThat(Json.textList(login, "policies"))
         .containsExactlyInAnyOrder((policies + " default").split(" "));
 
     vault.undo(from, "--path", role).assertExitCode(0);
     assertThat(vault.read(role, "bind_secret_id")).isEqualTo("true");
-    assertThat(Json.texts(vault.read(role), "token_policies")).containsExactly("admin");
+    assertThat(Json.textList(vault.read(role), "token_policies")).containsExactly("admin");
   }
 
   @Test
@@ -126,7 +126,8 @@ final class AccessIT {
             "--exclude",
             "identity/group/name/staff")
         .assertExitCode(0);
-    assertThat(Json.texts(vault.read("identity/group/name/oncall"), "parent_group_ids")).isEmpty();
+    assertThat(Json.textList(vault.read("identity/group/name/oncall"), "parent_group_ids"))
+        .isEmpty();
   }
 
   @Test
@@ -301,7 +302,8 @@ final class AccessIT {
     assertThat(changingAccess(vault.undo(second, "--json"), group).fields(group))
         .contains(adds("members", "intern"));
     vault.undo(first, second).assertExitCode(0);
-    assertThat(Json.texts(vault.read("identity/group/name/admins"), "member_entity_ids")).isEmpty();
+    assertThat(Json.textList(vault.read("identity/group/name/admins"), "member_entity_ids"))
+        .isEmpty();
   }
 
   @Test

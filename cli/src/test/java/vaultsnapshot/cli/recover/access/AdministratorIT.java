@@ -154,7 +154,7 @@ final class AdministratorIT {
 
     assertThat(vault.has("kv/data/" + name)).isTrue();
     assertThat(vault.read(policy, "policy")).isEqualTo(ADMIN);
-    assertThat(Json.texts(vault.read(group + "-web"), "policies")).containsExactly("web");
+    assertThat(Json.textList(vault.read(group + "-web"), "policies")).containsExactly("web");
   }
 
   @ParameterizedTest

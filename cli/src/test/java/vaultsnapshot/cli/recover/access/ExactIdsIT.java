@@ -466,7 +466,7 @@ final class ExactIdsIT {
     @Test
     void mergedEntityTakesItsAliasBack() {
       assertThat(plan.fields("identity/entity/name/other"))
-          .contains(new FieldDiff.Elements("aliases", List.of("auth/userpass/merged"), List.of()));
+          .contains(new FieldDiff.ListDiff("aliases", List.of("auth/userpass/merged"), List.of()));
       assertThat(logIn("merged").get("entity_id").getAsString()).isEqualTo(merged);
       assertThat(vault.id("entity", "other")).isEqualTo(other);
     }

@@ -235,8 +235,8 @@ final class OwnRightsOrderIT {
 
   private static Set<String> policiesOfBob() {
     String app = "app: " + vault.read("sys/policies/acl/app", "policy");
-    return Json.texts(vault.read("identity/entity/id/" + bob), "group_ids").stream()
-        .flatMap(id -> Json.texts(vault.read("identity/group/id/" + id), "policies").stream())
+    return Json.textList(vault.read("identity/entity/id/" + bob), "group_ids").stream()
+        .flatMap(id -> Json.textList(vault.read("identity/group/id/" + id), "policies").stream())
         .map(name -> name.equals("app") ? app : name)
         .collect(Collectors.toCollection(HashSet::new));
   }

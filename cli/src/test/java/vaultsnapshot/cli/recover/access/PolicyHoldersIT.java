@@ -83,7 +83,7 @@ final class PolicyHoldersIT {
   @BeforeAll
   static void attachPolicies() {
     vault = new OperatedCluster(1);
-    types = new ArrayList<>(Json.texts(vault.read("sys/plugins/catalog"), "auth"));
+    types = new ArrayList<>(Json.textList(vault.read("sys/plugins/catalog"), "auth"));
     types.forEach(type -> vault.enable("auth/" + type, type));
     types.add("token");
     for (String type : types) {
@@ -126,9 +126,9 @@ final class PolicyHoldersIT {
   void recreatedItemShowsItsPolicies(String type) {
     assertThat(recreating.fields(pathOf(type, holdersOf(type).getFirst())))
         .containsAnyOf(
-            new FieldDiff.Elements("token_policies", List.of(), List.of(type)),
-            new FieldDiff.Elements("policies", List.of(), List.of(type)),
-            new FieldDiff.Elements("allowed_policies", List.of(), List.of(type)),
+            new FieldDiff.ListDiff("token_policies", List.of(), List.of(type)),
+            new FieldDiff.ListDiff("policies", List.of(), List.of(type)),
+            new FieldDiff.ListDiff("allowed_policies", List.of(), List.of(type)),
             new FieldDiff.Value("value", "none", "other," + type));
   }
 

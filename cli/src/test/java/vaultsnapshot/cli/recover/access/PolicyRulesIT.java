@@ -183,7 +183,7 @@ final class PolicyRulesIT {
         .contains("has ended");
 
     assertThat(vault.has(POLICIES + "no-sys")).isTrue();
-    assertThat(ClientPause.showsPause(vault.read("sys/quotas/config"))).isFalse();
+    assertThat(ClientPause.hasPauseMarker(vault.read("sys/quotas/config"))).isFalse();
   }
 
   /** The policies of earlier manuals have only the rule for {@code rate-limit/*}. */
@@ -205,11 +205,11 @@ final class PolicyRulesIT {
     String[] period =
         vault.around(() -> vault.write(USERS + "bob", "{'token_policies':'web,Admin'}"));
     vault.write(USERS + "bob", "{'policies':'web,Admin'}");
-    assertThat(Json.texts(vault.read(USERS + "bob"), "token_policies")).contains("admin");
+    assertThat(Json.textList(vault.read(USERS + "bob"), "token_policies")).contains("admin");
 
     vault.undo(period).assertExitCode(0);
 
-    assertThat(Json.texts(vault.read(USERS + "bob"), "token_policies")).containsExactly("web");
+    assertThat(Json.textList(vault.read(USERS + "bob"), "token_policies")).containsExactly("web");
   }
 
   @Test
@@ -225,7 +225,7 @@ final class PolicyRulesIT {
     vault.undo(period).assertExitCode(0);
 
     for (String path : holders) {
-      assertThat(Json.texts(vault.read(path), "policies")).as(path).containsExactly("web");
+      assertThat(Json.textList(vault.read(path), "policies")).as(path).containsExactly("web");
     }
   }
 
@@ -255,7 +255,7 @@ final class PolicyRulesIT {
         Files.write(
             vault.file("paths"),
             Stream.concat(created.stream(), Stream.of(POLICIES + "edited"))
-                .map(path -> "~ " + path + RevertSelection.REVERT_LINE_SUFFIX)
+                .map(path -> "~ " + path + RevertSelection.REVERT_MARKER)
                 .toList());
 
     JsonPlan revert =
@@ -285,7 +285,7 @@ final class PolicyRulesIT {
     assertThat(vault.diff(period)).contains("~ " + cert + " allowed_dns_sans");
     JsonPlan json = JsonPlan.of(vault.undo(period[0], "--dry-run", "--json"), 0);
     assertThat(json.fields(cert))
-        .containsExactly(new FieldDiff.Elements("allowed_dnssans", List.of("b"), List.of("a")));
+        .containsExactly(new FieldDiff.ListDiff("allowed_dnssans", List.of("b"), List.of("a")));
     assertThat(json.fields(oidc))
         .containsExactly(new FieldDiff.Value("max_age", "7200000000000", "3600000000000"));
   }

@@ -60,7 +60,7 @@ final class RecoverIdentitiesIT {
   }
 
   private static List<String> policiesOf(String user) {
-    return Json.texts(vault.logIn("auth/userpass/login/" + user, PASSWORD), "identity_policies");
+    return Json.textList(vault.logIn("auth/userpass/login/" + user, PASSWORD), "identity_policies");
   }
 
   @ParameterizedTest
@@ -99,7 +99,9 @@ final class RecoverIdentitiesIT {
 
     String output = vault.recover(snapshot, path, "--overwrite").assertExitCode(0).output();
 
-    assertThat(Json.texts(vault.read(path), "member_group_ids")).as(output).containsExactly(team);
+    assertThat(Json.textList(vault.read(path), "member_group_ids"))
+        .as(output)
+        .containsExactly(team);
     assertThat(policiesOf(name)).contains(name);
     assertThat(JsonPlan.of(vault.recover(snapshot, path, "--overwrite", "--json"), 0).changes())
         .isEmpty();
@@ -217,7 +219,7 @@ final class RecoverIdentitiesIT {
       assertThat(JsonPlan.parse(cli.out()).codes("identity/group/name/abroad"))
           .contains(SideEffect.MATCHED_BY_NAME);
     }
-    assertThat(Json.texts(vault.read("identity/group/name/abroad"), "member_entity_ids"))
+    assertThat(Json.textList(vault.read("identity/group/name/abroad"), "member_entity_ids"))
         .containsExactly(id);
   }
 
@@ -251,7 +253,7 @@ final class RecoverIdentitiesIT {
           .filteredOn(request -> request.getTarget().startsWith("/v1/identity/"))
           .hasSizeBetween(1, 20);
     }
-    assertThat(Json.texts(vault.read("identity/group/name/many"), "member_entity_ids"))
+    assertThat(Json.textList(vault.read("identity/group/name/many"), "member_entity_ids"))
         .containsExactlyInAnyOrder(members);
   }
 
@@ -265,6 +267,6 @@ final class RecoverIdentitiesIT {
 
     assertThat(plan.skipped(Category.KEPT)).contains("identity/group/name/inner");
     assertThat(plan.fields("identity/group/name/inner"))
-        .contains(new FieldDiff.Elements("parent_groups", List.of("outer"), List.of()));
+        .contains(new FieldDiff.ListDiff("parent_groups", List.of("outer"), List.of()));
   }
 }

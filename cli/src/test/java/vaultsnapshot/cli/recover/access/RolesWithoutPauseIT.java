@@ -76,7 +76,7 @@ final class RolesWithoutPauseIT {
     assertThat(plan.written()).containsExactlyInAnyOrder(WEB, ANN, POD, CI);
     assertThat(JsonPlan.of(run(command, "--json"), 0).changes()).isEmpty();
     assertThat(
-            Json.texts(
+            Json.textList(
                 vault.logIn(
                     "auth/approle/login",
                     "{'role_id':'%s', 'secret_id':'%s'}",
@@ -85,7 +85,8 @@ final class RolesWithoutPauseIT {
                 "policies"))
         .containsExactly("default", "web");
     assertThat(
-            Json.texts(vault.logIn("auth/userpass/login/ann", "{'password':'right'}"), "policies"))
+            Json.textList(
+                vault.logIn("auth/userpass/login/ann", "{'password':'right'}"), "policies"))
         .containsExactly("default", "dev");
   }
 

@@ -180,7 +180,7 @@ final class AdviceIT {
     paste(commands(screen, "identity/entity/name/bob").getFirst(), HOST);
 
     assertThat(vault.id("entity", "bob")).isEqualTo(entity);
-    assertThat(Json.texts(vault.read(ASSIGNMENT), "entity_ids")).containsExactly(entity);
+    assertThat(Json.textList(vault.read(ASSIGNMENT), "entity_ids")).containsExactly(entity);
     assertThat(Stream.of("mixed/lost", "mixed/rotated").map(cluster::get))
         .containsExactly("right", "live");
   }

@@ -79,8 +79,8 @@ final class KeptEditsIT {
       cluster.atPrompt(String.join(" ", words), "127.0.0.1").assertExitCode(0);
     }
 
-    assertThat(Json.texts(vault.read(GROUP), "member_entity_ids")).hasSameElementsAs(people);
-    assertThat(Json.texts(vault.read(ROLE), "token_policies")).containsOnly("right", "later");
+    assertThat(Json.textList(vault.read(GROUP), "member_entity_ids")).hasSameElementsAs(people);
+    assertThat(Json.textList(vault.read(ROLE), "token_policies")).containsOnly("right", "later");
     assertThat(vault.read("secret/metadata/limits").toString())
         .contains("\"max_versions\":20", "later");
   }

@@ -119,7 +119,7 @@ final class ChangedAfterPlanIT {
 
     assertRefused("identity/entity/name/ann");
 
-    assertThat(Json.texts(api.get("identity/group/name/dev").data(), "member_entity_ids"))
+    assertThat(Json.textList(api.get("identity/group/name/dev").data(), "member_entity_ids"))
         .isEmpty();
   }
 

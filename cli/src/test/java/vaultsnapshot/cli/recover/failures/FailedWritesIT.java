@@ -94,7 +94,7 @@ final class FailedWritesIT {
 
     assertThat(JsonPlan.of(failed, 3).codes(role))
         .contains(ItemProblem.BLOCKED, ItemProblem.UNTOUCHED);
-    assertThat(Json.texts(vault.read(role), "token_policies")).isEmpty();
+    assertThat(Json.textList(vault.read(role), "token_policies")).isEmpty();
     assertThat(failed.err()).contains("--exclude " + policy);
     assertThat(
             JsonPlan.of(
@@ -157,7 +157,7 @@ final class FailedWritesIT {
     vault.delete(path);
     Path written =
         Files.writeString(
-            directory.resolve("paths"), "~ " + policy + RevertSelection.REVERT_LINE_SUFFIX + "\n");
+            directory.resolve("paths"), "~ " + policy + RevertSelection.REVERT_MARKER + "\n");
     assertThat(
             new TestCommandLine(variables)
                 .run(vault.keys(), "undo", snapshot, "--paths", written.toString(), "--dry-run"))

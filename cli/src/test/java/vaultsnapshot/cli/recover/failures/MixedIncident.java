@@ -237,12 +237,12 @@ final class MixedIncident implements AutoCloseable {
                 .toList()
             // Only gained memberships are a part of an entity's change.
             + (Set.of("ann", "grace").contains(name)
-                ? Json.texts(vault.read(path), "direct_group_ids").size()
+                ? Json.textList(vault.read(path), "direct_group_ids").size()
                 : "");
   }
 
   private List<String> members(String group) {
-    return Json.texts(vault.read("identity/group/name/" + group), "member_entity_ids").stream()
+    return Json.textList(vault.read("identity/group/name/" + group), "member_entity_ids").stream()
         .map(id -> vault.read("identity/entity/id/" + id, "name"))
         .sorted()
         .toList();
@@ -279,7 +279,7 @@ final class MixedIncident implements AutoCloseable {
               .call("POST", "sys/capabilities-self", Optional.of(Json.of("paths", paths)))
               .body();
       paths.stream()
-          .filter(path -> Json.texts(rights, path).contains("read"))
+          .filter(path -> Json.textList(rights, path).contains("read"))
           .forEach(path -> access.add(holder + " reads " + path));
     });
     return access;

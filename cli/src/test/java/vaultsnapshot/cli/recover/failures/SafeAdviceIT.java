@@ -252,7 +252,7 @@ final class SafeAdviceIT {
   private String overwriteInNamespaceWithOwnKeys() {
     JsonObject seal = Json.of("seal", "seal \"shamir\" {\nshares = 1\nthreshold = 1\n}");
     JsonObject created = vault.admin().post("sys/namespaces/" + name, seal).data();
-    String key = Json.texts(created, "key_shares").getFirst();
+    String key = Json.textList(created, "key_shares").getFirst();
     vault.write("sys/namespaces/" + name + "/unseal", "{'key':'%s'}", key);
     vault.write(name + "/sys/mounts/kv", "{'type':'kv-v2'}");
     vault.awaitReadable(name + "/kv/config");

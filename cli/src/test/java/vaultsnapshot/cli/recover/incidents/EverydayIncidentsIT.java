@@ -135,7 +135,7 @@ final class EverydayIncidentsIT {
   void roleGetsItsPolicyBack() {
     run("recover auth/approle/role/web", "y", HOST);
 
-    assertThat(Json.texts(vault.read("auth/approle/role/web"), "token_policies"))
+    assertThat(Json.textList(vault.read("auth/approle/role/web"), "token_policies"))
         .containsExactly("web");
   }
 
@@ -173,7 +173,7 @@ final class EverydayIncidentsIT {
   void emptiedGroupGetsItsMember() {
     run("recover identity/group/name/dev", "y", "y");
 
-    assertThat(Json.texts(vault.read("identity/group/name/dev"), "member_entity_ids"))
+    assertThat(Json.textList(vault.read("identity/group/name/dev"), "member_entity_ids"))
         .containsExactly(ann);
   }
 
@@ -181,7 +181,7 @@ final class EverydayIncidentsIT {
   void pkiRoleGetsItsDomains() {
     run("recover pki/roles/web", "y", "y");
 
-    assertThat(Json.texts(vault.read("pki/roles/web"), "allowed_domains"))
+    assertThat(Json.textList(vault.read("pki/roles/web"), "allowed_domains"))
         .containsExactly("right.example");
   }
 

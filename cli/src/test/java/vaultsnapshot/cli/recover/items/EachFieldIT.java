@@ -33,7 +33,7 @@ import vaultsnapshot.support.fields.FieldTrials;
 import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.backends.PostgresServer;
 import vaultsnapshot.support.servers.vault.LocalCluster;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 /**
  * Sets, changes and unsets each writable field that the server's OpenAPI describes, each in an item
@@ -67,10 +67,10 @@ final class EachFieldIT {
             System.err,
             false,
             InstantSource.system());
-    client = ClusterLogin.connect(context);
+    client = ClusterLogin.newClient(context);
     roles =
         new RoleTrials(
-            vault.admin(), DataApi.of(client, ClusterLogin.requireToken(context), ""), softly);
+            vault.admin(), LogicalApi.of(client, ClusterLogin.token(context), ""), softly);
   }
 
   @Test

@@ -80,7 +80,7 @@ final class ExternalKeysIT {
         .assertExitCode(0);
 
     assertThat(
-            Json.flag(
+            Json.bool(
                 vault.write(
                     command + "/verify/app", "{'input':'YQ==','signature':'%s'}", signature),
                 "valid"))

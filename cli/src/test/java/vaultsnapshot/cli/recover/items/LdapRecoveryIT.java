@@ -160,7 +160,7 @@ final class LdapRecoveryIT {
   }
 
   private static List<String> policiesAtLogin(String name) {
-    return Json.texts(
+    return Json.textList(
         vault.logIn("auth/" + name + "/login/" + name, "{'password':'%s'}", LdapServer.PASSWORD),
         "policies");
   }

@@ -187,7 +187,7 @@ final class OneComparisonIT {
         .contains(SideEffect.JOINS_GROUPS.note("team"));
     assertThat(plan.notices()).contains(PlanNotice.EXACT_KEEPS_IDS.note());
 
-    assertThat(Json.texts(vault.read("identity/group/name/team"), "member_entity_ids"))
+    assertThat(Json.textList(vault.read("identity/group/name/team"), "member_entity_ids"))
         .containsExactly(vault.id("entity", "ann"));
     assertThat(vault.diff(before)).contains("~ identity/entity/name/ann created again");
     JsonPlan repeated = JsonPlan.of(vault.recover(before, "identity/", "--overwrite", "--json"), 0);

@@ -285,7 +285,7 @@ final class RecoverDamageIT {
 
   @Test
   void groupsGetTheirSubgroupsAndAliasesBack() {
-    assertThat(Json.texts(admin.get("identity/group/name/parent").data(), "member_group_ids"))
+    assertThat(Json.textList(admin.get("identity/group/name/parent").data(), "member_group_ids"))
         .containsExactly(id("group", "old"));
     assertThat(admin.get("identity/group/name/outside").data().get("alias").toString())
         .contains("admins");

@@ -349,7 +349,7 @@ final class RecoverEnginesIT {
     assertThat(plan().changes()).containsEntry("gaps/config/issuers", "create");
     assertThat(plan().flagged("pause")).isEmpty();
     assertThat(api.list("sys/policies/password")).contains("gaps");
-    assertThat(Json.texts(api.get("gaps/config/urls").data(), "ocsp_servers")).hasSize(1);
+    assertThat(Json.textList(api.get("gaps/config/urls").data(), "ocsp_servers")).hasSize(1);
   }
 
   @Test
@@ -392,7 +392,7 @@ final class RecoverEnginesIT {
         .as(cli::err)
         .isZero();
 
-    assertThat(Json.texts(api.get("chain/issuer/a").data(), "manual_chain")).hasSize(2);
+    assertThat(Json.textList(api.get("chain/issuer/a").data(), "manual_chain")).hasSize(2);
   }
 
   @Test

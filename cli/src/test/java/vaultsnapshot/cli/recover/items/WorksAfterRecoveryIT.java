@@ -58,7 +58,7 @@ final class WorksAfterRecoveryIT {
     String output = vault.recover(before, parent, "--overwrite").assertExitCode(0).output();
 
     assertThat(output).contains("Access changes", "child");
-    assertThat(Json.texts(vault.read(parent), "member_group_ids")).containsExactly(child);
+    assertThat(Json.textList(vault.read(parent), "member_group_ids")).containsExactly(child);
   }
 
   /** CAs are imported in the order of their IDs, so the default is the one that comes first. */
@@ -204,7 +204,7 @@ final class WorksAfterRecoveryIT {
     vault.undo(incident).assertExitCode(0);
 
     JsonObject login = vault.logIn(mount + "/login/bob", "{'password':'right'}");
-    assertThat(Json.texts(login, "policies")).containsExactly("default", "dev", "ops");
+    assertThat(Json.textList(login, "policies")).containsExactly("default", "dev", "ops");
     assertThat(login.get("lease_duration").getAsInt()).isEqualTo(600);
   }
 

@@ -250,8 +250,7 @@ final class FieldsAndVersionsIT {
   void revertHasNoHint() throws IOException {
     String[] run = vault.around(() -> put("back/db", OLD));
     Path paths =
-        Files.writeString(
-            vault.file("paths"), "~ secret/back/db" + RevertSelection.REVERT_LINE_SUFFIX);
+        Files.writeString(vault.file("paths"), "~ secret/back/db" + RevertSelection.REVERT_MARKER);
 
     assertThat(vault.undo(run[0], run[1], "--dry-run").assertExitCode(0).output()).contains(HINT);
     assertThat(

@@ -24,14 +24,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 import vaultsnapshot.recovery.snapshot.kv.KvSecretReader;
 import vaultsnapshot.recovery.snapshot.kv.ListedSecret;
 import vaultsnapshot.recovery.snapshot.seal.KeyLine;
-import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.SealCipher;
 import vaultsnapshot.recovery.snapshot.seal.ShamirShares;
 import vaultsnapshot.support.Seed;
 import vaultsnapshot.support.operator.KvEngines;
@@ -73,7 +73,7 @@ final class StoredSecretsIT {
     for (String key : vault.keys()) {
       keys.addAll(KeyLine.keysIn(key.getBytes(StandardCharsets.US_ASCII)));
     }
-    try (OpenSnapshot opened = sealed.unseal(SealKeyUnwrapper.forKey(ShamirShares.combine(keys)))) {
+    try (UnsealedSnapshot opened = sealed.unseal(SealCipher.forKey(ShamirShares.combine(keys)))) {
       KvSecretReader secrets = new KvSecretReader(opened.namespace(""));
       Map<String, ListedSecret> found = new HashMap<>();
       secrets.list("", secret -> found.put(secret.path(), secret));
@@ -149,7 +149,7 @@ final class StoredSecretsIT {
             api.call(
                     "GET", encode(mount + "/data/" + name) + "?version=" + number, Optional.empty())
                 .data();
-        assertThat(secret.metadata()).contains(answer.getAsJsonObject("metadata"));
+        assertThat(secret.versionMetadata()).contains(answer.getAsJsonObject("metadata"));
         JsonElement data = answer.get("data");
         if (!data.isJsonNull()) {
           assertThat(secret.data()).as(path + " " + number).isEqualTo(data);

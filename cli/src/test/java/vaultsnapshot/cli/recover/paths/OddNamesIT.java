@@ -105,7 +105,7 @@ final class OddNamesIT {
     for (String name : names) {
       JsonObject entity = lookUp("entity", name).data();
       assertThat(Json.text(Json.objects(entity, "aliases").getFirst(), "name")).contains(name);
-      assertThat(Json.texts(lookUp("group", name).data(), "member_entity_ids"))
+      assertThat(Json.textList(lookUp("group", name).data(), "member_entity_ids"))
           .containsExactly(entity.get("id").getAsString());
     }
   }
@@ -123,7 +123,7 @@ final class OddNamesIT {
 
     assertThat(IN_BODIES)
         .allMatch(
-            name -> Json.texts(lookUp("group", name).data(), "policies").equals(List.of("dev")));
+            name -> Json.textList(lookUp("group", name).data(), "policies").equals(List.of("dev")));
   }
 
   @Test

@@ -143,7 +143,7 @@ final class TypedPathsIT {
 
     JsonPlan plan = JsonPlan.of(result, 0);
     assertThat(plan.notes("auth/userpass/")).contains(SideEffect.WITHOUT_ITEMS.note(1));
-    assertThat(Json.texts(plan.json(), "excluded"))
+    assertThat(Json.textList(plan.json(), "excluded"))
         .singleElement()
         .asString()
         .isEqualToIgnoringCase("auth/userpass/users/departed");

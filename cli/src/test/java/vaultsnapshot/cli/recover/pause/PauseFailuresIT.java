@@ -186,7 +186,7 @@ final class PauseFailuresIT {
                   "open/sys/namespaces/team",
                   Json.of("seal", "seal \"shamir\" {\nshares = 1\nthreshold = 1\n}"))
               .data();
-      JsonObject key = Json.of("key", Json.texts(created, "key_shares").getFirst());
+      JsonObject key = Json.of("key", Json.textList(created, "key_shares").getFirst());
       admin.post("open/sys/namespaces/team/unseal", key);
       admin.post("open/team/sys/namespaces/child");
       loseAuthMethod(cluster);

@@ -401,15 +401,15 @@ final class RecoverWholeIT {
     ByteArrayOutputStream state = new ByteArrayOutputStream();
     byte[] sealedSums;
     try (EntryReader reader = new EntryReader(Files.newInputStream(snapshot))) {
-      while (reader.next("")) {
+      while (reader.nextUnder("")) {
         if (!reader.key().endsWith("/user/bob")) {
           state.writeBytes(
               SyntheticSnapshot.entry(
                   reader.key().getBytes(StandardCharsets.UTF_8), reader.value()));
         }
       }
-      reader.archive().readSums();
-      sealedSums = reader.archive().readSealedSums();
+      reader.archiveContent().readSums();
+      sealedSums = reader.archiveContent().readSealedSums();
     }
     byte[] archive = new ArchiveBuilder().state(state.toByteArray()).sealed(sealedSums).build();
     String changed = Files.write(folder.resolve("changed.snap"), archive).toString();

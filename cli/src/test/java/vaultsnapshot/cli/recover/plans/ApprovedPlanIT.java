@@ -154,7 +154,7 @@ final class ApprovedPlanIT {
 
     assertThat(result.written()).containsExactly(name + "/a");
     assertThat(result.skipped(Skip.Category.CONFLICT)).containsExactly(role);
-    assertThat(Json.texts(result.json(), "excluded")).isEmpty();
+    assertThat(Json.textList(result.json(), "excluded")).isEmpty();
   }
 
   @ParameterizedTest
@@ -201,7 +201,7 @@ final class ApprovedPlanIT {
 
     assertThat(result.codes(group))
         .contains(isStranger ? SideEffect.GAINS_ALIAS_MEMBERS : SideEffect.REGAINS_ALIAS_MEMBERS);
-    assertThat(Json.texts(vault.read(group), "policies"))
+    assertThat(Json.textList(vault.read(group), "policies"))
         .containsExactly(isStranger ? "wrong" : "right");
   }
 
@@ -359,7 +359,7 @@ final class ApprovedPlanIT {
             snapshot)
         .assertExitCode(0);
 
-    assertThat(Json.texts(vault.read("identity/entity/name/" + name), "group_ids")).isEmpty();
+    assertThat(Json.textList(vault.read("identity/entity/name/" + name), "group_ids")).isEmpty();
   }
 
   @Test

@@ -178,7 +178,7 @@ final class PlanContentIT {
       assertThat(plan.fields("pki/roles/web"))
           .contains(
               new FieldDiff.Value("ttl", "24h", "1h"),
-              new FieldDiff.Elements(
+              new FieldDiff.ListDiff(
                   "allowed_domains", List.of("example.org"), List.of("example.com")));
     }
   }

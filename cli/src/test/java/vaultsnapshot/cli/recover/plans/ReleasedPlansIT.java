@@ -57,7 +57,7 @@ final class ReleasedPlansIT {
     JsonObject stored = read(name);
     return new ClusterKeys(
         tokenPrefix + stored.get("root_token_without_prefix").getAsString(),
-        Json.texts(stored, "keys_base64"),
+        Json.textList(stored, "keys_base64"),
         1);
   }
 
@@ -187,7 +187,7 @@ final class ReleasedPlansIT {
         apply(cluster, clusterKeys, read("access/recover-0.14"), "--confirm=127.0.0.1", 0);
 
         for (String path : List.of("auth/radius/config", "auth/unset/config")) {
-          assertThat(Json.texts(root.get(path).data(), "unregistered_user_policies"))
+          assertThat(Json.textList(root.get(path).data(), "unregistered_user_policies"))
               .containsExactly("admin");
         }
       } finally {
@@ -210,11 +210,11 @@ final class ReleasedPlansIT {
 
       assertThat(plan.fields("auth/radius/config"))
           .containsExactly(
-              new FieldDiff.Elements(
+              new FieldDiff.ListDiff(
                   "unregistered_user_policies", List.of("guest"), List.of("admin")));
       assertThat(plan.fields("auth/unset/config"))
           .containsExactly(
-              new FieldDiff.Elements("unregistered_user_policies", List.of(), List.of("admin")));
+              new FieldDiff.ListDiff("unregistered_user_policies", List.of(), List.of("admin")));
     }
 
     @ParameterizedTest

@@ -218,7 +218,7 @@ final class SimulatedOperator {
 
   private boolean hasAllRights() {
     List<String> held =
-        Json.texts(
+        Json.textList(
             vault.write("sys/capabilities", "{'token':'%s','path':'secret/data/app'}", token),
             "capabilities");
     return held.contains("root") || held.contains("update");

@@ -26,10 +26,10 @@ import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.restore.DamagedRecordsInRestore;
 import vaultsnapshot.recovery.restore.DecryptedSnapshots;
-import vaultsnapshot.recovery.snapshot.Namespace;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.RootTokens;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvPathCipher;
@@ -96,7 +96,7 @@ final class DamagedRecordsIT {
     bystander = token(vault.admin(), "create", "bystander");
     token(vault.admin(), "create", "damaged");
     healthy = vault.snapshot();
-    try (OpenSnapshot snapshot = open(healthy)) {
+    try (UnsealedSnapshot snapshot = open(healthy)) {
       withBadItems = damage(itemKeys(snapshot));
       List<String> leases = new ArrayList<>();
       snapshot.scan(
@@ -115,16 +115,16 @@ final class DamagedRecordsIT {
         .getAsString();
   }
 
-  private static List<String> itemKeys(OpenSnapshot snapshot) throws IOException {
-    Namespace root = snapshot.namespace("");
+  private static List<String> itemKeys(UnsealedSnapshot snapshot) throws IOException {
+    NamespaceReader root = snapshot.namespace("");
     KvMount kv = KvMount.of(root.mountOf("secret/").orElseThrow(), root).orElseThrow();
-    String saltKey = kv.dataStoragePrefix() + "salt";
+    String saltKey = kv.rootStoragePrefix() + "salt";
     String salt =
         new String(snapshot.readRecords(Set.of(saltKey)).get(saltKey), StandardCharsets.UTF_8);
     List<String> keys =
         new ArrayList<>(
             List.of(
-                KvPathCipher.of(root, kv).orElseThrow().metadataKey("app/metadata"),
+                KvPathCipher.of(root, kv).orElseThrow().storageKeyOf("app/metadata"),
                 KvVersionReader.dataStorageKey(kv, salt, "app/version", 1),
                 KvVersionReader.dataStorageKey(kv, salt, "app/history", 1)));
     snapshot.scan(
@@ -154,7 +154,7 @@ final class DamagedRecordsIT {
         .equals(Optional.of(200));
   }
 
-  private static OpenSnapshot open(String file) throws IOException {
+  private static UnsealedSnapshot open(String file) throws IOException {
     return new SealedSnapshot(new PackedArchive(() -> Files.newInputStream(Path.of(file))))
         .unseal(vault.keys().stream().map(Base64.getDecoder()::decode).toList());
   }
@@ -165,7 +165,7 @@ final class DamagedRecordsIT {
 
   /** Every other record gets a valid header, and the rest is plain garbage. */
   private static String damage(String file, List<String> keys) throws IOException {
-    try (OpenSnapshot snapshot = open(file)) {
+    try (UnsealedSnapshot snapshot = open(file)) {
       CraftedSnapshot crafted = new CraftedSnapshot(snapshot);
       byte[] garbage = "garbage ".repeat(8).getBytes(StandardCharsets.UTF_8);
       for (int i = 0; i < keys.size(); i++) {
@@ -215,14 +215,14 @@ final class DamagedRecordsIT {
 
   @Test
   void targetsRootTokenIsNotKeptWithoutItsLease() throws Exception {
-    try (OpenSnapshot source = open(healthy);
-        OpenSnapshot target = open(withBadLeases)) {
+    try (UnsealedSnapshot source = open(healthy);
+        UnsealedSnapshot target = open(withBadLeases)) {
       DecryptedSnapshots decrypted =
           DecryptedSnapshots.ofBoth(source, target, Provenance.of(source, target));
-      OpenSnapshot kept =
+      UnsealedSnapshot kept =
           DamagedRecordsInRestore.find(decrypted, false)
               .withoutDamagedRecords(decrypted)
-              .currentOfTarget()
+              .target()
               .orElseThrow();
 
       assertThat(RootTokens.findAll(kept)).hasSize(RootTokens.findAll(target).size() - 2);
@@ -306,7 +306,7 @@ final class DamagedRecordsIT {
     String intact = damage(vault.snapshot(), List.of());
     vault.delete("identity/entity/name/ann");
     List<String> keys = new ArrayList<>();
-    try (OpenSnapshot snapshot = open(intact)) {
+    try (UnsealedSnapshot snapshot = open(intact)) {
       snapshot.scan(List.of("logical/"), (key, _) -> keys.add(key));
     }
     String damaged =
@@ -401,16 +401,16 @@ final class DamagedRecordsIT {
   @Test
   void checkThatCannotRunRefusesNothing() throws Exception {
     Path file = Files.copy(Path.of(withBadLeases), vault.file("vanishing.snap"));
-    try (OpenSnapshot source = open(file.toString());
-        OpenSnapshot target = open(healthy)) {
+    try (UnsealedSnapshot source = open(file.toString());
+        UnsealedSnapshot target = open(healthy)) {
       Files.delete(file);
 
       DamagedRecordsInRestore damage =
           DamagedRecordsInRestore.find(
               DecryptedSnapshots.ofBoth(source, target, Provenance.of(source, target)), false);
 
-      damage.requireSafe(_ -> true);
-      assertThat(damage.snapshotRecordCheck()).isEmpty();
+      damage.requireNoBlockingDamage(_ -> true);
+      assertThat(damage.snapshotScan()).isEmpty();
       assertThat(damage.skipReason()).isPresent();
     }
   }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.Skip.Category;
-import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.SealCipher;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.commands.TestCommandLine;
@@ -134,7 +134,7 @@ final class OtherServerVersionIT {
     boolean intoVault = Product.chosen() == Product.VAULT;
     CraftedSnapshot other = intoVault ? CraftedSnapshot.ofOpenBao() : CraftedSnapshot.ofVault();
     JsonObject shares = OpenableSnapshots.json(intoVault ? "shares.json" : "vault-1.15.3.json");
-    List<String> keys = new ArrayList<>(Json.texts(shares, "unseal_keys_b64").subList(0, 3));
+    List<String> keys = new ArrayList<>(Json.textList(shares, "unseal_keys_b64").subList(0, 3));
     keys.addAll(vault.keys());
     String newer = file(other.withVersion("9.1.0").archive());
 
@@ -165,8 +165,7 @@ final class OtherServerVersionIT {
   private static CraftedSnapshot fresh() throws IOException {
     byte[] key = OpenableSnapshots.combine(vault.keys().toArray(String[]::new));
     byte[] archive = Files.readAllBytes(Path.of(vault.snapshot()));
-    return new CraftedSnapshot(
-        OpenableSnapshots.sealed(archive).unseal(SealKeyUnwrapper.forKey(key)));
+    return new CraftedSnapshot(OpenableSnapshots.sealed(archive).unseal(SealCipher.forKey(key)));
   }
 
   private static String file(byte[] archive) throws IOException {

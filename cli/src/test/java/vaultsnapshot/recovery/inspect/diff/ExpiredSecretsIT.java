@@ -14,17 +14,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
-import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecords;
+import vaultsnapshot.recovery.snapshot.seal.SealCipher;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 final class ExpiredSecretsIT {
-  @AutoClose private static OpenSnapshot onlyKvV2;
-  @AutoClose private static OpenSnapshot first;
-  @AutoClose private static OpenSnapshot second;
+  @AutoClose private static UnsealedSnapshot onlyKvV2;
+  @AutoClose private static UnsealedSnapshot first;
+  @AutoClose private static UnsealedSnapshot second;
 
   @BeforeAll
   static void takeSnapshots(@TempDir Path folder) throws IOException {
@@ -45,8 +45,8 @@ final class ExpiredSecretsIT {
       second = open(cluster, folder.resolve("second.snap"));
     }
     // As the commands do. The check collects the secrets' deletion times.
-    KnownDamage.findInSnapshot(second);
-    KnownDamage.findInSnapshot(first, second);
+    DamagedRecords.findInSnapshot(second);
+    DamagedRecords.findInSnapshot(first, second);
   }
 
   private static void enableWithSecrets(BaoApi api, String namespace, String name, String... ttls) {
@@ -59,18 +59,18 @@ final class ExpiredSecretsIT {
     }
   }
 
-  private static OpenSnapshot open(LocalCluster cluster, Path file) throws IOException {
+  private static UnsealedSnapshot open(LocalCluster cluster, Path file) throws IOException {
     byte[] key = OpenableSnapshots.combine(cluster.keys().unsealKeys().toArray(String[]::new));
     byte[] archive = Files.readAllBytes(cluster.admin().snapshot(file));
-    return OpenableSnapshots.sealed(archive).unseal(SealKeyUnwrapper.forKey(key));
+    return OpenableSnapshots.sealed(archive).unseal(SealCipher.forKey(key));
   }
 
   @ParameterizedTest
   @CsvSource({"'', a/1h a/2h b/1h b/2h", "a/, a/1h a/2h", "b/2h, b/2h"})
   void findsTheUnchangedSecretsThatExpireWithinADay(String path, String expected)
       throws IOException {
-    try (SnapshotCursor before = new SnapshotCursor(first);
-        SnapshotCursor after = new SnapshotCursor(second)) {
+    try (DiffSide before = new DiffSide(first);
+        DiffSide after = new DiffSide(second)) {
       ExpiredSecrets expired = new ExpiredSecrets(before, after, new DiffScope("", path));
 
       assertThat(expired.findExpiredBy(before.takenAt.plus(Duration.ofDays(1))))
@@ -85,9 +85,9 @@ final class ExpiredSecretsIT {
       throws IOException {
     Instant time = onlyKvV2.takenAt().plus(Duration.ofHours(hours));
 
-    KnownDamage.findInSnapshot(onlyKvV2);
+    DamagedRecords.findInSnapshot(onlyKvV2);
 
-    assertThat(onlyKvV2.deletionTimes().mayHaveAnyBetween(time.minusSeconds(900), time))
+    assertThat(onlyKvV2.kvDeletionTimes().mayHaveAnyBetween(time.minusSeconds(900), time))
         .isEqualTo(expected);
   }
 }

@@ -22,9 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.recovery.snapshot.Namespace;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecords;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
 import vaultsnapshot.recovery.snapshot.storage.Protos.KeyMetadataField;
@@ -37,7 +37,7 @@ import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** Tests that the deletion times from the damage check save work, and never hide an expiry. */
 final class ExpiredSecretsTest {
-  @AutoClose private static OpenSnapshot base;
+  @AutoClose private static UnsealedSnapshot base;
   private static String metadataPrefix;
 
   @TempDir private Path folder;
@@ -45,11 +45,9 @@ final class ExpiredSecretsTest {
   @BeforeAll
   static void openBase() throws IOException {
     base = OpenableSnapshots.openBao();
-    Namespace root = base.namespace("");
+    NamespaceReader root = base.namespace("");
     metadataPrefix =
-        KvMount.of(root.mountOf("secret/").orElseThrow(), root)
-            .orElseThrow()
-            .listingStoragePrefix();
+        KvMount.of(root.mountOf("secret/").orElseThrow(), root).orElseThrow().secretIndexPrefix();
   }
 
   static LongStream seeds() {
@@ -64,7 +62,7 @@ final class ExpiredSecretsTest {
     Random random = new Random(seed);
     CraftedSnapshot records = new CraftedSnapshot(base);
     Map<String, Instant> ends = new TreeMap<>();
-    List<OpenSnapshot> series = new ArrayList<>();
+    List<UnsealedSnapshot> series = new ArrayList<>();
     List<Map<String, Instant>> endsInSeries = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       for (int edit = 0; edit < 3; edit++) {
@@ -78,11 +76,11 @@ final class ExpiredSecretsTest {
     }
 
     for (int i = 0; i < series.size(); i++) {
-      OpenSnapshot snapshot = series.get(i);
-      KnownDamage damage =
+      UnsealedSnapshot snapshot = series.get(i);
+      DamagedRecords damage =
           i == 0
-              ? KnownDamage.findInSnapshot(snapshot)
-              : KnownDamage.findInSnapshot(snapshot, series.get(i - 1));
+              ? DamagedRecords.findInSnapshot(snapshot)
+              : DamagedRecords.findInSnapshot(snapshot, series.get(i - 1));
       assertThat(damage.records()).isEmpty();
       Map<String, Instant> known = endsInSeries.get(i);
       for (Instant end : known.values()) {
@@ -90,20 +88,21 @@ final class ExpiredSecretsTest {
         assertThat(expired(snapshot, end.minusSeconds(1)))
             .containsExactlyInAnyOrderElementsOf(
                 known.keySet().stream().filter(name -> !known.get(name).isAfter(end)).toList());
-        assertThat(snapshot.deletionTimes().mayHaveAnyBetween(end.minusSeconds(2), end)).isTrue();
+        assertThat(snapshot.kvDeletionTimes().mayHaveAnyBetween(end.minusSeconds(2), end)).isTrue();
       }
     }
   }
 
   @Test
   void metadataIsReadAgainOnlyIfASecretMayHaveExpired() throws IOException {
-    OpenSnapshot plain = withSecret(new CraftedSnapshot(base), "a", inHours(5), inHours(1)).open();
+    UnsealedSnapshot plain =
+        withSecret(new CraftedSnapshot(base), "a", inHours(5), inHours(1)).open();
     try (CountingArchive first = new CountingArchive(plain, folder);
         CountingArchive second = new CountingArchive(plain, folder)) {
-      OpenSnapshot checkedInFull = plain.withArchive(first);
-      OpenSnapshot checkedNext = plain.withArchive(second);
-      KnownDamage.findInSnapshot(checkedInFull);
-      KnownDamage.findInSnapshot(checkedNext, checkedInFull);
+      UnsealedSnapshot checkedInFull = plain.withArchive(first);
+      UnsealedSnapshot checkedNext = plain.withArchive(second);
+      DamagedRecords.findInSnapshot(checkedInFull);
+      DamagedRecords.findInSnapshot(checkedNext, checkedInFull);
       first.takeEntriesRead();
       second.takeEntriesRead();
 
@@ -119,9 +118,9 @@ final class ExpiredSecretsTest {
   @Test
   void snapshotWithoutAFullCheckIsSearched() throws IOException {
     CraftedSnapshot records = withSecret(new CraftedSnapshot(base), "a", inHours(5), inHours(1));
-    OpenSnapshot unchecked = records.open();
-    OpenSnapshot next = records.open();
-    KnownDamage.findInSnapshot(next, unchecked);
+    UnsealedSnapshot unchecked = records.open();
+    UnsealedSnapshot next = records.open();
+    DamagedRecords.findInSnapshot(next, unchecked);
 
     assertThat(expired(unchecked, inHours(6))).containsExactly("a");
     assertThat(expired(next, inHours(6))).containsExactly("a");
@@ -129,10 +128,10 @@ final class ExpiredSecretsTest {
 
   @Test
   void metadataInAnUnknownFormIsNoDamageButStopsTheSearch() throws IOException {
-    OpenSnapshot snapshot =
+    UnsealedSnapshot snapshot =
         withMetadata(new CraftedSnapshot(base), "a", "\u0012\u007f".getBytes(UTF_8)).open();
 
-    assertThat(KnownDamage.findInSnapshot(snapshot).records()).isEmpty();
+    assertThat(DamagedRecords.findInSnapshot(snapshot).records()).isEmpty();
     assertThatThrownBy(() -> expired(snapshot, inHours(1))).isInstanceOf(ExplainedException.class);
   }
 
@@ -141,9 +140,9 @@ final class ExpiredSecretsTest {
   }
 
   /** Returns the names of the secrets that expire by this time, if nobody changes them. */
-  private static List<String> expired(OpenSnapshot snapshot, Instant until) throws IOException {
-    try (SnapshotCursor before = new SnapshotCursor(snapshot);
-        SnapshotCursor after = new SnapshotCursor(snapshot)) {
+  private static List<String> expired(UnsealedSnapshot snapshot, Instant until) throws IOException {
+    try (DiffSide before = new DiffSide(snapshot);
+        DiffSide after = new DiffSide(snapshot)) {
       ExpiredSecrets expired = new ExpiredSecrets(before, after, new DiffScope("", "secret/"));
       return expired.findExpiredBy(until).stream()
           .map(item -> item.change().path().substring("secret/".length()))

@@ -17,9 +17,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import vaultsnapshot.core.aws.NativeCrypto;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
-import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecords;
+import vaultsnapshot.recovery.snapshot.damage.DecryptionScan;
 import vaultsnapshot.recovery.snapshot.storage.AesGcm;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
 import vaultsnapshot.support.snapshots.CountingArchive;
@@ -80,7 +80,7 @@ final class FastComparisonTest {
       case DISABLED_MOUNT -> records.withPlain(mount + "leftover", "plain".getBytes(UTF_8));
       default -> {}
     }
-    OpenSnapshot older = records.open();
+    UnsealedSnapshot older = records.open();
     CraftedSnapshot later =
         switch (event) {
           case NOTHING, SHARED_DAMAGE -> records;
@@ -91,11 +91,11 @@ final class FastComparisonTest {
               records.with("core/namespaces/a", Json.of("uuid", "a", "path", "new/"));
           case DISABLED_MOUNT -> records.without("core/mounts/" + Path.of(mount).getFileName());
         };
-    OpenSnapshot newer = edit(later, random).open();
+    UnsealedSnapshot newer = edit(later, random).open();
     boolean isIntact = event == Event.NOTHING || event == Event.ROTATION;
     assertThat(
-            KnownDamage.findInSnapshot(older).isEmpty()
-                && KnownDamage.findInSnapshot(newer).isEmpty())
+            DamagedRecords.findInSnapshot(older).isEmpty()
+                && DamagedRecords.findInSnapshot(newer).isEmpty())
         .isEqualTo(isIntact);
 
     try (CountingArchive first = new CountingArchive(older, folder);
@@ -110,33 +110,37 @@ final class FastComparisonTest {
   }
 
   private static void assertSameResults(
-      OpenSnapshot plainFrom, OpenSnapshot plainTo, OpenSnapshot from, OpenSnapshot to)
+      UnsealedSnapshot plainFrom,
+      UnsealedSnapshot plainTo,
+      UnsealedSnapshot from,
+      UnsealedSnapshot to)
       throws Exception {
-    assertThat(RecordCheck.of(from)).isEqualTo(RecordCheck.of(plainFrom));
-    KnownDamage inFrom = new KnownDamage(RecordCheck.of(plainFrom).damagedRecords(), false);
-    KnownDamage inTo = new KnownDamage(RecordCheck.of(plainTo).damagedRecords(), false);
-    OpenSnapshot checked = inFrom.viewWithoutDamage(from);
+    assertThat(DecryptionScan.of(from)).isEqualTo(DecryptionScan.of(plainFrom));
+    DamagedRecords inFrom =
+        new DamagedRecords(DecryptionScan.of(plainFrom).damagedRecords(), false);
+    DamagedRecords inTo = new DamagedRecords(DecryptionScan.of(plainTo).damagedRecords(), false);
+    UnsealedSnapshot checked = inFrom.viewWithoutDamage(from);
 
-    assertThat(KnownDamage.findInSnapshot(from)).isEqualTo(inFrom);
-    assertThat(KnownDamage.findInSnapshot(to, checked)).isEqualTo(inTo);
-    assertThat(KnownDamage.findInCluster(to, checked))
-        .isEqualTo(new KnownDamage(inTo.records(), true));
+    assertThat(DamagedRecords.findInSnapshot(from)).isEqualTo(inFrom);
+    assertThat(DamagedRecords.findInSnapshot(to, checked)).isEqualTo(inTo);
+    assertThat(DamagedRecords.findInLiveSnapshot(to, checked))
+        .isEqualTo(new DamagedRecords(inTo.records(), true));
     assertThat(
-            SnapshotDiff.betweenIncludingExpiries(
+            SnapshotDiff.betweenWithExpiredKv(
                 checked, inTo.viewWithoutDamage(to), DiffScope.EVERYTHING))
         .isEqualTo(
-            SnapshotDiff.betweenIncludingExpiries(
+            SnapshotDiff.betweenWithExpiredKv(
                 inFrom.viewWithoutDamage(plainFrom),
                 inTo.viewWithoutDamage(plainTo),
                 DiffScope.EVERYTHING));
   }
 
   private static void assertSkipsMostRecords(
-      OpenSnapshot from, OpenSnapshot to, CountingArchive ofTo) throws IOException {
+      UnsealedSnapshot from, UnsealedSnapshot to, CountingArchive ofTo) throws IOException {
     ofTo.takeEntriesRead();
-    assertThat(KnownDamage.findInSnapshot(to, from).records()).isEmpty();
+    assertThat(DamagedRecords.findInSnapshot(to, from).records()).isEmpty();
     assertThat(ofTo.takeEntriesRead()).as("to check a snapshot").isLessThan(POLICIES / 2);
-    assertThat(KnownDamage.findInCluster(to, from).records()).isEmpty();
+    assertThat(DamagedRecords.findInLiveSnapshot(to, from).records()).isEmpty();
     assertThat(ofTo.takeEntriesRead()).as("to check the cluster").isLessThan(POLICIES / 2);
     assertThat(SnapshotDiff.between(from, to, DiffScope.EVERYTHING).items()).isNotEmpty();
     assertThat(ofTo.takeEntriesRead()).as("to compare").isLessThan(POLICIES / 2);
@@ -184,13 +188,14 @@ final class FastComparisonTest {
   }
 
   /** Adds or replaces the newest encryption key, which then encrypts new records. */
-  private static CraftedSnapshot withKey(OpenSnapshot snapshot, int term, Random random)
+  private static CraftedSnapshot withKey(UnsealedSnapshot snapshot, int term, Random random)
       throws IOException {
     byte[] rootKey =
-        Keyring.parseKeyAndErase(ROOT_KEY_COPY, snapshot.coreContent(ROOT_KEY_COPY).orElseThrow());
+        Keyring.parseKeyZeroInput(
+            ROOT_KEY_COPY, snapshot.readCoreEntry(ROOT_KEY_COPY).orElseThrow());
     CraftedSnapshot records = new CraftedSnapshot(snapshot);
-    byte[] stored = records.stored(Keyring.ENTRY_KEY);
-    byte[] name = Keyring.ENTRY_KEY.getBytes(UTF_8);
+    byte[] stored = records.stored(Keyring.STORAGE_KEY);
+    byte[] name = Keyring.STORAGE_KEY.getBytes(UTF_8);
     int headerBytes = 5;
     byte[] json = AesGcm.decrypt(rootKey, stored, headerBytes, name).orElseThrow();
     JsonObject keyring = Json.parseObject(new String(json, UTF_8)).orElseThrow();
@@ -202,7 +207,7 @@ final class FastComparisonTest {
     ByteArrayOutputStream entry = new ByteArrayOutputStream();
     entry.write(stored, 0, headerBytes);
     entry.writeBytes(AesGcm.encrypt(rootKey, keyring.toString().getBytes(UTF_8), name));
-    return new CraftedSnapshot(records.withPlain(Keyring.ENTRY_KEY, entry.toByteArray()).open())
-        .with(ROOT_KEY_COPY, snapshot.coreJson(ROOT_KEY_COPY).orElseThrow());
+    return new CraftedSnapshot(records.withPlain(Keyring.STORAGE_KEY, entry.toByteArray()).open())
+        .with(ROOT_KEY_COPY, snapshot.readCoreJson(ROOT_KEY_COPY).orElseThrow());
   }
 }

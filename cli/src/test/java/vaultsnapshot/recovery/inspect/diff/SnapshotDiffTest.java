@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
@@ -46,8 +46,8 @@ final class SnapshotDiffTest {
   }
 
   private static SnapshotDiff diff(String from, String to, DiffScope scope) throws IOException {
-    try (OpenSnapshot first = OpenableSnapshots.incident(from);
-        OpenSnapshot second = OpenableSnapshots.incident(to)) {
+    try (UnsealedSnapshot first = OpenableSnapshots.incident(from);
+        UnsealedSnapshot second = OpenableSnapshots.incident(to)) {
       return SnapshotDiff.between(first, second, scope);
     }
   }

@@ -19,28 +19,28 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.core.stream.StagedFile;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.core.stream.TempFile;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.seal.SealCipher;
 import vaultsnapshot.support.snapshots.KvSnapshot;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
 import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
 final class StorageUsageTest {
-  @AutoClose private StagedFile scratch;
+  @AutoClose private TempFile scratch;
 
   @BeforeEach
   void createFile(@TempDir Path folder) throws IOException {
-    scratch = StagedFile.createIn(folder);
+    scratch = TempFile.createIn(folder);
   }
 
   @Test
   void eachVersionCountsToTheFolderOfItsSecret() throws Exception {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     KvSnapshot.write(out, 10_000);
-    try (OpenSnapshot opened =
+    try (UnsealedSnapshot opened =
         OpenableSnapshots.sealed(out.toByteArray())
-            .unseal(SealKeyUnwrapper.forKey(OpenableSnapshots.shamirKey()))) {
+            .unseal(SealCipher.forKey(OpenableSnapshots.shamirKey()))) {
       assertThat(StorageUsage.of(opened, scratch).kvPaths())
           .filteredOn(folder -> folder.name().startsWith("secret/team-"))
           .hasSize(100)
@@ -51,7 +51,7 @@ final class StorageUsageTest {
   /** A secret of KV v2 has its metadata and an entry for each version. */
   @Test
   void foldersOfSeveralEnginesAreCounted() throws IOException {
-    try (OpenSnapshot opened = OpenableSnapshots.openBao()) {
+    try (UnsealedSnapshot opened = OpenableSnapshots.openBao()) {
       assertThat(StorageUsage.of(opened, scratch).kvPaths())
           .map(folder -> folder.name() + " " + folder.entries())
           .containsExactlyInAnyOrder(
@@ -85,7 +85,7 @@ final class StorageUsageTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 32_768, 100_000})
   void versionsAreFoundInAllBatches(int count) throws IOException {
-    KvVersionPrefixes versions = new KvVersionPrefixes(scratch);
+    KvVersionIndex versions = new KvVersionIndex(scratch);
     for (int engine = 0; engine < 2; engine++) {
       Random random = new Random(count);
       SortedMap<Long, Optional<Integer>> entries = new TreeMap<>(Long::compareUnsigned);
@@ -109,7 +109,7 @@ final class StorageUsageTest {
 
   @Test
   void versionsLeaveTheMemoryBeforeTheFirstIsAskedFor() throws IOException {
-    KvVersionPrefixes versions = new KvVersionPrefixes(scratch);
+    KvVersionIndex versions = new KvVersionIndex(scratch);
     for (int i = 0; i < 100_000; i++) {
       versions.add(i, 0);
     }

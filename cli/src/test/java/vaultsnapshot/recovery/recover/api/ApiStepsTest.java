@@ -25,7 +25,7 @@ import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
-import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.compare.DifferenceAndWrite;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.pause.PauseWriter;
 import vaultsnapshot.recovery.plan.DroppedPaths;
@@ -34,16 +34,16 @@ import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.recover.RecoveryPlan;
 import vaultsnapshot.recovery.recover.model.Decision.Action;
+import vaultsnapshot.recovery.recover.model.KvChoice;
 import vaultsnapshot.recovery.recover.model.PlanDraft;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
-import vaultsnapshot.recovery.recover.model.SecretChoice;
 import vaultsnapshot.recovery.recover.model.Selection;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
 import vaultsnapshot.recovery.write.api.OperatorAccess;
 import vaultsnapshot.support.fakes.SimulatedCluster;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 /** Recovers items whose values are in maps instead of a snapshot and a live cluster. */
 final class ApiStepsTest {
@@ -98,7 +98,7 @@ final class ApiStepsTest {
 
     RecoveryPlan plan = plan("kv/a", false);
 
-    assertThat(plan.writePlan().plan().changes()).isEmpty();
+    assertThat(plan.writePlan().reviewPlan().changes()).isEmpty();
     assertThat(plan.needsOverwrite()).isTrue();
     run(plan("kv/a", true));
     assertThat(live).containsEntry("kv/a", "old");
@@ -168,20 +168,21 @@ final class ApiStepsTest {
     Selection selection = new Selection(List.of(RequestedPath.of(path)), List.of(excluded));
     RecoveryRequest request =
         new RecoveryRequest(
-            DataApi.of(vault.session(), ""),
+            LogicalApi.of(vault.session(), ""),
             selection,
             selection,
             Selection.of(List.of()),
             Optional.empty(),
             overwrite ? Set.of(RecoveryRequest.RecoverOption.OVERWRITE) : Set.of(),
-            SecretChoice.WHOLE_VALUE);
+            KvChoice.WHOLE_VALUE);
 
     PlanDraft draft = new PlanDraft(request, DroppedPaths.NOTHING, () -> {});
     readItems(
-        selection, (item, compare) -> draft.compare(item, compare, selection.hasExactPath(item)));
+        selection,
+        (item, compare) -> draft.compareAndAdd(item, compare, selection.hasExactPath(item)));
     Map<String, PlannedChange> changes = new HashMap<>();
     snapshot.keySet().stream()
-        .filter(draft::writes)
+        .filter(draft::willWrite)
         .forEach(key ->
             changes.put(
                 key,
@@ -198,12 +199,12 @@ final class ApiStepsTest {
             (_, action) -> readItems(selection, action)));
     return new RecoveryPlan(
         new WritePlan(
-            steps.build(draft, changes, () -> OperatorAccess.NONE),
+            steps.build(draft, changes, () -> OperatorAccess.NOT_AT_RISK),
             PauseContent.NOTHING,
             List.of(),
             List.of(),
             0,
-            request.api()::ping),
+            request.api()::requireReachable),
         draft,
         request,
         List.of(),
@@ -216,17 +217,17 @@ final class ApiStepsTest {
   }
 
   /** The names of some items say what goes wrong. */
-  private void readItems(Selection selection, ApiSteps.Action action)
+  private void readItems(Selection selection, ApiSteps.ItemAction action)
       throws IOException, InterruptedException {
     ParallelCalls.run(calls -> {
       for (Map.Entry<String, String> item : snapshot.entrySet()) {
         String path = item.getKey();
-        if (selection.contains(path)) {
+        if (selection.selects(path)) {
           calls.add(() ->
               action.run(
                   path,
                   () ->
-                      new LiveComparison(
+                      new DifferenceAndWrite(
                           compare(path, item.getValue()), () -> write(path, item.getValue()))));
         }
       }
@@ -243,8 +244,8 @@ final class ApiStepsTest {
     }
     return current.equals(value)
         ? Difference.SAME
-        : Difference.of(State.WOULD_DESTROY_VALUE, List.of(SideEffect.LOSES_VALUE.note()))
-            .withLiveValuesHashed(current);
+        : Difference.of(State.WOULD_OVERWRITE, List.of(SideEffect.LOSES_VALUE.note()))
+            .withLiveStateHash(current);
   }
 
   private void write(String target, String value) throws IOException, InterruptedException {
@@ -270,7 +271,7 @@ final class ApiStepsTest {
   }
 
   private static Map<String, String> failures(RunResult result) {
-    return result.remaining().stream()
+    return result.unresolved().stream()
         .collect(
             Collectors.toMap(
                 skip -> skip.path().text(), skip -> skip.reasons().getFirst().values().getFirst()));

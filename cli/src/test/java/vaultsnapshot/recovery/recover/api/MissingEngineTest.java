@@ -6,7 +6,7 @@ import com.google.gson.JsonObject;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
-import vaultsnapshot.recovery.write.api.LiveMount;
+import vaultsnapshot.recovery.write.api.MountClient;
 
 final class MissingEngineTest {
   @Test
@@ -14,7 +14,7 @@ final class MissingEngineTest {
     JsonObject description = Json.of("type", "transit", "local", true, "seal_wrap", true);
     MissingEngine engine =
         new MissingEngine(
-            new LiveMount(null, "keys/", description, false),
+            new MountClient(null, "keys/", description, false),
             new Mount("core/local-mounts", description),
             "keys/");
     assertThat(engine.equivalentCommand())

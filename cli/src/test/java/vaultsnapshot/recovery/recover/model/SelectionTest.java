@@ -30,15 +30,15 @@ final class SelectionTest {
     "sys/policies/acl/admin, true"
   })
   void onlyASlashMakesAFolder(String item, boolean isWanted) {
-    assertThat(selection.contains(item)).isEqualTo(isWanted);
-    assertThat(new PathMatches().recordAndTestSelected(selection, item)).isEqualTo(isWanted);
+    assertThat(selection.selects(item)).isEqualTo(isWanted);
+    assertThat(new PathMatches().trackAndIsSelected(selection, item)).isEqualTo(isWanted);
   }
 
   @Test
   void mistypedExclusionAndMissingSlashAreFound() {
     PathMatches matches = new PathMatches();
     for (String item : List.of("pki/config/urls", "kv/app/wbe", "kv/db/below")) {
-      if (matches.recordAndTestSelected(selection, item)) {
+      if (matches.trackAndIsSelected(selection, item)) {
         matches.markFound(selection, item);
       }
     }

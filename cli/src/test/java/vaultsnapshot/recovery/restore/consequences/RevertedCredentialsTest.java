@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.recovery.restore.consequences.ExternallyUsedSecrets.CryptoKey;
 import vaultsnapshot.recovery.restore.consequences.ExternallyUsedSecrets.Password;
-import vaultsnapshot.recovery.restore.consequences.ExternallyUsedSecrets.StoredKey;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 
@@ -75,9 +75,13 @@ final class RevertedCredentialsTest {
   private static ExternallyUsedSecrets key(Map<Long, String> versions, long trimmedBelow) {
     ParsedStorageKey parsedKey =
         new ParsedStorageKey(
-            ItemTable.findRow("transit", "policy/k"), "", "transit/", "logical/1/", "policy/k");
+            ItemTable.recordTypeOf("transit", "policy/k"),
+            "",
+            "transit/",
+            "logical/1/",
+            "policy/k");
     return new ExternallyUsedSecrets(
-        Map.of(KEY, new StoredKey(KEY, parsedKey, new TreeMap<>(versions), trimmedBelow)),
+        Map.of(KEY, new CryptoKey(KEY, parsedKey, new TreeMap<>(versions), trimmedBelow)),
         Map.of(),
         Set.of(parsedKey.mountStoragePrefix()),
         Set.of(""));

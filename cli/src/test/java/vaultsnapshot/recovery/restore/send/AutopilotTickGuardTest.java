@@ -15,9 +15,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.cluster.AutopilotTick;
+import vaultsnapshot.recovery.cluster.AutopilotWatch;
 import vaultsnapshot.recovery.cluster.NetworkSpeed;
-import vaultsnapshot.recovery.cluster.PollingClock;
+import vaultsnapshot.recovery.cluster.Poller;
 import vaultsnapshot.support.Seed;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 
@@ -25,7 +25,7 @@ import vaultsnapshot.support.fakes.SimulatedCluster;
 final class AutopilotTickGuardTest {
   @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1);
 
-  private final PollingClock polling = new PollingClock(cluster.polling().clock(), cluster::skip);
+  private final Poller polling = new Poller(cluster.polling().clock(), cluster::skip);
   private final Instant start = now();
   private final AtomicInteger warnings = new AtomicInteger();
   private NetworkSpeed network = NetworkSpeed.LOCAL;
@@ -33,7 +33,7 @@ final class AutopilotTickGuardTest {
   @Test
   void slowRequestsAfterTheWaitStillMissTheTick() throws Exception {
     network = new NetworkSpeed(Duration.ofMillis(120), 0, Optional.empty());
-    cluster.becomeVault(start, AutopilotTick.PERIOD);
+    cluster.becomeVault(start, AutopilotWatch.PERIOD);
     AutopilotTickGuard guard = observe();
     Random random = Seed.random();
 
@@ -49,7 +49,7 @@ final class AutopilotTickGuardTest {
   @ValueSource(ints = {1, 100, 950, 1_999})
   void autopilotIsNeverStoppedNearATick(int tickMillis) throws Exception {
     Instant tick = start.plusMillis(tickMillis);
-    cluster.becomeVault(tick, AutopilotTick.PERIOD);
+    cluster.becomeVault(tick, AutopilotWatch.PERIOD);
     AutopilotTickGuard guard = observe();
     Random random = Seed.random();
 

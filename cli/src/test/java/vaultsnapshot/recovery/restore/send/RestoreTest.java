@@ -228,7 +228,7 @@ final class RestoreTest {
     });
     apply();
 
-    restore.unsealIfSelfSealed(List.of(new byte[32]));
+    restore.unsealIfSealed(List.of(new byte[32]));
 
     assertThat(restore.effect()).isEqualTo(RestoreEffect.APPLIED);
     assertThat(restore.nodesToRestart()).containsExactly(cluster.address(2));
@@ -251,7 +251,7 @@ final class RestoreTest {
     });
     apply();
 
-    restore.unsealIfSelfSealed(List.of(new byte[32]));
+    restore.unsealIfSealed(List.of(new byte[32]));
 
     assertThat(restore.effect()).isEqualTo(RestoreEffect.APPLIED);
     assertThat(restore.nodesToRestart()).containsExactly(cluster.address(1));
@@ -267,14 +267,14 @@ final class RestoreTest {
     });
     apply();
 
-    restore.unsealIfSelfSealed(List.of(new byte[32]));
+    restore.unsealIfSealed(List.of(new byte[32]));
 
     assertThat(restore.nodesToRestart()).isEmpty();
   }
 
   private void run() throws IOException, InterruptedException {
     apply();
-    restore.requireActiveNodeIfSelfSealed();
+    restore.confirmIfSealed();
   }
 
   private void apply() throws IOException, InterruptedException {

@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import vaultsnapshot.recovery.snapshot.MountTables;
-import vaultsnapshot.recovery.snapshot.Namespace;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 
@@ -23,22 +23,23 @@ public final class ChangedMounts {
   /** Writes a copy of the snapshot in which each mount with the plugin's name has the plugin. */
   public static Path withPlugin(Path file, LocalCluster cluster, String name, String version)
       throws IOException {
-    try (OpenSnapshot snapshot = open(file, cluster)) {
-      ChangedEntries changes = new ChangedEntries(snapshot);
-      List<String> folders = new ArrayList<>(Namespace.storagePrefixesByPath(snapshot).values());
+    try (UnsealedSnapshot snapshot = open(file, cluster)) {
+      EntryEdits changes = new EntryEdits(snapshot);
+      List<String> folders =
+          new ArrayList<>(NamespaceReader.storagePrefixesByPath(snapshot).values());
       folders.add("");
       for (String folder : folders) {
         MountTables tables = new MountTables(snapshot, folder);
         List<Mount> mounts = new ArrayList<>();
         for (Mount mount : tables.mounts()) {
-          JsonObject description = mount.tableEntry().deepCopy();
+          JsonObject description = mount.json().deepCopy();
           if (mount.path().endsWith(name + "/")) {
             description.addProperty("type", name);
             description.addProperty("plugin_version", version);
           }
-          mounts.add(new Mount(mount.table(), description));
+          mounts.add(new Mount(mount.tableName(), description));
         }
-        new MountTableWriter(tables, changes).write(mounts, tables.areSingleEntries());
+        new MountTableWriter(tables, changes).write(mounts, tables.hasVaultFormat());
       }
       Path copy = file.resolveSibling("with-plugin.snap");
       try (OutputStream out = Files.newOutputStream(copy)) {
@@ -48,7 +49,7 @@ public final class ChangedMounts {
     }
   }
 
-  static OpenSnapshot open(Path file, LocalCluster cluster) throws IOException {
+  static UnsealedSnapshot open(Path file, LocalCluster cluster) throws IOException {
     return new SealedSnapshot(new PackedArchive(() -> Files.newInputStream(file)))
         .unseal(
             cluster.keys().unsealKeys().stream()

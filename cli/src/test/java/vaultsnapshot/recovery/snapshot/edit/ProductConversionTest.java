@@ -21,8 +21,8 @@ final class ProductConversionTest {
   ProductConversionTest() throws IOException {
     toVault =
         new ProductConversion(
-            ServerVersion.of(OpenableSnapshots.vault()),
-            new ChangedEntries(OpenableSnapshots.openBao()),
+            ServerVersion.lastInstalled(OpenableSnapshots.vault()),
+            new EntryEdits(OpenableSnapshots.openBao()),
             report);
   }
 
@@ -59,14 +59,14 @@ final class ProductConversionTest {
       convert("ssh", path, "config/migrationLog", "{}");
       convert("ssh", path, "roles/user", "{'issuer_ref':'ca'}");
     }
-    assertThat(report.leftOut()).singleElement().asString().endsWith(": b/issuer/ca, b/roles/user");
+    assertThat(report.skipped()).singleElement().asString().endsWith(": b/issuer/ca, b/roles/user");
   }
 
   @Test
   void workflowsAreLeftOutOfVault() {
     toVault.convertOutsideMounts("workflows/team/nightly");
 
-    assertThat(report.leftOut()).singleElement().asString().endsWith(": sys/workflows/");
+    assertThat(report.skipped()).singleElement().asString().endsWith(": sys/workflows/");
   }
 
   private void convert(String type, String path, String name, String json) throws IOException {

@@ -28,11 +28,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.products.ListPermissionCheck;
 import vaultsnapshot.recovery.snapshot.products.PolicyText;
-import vaultsnapshot.recovery.snapshot.products.ProductOptions;
-import vaultsnapshot.recovery.snapshot.products.ProductOptions.Option;
+import vaultsnapshot.recovery.snapshot.products.ProductDifferences;
+import vaultsnapshot.recovery.snapshot.products.ProductDifferences.Option;
 import vaultsnapshot.support.servers.LocalCa;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.LocalCluster;
@@ -40,7 +40,8 @@ import vaultsnapshot.support.servers.vault.Product;
 import vaultsnapshot.support.snapshots.Rewrites;
 
 /**
- * Compares {@link ProductOptions} with both servers. A new version with a new option fails here.
+ * Compares {@link ProductDifferences} with both servers. A new version with a new option fails
+ * here.
  */
 @Tag("vault")
 final class ProductOptionsIT {
@@ -134,8 +135,8 @@ final class ProductOptionsIT {
   @TempDir private static Path folder;
   private static final Map<Product, Map<String, Set<String>>> DESCRIBED =
       new EnumMap<>(Product.class);
-  private static final Map<Product, OpenSnapshot> ORDINARY = new EnumMap<>(Product.class);
-  private static final Map<Product, OpenSnapshot> WITH_OPTIONS = new EnumMap<>(Product.class);
+  private static final Map<Product, UnsealedSnapshot> ORDINARY = new EnumMap<>(Product.class);
+  private static final Map<Product, UnsealedSnapshot> WITH_OPTIONS = new EnumMap<>(Product.class);
 
   /** The policies of {@link #listingPolicies} with which a server lists {@code ssh/roles/}. */
   private static final Map<Product, List<String>> LISTING = new EnumMap<>(Product.class);
@@ -223,11 +224,11 @@ final class ProductOptionsIT {
     RewriteReport report = move(WITH_OPTIONS.get(product), product);
     assertThat(table(product))
         .filteredOn(row ->
-            (row.widensAccessIfLost() ? report.widenedAccess() : report.leftOut())
+            (row.widensAccessIfLost() ? report.widenedAccess() : report.skipped())
                 .stream()
                     .noneMatch(line ->
                         line.contains("doesn't support " + row.name() + ", so")
-                            && (row.entryKind().keyOrPrefix().isEmpty()
+                            && (row.kind().keyOrPrefix().isEmpty()
                                 || line.matches(".*: .*" + place(row) + ".*"))))
         .extracting(row -> place(row) + " " + row.name())
         .isEmpty();
@@ -237,7 +238,7 @@ final class ProductOptionsIT {
   @EnumSource
   void ordinaryMoveNamesNothing(Product product) throws IOException {
     RewriteReport report = move(ORDINARY.get(product), product);
-    assertThat(List.of(report.widenedAccess(), report.leftOut(), report.manualSteps()))
+    assertThat(List.of(report.widenedAccess(), report.skipped(), report.manualSteps()))
         .allMatch(List::isEmpty);
   }
 
@@ -287,9 +288,9 @@ final class ProductOptionsIT {
 
   private static boolean describes(Option row, String path, String option) {
     boolean isPlace =
-        row.entryKind().equals(ProductOptions.MOUNT)
+        row.kind().equals(ProductDifferences.MOUNT)
             ? path.endsWith("/tune")
-            : row.entryKind().equals(ProductOptions.KV)
+            : row.kind().equals(ProductDifferences.KV)
                 ? path.startsWith("kv/")
                 : path.replace("*", "").matches(place(row));
     return isPlace && row.name().replaceFirst("=.*", "").equals(option);
@@ -298,19 +299,21 @@ final class ProductOptionsIT {
   private static String place(Option row) {
     String mount =
         Map.of("system", "sys", "pki", "(pki|longer)")
-            .getOrDefault(row.entryKind().mountType(), row.entryKind().mountType());
-    return "(auth/)?" + mount + "/" + row.entryKind().apiPath();
+            .getOrDefault(row.kind().mountType(), row.kind().mountType());
+    return "(auth/)?" + mount + "/" + row.kind().apiPath();
   }
 
   private static List<Option> table(Product product) {
-    return product == Product.VAULT ? ProductOptions.VAULT_ONLY : ProductOptions.OPENBAO_ONLY;
+    return product == Product.VAULT
+        ? ProductDifferences.VAULT_ONLY
+        : ProductDifferences.OPENBAO_ONLY;
   }
 
   private static Product other(Product product) {
     return product == Product.VAULT ? Product.OPENBAO : Product.VAULT;
   }
 
-  private static RewriteReport move(OpenSnapshot snapshot, Product from) throws IOException {
+  private static RewriteReport move(UnsealedSnapshot snapshot, Product from) throws IOException {
     Plugin.Catalog plugins = name -> name.equals("secret/agent_registry") ? Set.of() : Set.of("");
     return Rewrites.prepare(
             snapshot, ORDINARY.get(other(from)), SnapshotRewriter.Purpose.MOVE, plugins)
@@ -353,7 +356,7 @@ final class ProductOptionsIT {
     admin.post(pathAndBody[0], body);
   }
 
-  private static OpenSnapshot snapshot(LocalCluster cluster) throws IOException {
+  private static UnsealedSnapshot snapshot(LocalCluster cluster) throws IOException {
     Path file = cluster.admin().snapshot(Files.createTempFile(folder, "cluster", ".snap"));
     return ChangedMounts.open(file, cluster);
   }

@@ -22,25 +22,25 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.kv.KvSecretReader;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
-import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.SealCipher;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.support.snapshots.AllSecrets;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** In the snapshot {@code before-disable.snap}, the cluster still has the engine {@code gone/}. */
 final class SnapshotMergeTest {
-  private final OpenSnapshot current = OpenableSnapshots.openBao();
+  private final UnsealedSnapshot current = OpenableSnapshots.openBao();
 
   SnapshotMergeTest() throws IOException {}
 
   @Test
   void lostEngineComesBackAndNothingElseChanges() throws Exception {
-    OpenSnapshot older = older(current);
+    UnsealedSnapshot older = older(current);
     Mount gone = mount(older, "gone/");
     byte[] merged = merged(current);
 
@@ -50,7 +50,7 @@ final class SnapshotMergeTest {
         .allMatch(key ->
             key.equals("core/mounts/" + gone.uuid())
                 || key.startsWith("logical/" + gone.uuid() + "/"));
-    OpenSnapshot opened = open(merged);
+    UnsealedSnapshot opened = open(merged);
     assertThat(mount(opened, "gone/")).isEqualTo(gone);
     assertThat(secrets(opened, "gone/")).isNotEmpty().isEqualTo(secrets(older, "gone/"));
   }
@@ -58,10 +58,10 @@ final class SnapshotMergeTest {
   /** HashiCorp Vault keeps all engines in one entry. */
   @Test
   void lostEngineJoinsTheTableOfVault() throws Exception {
-    OpenSnapshot vault = open(read("vault-form.snap"));
+    UnsealedSnapshot vault = open(read("vault-form.snap"));
     byte[] merged = merged(vault);
-    OpenSnapshot opened = open(merged);
-    assertThat(opened.coreEntries().keySet()).noneMatch(key -> key.startsWith("core/mounts/"));
+    UnsealedSnapshot opened = open(merged);
+    assertThat(opened.rawCoreEntries().keySet()).noneMatch(key -> key.startsWith("core/mounts/"));
     List<String> expected = new ArrayList<>(paths(vault));
     expected.add("gone/");
     assertThat(paths(opened)).containsExactlyInAnyOrderElementsOf(expected);
@@ -71,7 +71,7 @@ final class SnapshotMergeTest {
   /** The quotas stop the cluster's clients while the snapshot is taken. */
   @Test
   void quotasComeFromTheSnapshotBeforeThePause() throws Exception {
-    OpenSnapshot paused = withEntry(current, "sys/quotas/rate-limit/all", "{}");
+    UnsealedSnapshot paused = withEntry(current, "sys/quotas/rate-limit/all", "{}");
     assertThat(keys(merged(paused))).noneMatch(key -> key.startsWith("sys/quotas/rate-limit"));
     ByteArrayOutputStream backup = new ByteArrayOutputStream();
     merge(current, "gone/").writeBackup(paused, backup);
@@ -98,18 +98,18 @@ final class SnapshotMergeTest {
   /** Vault leaves the engine in this state if it can't delete the users of a database. */
   @Test
   void halfRemovedEngineIsReplaced() throws Exception {
-    JsonObject tainted = mount(older(current), "gone/").tableEntry().deepCopy();
+    JsonObject tainted = mount(older(current), "gone/").json().deepCopy();
     tainted.addProperty("tainted", true);
-    OpenSnapshot halfRemoved = withMount(tainted);
+    UnsealedSnapshot halfRemoved = withMount(tainted);
     byte[] merged = merged(halfRemoved, halfRemoved);
     assertThat(mount(open(merged), "gone/")).isEqualTo(mount(older(current), "gone/"));
   }
 
   @Test
   void emptyEngineIsReplaced() throws Exception {
-    JsonObject enabledAgain = mount(older(current), "gone/").tableEntry().deepCopy();
+    JsonObject enabledAgain = mount(older(current), "gone/").json().deepCopy();
     enabledAgain.addProperty("uuid", "new");
-    OpenSnapshot withEmpty = withMount(enabledAgain);
+    UnsealedSnapshot withEmpty = withMount(enabledAgain);
     byte[] merged = merged(withEmpty, withEmpty);
     assertThat(paths(open(merged))).containsOnlyOnce("gone/");
     assertThat(mount(open(merged), "gone/")).isEqualTo(mount(older(current), "gone/"));
@@ -131,11 +131,11 @@ final class SnapshotMergeTest {
   }
 
   private void assertThatPathIsRefused(String path, String uuid, String message) throws Exception {
-    JsonObject other = mount(older(current), "gone/").tableEntry().deepCopy();
+    JsonObject other = mount(older(current), "gone/").json().deepCopy();
     other.addProperty("path", path);
     other.addProperty("uuid", uuid);
     other.addProperty("accessor", "new");
-    OpenSnapshot changed = withMount(other);
+    UnsealedSnapshot changed = withMount(other);
     assertThatThrownBy(() -> merge(changed, "gone/"))
         .isInstanceOf(ExplainedException.class)
         .hasMessageContaining(message);
@@ -146,7 +146,7 @@ final class SnapshotMergeTest {
 
   @Test
   void otherClusterIsRefused() {
-    assertThatThrownBy(() -> sealed(read("vault-1.15.3.snap")).unsealWith(current))
+    assertThatThrownBy(() -> sealed(read("vault-1.15.3.snap")).unsealWithKeysOf(current))
         .isInstanceOf(ExplainedException.class)
         .hasMessageContaining("another cluster");
     assertThatThrownBy(() -> newMerge(current, OpenableSnapshots.vault(), List.of(), List.of()))
@@ -156,21 +156,21 @@ final class SnapshotMergeTest {
   /** In KV v1, users choose the keys, also those that KV v2 has for itself. */
   @Test
   void unversionedEngineWithOneSecretIsNotEmpty() throws Exception {
-    JsonObject enabledAgain = mount(older(current), "gone/").tableEntry().deepCopy();
+    JsonObject enabledAgain = mount(older(current), "gone/").json().deepCopy();
     enabledAgain.addProperty("uuid", "new");
     enabledAgain.remove("options");
-    OpenSnapshot used = withEntry(withMount(enabledAgain), "logical/new/app/config", "{}");
+    UnsealedSnapshot used = withEntry(withMount(enabledAgain), "logical/new/app/config", "{}");
 
     assertThatThrownBy(() -> merge(used, "gone/")).hasMessageContaining("contains data");
   }
 
   @Test
   void anyOtherDifferenceInTheWrittenSnapshotIsNoticed() throws Exception {
-    OpenSnapshot correct = open(merged(current));
+    UnsealedSnapshot correct = open(merged(current));
     Mount gone = mount(correct, "gone/");
     for (String key :
         List.of("sys/policy/default", "logical/" + gone.uuid() + "/more", "core/mounts/twice")) {
-      OpenSnapshot wrong = withEntry(correct, key, gone.tableEntry().toString());
+      UnsealedSnapshot wrong = withEntry(correct, key, gone.json().toString());
 
       assertThatThrownBy(() ->
               merge(current, "gone/")
@@ -183,11 +183,11 @@ final class SnapshotMergeTest {
   @Test
   void missingEntryInTheWrittenSnapshotIsNoticed() throws Exception {
     byte[] merged = merged(current);
-    OpenSnapshot correct = open(merged);
+    UnsealedSnapshot correct = open(merged);
     for (String key : List.of("sys/policy/default", keys(merged).getLast())) {
-      ChangedEntries changes = new ChangedEntries(correct);
-      changes.remove(key);
-      OpenSnapshot wrong = open(write(new RewrittenArchive(correct, correct, changes)));
+      EntryEdits changes = new EntryEdits(correct);
+      changes.delete(key);
+      UnsealedSnapshot wrong = open(write(new RewrittenArchive(correct, correct, changes)));
       assertThatThrownBy(() ->
               merge(current, "gone/")
                   .writeMerged(current, new ByteArrayOutputStream(), wrong.archive()))
@@ -199,7 +199,7 @@ final class SnapshotMergeTest {
   @Test
   void recordsChangeOnlyIfTheyAreStillAsInThePlan() throws Exception {
     String key = "sys/token/roles/app";
-    OpenSnapshot planned = withEntry(current, key, "planned");
+    UnsealedSnapshot planned = withEntry(current, key, "planned");
     SnapshotMerge merge =
         newMerge(planned, older(current), List.of(), List.of(change(key, "sys/", "planned")));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -229,17 +229,18 @@ final class SnapshotMergeTest {
         Optional.of(new byte[] {'o'}));
   }
 
-  private static SnapshotMerge merge(OpenSnapshot beforePause, String path) throws IOException {
-    OpenSnapshot older = older(beforePause);
+  private static SnapshotMerge merge(UnsealedSnapshot beforePause, String path) throws IOException {
+    UnsealedSnapshot older = older(beforePause);
     return newMerge(
         beforePause, older, List.of(new NamespacedMount("", mount(older, path))), List.of());
   }
 
-  private byte[] merged(OpenSnapshot paused) throws IOException {
+  private byte[] merged(UnsealedSnapshot paused) throws IOException {
     return merged(current, paused);
   }
 
-  private static byte[] merged(OpenSnapshot planned, OpenSnapshot paused) throws IOException {
+  private static byte[] merged(UnsealedSnapshot planned, UnsealedSnapshot paused)
+      throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     merge(planned, "gone/")
         .writeMerged(
@@ -247,26 +248,26 @@ final class SnapshotMergeTest {
     return out.toByteArray();
   }
 
-  private static OpenSnapshot older(OpenSnapshot newer) throws IOException {
-    return sealed(read("before-disable.snap")).unsealWith(newer);
+  private static UnsealedSnapshot older(UnsealedSnapshot newer) throws IOException {
+    return sealed(read("before-disable.snap")).unsealWithKeysOf(newer);
   }
 
-  private OpenSnapshot withMount(JsonObject description) throws IOException {
+  private UnsealedSnapshot withMount(JsonObject description) throws IOException {
     return withEntry(
         current, "core/mounts/" + description.get("uuid").getAsString(), description.toString());
   }
 
   /** Returns the current snapshot with one more entry. */
-  private static OpenSnapshot withEntry(OpenSnapshot current, String key, String content)
+  private static UnsealedSnapshot withEntry(UnsealedSnapshot current, String key, String content)
       throws IOException {
-    ChangedEntries changes = new ChangedEntries(current);
+    EntryEdits changes = new EntryEdits(current);
     changes.put(key, content.getBytes(StandardCharsets.UTF_8));
     return open(write(new RewrittenArchive(current, current, changes)));
   }
 
-  private static OpenSnapshot open(byte[] archive) throws IOException {
+  private static UnsealedSnapshot open(byte[] archive) throws IOException {
     ArchiveVerifier.verify(new ByteArrayInputStream(archive), (key, value) -> {});
-    return sealed(archive).unseal(SealKeyUnwrapper.forKey(OpenableSnapshots.shamirKey()));
+    return sealed(archive).unseal(SealCipher.forKey(OpenableSnapshots.shamirKey()));
   }
 
   private static byte[] write(RewrittenArchive archive) throws IOException {
@@ -276,18 +277,18 @@ final class SnapshotMergeTest {
     return out.toByteArray();
   }
 
-  private static Mount mount(OpenSnapshot snapshot, String path) throws IOException {
+  private static Mount mount(UnsealedSnapshot snapshot, String path) throws IOException {
     return snapshot.mounts().stream()
         .filter(mount -> mount.path().equals(path))
         .findAny()
         .orElseThrow();
   }
 
-  private static List<String> paths(OpenSnapshot snapshot) throws IOException {
+  private static List<String> paths(UnsealedSnapshot snapshot) throws IOException {
     return snapshot.namespace("").mounts().stream().map(Mount::path).toList();
   }
 
-  private static List<String> secrets(OpenSnapshot snapshot, String folder) throws Exception {
+  private static List<String> secrets(UnsealedSnapshot snapshot, String folder) throws Exception {
     List<String> secrets = new ArrayList<>();
     AllSecrets.read(
         new KvSecretReader(snapshot.namespace("")),
@@ -314,7 +315,7 @@ final class SnapshotMergeTest {
     Map<String, String> entries = new TreeMap<>();
     byte[] last = {};
     try (EntryReader reader = new EntryReader(new ByteArrayInputStream(archive))) {
-      while (reader.next("")) {
+      while (reader.nextUnder("")) {
         byte[] key = reader.key().getBytes(StandardCharsets.UTF_8);
         assertThat(Arrays.compareUnsigned(last, key)).as(reader.key()).isNegative();
         last = key;
@@ -325,8 +326,8 @@ final class SnapshotMergeTest {
   }
 
   private static SnapshotMerge newMerge(
-      OpenSnapshot beforePause,
-      OpenSnapshot older,
+      UnsealedSnapshot beforePause,
+      UnsealedSnapshot older,
       List<NamespacedMount> engines,
       List<RecordChange> records)
       throws IOException {

@@ -15,10 +15,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
-import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.seal.SealCipher;
 import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.LocalCluster;
@@ -58,7 +58,7 @@ final class SnapshotRewriterIT {
   }
 
   /** Replaces the target's data, and unseals it with its own keys. */
-  private static void restore(OpenSnapshot snapshot) throws IOException {
+  private static void restore(UnsealedSnapshot snapshot) throws IOException {
     byte[] archive = rewrite(snapshot, open(target));
     assertThat(Verification.of(archive).unknownContent()).isEmpty();
     LocalNode node = target.leader();
@@ -68,22 +68,23 @@ final class SnapshotRewriterIT {
     node.awaitUnsealed();
   }
 
-  private static byte[] rewrite(OpenSnapshot snapshot, OpenSnapshot target) throws IOException {
+  private static byte[] rewrite(UnsealedSnapshot snapshot, UnsealedSnapshot target)
+      throws IOException {
     try (snapshot;
         target) {
       return Rewrites.archive(snapshot, target, SnapshotRewriter.Purpose.MOVE);
     }
   }
 
-  private static OpenSnapshot open(LocalCluster cluster) throws IOException {
+  private static UnsealedSnapshot open(LocalCluster cluster) throws IOException {
     Path file = cluster.admin().snapshot(Files.createTempFile(folder, "cluster", ".snap"));
     return open(file, cluster.keys().quorum());
   }
 
-  private static OpenSnapshot open(Path file, List<String> unsealKeys) throws IOException {
+  private static UnsealedSnapshot open(Path file, List<String> unsealKeys) throws IOException {
     byte[] key = OpenableSnapshots.combine(unsealKeys.toArray(String[]::new));
     return new SealedSnapshot(new PackedArchive(() -> Files.newInputStream(file)))
-        .unseal(SealKeyUnwrapper.forKey(key));
+        .unseal(SealCipher.forKey(key));
   }
 
   private static String encode(String path) {

@@ -12,8 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.seal.SealCipher;
 import vaultsnapshot.support.snapshots.CraftedSnapshot;
 import vaultsnapshot.support.snapshots.ExtraMember;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
@@ -26,7 +26,7 @@ final class UnknownContentCheckTest {
 
   static Stream<Arguments> unknown() throws IOException {
     byte[] longer = ExtraMember.addTo(OpenableSnapshots.read("snapshot.snap"));
-    SealKeyUnwrapper key = SealKeyUnwrapper.forKey(OpenableSnapshots.shamirKey());
+    SealCipher key = SealCipher.forKey(OpenableSnapshots.shamirKey());
     return Stream.of(
         Arguments.of("member extra.bin", OpenableSnapshots.sealed(longer).unseal(key)),
         Arguments.of(
@@ -36,7 +36,7 @@ final class UnknownContentCheckTest {
 
   @ParameterizedTest
   @MethodSource("unknown")
-  void snapshotIsNotMoved(String content, OpenSnapshot unknown) {
+  void snapshotIsNotMoved(String content, UnsealedSnapshot unknown) {
     assertThatThrownBy(() -> move(unknown, OpenableSnapshots.vault()))
         .hasMessageStartingWith("The snapshot has")
         .hasMessageContaining(content);
@@ -44,7 +44,7 @@ final class UnknownContentCheckTest {
 
   @ParameterizedTest
   @MethodSource("unknown")
-  void targetGetsNoRewrittenSnapshot(String content, OpenSnapshot unknown) {
+  void targetGetsNoRewrittenSnapshot(String content, UnsealedSnapshot unknown) {
     assertThatThrownBy(() -> move(OpenableSnapshots.openBao(), unknown))
         .hasMessageStartingWith("A fresh snapshot of the cluster has")
         .hasMessageContaining(content);
@@ -52,14 +52,14 @@ final class UnknownContentCheckTest {
 
   @ParameterizedTest
   @MethodSource("unknown")
-  void clusterIsNotPaused(String content, OpenSnapshot unknown) {
+  void clusterIsNotPaused(String content, UnsealedSnapshot unknown) {
     assertThatThrownBy(() -> SnapshotMerge.prepare(unknown, OpenableSnapshots.openBao(), NOTHING))
         .hasMessageContaining(content);
   }
 
   @ParameterizedTest
   @MethodSource("unknown")
-  void snapshotGivesNoRecordsToAPause(String content, OpenSnapshot unknown) {
+  void snapshotGivesNoRecordsToAPause(String content, UnsealedSnapshot unknown) {
     assertThatThrownBy(() -> SnapshotMerge.prepare(OpenableSnapshots.openBao(), unknown, NOTHING))
         .hasMessageContaining(content);
   }
@@ -67,15 +67,15 @@ final class UnknownContentCheckTest {
   /** An upgraded node can become active between the plan and the pause. */
   @ParameterizedTest
   @MethodSource("unknown")
-  void backupOfAPauseLosesNothing(String content, OpenSnapshot unknown) throws IOException {
-    OpenSnapshot known = OpenableSnapshots.openBao();
+  void backupOfAPauseLosesNothing(String content, UnsealedSnapshot unknown) throws IOException {
+    UnsealedSnapshot known = OpenableSnapshots.openBao();
     SnapshotMerge merge = SnapshotMerge.prepare(known, known, NOTHING);
 
     assertThatThrownBy(() -> merge.writeBackup(unknown, OutputStream.nullOutputStream()))
         .hasMessageContaining(content);
   }
 
-  private static void move(OpenSnapshot snapshot, OpenSnapshot target) throws IOException {
+  private static void move(UnsealedSnapshot snapshot, UnsealedSnapshot target) throws IOException {
     Rewrites.prepare(snapshot, target, SnapshotRewriter.Purpose.MOVE).archive();
   }
 }

@@ -14,12 +14,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class FieldsTest {
   private final FieldRules rules =
       new FieldRules()
-          .showValues("policies limits.rate")
-          .showDurations("ttl")
+          .markVisible("policies limits.rate")
+          .markDurations("ttl")
           .markCredentials("PasswordHash")
-          .ignore("last_used")
-          .markUserMap("options")
-          .showValues("options.version")
+          .ignoreFields("last_used")
+          .markFreeFormMap("options")
+          .markVisible("options.version")
           .addDefaults(json("{'renewable':true}"));
 
   @ParameterizedTest

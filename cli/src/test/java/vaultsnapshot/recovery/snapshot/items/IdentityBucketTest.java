@@ -28,11 +28,11 @@ final class IdentityBucketTest {
       String id = "id-" + random.nextInt(12);
       IdentityBucket bucket = IdentityBucket.read("key", stored);
       if (random.nextInt(3) == 0) {
-        bucket.put(Kind.GROUPS, id, Optional.empty());
+        bucket.putOrRemove(Kind.GROUPS, id, Optional.empty());
         expected.remove(id);
       } else {
         ProtobufMessage group = randomGroup(id);
-        bucket.put(Kind.GROUPS, id, Optional.of(group));
+        bucket.putOrRemove(Kind.GROUPS, id, Optional.of(group));
         expected.put(id, group.toBytes());
       }
       stored = bucket.toBytes(Kind.GROUPS.relativeKeyFor(id));
@@ -51,7 +51,7 @@ final class IdentityBucketTest {
   @Test
   void damagedBucketIsReadOrExplained() throws IOException {
     IdentityBucket bucket = IdentityBucket.read("key", new byte[0]);
-    bucket.put(Kind.GROUPS, "id", Optional.of(randomGroup("id")));
+    bucket.putOrRemove(Kind.GROUPS, "id", Optional.of(randomGroup("id")));
     int refused = 0;
     for (int trial = 0; trial < 2000; trial++) {
       byte[] bytes = bucket.toBytes("name");

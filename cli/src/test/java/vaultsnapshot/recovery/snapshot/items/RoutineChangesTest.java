@@ -20,14 +20,14 @@ import vaultsnapshot.support.servers.LocalCa;
 final class RoutineChangesTest {
   private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");
 
-  private static ItemPart read(String engine, String name, JsonObject content, Instant takenAt) {
+  private static ItemRecord read(String engine, String name, JsonObject content, Instant takenAt) {
     ParsedStorageKey record =
-        new ParsedStorageKey(ItemTable.findRow(engine, name), "", "", "", name);
-    return RecordReader.read(record, content.toString().getBytes(StandardCharsets.UTF_8), takenAt)
+        new ParsedStorageKey(ItemTable.recordTypeOf(engine, name), "", "", "", name);
+    return RecordParser.parse(record, content.toString().getBytes(StandardCharsets.UTF_8), takenAt)
         .getFirst();
   }
 
-  private static ItemPart crl(String url, String serial) {
+  private static ItemRecord crl(String url, String serial) {
     return read(
         "auth/cert",
         "crls/a",
@@ -35,7 +35,7 @@ final class RoutineChangesTest {
         NOON);
   }
 
-  private static ItemPart oidcKey(String id, Instant takenAt) {
+  private static ItemRecord oidcKey(String id, Instant takenAt) {
     return read(
         "identity",
         "oidc_tokens/named_keys/a",
@@ -52,24 +52,23 @@ final class RoutineChangesTest {
   @ParameterizedTest
   @CsvSource({"a, a, true", "a, b, false", "a, '', false", "'', '', false"})
   void crlRefreshesOnlyFromTheSameUrl(String before, String after, boolean isRoutine) {
-    assertThat(ItemComparison.earlierToLater(crl(before, "1"), crl(after, "2")).isSame())
+    assertThat(ItemComparison.forward(crl(before, "1"), crl(after, "2")).isSame())
         .isEqualTo(isRoutine);
   }
 
   @ParameterizedTest
   @CsvSource({"59, false", "61, true"})
   void oidcKeysAreRoutinelyGoneOnlyAfterTheirTtl(long minutes, boolean isRoutine) {
-    ItemPart later = oidcKey("new", NOON.plus(Duration.ofMinutes(minutes)));
+    ItemRecord later = oidcKey("new", NOON.plus(Duration.ofMinutes(minutes)));
 
-    assertThat(ItemComparison.earlierToLater(oidcKey("old", NOON), later).isSame())
-        .isEqualTo(isRoutine);
+    assertThat(ItemComparison.forward(oidcKey("old", NOON), later).isSame()).isEqualTo(isRoutine);
   }
 
   @Test
   void revocationExpiresWithItsCertificate() throws GeneralSecurityException {
     X509Certificate certificate = new LocalCa().certificate();
     Instant end = certificate.getNotAfter().toInstant();
-    ItemPart revocation =
+    ItemRecord revocation =
         read(
             "pki",
             "revoked/a",

@@ -22,12 +22,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.Namespace;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.damage.DecryptionScan;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
-import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.SealCipher;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
 import vaultsnapshot.support.snapshots.Rewrites;
 
@@ -37,7 +37,7 @@ final class KvSecretReaderTest {
 
   @Test
   void folderIsNotASecret() throws Exception {
-    try (OpenSnapshot snapshot = open("snapshot.snap", SealKeyUnwrapper.forKey(shamirKey()))) {
+    try (UnsealedSnapshot snapshot = open("snapshot.snap", SealCipher.forKey(shamirKey()))) {
       KvSecretReader secrets = new KvSecretReader(snapshot.namespace(""));
       assertThatThrownBy(() -> secrets.read("secret/app/", Optional.empty()))
           .hasMessageContaining("secret/app/ is a path that contains secrets");
@@ -58,8 +58,8 @@ final class KvSecretReaderTest {
   })
   void lookupIsOnlyCertainOfPlainNamesWithNothingBelow(String name, boolean isCertain)
       throws Exception {
-    try (OpenSnapshot snapshot = open("snapshot.snap", SealKeyUnwrapper.forKey(shamirKey()))) {
-      Namespace root = snapshot.namespace("");
+    try (UnsealedSnapshot snapshot = open("snapshot.snap", SealCipher.forKey(shamirKey()))) {
+      NamespaceReader root = snapshot.namespace("");
 
       assertThat(
               new KvSecretReader(root).certainlyLacks(root.mountOf("secret/").orElseThrow(), name))
@@ -69,7 +69,7 @@ final class KvSecretReaderTest {
 
   @Test
   void secretsEqualTheServersResponses() throws Exception {
-    try (OpenSnapshot snapshot = open("snapshot.snap", SealKeyUnwrapper.forKey(shamirKey()))) {
+    try (UnsealedSnapshot snapshot = open("snapshot.snap", SealCipher.forKey(shamirKey()))) {
       KvSecretReader secrets = new KvSecretReader(snapshot.namespace(""));
       int compared = 0;
       for (String path : RESPONSES.keySet()) {
@@ -77,7 +77,9 @@ final class KvSecretReaderTest {
           JsonObject response = RESPONSES.getAsJsonObject(path);
           KvSecret secret = secrets.read(path, Optional.empty());
           assertThat(secret.data()).as(path).isEqualTo(response.getAsJsonObject("data"));
-          assertThat(secret.metadata()).as(path).contains(response.getAsJsonObject("metadata"));
+          assertThat(secret.versionMetadata())
+              .as(path)
+              .contains(response.getAsJsonObject("metadata"));
           compared++;
         }
       }
@@ -87,7 +89,7 @@ final class KvSecretReaderTest {
 
   @Test
   void allVersionsExceptDestroyedCanBeRead() throws Exception {
-    try (OpenSnapshot snapshot = open("snapshot.snap", SealKeyUnwrapper.forKey(shamirKey()))) {
+    try (UnsealedSnapshot snapshot = open("snapshot.snap", SealCipher.forKey(shamirKey()))) {
       KvSecretReader secrets = new KvSecretReader(snapshot.namespace(""));
       for (String name : List.of("app/db", "pruned", "destroyed")) {
         JsonObject versions = RESPONSES.getAsJsonObject("meta " + name).getAsJsonObject("versions");
@@ -99,7 +101,8 @@ final class KvSecretReaderTest {
                 .hasMessageContaining(
                     "doesn't contain version 2 of secret/destroyed. Available versions: [1, 3]. Version 2 was destroyed");
           } else {
-            JsonObject metadata = secrets.read("secret/" + name, version).metadata().orElseThrow();
+            JsonObject metadata =
+                secrets.read("secret/" + name, version).versionMetadata().orElseThrow();
             assertThat(metadata.entrySet()).containsAll(expected.entrySet());
           }
         }
@@ -110,7 +113,7 @@ final class KvSecretReaderTest {
 
   @Test
   void numbersKeepTheirFormat() throws Exception {
-    try (OpenSnapshot snapshot = open("snapshot.snap", SealKeyUnwrapper.forKey(shamirKey()))) {
+    try (UnsealedSnapshot snapshot = open("snapshot.snap", SealCipher.forKey(shamirKey()))) {
       KvSecretReader secrets = new KvSecretReader(snapshot.namespace(""));
       assertThat(secrets.read("secret/numbers", Optional.empty()).data().toString())
           .contains("\"big\":12345678901234567890", "\"money\":1.10", "\"exp\":1e3");
@@ -155,13 +158,13 @@ final class KvSecretReaderTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void listOfAnEngineThatWasBeingRemovedEndsWithAnError(boolean isMoved) throws Exception {
-    try (OpenSnapshot snapshot = OpenableSnapshots.openBao()) {
+    try (UnsealedSnapshot snapshot = OpenableSnapshots.openBao()) {
       String key = "core/mounts/" + snapshot.namespace("").mountOf("old/").orElseThrow().uuid();
-      JsonObject mount = snapshot.coreJson(key).orElseThrow();
+      JsonObject mount = snapshot.readCoreJson(key).orElseThrow();
       mount.addProperty("tainted", !isMoved);
       String changed = (isMoved ? "namespaces/other/" : "") + key;
       snapshot
-          .coreEntries()
+          .rawCoreEntries()
           .put(
               changed,
               snapshot
@@ -181,17 +184,19 @@ final class KvSecretReaderTest {
         OpenableSnapshots.decode(
             json("static-keys.json").getAsJsonObject("static").get("2026-12").getAsString());
     String oneShare = json("namespaces-shares.json").getAsJsonArray("keys").get(0).getAsString();
-    Map<String, SealKeyUnwrapper> seals =
+    Map<String, SealCipher> seals =
         Map.of(
-            "static.snap", SealKeyUnwrapper.forKey(staticKey),
+            "static.snap", SealCipher.forKey(staticKey),
             "awskms.snap", OpenableSnapshots::decryptWithKms,
-            "namespaces.snap", SealKeyUnwrapper.forKey(OpenableSnapshots.combine(oneShare)));
-    for (Map.Entry<String, SealKeyUnwrapper> seal : seals.entrySet()) {
-      try (OpenSnapshot snapshot = open(seal.getKey(), seal.getValue())) {
-        assertThat(RecordCheck.of(snapshot).decryptedCount()).as(seal.getKey()).isGreaterThan(20);
+            "namespaces.snap", SealCipher.forKey(OpenableSnapshots.combine(oneShare)));
+    for (Map.Entry<String, SealCipher> seal : seals.entrySet()) {
+      try (UnsealedSnapshot snapshot = open(seal.getKey(), seal.getValue())) {
+        assertThat(DecryptionScan.of(snapshot).decryptedCount())
+            .as(seal.getKey())
+            .isGreaterThan(20);
       }
     }
-    try (OpenSnapshot snapshot = open("awskms.snap", OpenableSnapshots::decryptWithKms)) {
+    try (UnsealedSnapshot snapshot = open("awskms.snap", OpenableSnapshots::decryptWithKms)) {
       KvSecretReader secrets = new KvSecretReader(snapshot.namespace(""));
       assertThat(secrets.read("secret/a/b", Optional.empty()).data().keySet()).isNotEmpty();
     }
@@ -206,15 +211,17 @@ final class KvSecretReaderTest {
             .map(JsonElement::getAsString)
             .toArray(String[]::new);
     JsonObject responses = recorded.getAsJsonObject("reads");
-    try (OpenSnapshot snapshot =
-        open("vault-1.15.3.snap", SealKeyUnwrapper.forKey(OpenableSnapshots.combine(keys)))) {
+    try (UnsealedSnapshot snapshot =
+        open("vault-1.15.3.snap", SealCipher.forKey(OpenableSnapshots.combine(keys)))) {
       KvSecretReader secrets = new KvSecretReader(snapshot.namespace(""));
       for (String path : List.of("secret/app/db", "secret/grün/两 b", "team/kv/x")) {
         JsonObject response =
             responses.getAsJsonObject(path.replaceFirst("^(secret|team/kv)/", "$1/data/"));
         KvSecret secret = secrets.read(path, Optional.empty());
         assertThat(secret.data()).as(path).isEqualTo(response.getAsJsonObject("data"));
-        assertThat(secret.metadata()).as(path).contains(response.getAsJsonObject("metadata"));
+        assertThat(secret.versionMetadata())
+            .as(path)
+            .contains(response.getAsJsonObject("metadata"));
       }
       assertThat(secrets.read("old/app/db", Optional.empty()).data())
           .isEqualTo(responses.getAsJsonObject("old/app/db"));
@@ -227,8 +234,8 @@ final class KvSecretReaderTest {
   @Test
   void secretsOfNamespacesAreNotMixedUp() throws Exception {
     assertThat(list("vault-form.snap", "")).isEqualTo(list("snapshot.snap", ""));
-    try (OpenSnapshot vault = open("vault-form.snap", SealKeyUnwrapper.forKey(shamirKey()));
-        OpenSnapshot openBao = open("snapshot.snap", SealKeyUnwrapper.forKey(shamirKey()))) {
+    try (UnsealedSnapshot vault = open("vault-form.snap", SealCipher.forKey(shamirKey()));
+        UnsealedSnapshot openBao = open("snapshot.snap", SealCipher.forKey(shamirKey()))) {
       assertThat(OpenableSnapshots.secret(vault, "secret/app/db").data())
           .isEqualTo(OpenableSnapshots.secret(openBao, "secret/app/db").data());
     }
@@ -237,8 +244,8 @@ final class KvSecretReaderTest {
   @Test
   void namespacesAreReadWithTheClustersKeys() throws Exception {
     String share = json("namespaces-shares.json").getAsJsonArray("keys").get(0).getAsString();
-    try (OpenSnapshot snapshot =
-        open("namespaces.snap", SealKeyUnwrapper.forKey(OpenableSnapshots.combine(share)))) {
+    try (UnsealedSnapshot snapshot =
+        open("namespaces.snap", SealCipher.forKey(OpenableSnapshots.combine(share)))) {
       assertThat(snapshot.namespacePaths()).contains("own/", "plain/", "plain/child/grandchild/");
       for (String path : List.of("plain", "plain/child")) {
         KvSecret secret =
@@ -249,8 +256,8 @@ final class KvSecretReaderTest {
           .hasMessageContaining("'own' has its own unseal keys");
       assertThatThrownBy(() -> snapshot.namespace("absent"))
           .hasMessageContaining("no namespace 'absent'. Check VAULT_NAMESPACE.");
-      assertThat(RecordCheck.of(snapshot).otherKeyringCount()).isPositive();
-      assertThat(RecordCheck.of(snapshot).decryptedCount()).isGreaterThan(100);
+      assertThat(DecryptionScan.of(snapshot).otherKeyringCount()).isPositive();
+      assertThat(DecryptionScan.of(snapshot).decryptedCount()).isGreaterThan(100);
       // Restoring it also reads the engines of the namespaces.
       Rewrites.prepare(snapshot, OpenableSnapshots.openBao(), SnapshotRewriter.Purpose.COPY);
     }
@@ -259,11 +266,11 @@ final class KvSecretReaderTest {
   @Test
   void enginesFromBeforeVault08AreRead() {
     assertThat(
-            Mount.typeAndVersionOf(
+            Mount.typeLabelOf(
                 Json.parseObject("{\"type\": \"generic\", \"options\": null}").orElseThrow()))
         .isEqualTo("KV v1");
     assertThat(
-            Mount.typeAndVersionOf(
+            Mount.typeLabelOf(
                 Json.parseObject("{\"type\": \"pki\", \"options\": null}").orElseThrow()))
         .isEqualTo("pki");
   }
@@ -271,7 +278,7 @@ final class KvSecretReaderTest {
   /** Returns the newest version of each secret by its path. */
   private static Map<String, String> list(String snapshot, String path) throws Exception {
     Map<String, String> secrets = new HashMap<>();
-    try (OpenSnapshot opened = open(snapshot, SealKeyUnwrapper.forKey(shamirKey()))) {
+    try (UnsealedSnapshot opened = open(snapshot, SealCipher.forKey(shamirKey()))) {
       new KvSecretReader(opened.namespace(""))
           .list(
               path,
@@ -283,7 +290,7 @@ final class KvSecretReaderTest {
     return secrets;
   }
 
-  private static OpenSnapshot open(String snapshot, SealKeyUnwrapper key) throws Exception {
+  private static UnsealedSnapshot open(String snapshot, SealCipher key) throws Exception {
     return sealed(read(snapshot)).unseal(key);
   }
 }

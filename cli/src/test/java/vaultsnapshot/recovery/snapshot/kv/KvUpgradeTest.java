@@ -13,12 +13,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.stream.TempFile;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.inspect.usage.StorageUsage;
 import vaultsnapshot.recovery.snapshot.MissingFromSnapshotException;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.seal.SealCipher;
 import vaultsnapshot.support.snapshots.AllSecrets;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
@@ -29,7 +29,7 @@ import vaultsnapshot.support.snapshots.OpenableSnapshots;
 final class KvUpgradeTest {
   private static final String REFUSAL = "late/ was being upgraded to KV v2";
 
-  @AutoClose private OpenSnapshot snapshot;
+  @AutoClose private UnsealedSnapshot snapshot;
   private KvSecretReader secrets;
 
   @BeforeEach
@@ -41,7 +41,7 @@ final class KvUpgradeTest {
             .getAsString();
     snapshot =
         OpenableSnapshots.sealed(OpenableSnapshots.read("kv-upgrade.snap"))
-            .unseal(SealKeyUnwrapper.forKey(OpenableSnapshots.combine(share)));
+            .unseal(SealCipher.forKey(OpenableSnapshots.combine(share)));
     secrets = new KvSecretReader(snapshot.namespace(""));
   }
 
@@ -83,10 +83,10 @@ final class KvUpgradeTest {
   /** A secret has one entry before its upgrade, and two afterwards. */
   @Test
   void usageCountsBothFormsToEachFolderAboveThem(@TempDir Path folder) throws IOException {
-    try (StagedFile scratch = StagedFile.createIn(folder)) {
-      List<StorageUsage.Size> folders = StorageUsage.of(snapshot, scratch).kvPaths();
+    try (TempFile scratch = TempFile.createIn(folder)) {
+      List<StorageUsage.Usage> folders = StorageUsage.of(snapshot, scratch).kvPaths();
       assertThat(folders)
-          .extracting(StorageUsage.Size::name)
+          .extracting(StorageUsage.Usage::name)
           .containsExactlyInAnyOrder("late/all/", "late/all/a/", "late/all/b/");
       assertThat(folders.getFirst().entries()).isEqualTo(30 + 2 * 10);
     }

@@ -14,7 +14,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.support.Seed;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
@@ -25,7 +25,7 @@ final class LeasesTest {
   @Test
   void leasesOfAllReadableNamespacesAreFound() throws Exception {
     List<Lease> found = new ArrayList<>();
-    try (OpenSnapshot snapshot =
+    try (UnsealedSnapshot snapshot =
         OpenableSnapshots.openBaoWith(
             Map.of(
                 "core/namespaces/1", Json.of("uuid", "1", "path", "team/"),
@@ -45,7 +45,7 @@ final class LeasesTest {
             new Lease(
                 true, "", "auth/approle/login/ha", Optional.of("web"), Optional.of(END), true));
     assertThat(found)
-        .extracting(Lease::groupLabel)
+        .extracting(Lease::pathAndRole)
         .containsExactly("team/db/creds/app", "auth/approle/login (role web)");
     assertThat(found)
         .allMatch(lease -> lease.expiresBy(END) && !lease.expiresBy(END.minusMillis(1)));

@@ -12,18 +12,18 @@ final class MountTest {
   @Test
   void staticRolesAreTheServersOwnWorkButNotSecretsOfThatName() {
     Mount database = mount("database");
-    assertThat(database.triggersExternalChanges("static-role/app")).isTrue();
-    assertThat(database.triggersExternalChanges("wal/0")).isTrue();
-    assertThat(database.triggersExternalChanges("role/app")).isFalse();
-    assertThat(mount("kv").triggersExternalChanges("static-role/app")).isFalse();
+    assertThat(database.isStaticRoleOrWal("static-role/app")).isTrue();
+    assertThat(database.isStaticRoleOrWal("wal/0")).isTrue();
+    assertThat(database.isStaticRoleOrWal("role/app")).isFalse();
+    assertThat(mount("kv").isStaticRoleOrWal("static-role/app")).isFalse();
   }
 
   /** Otherwise, a restore would lose the users of namespaces. */
   @Test
   void everyServerHasTheTypesOfNamespaces() {
-    assertThat(mount("ns_identity").needsNoCatalogEntry()).isTrue();
-    assertThat(mount("ns_cubbyhole").needsNoCatalogEntry()).isTrue();
-    assertThat(mount("ldap").needsNoCatalogEntry()).isFalse();
+    assertThat(mount("ns_identity").isAlwaysSupported()).isTrue();
+    assertThat(mount("ns_cubbyhole").isAlwaysSupported()).isTrue();
+    assertThat(mount("ldap").isAlwaysSupported()).isFalse();
   }
 
   private static Mount mount(String type) {

@@ -26,7 +26,7 @@ final class PolicyNameTest {
 
   @Test
   void allSpellingsHaveOnePath() {
-    assertThat(PolicyName.allOf(List.of("Ops", " ops", "OPS")))
+    assertThat(PolicyName.setOf(List.of("Ops", " ops", "OPS")))
         .map(name -> name.pathIn("Team").text())
         .containsExactly("Team/sys/policies/acl/ops");
   }

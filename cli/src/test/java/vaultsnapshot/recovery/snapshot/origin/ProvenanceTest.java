@@ -9,9 +9,9 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.Authenticity;
 import vaultsnapshot.recovery.snapshot.KeyMaterial;
 import vaultsnapshot.recovery.snapshot.MountTables;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.OtherClusterException;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter.Purpose;
 import vaultsnapshot.recovery.snapshot.origin.Provenance.Origin;
 import vaultsnapshot.support.snapshots.CraftedSnapshot;
@@ -19,9 +19,9 @@ import vaultsnapshot.support.snapshots.OpenableSnapshots;
 import vaultsnapshot.support.snapshots.Rewrites;
 
 final class ProvenanceTest {
-  private final OpenSnapshot production = OpenableSnapshots.openBao();
-  private final OpenSnapshot beforeCopy = OpenableSnapshots.incident("before");
-  private final OpenSnapshot staging = Rewrites.open(production, beforeCopy, Purpose.COPY);
+  private final UnsealedSnapshot production = OpenableSnapshots.openBao();
+  private final UnsealedSnapshot beforeCopy = OpenableSnapshots.incident("before");
+  private final UnsealedSnapshot staging = Rewrites.open(production, beforeCopy, Purpose.COPY);
 
   ProvenanceTest() throws IOException {}
 
@@ -30,8 +30,8 @@ final class ProvenanceTest {
     Provenance earlier =
         Provenance.of(production, Rewrites.open(production, beforeCopy, Purpose.MOVE));
 
-    assertThat(earlier.verdict()).isEqualTo(Origin.RUNNING_CLUSTER);
-    assertThat(earlier.allowsMergeIntoCluster()).isTrue();
+    assertThat(earlier.origin()).isEqualTo(Origin.RUNNING_CLUSTER);
+    assertThat(earlier.isTrustedForMerge()).isTrue();
   }
 
   @Test
@@ -39,30 +39,30 @@ final class ProvenanceTest {
     Provenance backup = Provenance.of(beforeCopy, staging);
 
     assertThat(staging.keyring().sharesKeyWith(beforeCopy.keyring())).isFalse();
-    assertThat(backup.verdict()).isEqualTo(Origin.RUNNING_CLUSTER);
-    assertThat(backup.allowsMergeIntoCluster()).isTrue();
+    assertThat(backup.origin()).isEqualTo(Origin.RUNNING_CLUSTER);
+    assertThat(backup.isTrustedForMerge()).isTrue();
   }
 
   @Test
   void sharedSealKeyAloneAllowsNoPause() throws IOException {
-    OpenSnapshot neighbor = withId(beforeCopy, "neighbor");
+    UnsealedSnapshot neighbor = withId(beforeCopy, "neighbor");
 
-    assertThat(Provenance.of(neighbor, staging).verdict()).isEqualTo(Origin.RUNNING_CLUSTER);
-    assertThat(Provenance.of(neighbor, staging).allowsMergeIntoCluster()).isFalse();
+    assertThat(Provenance.of(neighbor, staging).origin()).isEqualTo(Origin.RUNNING_CLUSTER);
+    assertThat(Provenance.of(neighbor, staging).isTrustedForMerge()).isFalse();
   }
 
   @Test
   void trustRunsFromTheSourceToItsCopy() throws IOException {
-    assertThat(Provenance.of(production, staging).verdict()).isEqualTo(Origin.COPY_SOURCE);
-    assertThat(Provenance.of(production, staging).allowsMergeIntoCluster()).isTrue();
-    assertThat(Provenance.of(staging, production).verdict()).isEqualTo(Origin.UNRELATED);
+    assertThat(Provenance.of(production, staging).origin()).isEqualTo(Origin.COPY_SOURCE);
+    assertThat(Provenance.of(production, staging).isTrustedForMerge()).isTrue();
+    assertThat(Provenance.of(staging, production).origin()).isEqualTo(Origin.UNRELATED);
   }
 
   @Test
   void unauthenticSnapshotIsNotTheSources() throws IOException {
-    OpenSnapshot unchecked = with(production, production.keyMaterial(), Authenticity.UNCHECKED);
+    UnsealedSnapshot unchecked = with(production, production.keyMaterial(), Authenticity.UNCHECKED);
 
-    assertThat(Provenance.of(unchecked, staging).verdict()).isEqualTo(Origin.UNRELATED);
+    assertThat(Provenance.of(unchecked, staging).origin()).isEqualTo(Origin.UNRELATED);
   }
 
   @Test
@@ -70,9 +70,9 @@ final class ProvenanceTest {
     Provenance forged =
         Provenance.of(withId(staging, production.clusterId().orElseThrow()), production);
 
-    assertThat(forged.hasUnprovenClusterId()).isTrue();
-    assertThat(forged.allowsMergeIntoCluster()).isFalse();
-    assertThat(Provenance.of(staging, production).hasUnprovenClusterId()).isFalse();
+    assertThat(forged.hasSameIdButOtherKeys()).isTrue();
+    assertThat(forged.isTrustedForMerge()).isFalse();
+    assertThat(Provenance.of(staging, production).hasSameIdButOtherKeys()).isFalse();
   }
 
   /** A forged spare key can open one keyring, while the snapshot has another stored root key. */
@@ -82,14 +82,15 @@ final class ProvenanceTest {
         new KeyMaterial(
             production.sealKeys(), staging.keyMaterial().rootKeyJson(), staging.keyring());
 
-    assertThat(Provenance.of(with(staging, mixed, Authenticity.UNCHECKED), production).verdict())
+    assertThat(Provenance.of(with(staging, mixed, Authenticity.UNCHECKED), production).origin())
         .isEqualTo(Origin.UNRELATED);
   }
 
   @Test
   void secondSealKeyCountsOnlyInTheClusterThatHasIt() throws IOException {
-    OpenSnapshot twoKeys = with(production, production.keyMaterial(), Authenticity.TWO_SEAL_KEYS);
-    OpenSnapshot moved = Rewrites.open(production, beforeCopy, Purpose.MOVE);
+    UnsealedSnapshot twoKeys =
+        with(production, production.keyMaterial(), Authenticity.TWO_SEAL_KEYS);
+    UnsealedSnapshot moved = Rewrites.open(production, beforeCopy, Purpose.MOVE);
 
     assertThat(Provenance.of(twoKeys, production).isAuthentic()).isTrue();
     assertThat(Provenance.of(twoKeys, moved).isAuthentic()).isFalse();
@@ -103,20 +104,20 @@ final class ProvenanceTest {
                 .without(MountTables.TABLE_KEYS.toArray(String[]::new))
                 .archive());
 
-    assertThatThrownBy(() -> withoutTables.unsealWith(production))
+    assertThatThrownBy(() -> withoutTables.unsealWithKeysOf(production))
         .hasMessageContaining("its mount table (core/mounts) is missing");
-    assertThatThrownBy(() -> withoutTables.unsealWith(staging))
+    assertThatThrownBy(() -> withoutTables.unsealWithKeysOf(staging))
         .isInstanceOf(OtherClusterException.class);
   }
 
-  private static OpenSnapshot withId(OpenSnapshot snapshot, String id) throws IOException {
+  private static UnsealedSnapshot withId(UnsealedSnapshot snapshot, String id) throws IOException {
     return new CraftedSnapshot(snapshot)
-        .with(OpenSnapshot.CLUSTER_INFO_KEY, Json.of("id", id))
+        .with(UnsealedSnapshot.CLUSTER_INFO_KEY, Json.of("id", id))
         .open();
   }
 
-  private static OpenSnapshot with(
-      OpenSnapshot snapshot, KeyMaterial keys, Authenticity authenticity) {
-    return new OpenSnapshot(snapshot.archive(), snapshot.coreEntries(), keys, authenticity);
+  private static UnsealedSnapshot with(
+      UnsealedSnapshot snapshot, KeyMaterial keys, Authenticity authenticity) {
+    return new UnsealedSnapshot(snapshot.archive(), snapshot.rawCoreEntries(), keys, authenticity);
   }
 }

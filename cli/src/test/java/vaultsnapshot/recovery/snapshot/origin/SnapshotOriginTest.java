@@ -26,7 +26,7 @@ final class SnapshotOriginTest {
     ArchiveVerifier.verify(new ByteArrayInputStream(archive), origin);
     assertThat(origin.seal()).extracting(Seal::type, Seal::keyId).containsExactly(type, keyId);
     assertThat(origin.engineUuids()).isNotEmpty().allMatch(id -> id.matches("[0-9a-f-]{36}"));
-    assertThat(SnapshotOrigin.readBeginning(new ByteArrayInputStream(archive)).seal())
+    assertThat(SnapshotOrigin.fromArchiveStart(new ByteArrayInputStream(archive)).seal())
         .isEqualTo(origin.seal());
   }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.cli.context.SecretPathConverter;
+import vaultsnapshot.cli.context.VaultPathConverter;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.support.Seed;
 
@@ -31,7 +31,7 @@ final class PathCorrectorTest {
         "transit gcpkms totp pki ssh ad aws database nomad terraform ldap gcp identity auth/approle auth/userpass auth/oci auth/token";
     Stream.of(types.split(" ", -1)).forEach(type -> kinds.put(type + "/", type));
     return new PathCorrector(kinds, namespace, openBao)
-        .correct(new SecretPathConverter().convert(typed));
+        .correct(new VaultPathConverter().convert(typed));
   }
 
   private static String meant(String namespace, String typed) {

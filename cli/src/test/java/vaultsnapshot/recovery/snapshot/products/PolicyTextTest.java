@@ -83,16 +83,16 @@ final class PolicyTextTest {
       lines.add(random.nextInt(4), "expiration = \"2030-01-01\"");
       PolicyText text = policy("path \"denied_parameters\" {" + String.join("\n", lines) + "}");
 
-      assertThat(text.keywordsUnknownToVault()).as(text.rules()).containsExactly("expiration");
-      assertThat(text.keywordsUnknownToOpenBao()).as(text.rules()).isEmpty();
-      assertThat(text.hasBlock("control_group")).as(text.rules()).isFalse();
+      assertThat(text.keywordsUnknownToVault()).as(text.text()).containsExactly("expiration");
+      assertThat(text.keywordsUnknownToOpenBao()).as(text.text()).isEmpty();
+      assertThat(text.hasBlock("control_group")).as(text.text()).isFalse();
     }
   }
 
   @Test
   void filterOfAListIsNoIdentityTemplate() {
-    assertThat(policy("path \"a/{{ identity.entity.id }}\" {}").hasTemplate()).isTrue();
-    assertThat(policy("list_scan_response_keys_filter_path = \"a/{{ .key }}\"").hasTemplate())
+    assertThat(policy("path \"a/{{ identity.entity.id }}\" {}").hasCustomTemplate()).isTrue();
+    assertThat(policy("list_scan_response_keys_filter_path = \"a/{{ .key }}\"").hasCustomTemplate())
         .isFalse();
   }
 
@@ -128,7 +128,7 @@ final class PolicyTextTest {
                   + (hasGroup ? "control_group = " + comment + "{}" : "")
                   + "}");
       assertThat(text.hasBlock("control_group")).as(comment).isEqualTo(hasGroup);
-      assertThat(text.hasTemplate()).as(comment).isFalse();
+      assertThat(text.hasCustomTemplate()).as(comment).isFalse();
       assertThat(text.keywordsUnknownToVault()).as(comment).isEmpty();
     }
   }

@@ -23,8 +23,8 @@ final class AwsKmsTest {
   private static final String LOST = "arn:aws:kms:eu-central-1:111122223333:key/mrk-1234";
   private static final String REPLICA = "arn:aws:kms:eu-west-1:111122223333:key/mrk-1234";
 
-  private final SealKeyUnwrapper key =
-      new SealServices(NoAws.sealAccess(), _ -> {})
+  private final SealCipher key =
+      new SealServices(NoAws.sealCredentials(), _ -> {})
           .unwrapperFor(new Seal("awskms", LOST, ByteBuffer.allocate(0)));
 
   @AutoClose private final MockWebServer kms = new MockWebServer();

@@ -16,7 +16,7 @@ final class TransitSealTest {
   private static final String DECRYPT = "/seal/v1/transit/decrypt/key";
 
   /** The first field of a Protocol Buffers message, with 10 bytes. */
-  private static final SealedMessage MESSAGE = new SealedMessage("\n\nvault:v1:a".getBytes(UTF_8));
+  private static final SealedBlob MESSAGE = new SealedBlob("\n\nvault:v1:a".getBytes(UTF_8));
 
   @AutoClose
   private final FakeVault server =

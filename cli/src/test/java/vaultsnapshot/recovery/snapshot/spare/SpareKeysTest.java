@@ -16,9 +16,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.archive.SealFingerprint;
 import vaultsnapshot.core.catalog.SpareKey;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
-import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.damage.DecryptionScan;
+import vaultsnapshot.recovery.snapshot.seal.SealCipher;
 import vaultsnapshot.recovery.snapshot.seal.ShamirShares;
 import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
@@ -29,14 +29,14 @@ final class SpareKeysTest {
       new String(read("awskms-spare-key.json"), StandardCharsets.UTF_8);
 
   private static final List<byte[]> SHARES =
-      Json.texts(OpenableSnapshots.json("awskms-keys.json"), "recovery_keys_base64").stream()
+      Json.textList(OpenableSnapshots.json("awskms-keys.json"), "recovery_keys_base64").stream()
           .map(OpenableSnapshots::decode)
           .toList();
 
   @Test
   void recordedSpareKeyOpensItsSnapshot() throws IOException {
-    try (OpenSnapshot opened = spares(RECORDED).unseal(SHARES)) {
-      assertThat(RecordCheck.of(opened)).isEqualTo(RecordCheck.of(withKms()));
+    try (UnsealedSnapshot opened = spares(RECORDED).unseal(SHARES)) {
+      assertThat(DecryptionScan.of(opened)).isEqualTo(DecryptionScan.of(withKms()));
       assertThat(opened.keyMaterial().rootKeyJson())
           .isEqualTo(withKms().keyMaterial().rootKeyJson());
       assertThat(opened.isAuthentic()).isFalse();
@@ -100,9 +100,9 @@ final class SpareKeysTest {
 
   @Test
   void noneIsMadeFromASnapshotWithTwoKmsKeys() throws IOException {
-    OpenSnapshot opened = withKms();
+    UnsealedSnapshot opened = withKms();
     opened
-        .coreEntries()
+        .rawCoreEntries()
         .compute(
             SealFingerprint.RECOVERY_KEY_PATH,
             (_, stored) -> OpenableSnapshots.otherAccount(stored, true));
@@ -113,14 +113,14 @@ final class SpareKeysTest {
   @Test
   void kmsIsTestedWithTheCiphertextInTheSpareKey() throws IOException {
     assertThat(spares(RECORDED).kmsWorks(OpenableSnapshots::decryptWithKms)).isTrue();
-    assertThat(spares(RECORDED).kmsWorks(SealKeyUnwrapper.unavailable())).isFalse();
+    assertThat(spares(RECORDED).kmsWorks(SealCipher.unavailable())).isFalse();
   }
 
   private static SpareKeys spares(String json) throws IOException {
     return new SpareKeys(sealed(read("awskms.snap")), List.of(SpareKey.fromJson("file", json)));
   }
 
-  private static OpenSnapshot withKms() throws IOException {
+  private static UnsealedSnapshot withKms() throws IOException {
     return sealed(read("awskms.snap")).unseal(OpenableSnapshots::decryptWithKms);
   }
 }

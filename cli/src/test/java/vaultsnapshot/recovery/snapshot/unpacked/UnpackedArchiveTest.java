@@ -11,7 +11,7 @@ import java.util.zip.Deflater;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.archive.Sha256;
-import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.stream.TempFile;
 import vaultsnapshot.support.snapshots.ArchiveBuilder;
 import vaultsnapshot.support.snapshots.SyntheticSnapshot;
 
@@ -22,10 +22,10 @@ final class UnpackedArchiveTest {
 
   @Test
   void unpackedFileHasAllEntries() throws IOException {
-    try (StagedFile file = StagedFile.createIn(folder)) {
+    try (TempFile file = TempFile.createIn(folder)) {
       UnpackedArchive unpacked = new UnpackedArchive(new ByteArrayInputStream(archive), file);
       assertThat(unpacked.raftIndex()).isEqualTo(7);
-      byte[] sums = unpacked.startPass(_ -> {}, () -> {}).readSums();
+      byte[] sums = unpacked.openPass(_ -> {}, () -> {}).readSums();
       assertThat(new String(sums, UTF_8)).contains(Sha256.hex(file.open().readAllBytes()));
     }
   }
@@ -36,7 +36,7 @@ final class UnpackedArchiveTest {
     int inValue = tar.length / 2;
     tar[inValue]++;
     byte[] changed = ArchiveBuilder.gzip(tar, Deflater.NO_COMPRESSION);
-    try (StagedFile file = StagedFile.createIn(folder)) {
+    try (TempFile file = TempFile.createIn(folder)) {
       assertThatThrownBy(() -> new UnpackedArchive(new ByteArrayInputStream(changed), file))
           .hasMessageContaining("SHA-256");
     }

@@ -14,14 +14,14 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.recovery.snapshot.Authenticity;
 import vaultsnapshot.recovery.snapshot.KeyMaterial;
-import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.OtherClusterException;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
 import vaultsnapshot.recovery.snapshot.seal.EnteredKeys;
 import vaultsnapshot.recovery.snapshot.seal.KeyRequest;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
-import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
+import vaultsnapshot.recovery.snapshot.seal.SealCipher;
 import vaultsnapshot.recovery.snapshot.seal.SealKeys;
 import vaultsnapshot.support.fakes.NoAws;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
@@ -44,29 +44,30 @@ final class SnapshotUnsealerTest {
   @AutoClose
   private final SnapshotUnsealer unsealer =
       new SnapshotUnsealer(
-          user, _ -> new SpareKeySource.FoundSpareKeys(List.of(), "none"), NoAws.sealAccess());
+          user, _ -> new SpareKeySource.FoundSpareKeys(List.of(), "none"), NoAws.sealCredentials());
 
   @Test
   void keysOfTheRunningClusterOpenSnapshotsFromBeforeARekey() throws Exception {
-    OpenSnapshot current = withShamirSeal(OpenableSnapshots.vault());
+    UnsealedSnapshot current = withShamirSeal(OpenableSnapshots.vault());
 
-    assertThat(unsealer.unsealOlder(sealed(read("vault-1.15.3.snap")), current).isAuthentic())
+    assertThat(
+            unsealer.unsealForComparison(sealed(read("vault-1.15.3.snap")), current).isAuthentic())
         .isTrue();
 
     assertThat(user.requests)
         .usingRecursiveFieldByFieldElementComparatorIgnoringFields("subject")
-        .containsExactly(KeyRequest.unsealKeys(KeyRequest.Owner.RUNNING_CLUSTER, 3));
+        .containsExactly(KeyRequest.unsealKeys(KeyRequest.KeysOf.RUNNING_CLUSTER, 3));
     assertThat(user.notices).isEmpty();
   }
 
   @Test
   void snapshotOfAnotherClusterNeedsItsOwnKeys() throws Exception {
-    OpenSnapshot current = unsealer.unseal(sealed(read("snapshot.snap")));
+    UnsealedSnapshot current = unsealer.unseal(sealed(read("snapshot.snap")));
     SealedSnapshot other = sealed(read("static.snap"));
 
     assertThatThrownBy(() -> unsealer.unsealWithKeyringOf(other, current))
         .isInstanceOf(OtherClusterException.class);
-    assertThat(unsealer.unsealOlder(other, current).isAuthentic()).isTrue();
+    assertThat(unsealer.unsealForComparison(other, current).isAuthentic()).isTrue();
 
     assertThat(user.notices).containsExactly(new UnsealNotice.NeedsOtherKeys(other.takenAt()));
   }
@@ -74,26 +75,26 @@ final class SnapshotUnsealerTest {
   @Test
   void formerStaticKeyIsAskedForOnceInsteadOfWarningOfAForgery() throws Exception {
     SealedSnapshot older = sealed(read("static.snap"));
-    OpenSnapshot current = afterRotation(older);
+    UnsealedSnapshot current = afterRotation(older);
 
-    assertThat(unsealer.unsealOlder(older, current).isAuthentic()).isTrue();
-    assertThat(unsealer.unsealOlder(older, current).isAuthentic()).isTrue();
+    assertThat(unsealer.unsealForComparison(older, current).isAuthentic()).isTrue();
+    assertThat(unsealer.unsealForComparison(older, current).isAuthentic()).isTrue();
 
     assertThat(user.notices)
-        .containsExactly(new UnsealNotice.NeedsFormerKey(older.takenAt(), "2026-12"));
+        .containsExactly(new UnsealNotice.NeedsOldStaticKey(older.takenAt(), "2026-12"));
   }
 
   @Test
   void snapshotStaysUncheckedIfTheFormerKeyIsLost() throws Exception {
     SealedSnapshot older = sealed(read("static.snap"));
-    OpenSnapshot current = afterRotation(older);
+    UnsealedSnapshot current = afterRotation(older);
     user.hasFormerKey = false;
 
-    assertThat(unsealer.unsealOlder(older, current).mounts()).isNotEmpty();
-    assertThat(unsealer.unsealOlder(older, current).isAuthentic()).isFalse();
+    assertThat(unsealer.unsealForComparison(older, current).mounts()).isNotEmpty();
+    assertThat(unsealer.unsealForComparison(older, current).isAuthentic()).isFalse();
 
     assertThat(user.notices)
-        .containsExactly(new UnsealNotice.NeedsFormerKey(older.takenAt(), "2026-12"));
+        .containsExactly(new UnsealNotice.NeedsOldStaticKey(older.takenAt(), "2026-12"));
   }
 
   @Test
@@ -107,22 +108,21 @@ final class SnapshotUnsealerTest {
   }
 
   /** Opens the cluster after it got other unseal keys, which leaves its keyring as it is. */
-  private OpenSnapshot withShamirSeal(OpenSnapshot cluster) throws Exception {
+  private UnsealedSnapshot withShamirSeal(UnsealedSnapshot cluster) throws Exception {
     byte[] moved =
         Rewrites.archive(cluster, OpenableSnapshots.openBao(), SnapshotRewriter.Purpose.MOVE);
-    return unsealer.unseal(sealed(moved), KeyRequest.Owner.RUNNING_CLUSTER);
+    return unsealer.unseal(sealed(moved), KeyRequest.KeysOf.RUNNING_CLUSTER);
   }
 
   /** Returns the cluster after its static seal got another key with another ID. */
-  private static OpenSnapshot afterRotation(SealedSnapshot before) throws IOException {
-    OpenSnapshot old = before.unseal(STATIC_KEY);
+  private static UnsealedSnapshot afterRotation(SealedSnapshot before) throws IOException {
+    UnsealedSnapshot old = before.unseal(STATIC_KEY);
     byte[] newKey = new byte[32];
     Seal seal = new Seal("static", "2027-01", ByteBuffer.allocate(0));
-    SealKeys rotated =
-        new SealKeys(seal, seal, newKey, List.of(newKey), SealKeyUnwrapper.unavailable());
-    return new OpenSnapshot(
+    SealKeys rotated = new SealKeys(seal, seal, newKey, List.of(newKey), SealCipher.unavailable());
+    return new UnsealedSnapshot(
         old.archive(),
-        old.coreEntries(),
+        old.rawCoreEntries(),
         new KeyMaterial(rotated, old.keyMaterial().rootKeyJson(), old.keyring()),
         Authenticity.AUTHENTIC);
   }
@@ -133,13 +133,13 @@ final class SnapshotUnsealerTest {
     private boolean hasFormerKey = true;
 
     @Override
-    public <T> T ask(KeyRequest request, EnteredKeys.Opener<T> opener) throws IOException {
+    public <T> T ask(KeyRequest request, EnteredKeys.KeyAttempt<T> opener) throws IOException {
       requests.add(request);
       return opener.open(request.kind() == KeyRequest.Kind.STATIC ? STATIC_KEY : SHARES);
     }
 
     @Override
-    public <T> Optional<T> askOrSkip(KeyRequest request, EnteredKeys.Opener<T> opener)
+    public <T> Optional<T> askOrSkip(KeyRequest request, EnteredKeys.KeyAttempt<T> opener)
         throws IOException {
       return hasFormerKey ? Optional.of(ask(request, opener)) : Optional.empty();
     }

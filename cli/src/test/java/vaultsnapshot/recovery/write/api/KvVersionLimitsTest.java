@@ -33,7 +33,7 @@ final class KvVersionLimitsTest {
             secret, secret, mount == null ? Json.of() : Json.of("max_versions", mount));
     assertThat(
             limits.surelyKeepsCurrentVersion(
-                () -> new ServerVersion(openBao, Optional.empty()).withReportedVersion(version)))
+                () -> new ServerVersion(openBao, Optional.empty()).withNumber(version)))
         .isEqualTo(survives);
   }
 }

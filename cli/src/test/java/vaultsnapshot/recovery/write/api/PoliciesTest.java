@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.support.fakes.SimulatedCluster;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 final class PoliciesTest {
   @AutoClose private final SimulatedCluster vault = new SimulatedCluster(1);
@@ -21,8 +21,8 @@ final class PoliciesTest {
     JsonObject stored = Json.of("Raw", "", "Version", 2, "FutureLimit", 5, "FutureDefault", false);
     List<ApiItem> items = new ArrayList<>();
     new Policies(
-            new LiveMount(DataApi.of(vault.session(), ""), "sys/", Json.of(), true),
-            new SourceAndTargetProducts(true, true))
+            new MountClient(LogicalApi.of(vault.session(), ""), "sys/", Json.of(), true),
+            new ServerKinds(true, true))
         .forEachItem(Map.of("a", stored), items::add);
 
     ApiItem policy = items.getFirst();

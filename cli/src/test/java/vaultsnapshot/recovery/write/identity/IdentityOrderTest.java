@@ -24,11 +24,11 @@ import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.apply.OperatorRights;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.PlanRunner;
-import vaultsnapshot.recovery.apply.PolicySources;
+import vaultsnapshot.recovery.apply.TokenPolicies;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.apply.WriteProbe;
 import vaultsnapshot.recovery.apply.WriteStep;
-import vaultsnapshot.recovery.cluster.PollingClock;
+import vaultsnapshot.recovery.cluster.Poller;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.pause.PauseWriter;
@@ -99,7 +99,7 @@ final class IdentityOrderTest {
       before = incident.cluster();
       damaged = incident.damage(before);
       live = damaged.copy();
-      operator = random.nextInt(8) == 0 ? OperatorAccess.NONE : administrator();
+      operator = random.nextInt(8) == 0 ? OperatorAccess.NOT_AT_RISK : administrator();
       rejected = random.nextInt(20);
       allowed.addAll(before.access());
       allowed.addAll(damaged.access());
@@ -122,11 +122,11 @@ final class IdentityOrderTest {
     boolean play() throws IOException, InterruptedException {
       WritePlan plan =
           new WritePlan(steps(), PauseContent.NOTHING, List.of(), List.of(), 0, () -> {})
-              .orderedFor(this);
-      if (plan.plan().isBlocked()) {
+              .avoidingLockout(this);
+      if (plan.reviewPlan().isBlocked()) {
         return false;
       }
-      PollingClock polling = new PollingClock(() -> now, time -> now = now.plus(time));
+      Poller polling = new Poller(() -> now, time -> now = now.plus(time));
       RunResult result = new PlanRunner(plan, polling, _ -> {}).run(PauseWriter.NONE);
       boolean isComplete = result.status() == RunResult.Status.COMPLETE;
       Set<String> wanted = before.access();
@@ -137,7 +137,7 @@ final class IdentityOrderTest {
       } else if (!isComplete && requests.size() <= rejected && !isRemovalDenied) {
         report(
             "No write was rejected, but these failed: "
-                + result.remaining().stream()
+                + result.unresolved().stream()
                     .map(skip -> skip.path().text() + skip.reasons().getFirst().values())
                     .toList());
       }
@@ -150,9 +150,9 @@ final class IdentityOrderTest {
         WriteProbe probe =
             () ->
                 live.rewritten.contains(policy)
-                    ? new WriteProbe.Pending(
+                    ? new WriteProbe.AsBefore(
                         () -> send(policy, () -> live.rewritten.remove(policy)))
-                    : WriteProbe.DONE;
+                    : WriteProbe.AS_WANTED;
         steps.addAll(Policies.steps("", change(Policies.pathOf("", policy)), probe, operator));
       }
       IdentityStore current =
@@ -163,7 +163,7 @@ final class IdentityOrderTest {
         if (!before.storedFields(id).equals(damaged.storedFields(id))) {
           Identity wanted = before.identity(id);
           edits.add(new IdentityEdit(current.get(id), wanted));
-          changes.put(id, List.of(change(new FullPath("identity/" + wanted.path()))));
+          changes.put(id, List.of(change(new FullPath("identity/" + wanted.namePath()))));
         }
       }
       // In a cluster, random IDs decide the order.
@@ -227,7 +227,7 @@ final class IdentityOrderTest {
             step.changes().stream()
                 .anyMatch(
                     change -> denied.computeIfAbsent(change.path(), _ -> random.nextInt(3) == 0));
-        marked.add(isDenied && !hasAllRights ? step.markedAsDenied() : step);
+        marked.add(isDenied && !hasAllRights ? step.asDeniedAtStart() : step);
         isRemovalDenied |=
             marked.getLast().isDeniedAtStart() && step.phase() == Phase.REVOKE_ACCESS;
       }
@@ -235,16 +235,16 @@ final class IdentityOrderTest {
     }
 
     @Override
-    public PolicySources readPolicySources() {
+    public TokenPolicies readPolicySources() {
       Map<String, Set<String>> policies = new HashMap<>();
       Map<String, Set<String>> parents = new HashMap<>();
       damaged.holders.forEach((id, holder) -> {
-        if (operator.isEntityOrGroupId(id)) {
+        if (operator.hasIdentity(id)) {
           policies.put(id, holder.policies);
           parents.put(id, holder.parents);
         }
       });
-      return new PolicySources(operator.token().policies(), OPERATOR, policies, parents);
+      return new TokenPolicies(operator.token().policies(), OPERATOR, policies, parents);
     }
 
     @Override

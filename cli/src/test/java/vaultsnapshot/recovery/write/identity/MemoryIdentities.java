@@ -183,10 +183,10 @@ final class MemoryIdentities implements IdentityApi {
     }
     setMembers(id, body.get("member_entity_ids"), true);
     setMembers(id, body.get("member_group_ids"), false);
-    holder.isDisabled = Json.flag(body, "disabled").orElse(holder.isDisabled);
+    holder.isDisabled = Json.bool(body, "disabled").orElse(holder.isDisabled);
     if (body.has("policies")) {
       holder.policies.clear();
-      holder.policies.addAll(Json.texts(body, "policies"));
+      holder.policies.addAll(Json.textList(body, "policies"));
     }
   }
 

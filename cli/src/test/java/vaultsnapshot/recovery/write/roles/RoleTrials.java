@@ -26,7 +26,7 @@ import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.Product;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 /** Reverts roles through the API, and compares their stored records through {@code sys/raw}. */
 public final class RoleTrials {
@@ -42,7 +42,7 @@ public final class RoleTrials {
       "db_name|user_claim|Certificate|bound_service_account_name(space)?s";
 
   private final BaoApi admin;
-  private final DataApi api;
+  private final LogicalApi api;
   private final SoftAssertions softly;
   private final Map<String, Mount> mounts = new HashMap<>();
   private final Map<Role, JsonObject> originals = new LinkedHashMap<>();
@@ -55,7 +55,7 @@ public final class RoleTrials {
     }
   }
 
-  public RoleTrials(BaoApi admin, DataApi api, SoftAssertions softly) {
+  public RoleTrials(BaoApi admin, LogicalApi api, SoftAssertions softly) {
     this.admin = admin;
     this.api = api;
     this.softly = softly;
@@ -99,11 +99,11 @@ public final class RoleTrials {
   private void revertToIncompleteRecords(Role role, JsonObject complete)
       throws InterruptedException {
     for (String field : complete.keySet()) {
-      if (removedFields.add(role.kind() + field + FieldRules.isSet(complete.get(field)))
+      if (removedFields.add(role.kind() + field + FieldRules.isNonZero(complete.get(field)))
           && !field.matches(REQUIRED)) {
         JsonObject older = complete.deepCopy();
         older.remove(field);
-        if (FieldRules.isSet(complete.get(field))) {
+        if (FieldRules.isNonZero(complete.get(field))) {
           revert(role, Optional.empty(), complete, "deleted");
           revert(role, Optional.of(complete), older, "without " + field);
         }
@@ -136,11 +136,11 @@ public final class RoleTrials {
     }
     store(role, current);
     try {
-      ((WriteProbe.Pending) write.get().probe(api, item.mount())).write().run();
+      ((WriteProbe.AsBefore) write.get().probe(api, item.mount())).write().run();
       softly
           .assertThat(write.get().probe(api, item.mount()))
           .as("%s, %s", role.path(), title)
-          .isEqualTo(WriteProbe.DONE);
+          .isEqualTo(WriteProbe.AS_WANTED);
       softly
           .assertThat(normalized(role, read(role)))
           .as("%s, %s", role.path(), title)

@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.FakeVault;
-import vaultsnapshot.vault.DataApi;
+import vaultsnapshot.vault.LogicalApi;
 
 final class RoleWriteTest {
   private static final String ROLE = "{role_id: a, hmac_key: b, bind_secret_id: true}";
@@ -111,10 +111,10 @@ final class RoleWriteTest {
           data("{}"),
           data("{bind_secret_id: true, token_policies: [other]}"));
 
-      DataApi api = DataApi.of(client.client(), new Secret("token"), "");
-      ((WriteProbe.Pending) write.probe(api, write.mount())).write().run();
+      LogicalApi api = LogicalApi.of(client.client(), new Secret("token"), "");
+      ((WriteProbe.AsBefore) write.probe(api, write.mount())).write().run();
 
-      assertThat(((WriteProbe.Changed) write.probe(api, write.mount())).explanation())
+      assertThat(((WriteProbe.Drifted) write.probe(api, write.mount())).explanation())
           .contains("differs in token_policies.");
     }
   }

@@ -36,7 +36,8 @@ final class RoundRobinIT {
     clients = production.startClients();
     vault =
         new VaultClient(
-            VaultVariables.settings(new Environment(production.variables(), new InputProblems())),
+            VaultVariables.readSettings(
+                new Environment(production.variables(), new InputProblems())),
             Instant.now().plus(Duration.ofMinutes(10)));
   }
 
@@ -47,7 +48,7 @@ final class RoundRobinIT {
 
     for (int search = 0; search < 40; search++) {
       try {
-        vault.requireStillActive(node);
+        vault.recheckActiveNode(node);
       } catch (VaultException miss) {
         misses.add(miss);
       }

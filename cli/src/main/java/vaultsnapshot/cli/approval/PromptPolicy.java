@@ -1,0 +1,73 @@
+package vaultsnapshot.cli.approval;
+
+/**
+ * Decides which questions a run of {@code recover} or {@code undo} may ask. Scripts pipe in their
+ * answers, so allowing a new question without a terminal would break them.
+ *
+ * @param isDryRun whether {@code --dry-run} or {@code --out} was given
+ * @param appliesSavedPlan whether {@code --plan} was given
+ */
+public record PromptPolicy(
+    boolean isOnTerminal,
+    boolean isDryRun,
+    boolean hasYesOption,
+    boolean hasConfirmOption,
+    boolean hasJsonOption,
+    boolean hasOutOption,
+    boolean appliesSavedPlan) {
+
+  public enum Question {
+    APPLY,
+    HOST_NAME,
+    EXCLUDE,
+    /** Whether to replace a typed URL, API endpoint or glob with the path that it means. */
+    CORRECT_PATH,
+    /** Whether to roll back to a KV version that the cluster retains. It needs no unseal keys. */
+    RETAINED_VERSION,
+    /** Which fields or version of a KV secret to recover, if the user asks to choose. */
+    FIELDS_OR_VERSION,
+    /** Whether to overwrite an item whose exact path was typed without {@code --overwrite}. */
+    ASSUME_OVERWRITE,
+    /** Whether to accept a pause (downtime), so that recreated items keep their original IDs. */
+    PAUSE_TO_KEEP_IDS,
+    /** Whether to trust a snapshot with an unexpected seal key. */
+    OTHER_SEAL_KEY,
+    /** Whether to search older snapshots for requested paths that the selected snapshot lacks. */
+    SEARCH_FOR_ABSENT,
+    /** Whether to search older snapshots for one that yields a different plan. */
+    SEARCH_FOR_OTHER_PLAN,
+    /** Which interval between two snapshots to undo, if the user gave no times. */
+    PICK_INCIDENT,
+    /** Whether to apply or save an {@code undo} plan that covers more time than was asked for. */
+    WIDER_PERIOD
+  }
+
+  public boolean mayAsk(Question question) {
+    return switch (question) {
+      case APPLY -> !isDryRun && !hasYesOption;
+      case HOST_NAME -> !isDryRun && !hasConfirmOption;
+      // Don't let the user alter a saved plan. With fewer paths, it could write something that
+      // wasn't reviewed, such as an entity with a new ID.
+      case EXCLUDE, CORRECT_PATH -> isOnTerminal && !appliesSavedPlan;
+      case ASSUME_OVERWRITE, FIELDS_OR_VERSION -> isReviewedByPerson();
+      case RETAINED_VERSION, SEARCH_FOR_OTHER_PLAN -> isReviewedByPerson() && !needsSinglePlan();
+      case PAUSE_TO_KEEP_IDS -> isOnTerminal && !isDryRun && !appliesSavedPlan;
+      case OTHER_SEAL_KEY -> !isDryRun;
+      case SEARCH_FOR_ABSENT -> !isDryRun && !needsSinglePlan();
+      case PICK_INCIDENT -> isOnTerminal && !hasConfirmOption;
+      case WIDER_PERIOD -> hasOutOption || (isOnTerminal && !hasConfirmOption);
+    };
+  }
+
+  private boolean isReviewedByPerson() {
+    return isOnTerminal && !isDryRun && !hasYesOption && !appliesSavedPlan;
+  }
+
+  /**
+   * Returns whether the run must consist of one plan, because a single JSON document describes the
+   * run. Such a run can't search older snapshots, which would produce more plans.
+   */
+  public boolean needsSinglePlan() {
+    return hasJsonOption || hasOutOption || appliesSavedPlan;
+  }
+}

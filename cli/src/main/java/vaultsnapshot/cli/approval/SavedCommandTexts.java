@@ -1,0 +1,103 @@
+package vaultsnapshot.cli.approval;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.advice.ShellText;
+import vaultsnapshot.cli.plan.saved.PlanFile;
+import vaultsnapshot.cli.plan.suggest.RecoverArguments;
+import vaultsnapshot.cli.plan.suggest.UndoArguments;
+import vaultsnapshot.cli.terminal.Layout;
+import vaultsnapshot.cli.terminal.Line;
+import vaultsnapshot.cli.terminal.ListLimit;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
+
+/**
+ * Describes the command and paths that a saved plan was made from. The plan's changes alone don't
+ * show the source of a copy ({@code --to}), or which KV version is recovered.
+ */
+final class SavedCommandTexts {
+  private final List<Line> lines = new ArrayList<>();
+  private final String namespace;
+  private final ListLimit listLimit;
+
+  private SavedCommandTexts(String namespace, ListLimit listLimit) {
+    this.namespace = namespace;
+    this.listLimit = listLimit;
+  }
+
+  /** Returns no lines for the JSON record of a run, which doesn't store its command and paths. */
+  static List<Line> render(PlanFile file, ListLimit listLimit) throws InvalidInputException {
+    SavedCommandTexts texts = new SavedCommandTexts(file.report().cluster().namespace(), listLimit);
+    switch (file.report().operation()) {
+      case RECOVER ->
+          file.parseArguments(RecoverArguments.class, "show").ifPresent(texts::addRecover);
+      case UNDO -> file.parseArguments(UndoArguments.class, "show").ifPresent(texts::addUndo);
+    }
+    return texts.lines;
+  }
+
+  private void addRecover(RecoverArguments request) {
+    List<String> words = new ArrayList<>(List.of("recover"));
+    request.secretVersion().ifPresent(version -> words.add("--secret-version " + version));
+    request
+        .kvChoice()
+        .liveVersion()
+        .ifPresent(version -> words.add("--live-version " + version.number()));
+    request.permissions().forEach(option -> words.add(optionText(option)));
+    addLines("Command:", Stream.of(String.join(" ", words)));
+    // "Path" shows the paths from the command line, and "Listed" those from the --paths file.
+    Set<RequestedPath> typedPaths = Set.copyOf(request.typed());
+    addLines(
+        "Copies:",
+        request.paths().stream().filter(RequestedPath::isRedirected).map(this::describe));
+    addLines(
+        "Path:", request.typed().stream().filter(path -> !path.isRedirected()).map(this::describe));
+    addLines(
+        "Listed:",
+        request.paths().stream()
+            .filter(path -> !path.isRedirected() && !typedPaths.contains(path))
+            .map(this::describe));
+    addLines("Excludes:", request.exclude().stream().map(this::formatPath));
+    addLines("Field:", request.kvChoice().fields().stream().map(ShellText::quote));
+    addLines("Old credentials:", request.oldCredentials().stream().map(this::describe));
+  }
+
+  private void addUndo(UndoArguments request) {
+    addLines("Command:", Stream.of(request.exact() ? "undo --exact" : "undo"));
+    addLines("Path:", request.paths().stream().map(this::formatPath));
+    addLines("Listed:", request.lines().stream().map(this::formatPath));
+    addLines("Excludes:", request.exclude().stream().map(this::formatPath));
+    addLines("Old credentials:", request.oldCredentials().stream().map(this::formatPath));
+  }
+
+  private static String optionText(RecoveryRequest.RecoverOption option) {
+    return switch (option) {
+      case OVERWRITE -> "--overwrite";
+      case WHOLE -> "--whole";
+      case EXACT -> "--exact";
+      case OVERWRITE_NAMED -> "(overwrites items named by their own path)";
+    };
+  }
+
+  private String describe(RequestedPath path) {
+    return formatPath(path.path())
+        + (path.isRedirected() ? " to " + formatPath(path.target()) : "")
+        + (path.onlyPlace() ? " (only the mount's location)" : "");
+  }
+
+  private String formatPath(String path) {
+    return ShellText.quote(new FullPath(path).relativeTo(namespace));
+  }
+
+  /** Repeats the label for each value, so that a crafted path can't pass for a line of the plan. */
+  private void addLines(String label, Stream<String> values) {
+    for (String value : listLimit.shorten(values.toList())) {
+      lines.add(new Line("%-9s %s".formatted(label, value), Layout.Colour.NONE));
+    }
+  }
+}

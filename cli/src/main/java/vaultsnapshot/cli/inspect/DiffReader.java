@@ -1,0 +1,172 @@
+package vaultsnapshot.cli.inspect;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.cli.cluster.LiveSnapshots;
+import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.cli.inspect.DiffPrinter.Comparison;
+import vaultsnapshot.cli.options.ClusterLogin;
+import vaultsnapshot.cli.selection.DamageFilter;
+import vaultsnapshot.cli.selection.SelectedSnapshot;
+import vaultsnapshot.cli.selection.SnapshotArgumentErrors;
+import vaultsnapshot.cli.selection.SnapshotGap;
+import vaultsnapshot.cli.selection.SnapshotPair;
+import vaultsnapshot.cli.selection.SnapshotSelector;
+import vaultsnapshot.cli.selection.SnapshotWithFile;
+import vaultsnapshot.cli.selection.UnpackedSnapshot;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.stream.TempFile;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.PermissionCheck;
+import vaultsnapshot.recovery.cluster.RequiredCapabilities;
+import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.trust.CheckedSnapshot;
+import vaultsnapshot.recovery.trust.KeyChoice;
+import vaultsnapshot.recovery.trust.SnapshotGate;
+import vaultsnapshot.recovery.trust.UntrustedSnapshot;
+import vaultsnapshot.recovery.undo.SecretFieldDiffs;
+
+/**
+ * Opens and compares two states of a cluster for {@code diff}. The newer one is always opened
+ * first, because its keyring also decrypts the older one, which saves a prompt for keys.
+ *
+ * @param listsSecretFields whether to find the changed fields of secrets, as for {@code --patch}
+ */
+record DiffReader(
+    CommandContext context, SnapshotGate gate, PathFilter filter, boolean listsSecretFields) {
+
+  /** A decrypted state, and where it came from. */
+  private record State(String location, UnsealedSnapshot data) {}
+
+  /** Compares the snapshots that two arguments select. FROM may be the newer one. */
+  Comparison compareSnapshots(String fromArgument, String toArgument)
+      throws IOException, InterruptedException {
+    // Resolve both arguments first, so that a wrong one fails before any download.
+    try (SelectedSnapshot from = SnapshotSelector.select(context, fromArgument);
+        SelectedSnapshot to = SnapshotSelector.select(context, toArgument)) {
+      context.printStderr("From: " + from.location());
+      context.printStderr("To:   " + to.location());
+      try (SnapshotPair files = SnapshotPair.unpack(context, from, to)) {
+        // For --history files, the Raft index and node checks are either redundant or slow.
+        UnpackedSnapshot fromFile = files.first().skipNeighborsIfExternal();
+        UnpackedSnapshot toFile = files.second().skipNeighborsIfExternal();
+
+        boolean isBackwards =
+            fromFile.readSealed().takenAt().isAfter(toFile.readSealed().takenAt());
+        try (CheckedSnapshot newer =
+                gate.open(isBackwards ? fromFile : toFile, KeyChoice.SNAPSHOT_KEYS);
+            CheckedSnapshot older = openOlder(isBackwards ? toFile : fromFile, newer.decrypted())) {
+          if (isBackwards) {
+            return compareUndamaged(from, newer, to, older);
+          }
+          // If TO is a time, the diff lacks the changes between its snapshot and that time.
+          return compareUndamaged(from, older, to, newer).withGap(SnapshotGap.of(toArgument, to));
+        }
+      }
+    }
+  }
+
+  /** Warns about the snapshots' damaged records, and compares the rest. */
+  private Comparison compareUndamaged(
+      SelectedSnapshot from, CheckedSnapshot start, SelectedSnapshot to, CheckedSnapshot end)
+      throws IOException, InterruptedException {
+    UnsealedSnapshot before =
+        DamageFilter.warnAndFilter(context, from.location(), start).decrypted();
+    UnsealedSnapshot after =
+        DamageFilter.warnAndFilterNext(context, to.location(), end, before).decrypted();
+    return compare(new State(from.location(), before), new State(to.location(), after));
+  }
+
+  /** Compares the snapshot that an argument selects with a fresh one of the running cluster. */
+  Comparison compareWithCluster(String fromArgument) throws IOException, InterruptedException {
+    SnapshotArgumentErrors.requireNotVaultPath(context, fromArgument);
+    try (VaultClient vault = ClusterLogin.newRetryingClient(context);
+        SelectedSnapshot from = SnapshotSelector.select(context, fromArgument);
+        TempFile clusterFile = TempFile.createIn(context.temporaryDirectory())) {
+      VaultSession cluster = ClusterLogin.openSession(context, vault);
+      new PermissionCheck(cluster, RequiredCapabilities.DIFF)
+          .failIfDenied("read", PermissionCheck.SNAPSHOT_PATH);
+      String address = cluster.node().address().toString();
+      context.printStderr("From: " + from.location());
+      context.printStderr("To:   the running cluster at " + address);
+
+      try (UnsealedSnapshot live =
+              LiveSnapshots.takeForReading(context, cluster, clusterFile, gate);
+          UnpackedSnapshot fromFile = UnpackedSnapshot.unpack(context, from);
+          CheckedSnapshot start = openOlder(fromFile.skipNeighborsIfExternal(), live)) {
+        UnsealedSnapshot before =
+            DamageFilter.warnAndFilter(context, from.location(), start).decrypted();
+        UnsealedSnapshot after = DamageFilter.warnAndFilterLive(context, live, before);
+        return compare(new State(from.location(), before), new State(address, after));
+      }
+    }
+  }
+
+  /** Opens the newest snapshot of a series. The result owns the file. */
+  SnapshotWithFile openNewest(UnpackedSnapshot file) throws IOException, InterruptedException {
+    return SnapshotWithFile.decrypt(
+        file,
+        untrusted ->
+            DamageFilter.warnAndFilter(
+                context, file.location(), gate.open(untrusted, KeyChoice.SNAPSHOT_KEYS)));
+  }
+
+  /** Opens the snapshot that precedes another in a series. The result owns the file. */
+  SnapshotWithFile openPreceding(UnpackedSnapshot file, UnsealedSnapshot newer)
+      throws IOException, InterruptedException {
+    return SnapshotWithFile.decrypt(
+        file,
+        untrusted ->
+            DamageFilter.warnAndFilterNext(
+                context, file.location(), openOlder(untrusted, newer), newer));
+  }
+
+  /** Unlike {@link #compare}, accepts snapshots that are both older than the user's namespace. */
+  Comparison compareNeighbors(SnapshotWithFile start, SnapshotWithFile end)
+      throws IOException, InterruptedException {
+    SnapshotDiff diff = filter.resolveAndDiff(start.snapshot(), end.snapshot());
+    return new Comparison(
+        start.file().location(),
+        end.file().location(),
+        start.takenAt(),
+        end.takenAt(),
+        diff,
+        findChangedSecretFields(start.snapshot(), end.snapshot(), diff),
+        /* gap= */ Optional.empty());
+  }
+
+  private CheckedSnapshot openOlder(UntrustedSnapshot file, UnsealedSnapshot newer)
+      throws IOException, InterruptedException {
+    return gate.open(file, new KeyChoice.NewerKeyringOrSnapshotKeys(newer));
+  }
+
+  private Comparison compare(State start, State end) throws IOException, InterruptedException {
+    filter.requireNamespace(start.data(), end.data());
+    SnapshotDiff diff = filter.resolveAndDiff(start.data(), end.data());
+    return new Comparison(
+        start.location(),
+        end.location(),
+        diff.from(),
+        diff.to(),
+        diff,
+        findChangedSecretFields(start.data(), end.data(), diff),
+        /* gap= */ Optional.empty());
+  }
+
+  private Map<String, List<FieldDiff>> findChangedSecretFields(
+      UnsealedSnapshot before, UnsealedSnapshot after, SnapshotDiff diff)
+      throws IOException, InterruptedException {
+    try {
+      return listsSecretFields ? SecretFieldDiffs.changedBetween(before, after, diff) : Map.of();
+    } catch (DamagedArchiveException damaged) {
+      // The list of changes doesn't depend on the secrets' values, so it is still correct.
+      context.warn("Warning: The changed fields of secrets aren't shown. " + damaged.getMessage());
+      return Map.of();
+    }
+  }
+}

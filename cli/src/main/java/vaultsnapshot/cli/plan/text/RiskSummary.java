@@ -1,0 +1,73 @@
+package vaultsnapshot.cli.plan.text;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.core.errors.InputProblems;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.TimeWindow;
+
+/** Risks that a shortened plan lists at its end, because it omits the details that show them. */
+enum RiskSummary {
+  WRITES_OUTSIDE_WINDOW("Also reverts writes outside your times"),
+  SEVERAL_WRITES("Reverts more than one write"),
+  MOVED_ITEMS("Moves current items aside"),
+  REPLACED_IDENTITIES("Takes away what the current entity or group has"),
+  REPLACED_CREDENTIALS("Replaces current passwords or keys"),
+  REVIVED_SECRET_IDS("Makes secret IDs valid again"),
+  DESTROYED_VALUES("Brings back destroyed values"),
+  EXPIRING_VALUES("Recovers values that will expire");
+
+  private final String label;
+
+  RiskSummary(String label) {
+    this.label = label;
+  }
+
+  private boolean appliesTo(PlannedChange change, TimeWindow window) {
+    return switch (this) {
+      case WRITES_OUTSIDE_WINDOW -> change.writeTimes().arePartlyOutsideWindow(window);
+      case SEVERAL_WRITES ->
+          change.hasNote(SideEffect.REVERTS_WRITES) || change.writeTimes().instants().size() > 1;
+      case MOVED_ITEMS -> change.hasNote(SideEffect.MOVES_ITEMS_ASIDE);
+      case REPLACED_IDENTITIES ->
+          change.diffFromReplacedItem().orElse(List.of()).stream()
+              .anyMatch(
+                  field -> field instanceof FieldDiff.ListDiff list && !list.removed().isEmpty());
+      case REPLACED_CREDENTIALS -> change.sideEffects().anyMatch(SideEffect::replacesCredentials);
+      case REVIVED_SECRET_IDS -> change.revivesSecretIds();
+      case DESTROYED_VALUES -> change.hasNote(SideEffect.FROM_DESTROYED_VERSION);
+      case EXPIRING_VALUES -> change.hasNote(SideEffect.DELETED_AFTER);
+    };
+  }
+
+  /** Returns whether a change takes away something that was written after the snapshot. */
+  static boolean losesWork(PlannedChange change, TimeWindow window) {
+    return Stream.of(
+            WRITES_OUTSIDE_WINDOW,
+            SEVERAL_WRITES,
+            MOVED_ITEMS,
+            REPLACED_IDENTITIES,
+            REPLACED_CREDENTIALS)
+        .anyMatch(risk -> risk.appliesTo(change, window));
+  }
+
+  /** Returns a line for each risk of a plan, with the first paths that have it. */
+  static Stream<String> describe(PlanReport report) {
+    return Stream.of(values()).flatMap(risk -> risk.lineFor(report).stream());
+  }
+
+  private Optional<String> lineFor(PlanReport report) {
+    List<String> paths =
+        report.plan().changes().stream()
+            .filter(change -> appliesTo(change, report.incident()))
+            .map(change -> report.suggester().quotedPath(change.path()))
+            .toList();
+    return paths.isEmpty()
+        ? Optional.empty()
+        : Optional.of(label + ": " + InputProblems.joinFirstTen(paths, ", "));
+  }
+}

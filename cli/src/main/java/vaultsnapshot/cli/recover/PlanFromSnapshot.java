@@ -1,0 +1,101 @@
+package vaultsnapshot.cli.recover;
+
+import java.io.IOException;
+import java.util.List;
+import vaultsnapshot.cli.selection.SnapshotWithFile;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.TerminalText;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlanNotice;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.SnapshotWarning;
+import vaultsnapshot.recovery.recover.PlannedRecover;
+import vaultsnapshot.recovery.recover.RecoveryPlan;
+import vaultsnapshot.recovery.recover.SearchContext;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
+import vaultsnapshot.recovery.search.PlanComparison;
+import vaultsnapshot.recovery.trust.CheckResult;
+import vaultsnapshot.recovery.trust.RecoverChecks;
+import vaultsnapshot.recovery.trust.TrustCheck;
+
+/** A decrypted snapshot, and the plan for recovering from it. */
+record PlanFromSnapshot(
+    SnapshotWithFile opened,
+    SearchContext snapshotChoice,
+    RecoverChecks checks,
+    PlannedRecover plannedRun)
+    implements AutoCloseable {
+
+  PlanFromSnapshot withPlannedRun(PlannedRecover newRun) {
+    return new PlanFromSnapshot(opened, snapshotChoice, checks, newRun);
+  }
+
+  PlanComparison comparison() {
+    return new PlanComparison(plannedRun);
+  }
+
+  String location() {
+    return opened.file().location();
+  }
+
+  /** A moved mount that {@code --overwrite} would move back counts as something to do. */
+  boolean isEmpty() {
+    return plannedRun.plan().changes().isEmpty()
+        && plannedRun.plan().failures().isEmpty()
+        && !plannedRun.plan().skipsMovingMountBack();
+  }
+
+  /** Returns whether the plan found items, nothing differs, and the cluster ID isn't in doubt. */
+  boolean matchesCluster() {
+    Plan plan = plannedRun.plan();
+    return isEmpty()
+        && plan.unchangedCount() > 0
+        && plan.skipped().isEmpty()
+        && plan.notices().isEmpty()
+        && opened.file().checkResults().resultOf(TrustCheck.CLUSTER_KEYS)
+            != CheckResult.UNPROVEN_CLUSTER_ID;
+  }
+
+  /** Returns whether the plan concerns whole existing items, at their own paths and cluster. */
+  boolean canSuggestUndo() {
+    Plan plan = plannedRun.plan();
+    RecoveryPlan details = plannedRun.recoveryPlan();
+    if (details.selectedPaths().stream().anyMatch(RequestedPath::isRedirected)
+        || plannedRun.request().kvChoice().isLimitedToFields()
+        || plan.notices().stream().anyMatch(notice -> notice.is(SnapshotWarning.OTHER_CLUSTER))) {
+      return false;
+    }
+    return details.needsOverwrite()
+        || plan.changes().stream()
+            .anyMatch(change -> change.action() == PlannedChange.Action.UPDATE);
+  }
+
+  List<Note> kvUpgradeNotices() {
+    return plannedRun.plan().notices().stream()
+        .filter(note -> note.is(PlanNotice.WAS_KV_V1))
+        .toList();
+  }
+
+  /** Fails if the user chose only the missing fields, and the plan would now overwrite any. */
+  void requireFieldsStillMissing() throws ExplainedException {
+    if (!plannedRun.request().kvChoice().wantsAllMissingFields()) {
+      return;
+    }
+    List<String> overwritten =
+        plannedRun.plan().changes().stream()
+            .flatMap(change -> FieldDiff.Edit.CHANGE.sensitiveNamesIn(change.fields()).stream())
+            .toList();
+    if (!overwritten.isEmpty()) {
+      throw new ExplainedException(
+          "Nothing was written, because these fields are no longer missing, and would be overwritten: %s. Someone may have repaired the secret, so read it before you run the command again."
+              .formatted(TerminalText.escapeLine(String.join(", ", overwritten))));
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    opened.close();
+  }
+}

@@ -1,0 +1,278 @@
+package vaultsnapshot.cli.recover;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.cli.advice.CommandRenderer;
+import vaultsnapshot.cli.approval.Answer;
+import vaultsnapshot.cli.approval.ApprovalPrompt;
+import vaultsnapshot.cli.approval.Choice;
+import vaultsnapshot.cli.approval.CliClusterConnection;
+import vaultsnapshot.cli.approval.PlanExecution;
+import vaultsnapshot.cli.approval.PromptPolicy.Question;
+import vaultsnapshot.cli.approval.ReviewOutcome;
+import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.cli.plan.Hint;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.notes.NoteRenderer;
+import vaultsnapshot.cli.plan.suggest.RecoverArguments;
+import vaultsnapshot.cli.plan.suggest.SuggestedRecover;
+import vaultsnapshot.cli.plan.suggest.Suggester;
+import vaultsnapshot.cli.selection.SnapshotWithFile;
+import vaultsnapshot.core.errors.InputProblems;
+import vaultsnapshot.core.text.TerminalText;
+import vaultsnapshot.recovery.pause.CurrentClusterReader;
+import vaultsnapshot.recovery.plan.DroppedPaths;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlanNotice;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.RunResult.Status;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.recover.MovedExclusions;
+import vaultsnapshot.recovery.recover.PlannedRecover;
+import vaultsnapshot.recovery.recover.SearchContext;
+import vaultsnapshot.recovery.recover.model.KvChoice;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest.RecoverOption;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
+import vaultsnapshot.recovery.trust.PlanWarnings;
+import vaultsnapshot.recovery.trust.RecoverChecks;
+import vaultsnapshot.recovery.trust.SnapshotGate;
+
+/**
+ * Plans and recovers from one snapshot at a time. On a terminal, it assumes {@code --overwrite} and
+ * offers {@code --exact} where the plan needs them.
+ *
+ * @param clusterReader the reader of the running cluster, which can reuse one snapshot of that
+ *     cluster for several plans
+ */
+record RecoverSession(
+    PlanExecution execution, PlanReport.Cluster targetCluster, CurrentClusterReader clusterReader) {
+  /** A plan that has ended, and its result. */
+  record FinishedPlan(PlannedRecover run, PlanReport report, RunResult result) {
+    /** Returns whether the plan was declined or blocked. No search is offered then. */
+    boolean isStopped() {
+      return result.status() == Status.CANCELLED
+          || result.unresolved().stream()
+              .anyMatch(skip -> skip.category() == Skip.Category.BLOCKER);
+    }
+
+    /** Paths that the snapshot lacks don't count. */
+    boolean isComplete() {
+      List<Skip> skips =
+          result.unresolved().stream()
+              .filter(skip -> skip.category() != Skip.Category.ABSENT)
+              .toList();
+      return !isStopped()
+          && RunResult.of(List.of(), skips, result.notices()).status() == Status.COMPLETE;
+    }
+
+    /** Omits the paths that the user has excluded. */
+    List<RequestedPath> absentPaths() {
+      Set<FullPath> remainingPaths =
+          result.unresolved().stream().map(Skip::path).collect(Collectors.toSet());
+      return run.recoveryPlan().absentPaths().stream()
+          .filter(path -> remainingPaths.contains(new FullPath(path.path())))
+          .toList();
+    }
+  }
+
+  /** A plan as it stood after any exclusions at the approval prompt, and what became of it. */
+  record ReviewedPlan(ReviewableRecover plan, ReviewOutcome outcome) {
+    FinishedPlan finishedWith(RunResult result) {
+      return new FinishedPlan(plan.plannedRun(), plan.report(Optional.empty()), result);
+    }
+  }
+
+  CliClusterConnection connection() {
+    return execution.connection();
+  }
+
+  SnapshotGate gate() {
+    return connection().gate();
+  }
+
+  CommandRenderer commandRenderer() {
+    return connection().commandRenderer();
+  }
+
+  Suggester suggestionsFor(SuggestedRecover command) {
+    return Suggester.of(
+        commandRenderer(), command, List.of(), /* canSuggestInteractiveUndo= */ false);
+  }
+
+  CommandContext context() {
+    return execution.context();
+  }
+
+  PlanFromSnapshot plan(
+      RecoveryRequest request, DroppedPaths leftOut, SnapshotWithFile source, SearchContext search)
+      throws IOException, InterruptedException {
+    RecoverChecks checks =
+        RecoverChecks.checkClusterId(gate(), source.checked(), targetCluster.id());
+    UnsealedSnapshot snapshot = source.snapshot();
+    RecoverProgress progress =
+        new RecoverProgress(context(), source.file(), search.isChosenByUser());
+    PlannedRecover run =
+        PlannedRecover.planFor(
+            new PlannedRecover.Inputs(snapshot, clusterReader, search, progress),
+            // A saved plan already has its exclusions under their names in the snapshot.
+            execution.savedPlan().isPresent()
+                ? request
+                : MovedExclusions.withSnapshotPaths(request, snapshot),
+            leftOut,
+            // The planner offers no pause for another cluster's snapshot.
+            checks.otherClusterWarnings());
+    checkKeysIfRead(source);
+    return new PlanFromSnapshot(source, search, checks, run);
+  }
+
+  /** Returns whether a snapshot has an item at or under a path, by planning only that path. */
+  boolean hasItemsAt(RequestedPath path, SnapshotWithFile source)
+      throws IOException, InterruptedException {
+    List<RequestedPath> paths = List.of(path);
+    RecoveryRequest request =
+        new RecoverArguments(
+                paths,
+                /* exclude= */ List.of(),
+                /* typed= */ paths,
+                /* oldCredentials= */ List.of(),
+                /* secretVersion= */ Optional.empty(),
+                /* options= */ List.of(),
+                KvChoice.WHOLE_VALUE)
+            .toRequest(connection().api());
+    PlannedRecover.Inputs inputs =
+        new PlannedRecover.Inputs(
+            source.snapshot(),
+            clusterReader,
+            SearchContext.duringSearch(Set.of()),
+            new RecoverProgress(context(), source.file(), /* showsCount= */ false));
+    PlannedRecover run = PlannedRecover.planFor(inputs, request, DroppedPaths.NOTHING, List.of());
+    return run.recoveryPlan().absentPaths().isEmpty() && !run.hasRefusedPrefix();
+  }
+
+  /** Shows a plan, asks for approval, and applies it. */
+  ReviewedPlan reviewAndApply(
+      PlanFromSnapshot plan,
+      Optional<Choice> olderChoice,
+      KvSecretMenu menu,
+      PassedOverItems passedOver,
+      RepeatedEditHints editHints,
+      List<Hint> hints)
+      throws IOException, InterruptedException {
+    PlanFromSnapshot finalPlan = plan.withPlannedRun(withNeededOptions(plan.plannedRun()));
+    finalPlan.requireFieldsStillMissing();
+    // With more options, the plan may have needed the cluster's keys.
+    checkKeysIfRead(finalPlan.opened());
+    ReviewableRecover reviewable =
+        toReviewable(finalPlan, olderChoice.isPresent(), passedOver, editHints, hints);
+    ReviewOutcome review;
+    if (execution.savedPlan().isPresent()) {
+      review = new ReviewOutcome.Finished(execution.run(reviewable));
+    } else {
+      ApprovalPrompt prompt = execution.promptFor(reviewable);
+      KvSecretMenu.Entries entries = menu.offerFor(reviewable.plan()).withChoice(olderChoice);
+      prompt.addChoices(entries.choices(), entries.hints());
+      review =
+          plan.snapshotChoice().isChosenByUser()
+              ? execution.reviewAndApply(prompt)
+              : RetryAdvice.reviewAndApply(execution, prompt);
+      // The user may have excluded paths at the prompt.
+      reviewable = (ReviewableRecover) prompt.reviewableRun();
+    }
+    // Only [o]lder reuses the cluster's snapshot. After a write, it would be outdated.
+    if (!(review instanceof Answer.SearchOlder)) {
+      clusterReader.discardSnapshot();
+    }
+    return new ReviewedPlan(reviewable, review);
+  }
+
+  /** The prompt can still show the plan after a search has closed its snapshot. */
+  ApprovalPrompt promptForEmptyPlan(PlanFromSnapshot emptyPlan)
+      throws IOException, InterruptedException {
+    return execution.promptFor(
+        toReviewable(
+            emptyPlan,
+            /* hasHistory= */ true,
+            new PassedOverItems(),
+            RepeatedEditHints.NONE,
+            List.of()));
+  }
+
+  /** Returns the text of a notice from a plan that isn't shown. */
+  String textOf(Note notice, PlanFromSnapshot plan) {
+    PlannedRecover run = plan.plannedRun();
+    RecoverArguments arguments = RecoverArguments.of(run.request());
+    Suggester suggester =
+        suggestionsFor(SuggestedRecover.of(arguments, plan.location(), run.droppedPaths().all()));
+    return new NoteRenderer(PlanReport.Operation.RECOVER, suggester, notice.pathAt(0), notice)
+        .text();
+  }
+
+  private ReviewableRecover toReviewable(
+      PlanFromSnapshot plan,
+      boolean hasHistory,
+      PassedOverItems passedOver,
+      RepeatedEditHints editHints,
+      List<Hint> hints)
+      throws IOException, InterruptedException {
+    SnapshotWithFile source = plan.opened();
+    Optional<Plan> savedPlan = execution.savedPlan().map(file -> file.approvedPlan().plan());
+    PlanWarnings warnings = plan.checks().checkPlan(plan.plannedRun().plan(), savedPlan);
+    return new ReviewableRecover(
+        new ReviewableRecover.Inputs(
+            connection(),
+            targetCluster,
+            source.file(),
+            warnings,
+            source.takenAt(),
+            targetCluster.storedNameOf(source),
+            hasHistory,
+            passedOver,
+            editHints,
+            hints),
+        plan.plannedRun());
+  }
+
+  private PlannedRecover withNeededOptions(PlannedRecover originalRun)
+      throws IOException, InterruptedException {
+    PlannedRecover run = originalRun;
+    if (execution.mayAsk(Question.ASSUME_OVERWRITE) && run.recoveryPlan().needsOverwrite()) {
+      PlannedRecover overwriting =
+          run.replanWithOption(RecoverOption.OVERWRITE_NAMED, PlanNotice.OVERWRITE_ASSUMED.note());
+      run = overwriting.plan().changes().equals(run.plan().changes()) ? run : overwriting;
+    }
+    if (run.pauseWouldKeepIds()
+        && execution.mayAsk(Question.PAUSE_TO_KEEP_IDS)
+        && askToKeepIds(run)) {
+      run = run.replanWithOption(RecoverOption.EXACT);
+    }
+    return run;
+  }
+
+  /**
+   * Checks the snapshot's keys against the cluster's, if planning has read them. That takes an
+   * administrator, so they aren't read just for this check.
+   */
+  private void checkKeysIfRead(SnapshotWithFile source) throws IOException, InterruptedException {
+    if (clusterReader.hasSnapshot()) {
+      gate().compareClusterKeys(source.checked(), clusterReader.get().snapshot());
+    }
+  }
+
+  private boolean askToKeepIds(PlannedRecover run) throws IOException, InterruptedException {
+    List<String> paths =
+        run.recoveryPlan().pathsGettingNewIds().stream()
+            .map(path -> TerminalText.shellQuote(path.relativeTo(context().namespace())))
+            .toList();
+    return context()
+        .askYesOrNo(
+            "Vault's API would recreate these items with new IDs, which breaks references to them: %s\nThe CLI can keep the original IDs by writing to Vault's storage instead. That requires an administrator's token and a pause (brief downtime for all clients). Answer yes to keep the IDs; you will see the plan first. Plan with a pause?"
+                .formatted(InputProblems.joinFirstTen(paths, ", ")));
+  }
+}

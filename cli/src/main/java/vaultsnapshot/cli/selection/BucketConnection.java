@@ -1,0 +1,232 @@
+package vaultsnapshot.cli.selection;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import software.amazon.awssdk.services.s3.S3Client;
+import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.cli.context.Deadlines;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.errors.InputProblems;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.s3.Bucket;
+import vaultsnapshot.core.s3.BucketException;
+import vaultsnapshot.recovery.history.BucketOverview;
+import vaultsnapshot.recovery.history.HistoryLocation;
+import vaultsnapshot.stack.AwsClients;
+
+/** A command's connection to one cluster's snapshots in S3. Closing it closes the S3 client. */
+public record BucketConnection(StorageSettings settings, S3Client s3) implements AutoCloseable {
+  private static final String SCHEME = "s3://";
+
+  /** In s3://bucket/a/b/prod/x.snap, the key has the prefix a/b/ and the name prod/x.snap. */
+  private static final Pattern S3_URI =
+      Pattern.compile(
+          SCHEME + "(?<bucket>[^/]+)/(?<key>(?<prefix>(.+?/)??)(?<name>([^/]+/)?[^/]+))");
+
+  /**
+   * Connects to the bucket and cluster that the environment variables or the CloudFormation stack
+   * specify. If they name no cluster, uses the only cluster in the bucket.
+   */
+  public static BucketConnection open(CommandContext context)
+      throws IOException, InterruptedException {
+    return openFor(context, SnapshotSelector.NEWEST);
+  }
+
+  /** Connects to the bucket and cluster of a snapshot argument, which must not be a local file. */
+  public static BucketConnection openFor(CommandContext context, String snapshot)
+      throws IOException, InterruptedException {
+    if (isS3Uri(snapshot)) {
+      return openS3Uri(context, snapshot);
+    }
+    SnapshotArgumentErrors.requireValidIfDate(snapshot);
+    SnapshotArgumentErrors.requireNotVaultPath(context, snapshot);
+
+    // This makes the stack's bucket and cluster part of the variables that open() reads.
+    context.stackSelection().loadStack(context);
+    try {
+      BucketConnection connection = open(context, /* overrides= */ Map.of());
+      if (!connection.settings.cluster().isEmpty()) {
+        return connection;
+      }
+      // A connection's cluster is fixed, so use this one only to find the cluster's name.
+      try (connection) {
+        return open(context, Map.of("CLUSTER_NAME", connection.findCluster(context, snapshot)));
+      }
+    } catch (InvalidInputException configError) {
+      throw SnapshotArgumentErrors.explainConfigError(context, configError, snapshot);
+    }
+  }
+
+  private static BucketConnection openS3Uri(CommandContext context, String address)
+      throws InvalidInputException {
+    Matcher uri = S3_URI.matcher(address);
+    if (!uri.matches()) {
+      throw SnapshotArgumentErrors.unknownSnapshotError(address);
+    }
+    Optional<String> cluster = clusterOf(uri.group("name"));
+    return open(
+        context,
+        Map.of(
+            "SNAPSHOT_BUCKET", uri.group("bucket"),
+            "SNAPSHOT_PREFIX", cluster.isPresent() ? uri.group("prefix") : "",
+            "CLUSTER_NAME", cluster.orElse("")));
+  }
+
+  /** Connects to a history in S3. The connection's keys are relative to the history's folder. */
+  static BucketConnection openHistory(CommandContext context, HistoryLocation address)
+      throws InvalidInputException {
+    return open(
+        context,
+        Map.of(
+            "SNAPSHOT_BUCKET", address.bucket(),
+            "SNAPSHOT_PREFIX", address.s3Prefix(),
+            "CLUSTER_NAME", ""));
+  }
+
+  /** Returns the S3 key in an S3 URI, if it names a snapshot that another tool stored. */
+  public static Optional<String> otherToolKey(String address) {
+    Matcher uri = S3_URI.matcher(address);
+    return uri.matches() && clusterOf(uri.group("name")).isEmpty()
+        ? Optional.of(uri.group("key"))
+        : Optional.empty();
+  }
+
+  private static Optional<String> clusterOf(String key) {
+    return SnapshotName.clusterOf(key.endsWith(".snap") ? key : key + ".snap");
+  }
+
+  private String findCluster(CommandContext context, String snapshot)
+      throws IOException, InterruptedException {
+    Optional<String> clusterInKey = clusterOf(snapshot);
+    if (clusterInKey.isPresent()) {
+      return clusterInKey.get();
+    }
+    String searchOutcome;
+    try {
+      BucketOverview overview = BucketOverview.read(catalog().bucket());
+      if (overview.onlyCluster().isPresent()) {
+        return overview.onlyCluster().get();
+      }
+      searchOutcome = describeOverview(context, overview, /* withClusters= */ true);
+      if (overview.clusterNames().isEmpty()) {
+        searchOutcome +=
+            "\nIf the cluster's snapshots were deleted, set CLUSTER_NAME and run 'list' to see which ones can be undeleted.";
+      }
+    } catch (BucketException failure) {
+      // Credentials that are limited to one S3 prefix get a 403 when they list the bucket.
+      if (failure.status() != 403) {
+        throw failure;
+      }
+      searchOutcome = "Searching the bucket for clusters failed: " + failure.getMessage();
+    }
+    throw new InvalidInputException(
+        "Configuration error",
+        "CLUSTER_NAME isn't set. Set it to the cluster's prefix in the bucket. " + searchOutcome);
+  }
+
+  private static BucketConnection open(CommandContext context, Map<String, String> overrides)
+      throws InvalidInputException {
+    Map<String, String> variables =
+        context.stackSelection().withStackVariables(context.variables());
+    variables.putAll(overrides);
+    Environment environment = new Environment(variables, new InputProblems());
+    StorageSettings settings = StorageSettings.readWithOptionalCluster(environment);
+    if (settings.bucket().isEmpty()) {
+      // The settings have reported the missing bucket. Each add() continues that with a sentence.
+      List<String> searchProblems = context.stackSelection().searchErrors();
+      InputProblems problems = environment.problems();
+      if (searchProblems.isEmpty()) {
+        problems.add(
+            "Or add --cluster NAME,",
+            "which looks up the bucket in the cluster's CloudFormation stack.");
+      } else {
+        problems.add(
+            "The bucket couldn't be taken from a stack either:", String.join(". ", searchProblems));
+      }
+      problems.add(
+          "For the backups of another tool,",
+          "add --history s3://BUCKET/PREFIX/ or --history DIRECTORY.");
+    }
+    environment.problems().throwIfAny("Configuration error");
+    return new BucketConnection(settings, createS3Client(context, settings));
+  }
+
+  /** Creates an S3 client with the AWS credentials for the bucket. The caller closes it. */
+  public static S3Client createS3Client(CommandContext context, StorageSettings settings)
+      throws InvalidInputException {
+    Optional<AwsClients> account = context.stackSelection().accountOf(settings.bucket());
+    return (account.isPresent() ? account.get() : AwsClients.withoutSamConfig(context.aws()))
+        .newS3Client(settings);
+  }
+
+  static boolean isS3Uri(String text) {
+    return text.startsWith(SCHEME);
+  }
+
+  /** Each call starts a new deadline, because an earlier one may have passed during a prompt. */
+  public SnapshotCatalog catalog() {
+    return new SnapshotCatalog(new Bucket(s3, settings, Deadlines.forRequest()));
+  }
+
+  public String noSnapshotMessage(CommandContext context) throws InterruptedException {
+    return "No snapshot found in %s. Check SNAPSHOT_BUCKET, CLUSTER_NAME and any date that you specified. %s"
+        .formatted(
+            settings.s3Url(settings.clusterPrefix()),
+            describeBucket(context, /* withClusters= */ true));
+  }
+
+  /**
+   * Describes what the bucket contains, for messages: the folders with other tools' snapshots, and
+   * the cluster names if {@code withClusters} is true. Returns an empty string if there is nothing
+   * to report, or the bucket can't be listed.
+   */
+  public String describeBucket(CommandContext context, boolean withClusters)
+      throws InterruptedException {
+    try {
+      return describeOverview(context, BucketOverview.read(catalog().bucket()), withClusters);
+    } catch (BucketException listingFailure) {
+      return ExternalHistoryHints.describeUnderClusterPrefix(context, this).orElse("");
+    }
+  }
+
+  private String describeOverview(
+      CommandContext context, BucketOverview overview, boolean withClusters)
+      throws InterruptedException {
+    List<String> lines = new ArrayList<>();
+    if (withClusters) {
+      lines.add(
+          "Clusters in %s: %s"
+              .formatted(
+                  overview.listedAllPrefixes() ? "the bucket" : "the bucket (partial list)",
+                  overview.clusterNames().isEmpty()
+                      ? "none"
+                      : String.join(", ", overview.clusterNames())));
+    }
+    ExternalHistoryHints.describeUnderClusterPrefix(context, this).ifPresent(lines::add);
+    ExternalHistoryHints.describeOutsideClusterPrefix(context, this, overview)
+        .ifPresent(lines::add);
+    return String.join("\n", lines);
+  }
+
+  /** Parses an S3 URI or S3 key. The key may omit the cluster's prefix and {@code .snap}. */
+  public SnapshotName parseName(String text) throws InvalidInputException {
+    // Of a URI, keep only the last two segments: CLUSTER/FILE.
+    String key = isS3Uri(text) ? text.replaceFirst(".*/(?=[^/]+/[^/]+$)", "") : text;
+    return catalog()
+        .parseName(key)
+        .orElseThrow(() -> SnapshotArgumentErrors.unknownSnapshotError(text));
+  }
+
+  @Override
+  public void close() {
+    s3.close();
+  }
+}

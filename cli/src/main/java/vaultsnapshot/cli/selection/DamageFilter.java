@@ -1,0 +1,69 @@
+package vaultsnapshot.cli.selection;
+
+import java.io.IOException;
+import java.util.List;
+import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.core.text.TerminalText;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecords;
+import vaultsnapshot.recovery.trust.CheckedSnapshot;
+
+/** Decrypts every storage record of a snapshot, and warns about the records that are damaged. */
+public final class DamageFilter {
+  private DamageFilter() {}
+
+  /** Warns about the snapshot's damaged records, and returns a view that hides them. */
+  public static CheckedSnapshot warnAndFilter(
+      CommandContext context, String location, CheckedSnapshot snapshot) throws IOException {
+    return apply(context, location, snapshot, DamagedRecords.findInSnapshot(snapshot.decrypted()));
+  }
+
+  /**
+   * Works like {@link #warnAndFilter}, but faster: it skips the records that are the same in {@code
+   * previous}, which is the view that an earlier check returned.
+   */
+  public static CheckedSnapshot warnAndFilterNext(
+      CommandContext context, String location, CheckedSnapshot snapshot, UnsealedSnapshot previous)
+      throws IOException {
+    return apply(
+        context, location, snapshot, DamagedRecords.findInSnapshot(snapshot.decrypted(), previous));
+  }
+
+  private static CheckedSnapshot apply(
+      CommandContext context, String location, CheckedSnapshot snapshot, DamagedRecords damage) {
+    if (!damage.isEmpty()) {
+      context.warn(messageForSnapshot(location, damage.records()));
+    }
+    return snapshot.withoutDamagedRecords(damage);
+  }
+
+  /** Works like {@link #warnAndFilterNext}, for a fresh snapshot of the running cluster. */
+  public static UnsealedSnapshot warnAndFilterLive(
+      CommandContext context, UnsealedSnapshot fresh, UnsealedSnapshot previous)
+      throws IOException {
+    DamagedRecords damage = DamagedRecords.findInLiveSnapshot(fresh, previous);
+    if (!damage.isEmpty()) {
+      context.warn(messageForCluster(damage.records()));
+    }
+    return damage.viewWithoutDamage(fresh);
+  }
+
+  public static String messageForSnapshot(String location, List<DamagedRecord> records) {
+    return formatMessage("The snapshot " + TerminalText.escapeLine(location), records);
+  }
+
+  public static String messageForCluster(List<DamagedRecord> records) {
+    return formatMessage("The running cluster", records);
+  }
+
+  private static String formatMessage(String subject, List<DamagedRecord> records) {
+    return "%s has %s that can't be decrypted (%s):\n%s"
+        .formatted(
+            subject,
+            Amounts.pluralize(records.size(), "damaged record"),
+            DamagedRecords.DOCS_PATH,
+            DamagedRecord.formatList(records));
+  }
+}

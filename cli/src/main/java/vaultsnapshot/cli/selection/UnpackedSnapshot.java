@@ -1,0 +1,243 @@
+package vaultsnapshot.cli.selection;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.security.DigestInputStream;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.archive.OuterGzip;
+import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.stream.TempFile;
+import vaultsnapshot.core.tasks.IoSupplier;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
+import vaultsnapshot.recovery.trust.HistoryNeighbors;
+import vaultsnapshot.recovery.trust.SnapshotCheckResults;
+import vaultsnapshot.recovery.trust.UntrustedSnapshot;
+
+/**
+ * A verified snapshot, unpacked into a temporary file. Closing it deletes the file.
+ *
+ * <p>The trust checks use the original's connection, so it must stay open as long as this object.
+ * The caller closes the original, except after {@link #fetch} and {@link #unpackAndOwn}.
+ */
+public final class UnpackedSnapshot implements UntrustedSnapshot, AutoCloseable {
+  private final TempFile file;
+  private final UnpackedArchive content;
+  private final SelectedSnapshot original;
+  private final SealedSnapshot.Source source;
+  private final SnapshotProgress progress;
+
+  private Optional<String> sha256 = Optional.empty();
+  private Optional<SealedSnapshot> sealedSnapshot = Optional.empty();
+  private SnapshotCheckResults checkResults;
+  private boolean closesOriginal;
+
+  private UnpackedSnapshot(
+      TempFile file,
+      UnpackedArchive content,
+      SelectedSnapshot original,
+      SealedSnapshot.Source source,
+      SnapshotProgress progress) {
+    this.file = file;
+    this.content = content;
+    this.original = original;
+    this.source = source;
+    this.progress = progress;
+    this.checkResults =
+        new SnapshotCheckResults(original.location(), content.raftIndex(), original.neighbors());
+  }
+
+  public static UnpackedSnapshot fetch(CommandContext context, String argument)
+      throws IOException, InterruptedException {
+    SelectedSnapshot selected = SnapshotSelector.select(context, argument);
+    context.printStderr("Snapshot: " + selected.location());
+    return unpackAndOwn(selected, () -> unpack(context, selected));
+  }
+
+  /** Runs {@code unpackTask}, and closes {@code selected} with its result, or if it fails. */
+  public static UnpackedSnapshot unpackAndOwn(
+      SelectedSnapshot selected, IoSupplier<UnpackedSnapshot> unpackTask)
+      throws IOException, InterruptedException {
+    try {
+      UnpackedSnapshot snapshot = unpackTask.get();
+      snapshot.closesOriginal = true;
+      return snapshot;
+    } catch (IOException | InterruptedException | RuntimeException failure) {
+      selected.close();
+      throw failure;
+    }
+  }
+
+  public static UnpackedSnapshot unpack(CommandContext context, SelectedSnapshot selected)
+      throws IOException, InterruptedException {
+    return unpack(context, selected, /* isSilent= */ false, UnaryOperator.identity());
+  }
+
+  /** Unpacks a snapshot, and computes the {@link #sha256} that a plan needs. */
+  public static UnpackedSnapshot unpackAndHash(CommandContext context, SelectedSnapshot selected)
+      throws IOException, InterruptedException {
+    MessageDigest digest = Sha256.newDigest();
+    UnpackedSnapshot snapshot =
+        unpack(context, selected, /* isSilent= */ false, in -> new DigestInputStream(in, digest));
+    snapshot.sha256 = Optional.of(HexFormat.of().formatHex(digest.digest()));
+    return snapshot;
+  }
+
+  static UnpackedSnapshot unpackSilently(CommandContext context, SelectedSnapshot selected)
+      throws IOException, InterruptedException {
+    return unpack(context, selected, /* isSilent= */ true, UnaryOperator.identity());
+  }
+
+  /** Reads the original file or S3 object again, unless the hash is already known. */
+  public void loadSha256(CommandContext context) throws IOException, InterruptedException {
+    if (sha256.isEmpty()) {
+      MessageDigest digest = Sha256.newDigest();
+      original.read(
+          context,
+          "Reading",
+          archive ->
+              archive.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest)));
+      sha256 = Optional.of(HexFormat.of().formatHex(digest.digest()));
+    }
+  }
+
+  @Override
+  public SnapshotCheckResults checkResults() {
+    return checkResults;
+  }
+
+  /**
+   * Keeps the gate from comparing the Raft index and nodes with those of adjacent snapshots, unless
+   * the caller later asks it to. That saves requests when a command reads many snapshots.
+   */
+  public UnpackedSnapshot skipNeighborChecks() {
+    checkResults.postponeRaftIndexAndNodeChecks();
+    return this;
+  }
+
+  /**
+   * Postpones those checks for a file of {@code --history}. Selecting by time has already checked
+   * the order, and for a named file, the check would read every newer file's header.
+   */
+  public UnpackedSnapshot skipNeighborsIfExternal() {
+    if (original.neighbors() instanceof HistoryNeighbors) {
+      checkResults.postponeRaftIndexAndNodeChecks();
+    }
+    return this;
+  }
+
+  /** Continues the checks that began before unpacking. Call this first: it replaces the results. */
+  public UnpackedSnapshot recordChecksIn(SnapshotCheckResults earlierResults) {
+    checkResults = earlierResults;
+    return this;
+  }
+
+  /** Throws unless {@link #unpackAndHash} or {@link #loadSha256} has computed the hash. */
+  public String sha256() {
+    return sha256.orElseThrow();
+  }
+
+  private static UnpackedSnapshot unpack(
+      CommandContext context,
+      SelectedSnapshot selected,
+      boolean isSilent,
+      UnaryOperator<InputStream> streamWrapper)
+      throws IOException, InterruptedException {
+    TempFile file = TempFile.createIn(context.temporaryDirectory());
+    try {
+      file.requireSpace(selected.sizeBytes());
+      UnpackedArchive content =
+          selected.read(
+              isSilent ? context.withoutStandardError() : context,
+              "Reading",
+              stored ->
+                  new UnpackedArchive(OuterGzip.stripIfPresent(streamWrapper.apply(stored)), file));
+      SealedSnapshot.Source source =
+          new SealedSnapshot.Source(selected.location(), selected.storedAt());
+      return new UnpackedSnapshot(file, content, selected, source, new SnapshotProgress(context));
+    } catch (DamagedArchiveException damaged) {
+      file.close();
+      throw selected instanceof ExternalSnapshot
+          ? damaged.withAdviceIfTruncated(
+              "A job may still be writing it. To choose another snapshot, run 'vault-snapshot list%s'"
+                  .formatted(context.historyOption().commandSuffix()))
+          : damaged;
+    } catch (IOException | InterruptedException failure) {
+      file.close();
+      throw failure;
+    }
+  }
+
+  /** Returns the original's file path or S3 URI. */
+  public String location() {
+    return original.location();
+  }
+
+  /**
+   * Returns when the snapshot was taken. For this program's snapshots in S3, that is the time that
+   * {@code list} shows. Other snapshots have only the time in the archive, which comes from the
+   * Vault server's clock.
+   */
+  public Instant takenAt(UnsealedSnapshot unsealed) throws IOException, InterruptedException {
+    return takenAt(unsealed.takenAt());
+  }
+
+  public Instant takenAt(SealedSnapshot sealed) throws IOException, InterruptedException {
+    return takenAt(sealed.takenAt());
+  }
+
+  private Instant takenAt(Instant archiveTime) throws InterruptedException {
+    return original instanceof SnapshotInBucket stored && stored.hasNativeName()
+        ? stored.takenAt().orElseThrow()
+        : archiveTime;
+  }
+
+  /** Returns the name in the S3 key, or nothing for a local file or another tool's snapshot. */
+  public Optional<String> clusterName() {
+    return original instanceof SnapshotInBucket stored
+        ? stored.parsedName().map(SnapshotName::cluster)
+        : Optional.empty();
+  }
+
+  /** Returns whether the snapshot is part of a history, which {@code diff --since} can read. */
+  public boolean isInHistory() {
+    return original.history().isPresent();
+  }
+
+  /** Compares with the S3 metadata, so it is always false for a local file. */
+  public boolean hasClusterId(Optional<String> clusterId) {
+    return clusterId.isPresent() && clusterId.equals(original.clusterId());
+  }
+
+  /** Returns the snapshot, not yet decrypted. Later passes over its entries show their progress. */
+  @Override
+  public SealedSnapshot readSealed() throws IOException {
+    if (sealedSnapshot.isEmpty()) {
+      sealedSnapshot = Optional.of(new SealedSnapshot(() -> progress.startPass(content), source));
+    }
+    return sealedSnapshot.get();
+  }
+
+  public SnapshotProgress progress() {
+    return progress;
+  }
+
+  @Override
+  public void close() throws IOException {
+    progress.clear();
+    if (closesOriginal) {
+      original.close();
+    }
+    file.close();
+  }
+}

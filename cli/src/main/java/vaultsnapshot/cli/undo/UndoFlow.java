@@ -1,0 +1,436 @@
+package vaultsnapshot.cli.undo;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.approval.CliClusterConnection;
+import vaultsnapshot.cli.approval.PlanExecution;
+import vaultsnapshot.cli.approval.PromptPolicy.Question;
+import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.suggest.UndoArguments;
+import vaultsnapshot.cli.revert.EarlierRuns;
+import vaultsnapshot.cli.selection.DamageFilter;
+import vaultsnapshot.cli.selection.SelectedSnapshot;
+import vaultsnapshot.cli.selection.SnapshotFile;
+import vaultsnapshot.cli.selection.SnapshotGap;
+import vaultsnapshot.cli.selection.SnapshotHistory;
+import vaultsnapshot.cli.selection.SnapshotSelector;
+import vaultsnapshot.cli.selection.SnapshotWithFile;
+import vaultsnapshot.cli.selection.UnpackedSnapshot;
+import vaultsnapshot.cli.terminal.TextKind;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.recovery.inspect.diff.DiffScope;
+import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
+import vaultsnapshot.recovery.pause.CurrentClusterReader;
+import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.TimeWindow;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
+import vaultsnapshot.recovery.trust.CheckedSnapshot;
+import vaultsnapshot.recovery.trust.SnapshotCheckResults;
+import vaultsnapshot.recovery.trust.UndoChecks;
+import vaultsnapshot.recovery.undo.Incident;
+import vaultsnapshot.recovery.undo.PlannedUndo;
+import vaultsnapshot.recovery.undo.UndoPathCheck;
+
+/**
+ * Decrypts the snapshots of an undo, builds its plan, and hands the plan to {@link PlanExecution}.
+ *
+ * <p>An undo reverts the period between two snapshots: its <em>start</em>, which FROM selects, and
+ * its <em>end</em>, which can be the running cluster. The typed times rarely match snapshots, so
+ * the period can be wider than requested. Such a plan is refused unless a person reviews it.
+ *
+ * @param optionalPaths the lines of {@code --paths} that don't have to match a change
+ */
+record UndoFlow(
+    PlanExecution execution,
+    PlanReport.Cluster cluster,
+    UndoRange times,
+    UndoArguments arguments,
+    Set<String> optionalPaths,
+    PeriodErrors errors) {
+
+  /** The decrypted snapshot at the start of the period, and how a plan describes it. */
+  private record StartSnapshot(
+      SnapshotWithFile snapshotWithFile, PlanReport.Snapshot description) {}
+
+  /** The period to revert. It has no {@code endSnapshot} if it ends at the running cluster. */
+  private record Period(
+      StartSnapshot start,
+      Incident incident,
+      Optional<PlanReport.Snapshot> endSnapshot,
+      Optional<SnapshotCheckResults> endCheckResults) {
+
+    List<PlanReport.Snapshot> snapshots() {
+      return Stream.concat(Stream.of(start.description()), endSnapshot.stream()).toList();
+    }
+
+    List<SnapshotCheckResults> checkResults() {
+      SnapshotCheckResults startCheckResults = start.snapshotWithFile().file().checkResults();
+      return Stream.concat(Stream.of(startCheckResults), endCheckResults.stream()).toList();
+    }
+
+    Optional<String> endLocation() {
+      return endSnapshot.map(PlanReport.Snapshot::location);
+    }
+  }
+
+  /** The period for the typed times, with the verdict of {@link #mustRefuseEndTime}. */
+  private record CheckedPeriod(Period period, boolean isRefused) {}
+
+  RunResult run() throws IOException, InterruptedException {
+    try (CurrentClusterReader reader = new CurrentClusterReader(connection());
+        UnpackedSnapshot file = UnpackedSnapshot.unpackAndHash(context(), times.fromSnapshot());
+        CheckedSnapshot checkedSnapshot = openStart(file, reader)) {
+      StartSnapshot start =
+          new StartSnapshot(
+              new SnapshotWithFile(file, checkedSnapshot),
+              describe(file, checkedSnapshot.decrypted()));
+      CheckedPeriod checked = readPeriod(start, freshSnapshot(reader));
+      if (checked.isRefused()) {
+        throw planAndBuildEndTimeError(checked.period(), reader);
+      }
+      return planAndExecute(checked.period(), reader);
+    }
+  }
+
+  private CheckedSnapshot openStart(UnpackedSnapshot file, CurrentClusterReader reader)
+      throws IOException, InterruptedException {
+    // Warn before the key holders enter their keys.
+    connection().gate().checkRaftIndexAndNodes(file.checkResults());
+    return open(file, freshSnapshot(reader));
+  }
+
+  /**
+   * Reads the state at the end of the period to revert. If the end time lies between two snapshots,
+   * uses the later snapshot, because the earlier one may lack part of the incident. Without a later
+   * snapshot, uses the running cluster.
+   */
+  private CheckedPeriod readPeriod(StartSnapshot start, UnsealedSnapshot runningCluster)
+      throws IOException, InterruptedException {
+    if (times.endTimeGap().isEmpty()) {
+      return times.toSnapshot().isPresent()
+          ? readUpToSnapshot(start, times.toSnapshot().get(), runningCluster)
+          : readUpToNow(start, runningCluster);
+    }
+
+    Optional<SnapshotGap.NextSnapshot> nextSnapshot = times.endTimeGap().get().nextSnapshot();
+    if (nextSnapshot.isEmpty()) {
+      context()
+          .printStderr(
+              TextKind.CHOSEN_SNAPSHOT, "To:   the running cluster at " + connection().address());
+      return readUpToNow(start, runningCluster);
+    }
+    try (SelectedSnapshot later = SnapshotSelector.select(context(), nextSnapshot.get().name())) {
+      context().printStderr(TextKind.CHOSEN_SNAPSHOT, "To:   " + later.location());
+      return readUpToSnapshot(start, later, runningCluster);
+    }
+  }
+
+  private CheckedPeriod readUpToSnapshot(
+      StartSnapshot start, SelectedSnapshot selected, UnsealedSnapshot runningCluster)
+      throws IOException, InterruptedException {
+    try (UnpackedSnapshot file = UnpackedSnapshot.unpackAndHash(context(), selected);
+        UnsealedSnapshot end = open(file, runningCluster).decrypted()) {
+      boolean isRefused = mustRefuseEndTime(start, end, runningCluster);
+      return new CheckedPeriod(periodOf(start, end, Optional.of(file)), isRefused);
+    }
+  }
+
+  private CheckedPeriod readUpToNow(StartSnapshot start, UnsealedSnapshot runningCluster)
+      throws IOException, InterruptedException {
+    boolean isRefused = mustRefuseEndTime(start, /* end= */ runningCluster, runningCluster);
+    return new CheckedPeriod(periodOf(start, runningCluster, Optional.empty()), isRefused);
+  }
+
+  /** Compares the period's two ends. {@code endFile} is empty for the running cluster. */
+  private Period periodOf(
+      StartSnapshot start, UnsealedSnapshot end, Optional<UnpackedSnapshot> endFile)
+      throws IOException, InterruptedException {
+    Incident incident =
+        new Incident(
+            start.snapshotWithFile().snapshot(),
+            end,
+            cluster.namespace(),
+            /* endsNow= */ endFile.isEmpty(),
+            arguments.window(),
+            isFromRevertFile());
+    if (endFile.isEmpty()) {
+      return new Period(start, incident, Optional.empty(), Optional.empty());
+    }
+    UnpackedSnapshot file = endFile.get();
+    return new Period(
+        start, incident, Optional.of(describe(file, end)), Optional.of(file.checkResults()));
+  }
+
+  /**
+   * Returns whether the undo must be refused because it may revert changes made after the requested
+   * end time. Only a person who reviews the plan may accept that, so it requires {@code --out}, or
+   * a terminal without {@code --confirm}.
+   */
+  private boolean mustRefuseEndTime(
+      StartSnapshot start, UnsealedSnapshot end, UnsealedSnapshot runningCluster)
+      throws IOException, InterruptedException {
+    return times.endTimeGap().isPresent()
+        && !execution.mayAsk(Question.WIDER_PERIOD)
+        && !isUnchangedAroundEndTime(start, end, runningCluster);
+  }
+
+  /** If the snapshots before and after the end time are equal, either gives the same plan. */
+  private boolean isUnchangedAroundEndTime(
+      StartSnapshot start, UnsealedSnapshot snapshotAfter, UnsealedSnapshot runningCluster)
+      throws IOException, InterruptedException {
+    DiffScope scope = new DiffScope(FullPath.namespacePrefix(cluster.namespace()), "");
+    if (times.selectsSameSnapshot()) {
+      return SnapshotDiff.between(start.snapshotWithFile().snapshot(), snapshotAfter, scope)
+          .items()
+          .isEmpty();
+    }
+    try (UnpackedSnapshot file =
+            UnpackedSnapshot.unpack(context(), times.toSnapshot().orElseThrow());
+        UnsealedSnapshot snapshotBefore =
+            open(file.skipNeighborChecks(), runningCluster).decrypted()) {
+      return SnapshotDiff.between(snapshotBefore, snapshotAfter, scope).items().isEmpty();
+    }
+  }
+
+  /** Plans up to each snapshot next to the end time, to suggest only commands that work. */
+  private InvalidInputException planAndBuildEndTimeError(Period period, CurrentClusterReader reader)
+      throws IOException, InterruptedException {
+    Optional<ReviewableUndo> longerUndo = Optional.empty();
+    try {
+      longerUndo = Optional.of(plan(period, reader));
+      showPlanIfDryRun(longerUndo.get());
+    } catch (ExplainedException failure) {
+      context().printStderr("The changes can't be planned. " + Failures.messageAsSentence(failure));
+    }
+    StartSnapshot start = period.start();
+    return errors.endTimeError(
+        start.description().takenAt(), longerUndo, planShorterPeriod(start, reader));
+  }
+
+  /** Plans up to the last snapshot before the end time, if that gives a plan. */
+  private Optional<ReviewableUndo> planShorterPeriod(
+      StartSnapshot start, CurrentClusterReader reader) throws IOException, InterruptedException {
+    if (times.selectsSameSnapshot()) {
+      return Optional.empty();
+    }
+    try (UnpackedSnapshot file =
+            UnpackedSnapshot.unpackAndHash(context(), times.toSnapshot().orElseThrow());
+        UnsealedSnapshot end = open(file, freshSnapshot(reader)).decrypted()) {
+      return Optional.of(plan(periodOf(start, end, Optional.of(file)), reader));
+    } catch (ExplainedException failure) {
+      // For example, a --path has no change in the shorter period.
+      return Optional.empty();
+    }
+  }
+
+  private RunResult planAndExecute(Period period, CurrentClusterReader reader)
+      throws IOException, InterruptedException {
+    Optional<EarlierRuns.UndoScope> reminderPeriod = periodForReminders(period);
+    ReviewableUndo undo;
+    try {
+      undo = plan(period, reader);
+    } catch (InvalidInputException invalidSelection) {
+      reminderPeriod.ifPresent(scope ->
+          EarlierRuns.remindersWithoutCommands(context(), scope).forEach(context()::printStderr));
+      informOfSnapshotsInBetween(period);
+      throw invalidSelection;
+    }
+    requireWindowOrReview(undo);
+
+    // Print reminders with commands only after the last refusal. A script may run the first command
+    // that a refused undo prints, and that must be the refusal's own suggestion.
+    reminderPeriod.ifPresent(
+        scope -> EarlierRuns.reminders(context(), scope).forEach(context()::printStderr));
+    RunResult result = execution.run(undo);
+    if (undo.plan().changeAndFailurePaths().findAny().isEmpty()) {
+      informOfSnapshotsInBetween(period);
+    }
+    return result;
+  }
+
+  /**
+   * Returns where to look for this CLI's earlier runs, to remind the user of their revert.txt.
+   * Returns nothing if this command is itself from such a file.
+   */
+  private Optional<EarlierRuns.UndoScope> periodForReminders(Period period)
+      throws IOException, InterruptedException {
+    EarlierRuns.UndoScope scope =
+        new EarlierRuns.UndoScope(
+            cluster.id(),
+            period.start().snapshotWithFile().snapshot().takenAt(),
+            period.incident().endTime(),
+            SnapshotFile.findFile(times.fromText()),
+            arguments.toSelection(cluster.namespace()));
+    return isFromRevertFile() ? Optional.empty() : Optional.of(scope);
+  }
+
+  /**
+   * Fails if the plan would revert secrets that were written only outside the requested period,
+   * unless a person reviews the plan or has reviewed it as a saved plan.
+   */
+  private void requireWindowOrReview(ReviewableUndo undo) throws IOException, InterruptedException {
+    if (undo.plan().pathsWrittenOutsideWindow().isEmpty()
+        || !undo.plan().canApply()
+        || execution.promptPolicy().appliesSavedPlan()
+        || execution.mayAsk(Question.WIDER_PERIOD)) {
+      return;
+    }
+    showPlanIfDryRun(undo);
+    throw errors.writesOutsideWindowError(undo);
+  }
+
+  private void showPlanIfDryRun(ReviewableUndo undo) throws IOException, InterruptedException {
+    if (execution.promptPolicy().isDryRun()) {
+      execution.showOnly(undo);
+    }
+  }
+
+  /** An item that was created and deleted within the period is only in a snapshot in between. */
+  private void informOfSnapshotsInBetween(Period period) throws InterruptedException {
+    long count = execution.savedPlan().isPresent() ? 0 : countSnapshotsInBetween(period);
+    if (count > 0) {
+      context()
+          .printStderr(
+              "undo compared only FROM and TO, not the %s between them. To find items that were created and then deleted, run 'undo' without times on a terminal, and choose an interval."
+                  .formatted(Amounts.pluralize(count, "snapshot")));
+    }
+  }
+
+  private long countSnapshotsInBetween(Period period) throws InterruptedException {
+    Optional<SnapshotHistory> history = times.fromSnapshot().history();
+    if (history.isEmpty()) {
+      return 0;
+    }
+    Optional<String> end = period.endLocation();
+    try {
+      Optional<Instant> listedEnd =
+          end.isPresent() ? history.get().timeOf(end.get()) : Optional.empty();
+      return history
+          .get()
+          .countBetween(
+              times.fromSnapshot().location(), listedEnd.orElse(period.incident().endTime()));
+    } catch (IOException listingFailure) {
+      // An undo between two named snapshots must work without the permission to list them.
+      return 0;
+    }
+  }
+
+  private ReviewableUndo plan(Period period, CurrentClusterReader reader)
+      throws IOException, InterruptedException {
+    requireChangeAtEachPath(period);
+    // Other people may have written to the cluster while the user was entering keys. This can close
+    // the snapshot that freshSnapshot() returned, so call that again instead of keeping it.
+    reader.discardSnapshotIfOutdated();
+
+    String fromArgument = suggestedFrom(period);
+    Optional<String> toArgument = suggestedTo(period);
+    PlannedUndo plannedUndo = planWrites(period, reader);
+    SnapshotWithFile start = period.start().snapshotWithFile();
+    ReviewableUndo.Inputs reviewInputs =
+        new ReviewableUndo.Inputs(
+            connection(),
+            cluster,
+            cluster.storedNameOf(start),
+            start.file(),
+            fromArgument,
+            toArgument,
+            period.snapshots(),
+            new UndoChecks(connection().gate())
+                .planWarningsFor(
+                    period.checkResults(),
+                    execution.savedPlan().map(saved -> saved.approvedPlan().plan())));
+    return new ReviewableUndo(reviewInputs, arguments, plannedUndo);
+  }
+
+  private void requireChangeAtEachPath(Period period) throws IOException, InterruptedException {
+    // A saved plan was checked when it was made, and may already have been applied.
+    if (execution.savedPlan().isEmpty()) {
+      UndoPathCheck.requirePathsMatchChanges(
+          arguments.toSelection(cluster.namespace()),
+          line -> optionalPaths.contains(line.text()),
+          period.incident());
+    }
+  }
+
+  /**
+   * Returns FROM for suggested commands. 'newest' or a date could select another snapshot later, so
+   * it becomes the snapshot's time. A typed time stays, so that a plan can flag earlier writes.
+   */
+  private String suggestedFrom(Period period) {
+    boolean maySelectAnotherLater =
+        arguments.window().start().isEmpty()
+            && SnapshotSelector.parseAsOfTime(times.fromText()).isPresent();
+    return maySelectAnotherLater
+        ? period.start().description().takenAt().toString()
+        : times.fromText();
+  }
+
+  /** Returns TO for suggested commands: the typed time, or else the snapshot at the end. */
+  private Optional<String> suggestedTo(Period period) {
+    return arguments.window().end().isPresent() ? times.toText() : period.endLocation();
+  }
+
+  private PlannedUndo planWrites(Period period, CurrentClusterReader reader)
+      throws IOException, InterruptedException {
+    IntermediateSnapshots later =
+        new IntermediateSnapshots(
+            connection(), freshSnapshot(reader), times.fromSnapshot(), period.endLocation());
+    return PlannedUndo.planFor(
+        new PlannedUndo.Inputs(
+            period.incident(),
+            /* writesRolesInPause= */ arguments.exact(),
+            isWiderThanRequested(period),
+            connection(),
+            reader,
+            later::findLastSnapshots),
+        arguments.toSelection(cluster.namespace()));
+  }
+
+  private boolean isWiderThanRequested(Period period) {
+    TimeWindow window = arguments.window();
+    boolean endsAtRunningCluster = period.endSnapshot().isEmpty();
+    return period.snapshots().stream().map(PlanReport.Snapshot::takenAt).anyMatch(window::isOutside)
+        || (endsAtRunningCluster && window.end().isPresent());
+  }
+
+  /**
+   * Returns a snapshot of the running cluster, whose keyring decrypts the stored snapshots. The
+   * reader takes it once, and owns it.
+   */
+  private static UnsealedSnapshot freshSnapshot(CurrentClusterReader reader)
+      throws IOException, InterruptedException {
+    return reader.readWithoutPauseCheck().snapshot();
+  }
+
+  private CheckedSnapshot open(UnpackedSnapshot file, UnsealedSnapshot runningCluster)
+      throws IOException, InterruptedException {
+    CheckedSnapshot opened = new UndoChecks(connection().gate()).checkAndOpen(file, runningCluster);
+    return DamageFilter.warnAndFilterNext(context(), file.location(), opened, runningCluster);
+  }
+
+  private static PlanReport.Snapshot describe(UnpackedSnapshot file, UnsealedSnapshot opened)
+      throws IOException, InterruptedException {
+    return new PlanReport.Snapshot(file.location(), file.sha256(), file.takenAt(opened));
+  }
+
+  private boolean isFromRevertFile() {
+    return arguments.revertsRun().orElse(false);
+  }
+
+  private CliClusterConnection connection() {
+    return execution.connection();
+  }
+
+  private CommandContext context() {
+    return execution.context();
+  }
+}

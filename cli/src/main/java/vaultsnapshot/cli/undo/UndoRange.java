@@ -1,0 +1,62 @@
+package vaultsnapshot.cli.undo;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Optional;
+import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.cli.selection.SelectedSnapshot;
+import vaultsnapshot.cli.selection.SnapshotGap;
+import vaultsnapshot.cli.selection.TimeConverter;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.TerminalText;
+
+/**
+ * The start and end of an undo: the arguments FROM and TO as the user typed them, and the snapshots
+ * that they select.
+ *
+ * @param toSnapshot the snapshot that TO selects; empty for the running cluster
+ * @param endTimeGap the gap between that snapshot and the typed end time, if the end time is later.
+ *     The snapshot then may not show the incident
+ */
+record UndoRange(
+    String fromText,
+    SelectedSnapshot fromSnapshot,
+    Optional<String> toText,
+    Optional<SelectedSnapshot> toSnapshot,
+    Optional<SnapshotGap> endTimeGap) {
+
+  /** Validates FROM and TO, so that a mistake is reported before the user enters any unseal key. */
+  static UndoRange of(
+      CommandContext context,
+      String fromText,
+      SelectedSnapshot fromSnapshot,
+      Optional<String> toText,
+      Optional<SelectedSnapshot> toSnapshot)
+      throws IOException, InterruptedException {
+    Optional<SnapshotGap> gap =
+        toSnapshot.isEmpty()
+            ? Optional.empty()
+            : SnapshotGap.of(toText.orElseThrow(), toSnapshot.get());
+    Optional<Instant> start = TimeConverter.parseDateTime(fromText);
+    if (start.isPresent()
+        && gap.filter(endGap -> endGap.requestedTime().isBefore(start.get())).isPresent()) {
+      throw new InvalidInputException(
+          "Invalid arguments", "FROM is later than TO. Specify the time before the incident first");
+    }
+    UndoRange times = new UndoRange(fromText, fromSnapshot, toText, toSnapshot, gap);
+    // With a gap, the period ends at a later snapshot, so TO may select the same one as FROM.
+    if (gap.isEmpty() && times.selectsSameSnapshot()) {
+      throw new InvalidInputException(
+          "Invalid arguments",
+          "FROM and TO select the same snapshot, %s, so nothing differs. Specify one snapshot from before the incident and one from after it. 'vault-snapshot list%s' shows them"
+              .formatted(
+                  TerminalText.escapeLine(fromSnapshot.location()),
+                  context.historyOption().commandSuffix()));
+    }
+    return times;
+  }
+
+  boolean selectsSameSnapshot() {
+    return toSnapshot.map(SelectedSnapshot::location).equals(Optional.of(fromSnapshot.location()));
+  }
+}

@@ -1,0 +1,101 @@
+package vaultsnapshot.recovery.compare;
+
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.recovery.snapshot.items.ItemRecord;
+
+/**
+ * The IDs that writing one item creates or removes, and the references to other items' IDs that it
+ * gains or loses. They can include AppRole role IDs, which are credentials.
+ */
+public final class IdChanges {
+  public static final IdChanges NONE = between(Set.of(), Set.of());
+
+  /** The IDs that the item refers to only after the write. */
+  final Set<String> gainedReferences;
+
+  /** The IDs that the item refers to now, but not afterwards. */
+  final Set<String> droppedReferences;
+
+  /** The IDs that the write creates, such as that of a recovered entity. */
+  final Set<String> createdIds;
+
+  /** The IDs that the write removes from the cluster, such as that of a replaced entity. */
+  final Set<String> removedIds;
+
+  /** The {@link ItemRecord#id} of each item in the running cluster that the write replaces. */
+  final Set<String> overwrittenIds;
+
+  /** The IDs of the {@link ItemDependencies} that the written item needs in order to work. */
+  final Set<String> dependencyIds;
+
+  private IdChanges(
+      Set<String> gainedReferences,
+      Set<String> droppedReferences,
+      Set<String> createdIds,
+      Set<String> removedIds,
+      Set<String> overwrittenIds,
+      Set<String> dependencyIds) {
+    this.gainedReferences = gainedReferences;
+    this.droppedReferences = droppedReferences;
+    this.createdIds = createdIds;
+    this.removedIds = removedIds;
+    this.overwrittenIds = overwrittenIds;
+    this.dependencyIds = dependencyIds;
+  }
+
+  /** Compares the IDs that an item refers to before and after the write. */
+  public static IdChanges between(Set<String> idsBefore, Set<String> idsAfter) {
+    return new IdChanges(
+        minus(idsAfter, idsBefore),
+        minus(idsBefore, idsAfter),
+        Set.of(),
+        Set.of(),
+        Set.of(),
+        Set.of());
+  }
+
+  /** Sets the created and removed IDs, given the item's own IDs before and after the write. */
+  public IdChanges withIdsBeforeAndAfter(Set<String> idsBefore, Set<String> idsAfter) {
+    return new IdChanges(
+        gainedReferences,
+        droppedReferences,
+        minus(idsAfter, idsBefore),
+        minus(idsBefore, idsAfter),
+        overwrittenIds,
+        dependencyIds);
+  }
+
+  public IdChanges withOverwrittenIds(Set<String> itemIds) {
+    return new IdChanges(
+        gainedReferences, droppedReferences, createdIds, removedIds, itemIds, dependencyIds);
+  }
+
+  public IdChanges plusDependencies(Set<String> dependencies) {
+    Set<String> ids = new HashSet<>(dependencyIds);
+    ids.addAll(dependencies);
+    return new IdChanges(
+        gainedReferences, droppedReferences, createdIds, removedIds, overwrittenIds, ids);
+  }
+
+  /** Keeps only the dependencies, which must exist even if the item isn't written. */
+  public IdChanges dependenciesOnly() {
+    return NONE.plusDependencies(dependencyIds);
+  }
+
+  /** Ignores {@link #overwrittenIds}, which only say whose references are dropped. */
+  public boolean isEmpty() {
+    return gainedReferences.isEmpty()
+        && droppedReferences.isEmpty()
+        && createdIds.isEmpty()
+        && removedIds.isEmpty()
+        && dependencyIds.isEmpty();
+  }
+
+  private static Set<String> minus(Set<String> ids, Set<String> excluded) {
+    return ids.stream()
+        .filter(id -> !excluded.contains(id))
+        .collect(Collectors.toUnmodifiableSet());
+  }
+}

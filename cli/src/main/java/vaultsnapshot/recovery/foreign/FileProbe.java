@@ -1,0 +1,67 @@
+package vaultsnapshot.recovery.foreign;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Set;
+import vaultsnapshot.core.archive.ArchiveReader;
+import vaultsnapshot.core.archive.OuterGzip;
+import vaultsnapshot.core.errors.Failures;
+
+/** What the first bytes of a file say about it. No checksum covers them. */
+public sealed interface FileProbe {
+  /**
+   * The file starts like a snapshot.
+   *
+   * @param time when the server began to write the snapshot, from its tar header
+   */
+  record Snapshot(Instant time, long raftIndex, Set<String> nodes) implements FileProbe {}
+
+  /**
+   * The file can't be used as a snapshot.
+   *
+   * @param problem a sentence that says why
+   * @param mayWrapSnapshot whether the content suggests a snapshot, which may be packed, encrypted
+   *     or damaged
+   * @param startsLikeSnapshot whether the file starts with a snapshot's first member, as a
+   *     truncated one does
+   */
+  record Unusable(String problem, boolean mayWrapSnapshot, boolean startsLikeSnapshot)
+      implements FileProbe {}
+
+  /** Examines the first {@link OuterGzip#FORMAT_PROBE_BYTES} of a file, or all of a shorter one. */
+  static FileProbe of(byte[] firstBytes) {
+    byte[] archive =
+        OuterGzip.isDoubleGzipped(firstBytes) ? OuterGzip.gunzipHead(firstBytes) : firstBytes;
+    FileFormat format = FileFormat.detect(archive);
+    if (format != FileFormat.SNAPSHOT) {
+      return new Unusable(
+          "It is %s.".formatted(format.description),
+          mayHoldSnapshot(archive),
+          /* startsLikeSnapshot= */ false);
+    }
+    try (ArchiveReader reader = new ArchiveReader(new ByteArrayInputStream(archive))) {
+      return reader.takenAt().equals(Instant.EPOCH)
+          ? unusableSnapshot("Its archive has no time. To use it anyway, pass it by name.")
+          : new Snapshot(reader.takenAt(), reader.meta().index(), reader.meta().addresses());
+    } catch (IOException damage) {
+      return unusableSnapshot(Failures.messageAsSentence(damage));
+    }
+  }
+
+  private static Unusable unusableSnapshot(String problem) {
+    return new Unusable(problem, /* mayWrapSnapshot= */ true, /* startsLikeSnapshot= */ true);
+  }
+
+  private static boolean mayHoldSnapshot(byte[] firstBytes) {
+    FileFormat outerFormat = FileFormat.detect(firstBytes);
+    FileFormat format =
+        outerFormat == FileFormat.GZIP
+            ? FileFormat.detect(OuterGzip.gunzipHead(firstBytes))
+            : outerFormat;
+    // A file with only a checksum looks like base64 too, so that format alone proves nothing.
+    return format == FileFormat.BASE64
+        ? FileFormat.isCommonWrapper(firstBytes)
+        : format.kind == FileFormat.Kind.PACKED || format.kind == FileFormat.Kind.ENCRYPTED;
+  }
+}

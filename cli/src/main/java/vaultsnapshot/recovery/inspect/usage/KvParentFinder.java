@@ -1,0 +1,138 @@
+package vaultsnapshot.recovery.inspect.usage;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.core.stream.TempFile;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
+import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
+import vaultsnapshot.recovery.snapshot.kv.KvMount;
+import vaultsnapshot.recovery.snapshot.kv.KvVersionReader;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+
+/**
+ * Maps the storage entries of KV engines to the parent paths of their secrets. Add all engines,
+ * then visit the entries in storage key order: a KV v2 version's key has only a hash, which is
+ * resolved through the metadata that sorts before it.
+ */
+final class KvParentFinder {
+  /** The KV engines, by storage prefix. */
+  private final Map<String, Engine> engines = new HashMap<>();
+
+  /** The parent paths in the current KV v2 engine. {@link #versionIndex} holds their indexes. */
+  private final List<KvParentPath> parentPaths = new ArrayList<>();
+
+  private final KvVersionIndex versionIndex;
+
+  private String currentEnginePrefix = "";
+
+  private final MessageDigest sha256 = Sha256.newDigest();
+
+  /** A KV engine, with the storage prefixes of its secrets' names and of its KV v2 versions. */
+  private record Engine(
+      NamespaceReader namespace,
+      KvMount mount,
+      String path,
+      String metadataPrefix,
+      String versionsPrefix,
+      String salt) {}
+
+  /** Takes an empty temporary file for {@link KvVersionIndex}. The caller closes it. */
+  KvParentFinder(TempFile scratchFile) {
+    versionIndex = new KvVersionIndex(scratchFile);
+  }
+
+  /** {@code prefix} is the namespace's path with a trailing slash, or empty for the root. */
+  void addIfKvEngine(NamespaceReader namespace, Mount mount, String prefix) throws IOException {
+    Optional<KvMount> kvMount = KvMount.of(mount, namespace);
+    if (kvMount.isPresent() && !mount.isAuthMethod()) {
+      KvMount kv = kvMount.get();
+      String salt = kv.isVersioned() ? readSalt(namespace, kv) : "";
+      engines.put(
+          namespace.storagePrefixOf(mount),
+          new Engine(
+              namespace,
+              kv,
+              prefix + mount.path(),
+              kv.secretIndexPrefix(),
+              kv.rootStoragePrefix() + "versions/",
+              salt));
+    }
+  }
+
+  private static String readSalt(NamespaceReader namespace, KvMount mount) throws IOException {
+    try (EntryReader reader = namespace.openEntryReader()) {
+      return reader.seekTo(mount.rootStoragePrefix() + "salt")
+          ? new String(namespace.decrypt(reader), StandardCharsets.UTF_8)
+          : "";
+    }
+  }
+
+  /**
+   * Returns the parent path, at most two levels deep, of the KV secret that a storage entry belongs
+   * to. Returns empty for other entries and top-level secrets.
+   */
+  Optional<KvParentPath> nextParentPath(String mountPrefix, String key, EntryReader entry)
+      throws IOException {
+    Engine engine = engines.get(mountPrefix);
+    if (engine == null) {
+      return Optional.empty();
+    }
+    // In KV v1, the storage key contains the secret's name. A KV v2 engine still has such entries
+    // while it is being upgraded.
+    if (!engine.mount().isVersioned() || !key.startsWith(engine.mount().rootStoragePrefix())) {
+      return KvParentPath.ofSecret(engine.path(), key.substring(mountPrefix.length()));
+    }
+    if (!mountPrefix.equals(currentEnginePrefix)) {
+      currentEnginePrefix = mountPrefix;
+      parentPaths.clear();
+      versionIndex.clear();
+    }
+    if (key.startsWith(engine.versionsPrefix())) {
+      return parentOfVersion(key, engine.versionsPrefix().length());
+    }
+    return key.startsWith(engine.metadataPrefix())
+        ? addSecret(engine, KvMetadata.read(key, engine.namespace().decrypt(entry)))
+        : Optional.empty();
+  }
+
+  /** Returns a KV v2 secret's parent path, and remembers it for its versions, which come later. */
+  private Optional<KvParentPath> addSecret(Engine engine, KvMetadata secret) throws IOException {
+    Optional<KvParentPath> prefix = KvParentPath.ofSecret(engine.path(), secret.name());
+    if (prefix.isPresent()) {
+      // Comparing with the last path is enough to avoid duplicates, because secrets with the same
+      // parent path are adjacent in storage key order.
+      if (parentPaths.isEmpty() || !parentPaths.getLast().equals(prefix.get())) {
+        parentPaths.add(prefix.get());
+      }
+      for (long version : secret.undestroyedVersions()) {
+        byte[] hash =
+            KvVersionReader.saltedVersionHash(sha256, engine.salt(), secret.name(), version);
+        versionIndex.add(ByteBuffer.wrap(hash).getLong(), parentPaths.size() - 1);
+      }
+    }
+    return prefix;
+  }
+
+  /** Looks up the first 16 hex digits of the hash in the key, which has a slash after the third. */
+  private Optional<KvParentPath> parentOfVersion(String key, int hashStart) throws IOException {
+    long hash;
+    try {
+      long firstThreeDigits = HexFormat.fromHexDigitsToLong(key, hashStart, hashStart + 3);
+      long nextThirteenDigits = HexFormat.fromHexDigitsToLong(key, hashStart + 4, hashStart + 17);
+      hash = firstThreeDigits << (13 * 4) | nextThirteenDigits;
+    } catch (IllegalArgumentException | IndexOutOfBoundsException malformedHash) {
+      return Optional.empty();
+    }
+    return versionIndex.find(hash).map(parentPaths::get);
+  }
+}

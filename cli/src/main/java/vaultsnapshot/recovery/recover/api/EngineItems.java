@@ -1,0 +1,67 @@
+package vaultsnapshot.recovery.recover.api;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.PlanNotice;
+import vaultsnapshot.recovery.tasks.IoConsumer;
+import vaultsnapshot.recovery.write.api.ApiItem;
+
+/** The items of one engine in a snapshot. There can be too many to keep them in memory. */
+public interface EngineItems {
+  /**
+   * Passes the wanted items to the receiver. An implementation must call {@link
+   * MountContext#trackAndShouldRead} for every item that it finds, because that method also records
+   * which paths exist in the snapshot.
+   */
+  void forEachItem(IoConsumer<ApiItem> ioConsumer) throws IOException, InterruptedException;
+
+  /** Returns true if items can depend on earlier ones, which rules out parallel writes. */
+  default boolean mustBeWrittenInOrder() {
+    return false;
+  }
+
+  default boolean mayBreakConcurrentRequests(ApiItem item) {
+    return false;
+  }
+
+  /** The engine's settings are written first, because ones like max_versions affect the items. */
+  default List<ApiItem> settings() throws IOException, InterruptedException {
+    return List.of();
+  }
+
+  /** Fails if the engine's current settings would make the writes destroy more than planned. */
+  default void requireSafeSettings() throws IOException, InterruptedException {}
+
+  /** Says what the API can't recover if the original engine is gone, such as older KV versions. */
+  default Optional<PlanNotice> noticeIfEngineIsGone() {
+    return Optional.empty();
+  }
+
+  /** Returns notices about changes to the engine that can break clients even if all items match. */
+  default List<Note> driftNotices() {
+    return List.of();
+  }
+
+  /**
+   * Returns the names that {@link #forEachItem} skipped, because the snapshot marks them as
+   * deleted.
+   */
+  default Set<String> deletedNames() {
+    return Set.of();
+  }
+
+  /**
+   * Returns specific reasons why {@link #forEachItem} found nothing at some names. A name without
+   * an entry in the result gets a generic reason.
+   *
+   * @throws ExplainedException if the user has probably meant another path
+   */
+  default Map<String, Note> explainAbsence(List<String> names) throws IOException {
+    return Map.of();
+  }
+}

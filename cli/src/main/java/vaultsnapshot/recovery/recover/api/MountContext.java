@@ -1,0 +1,114 @@
+package vaultsnapshot.recovery.recover.api;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Predicate;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
+import vaultsnapshot.recovery.recover.model.Selection;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+import vaultsnapshot.recovery.write.api.MountClient;
+import vaultsnapshot.recovery.write.api.ServerKinds;
+
+/**
+ * The inputs for recovering one mount's items through the API: the mount in the snapshot, the mount
+ * in the running cluster that receives the items, and the user's selection. Item names in this
+ * class are paths relative to the mount.
+ */
+public final class MountContext {
+  public final RecoveryRequest request;
+  public final SnapshotMounts oldMounts;
+  public final NamespacedMount oldMount;
+  public final MountClient mountClient;
+  private final Selection selection;
+  private final Predicate<String> trackAndTest;
+  private final Predicate<String> isDropped;
+
+  /** Computed once, because each item needs it, and a request can have 100,000 paths. */
+  private final boolean isRedirected;
+
+  /**
+   * Creates the inputs for one mount.
+   *
+   * @param selection the part of the user's selection that lies in this mount
+   * @param trackAndTest takes the full path of each item found, and tells whether to read it
+   * @param isDropped tests whether the user has dropped a target path from the plan
+   */
+  public MountContext(
+      RecoveryRequest request,
+      SnapshotMounts oldMounts,
+      NamespacedMount oldMount,
+      MountClient mountClient,
+      Selection selection,
+      Predicate<String> trackAndTest,
+      Predicate<String> isDropped) {
+    this.request = request;
+    this.oldMounts = oldMounts;
+    this.oldMount = oldMount;
+    this.mountClient = mountClient;
+    this.selection = selection;
+    this.trackAndTest = trackAndTest;
+    this.isDropped = isDropped;
+    this.isRedirected = selection.paths().stream().anyMatch(RequestedPath::isRedirected);
+  }
+
+  public NamespaceReader oldNamespace() {
+    return oldMounts.namespaceReaderOf(oldMount);
+  }
+
+  public ServerKinds products() throws IOException, InterruptedException {
+    return new ServerKinds(oldNamespace().isOpenBao(), mountClient.api().isOpenBao());
+  }
+
+  /** Returns the requested paths, relative to the mount. The mount itself is an empty string. */
+  public List<String> requestedNames() {
+    return selection.paths().stream()
+        .map(path -> path.path().substring(oldMount.fullPathText().length()))
+        .toList();
+  }
+
+  public boolean overlapsRequest(String prefix) {
+    return requestedNames().stream()
+        .anyMatch(name -> name.startsWith(prefix) || prefix.startsWith(name));
+  }
+
+  /** Records that the snapshot has this item, and returns whether to read it. */
+  public boolean trackAndShouldRead(String name) {
+    return trackAndTest.test(oldMount.fullPathText() + name);
+  }
+
+  /**
+   * Returns whether this run tries to recover an item, through the API or in a pause. This tests
+   * the whole request, because another planner may handle the item. It has no side effect.
+   */
+  public boolean isSelected(String name) {
+    return request.selection().selects(oldMount.fullPathText() + name)
+        && !isDropped.test(mountClient.fullPath() + targetOf(name));
+  }
+
+  public boolean hasExactPath(String name) {
+    return selection.hasExactPath(oldMount.fullPathText() + name);
+  }
+
+  /** Returns whether {@code --to} sends the items to another path. */
+  public boolean isRedirected() {
+    return isRedirected;
+  }
+
+  /** Returns the path that an item is written to, relative to the mount in the running cluster. */
+  public String targetOf(String name) {
+    String path = oldMount.fullPathText() + name;
+    List<RequestedPath> wantedPaths = selection.pathsSelecting(path);
+    if (wantedPaths.isEmpty() || !wantedPaths.getFirst().isRedirected()) {
+      return name;
+    }
+    return wantedPaths.getFirst().targetOf(path).substring(mountClient.fullPath().length());
+  }
+
+  /** Returns an item's path in the snapshot, relative to the user's namespace. */
+  public String displayPath(String name) {
+    return request.displayPath(oldMount.fullPathText() + name);
+  }
+}

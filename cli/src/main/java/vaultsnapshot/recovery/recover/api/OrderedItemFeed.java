@@ -1,0 +1,56 @@
+package vaultsnapshot.recovery.recover.api;
+
+import java.io.IOException;
+import java.util.List;
+import vaultsnapshot.recovery.apply.StepWriter;
+import vaultsnapshot.recovery.recover.model.PlanDraft;
+import vaultsnapshot.recovery.write.api.ApiItem;
+import vaultsnapshot.recovery.write.api.KvVersionLimits;
+
+/**
+ * Supplies one mount's items to its step when the plan is applied: first the settings, then the
+ * other items. It holds back the items that would be unsafe after a failed write.
+ *
+ * @param issuerKeys the draft's keys of the PKI issuers that the step writes
+ */
+record OrderedItemFeed(
+    MountItemReader reader, PlanDraft draft, List<ApiItem> settings, List<String> issuerKeys)
+    implements ApiSteps.ItemFeed {
+
+  @Override
+  public void forEach(StepWriter writer, ApiSteps.ItemAction write)
+      throws IOException, InterruptedException {
+    MountContext context = reader.context();
+    if (context.mountClient.existedAtPlan()
+        && context.oldMount.tableEntry().isUserMountedOrToken()) {
+      context.mountClient.requireSameMount();
+    }
+
+    for (ApiItem item : settings) {
+      String key = reader.draftKeyOf(item);
+      write.run(key, reader.comparisonOf(item));
+      // Under the wrong KV limits, writing a secret could destroy versions that the plan keeps.
+      boolean changesLimits = KvVersionLimits.changesLimits(draft.differenceOf(key).fieldDiffs());
+      if (changesLimits && writer.failRestIfFailed(PlanDraft.pathOf(key))) {
+        return;
+      }
+    }
+    // Check now that the settings are written, and before any item depends on them.
+    reader.items().requireSafeSettings();
+
+    reader.forEach(
+        /* onRead= */ _ -> {},
+        item -> {
+          // Roles come last, so the step's remaining items are all roles.
+          boolean isRole = item.name().startsWith("roles/");
+          if (!isRole || !failRestIfIssuerFailed(writer)) {
+            write.run(reader.draftKeyOf(item), reader.comparisonOf(item));
+          }
+        });
+  }
+
+  /** An imported CA is unrestricted until its settings are written, so no role may use it. */
+  private boolean failRestIfIssuerFailed(StepWriter writer) {
+    return issuerKeys.stream().map(PlanDraft::pathOf).anyMatch(writer::failRestIfFailed);
+  }
+}

@@ -1,0 +1,185 @@
+package vaultsnapshot.recovery.recover.identity;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.tasks.IoSupplier;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.items.Alias;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.IdentityStore;
+import vaultsnapshot.recovery.write.api.MountClient;
+
+/**
+ * Reads the selected entities and groups from the running cluster through the API. It also reads
+ * the related ones that the merge needs: entities and groups with the same names, members,
+ * containing groups, and the current owners of the aliases.
+ */
+final class LiveIdentityReader {
+  /** From this many members on, listing all entities once is faster than reading each member. */
+  private static final int LISTING_THRESHOLD = 100;
+
+  private final MountClient mount;
+  private final IdentityStore oldIdentities;
+  private final Set<String> selectedIds;
+  private final Runnable onProgress;
+
+  /** The IDs of all entities in the running cluster's namespace; empty if they weren't listed. */
+  private final Optional<Set<String>> listedEntityIds;
+
+  private final Map<String, Identity> foundById = new LinkedHashMap<>();
+
+  /** The API paths that need no further request, whether or not something exists there. */
+  private final Set<String> visitedPaths = new HashSet<>();
+
+  private LiveIdentityReader(
+      MountClient mount,
+      IdentityStore oldIdentities,
+      Set<String> selectedIds,
+      Optional<Set<String>> listedEntityIds,
+      Runnable onProgress) {
+    this.mount = mount;
+    this.oldIdentities = oldIdentities;
+    this.selectedIds = selectedIds;
+    this.listedEntityIds = listedEntityIds;
+    this.onProgress = onProgress;
+  }
+
+  /** Returns only the part of the cluster's entities and groups that the merge needs. */
+  static IdentityStore read(
+      MountClient mount, IdentityStore oldIdentities, Set<Identity> selected, Runnable onProgress)
+      throws IOException, InterruptedException {
+    Optional<Set<String>> entityIds = Optional.empty();
+    if (selected.stream().mapToInt(group -> group.internalMemberIds().size()).sum()
+        >= LISTING_THRESHOLD) {
+      entityIds =
+          IoSupplier.emptyOnPermanentFailure(
+              () -> Set.copyOf(mount.api().list(mount.path() + "entity/id")));
+    }
+
+    Set<String> selectedIds = selected.stream().map(Identity::id).collect(Collectors.toSet());
+    LiveIdentityReader reader =
+        new LiveIdentityReader(mount, oldIdentities, selectedIds, entityIds, onProgress);
+    for (Identity original : selected) {
+      reader.readSelected(original);
+    }
+    return IdentityStore.of(reader.foundById.values());
+  }
+
+  private void readSelected(Identity original) throws IOException, InterruptedException {
+    readTransitively(List.of(original.idPath()));
+    Optional<Identity> current = Optional.ofNullable(foundById.get(original.id()));
+    boolean isRenamed =
+        current.isPresent() && !current.get().lowercasePath().equals(original.lowercasePath());
+    if (isRenamed) {
+      // Another entity or group may have the old name now.
+      readTransitively(List.of(original.namePath()));
+    }
+
+    List<String> linkedPaths =
+        oldIdentities.directlyRelatedTo(original).stream().map(Identity::idPath).toList();
+    if (current.isPresent() && original.isEntity()) {
+      // An existing entity isn't added to its old groups, so the token needs no access to them.
+      readUntilRefused(linkedPaths);
+    } else {
+      readTransitively(linkedPaths);
+    }
+
+    List<Alias> aliases = current.map(Identity::aliases).orElse(List.of());
+    for (Alias alias : original.aliases()) {
+      if (aliases.stream().map(Alias::accessorAndName).noneMatch(alias.accessorAndName()::equals)) {
+        readCurrentOwner(alias, original);
+      }
+    }
+  }
+
+  private void readCurrentOwner(Alias alias, Identity oldOwner)
+      throws IOException, InterruptedException {
+    JsonObject body =
+        Json.of("alias_name", alias.name(), "alias_mount_accessor", alias.mountAccessor());
+    String path = mount.path() + "lookup/" + (oldOwner.isEntity() ? "entity" : "group");
+    // The lookup endpoint takes a write request, but changes nothing.
+    Optional<JsonObject> owner =
+        IoSupplier.emptyOnPermanentFailure(
+            () -> mount.api().writeRedacting(path, body, /* data= */ body));
+    if (owner.isPresent() && !owner.get().isEmpty()) {
+      readTransitively(storeAndFindRelatedPaths(owner.get()));
+    }
+  }
+
+  private void readUntilRefused(List<String> paths) throws IOException, InterruptedException {
+    IoSupplier.emptyOnPermanentFailure(() -> {
+      readTransitively(paths);
+      return true; // A task needs a result.
+    });
+  }
+
+  /** Reads these paths, and the related entities and groups that the responses refer to. */
+  private void readTransitively(List<String> paths) throws IOException, InterruptedException {
+    Deque<String> queue = new ArrayDeque<>(paths);
+    while (!queue.isEmpty()) {
+      String path = queue.remove();
+      if (!visitedPaths.contains(path)) {
+        queue.addAll(visit(path));
+        visitedPaths.add(path);
+        onProgress.run();
+      }
+    }
+  }
+
+  /** Reads one entity or group by ID or by name, and returns the paths to read next. */
+  private List<String> visit(String path) throws IOException, InterruptedException {
+    String id = path.substring(path.lastIndexOf('/') + 1);
+    Optional<Identity> original = oldIdentities.get(id).filter(each -> each.idPath().equals(path));
+    // If an ID from the snapshot is gone, try its name, because someone may have recreated it.
+    List<String> fallbackPaths = original.map(Identity::namePath).stream().toList();
+
+    if (listedEntityIds.isPresent() && original.isPresent() && original.get().isEntity()) {
+      if (!listedEntityIds.get().contains(id)) {
+        return fallbackPaths;
+      }
+      if (!selectedIds.contains(id)) {
+        // The merge only needs to know that a member exists, and the listing shows that. So use the
+        // snapshot's entity instead of reading the current one.
+        foundById.putIfAbsent(id, original.get().withoutAliasesAndMemberships());
+        return List.of();
+      }
+    }
+    return mount.readIdentity(path).map(this::storeAndFindRelatedPaths).orElse(fallbackPaths);
+  }
+
+  /** Keeps the entity or group in a response, and returns the paths of the related ones. */
+  private List<String> storeAndFindRelatedPaths(JsonObject response) {
+    Identity current = Identity.fromApi(response);
+    foundById.put(current.id(), current);
+    visitedPaths.add(current.idPath());
+
+    List<String> relatedPaths = new ArrayList<>();
+    // Read all ancestors, so that the merge notices a group that would contain itself.
+    current.parentIds().forEach(id -> relatedPaths.add("group/id/" + id));
+    boolean isNew = oldIdentities.get(current.id()).isEmpty();
+    Optional<Identity> oldSameNamed =
+        isNew ? oldIdentities.findWithSameName(current) : Optional.empty();
+    oldSameNamed.map(Identity::idPath).ifPresent(relatedPaths::add);
+
+    // The memberships of a replacement for a deleted identity show whether someone recreated that
+    // identity, or a login created it automatically.
+    boolean mayBeReplacement = oldSameNamed.isPresent() || current.isAutoCreatedByLogin();
+    boolean isSelectedGroup = selectedIds.contains(current.id()) && !current.isEntity();
+    if (mayBeReplacement || isSelectedGroup) {
+      current.internalMemberIds().forEach(id -> relatedPaths.add("entity/id/" + id));
+      String groupsField = current.isEntity() ? "direct_group_ids" : "member_group_ids";
+      Json.textList(response, groupsField).forEach(id -> relatedPaths.add("group/id/" + id));
+    }
+    return relatedPaths;
+  }
+}

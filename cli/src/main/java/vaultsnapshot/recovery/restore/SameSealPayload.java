@@ -1,0 +1,97 @@
+package vaultsnapshot.recovery.restore;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.IoRunnable;
+import vaultsnapshot.core.tasks.IoSupplier;
+import vaultsnapshot.recovery.restore.check.ClusterComparison;
+import vaultsnapshot.recovery.restore.check.IncomingSnapshot;
+import vaultsnapshot.recovery.restore.send.Restore;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.edit.ConfigFileDeclarations;
+import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
+import vaultsnapshot.recovery.snapshot.edit.RewrittenArchive;
+
+/**
+ * Restores a snapshot that keeps its own seal. Afterwards, the cluster has the snapshot's unseal
+ * keys and tokens.
+ *
+ * @param keepsRecoveryKeys whether the CLI has made sure that the cluster's current recovery keys
+ *     stay valid
+ * @param unsealKeys the keys with which to unseal nodes that seal themselves; empty if the user
+ *     didn't enter them
+ */
+public record SameSealPayload(
+    IncomingSnapshot.SameSeal incomingSnapshot,
+    IoSupplier<InputStream> archiveOpener,
+    long sizeBytes,
+    RewriteReport report,
+    boolean keepsRecoveryKeys,
+    List<byte[]> unsealKeys)
+    implements RestorePayload {
+
+  public SameSealPayload(
+      IncomingSnapshot.SameSeal incomingSnapshot,
+      IoSupplier<InputStream> archiveOpener,
+      long sizeBytes,
+      RewriteReport report,
+      boolean keepsRecoveryKeys) {
+    this(incomingSnapshot, archiveOpener, sizeBytes, report, keepsRecoveryKeys, List.of());
+  }
+
+  /** Returns this restore with the cluster's unseal keys. The caller zeroes them afterwards. */
+  public SameSealPayload withUnsealKeys(List<byte[]> keys) {
+    return new SameSealPayload(
+        incomingSnapshot, archiveOpener, sizeBytes, report, keepsRecoveryKeys, keys);
+  }
+
+  /**
+   * Returns this restore without the snapshot's audit devices and plugins that conflict with the
+   * server's configuration file, and with the cluster's current recovery keys if possible.
+   */
+  SameSealPayload adaptedToTarget(
+      ConfigFileDeclarations declarations,
+      UnsealedSnapshot snapshot,
+      Optional<UnsealedSnapshot> targetSnapshot,
+      BestEffortChecks checks)
+      throws IOException {
+    if (targetSnapshot.isPresent() && incomingSnapshot.comparison().mayHaveOtherRecoveryKeys()) {
+      try {
+        return withConflictRemoval(
+            declarations.adaptSnapshot(snapshot, targetSnapshot), /* keepsKeys= */ true);
+      } catch (ExplainedException failure) {
+        // The plan warns about the recovery keys. The conflicts must still be removed.
+        checks.addSkipReason(failure.getMessage());
+      }
+    }
+    return withConflictRemoval(
+        declarations.adaptSnapshot(snapshot, Optional.empty()), /* keepsKeys= */ false);
+  }
+
+  private SameSealPayload withConflictRemoval(
+      ConfigFileDeclarations.ConflictRemoval removal, boolean keepsKeys) throws IOException {
+    RewriteReport removals = removal.report();
+    if (removal.archive().isEmpty()) {
+      return new SameSealPayload(
+          incomingSnapshot, archiveOpener, sizeBytes, removals, keepsKeys, unsealKeys);
+    }
+    RewrittenArchive archive = removal.archive().get();
+    return new SameSealPayload(
+        incomingSnapshot, archive::open, archive.sizeBytes(), removals, keepsKeys, unsealKeys);
+  }
+
+  @Override
+  public void restoreWith(Restore restore, IoRunnable beforeLastBytes)
+      throws IOException, InterruptedException {
+    ClusterComparison comparison = incomingSnapshot.comparison();
+    boolean force = comparison.forcesNewCluster();
+    restore.apply(archiveOpener, sizeBytes, force, beforeLastBytes);
+    // If the restore has replaced the seal, only the user has the keys to unseal the node.
+    if (!comparison.mayEndSealed()) {
+      restore.unsealIfSealed(unsealKeys);
+    }
+  }
+}

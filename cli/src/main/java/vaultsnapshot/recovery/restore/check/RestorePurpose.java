@@ -1,0 +1,20 @@
+package vaultsnapshot.recovery.restore.check;
+
+import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
+
+/** Whether a restore is a copy or a move: the user says if the source cluster still runs. */
+public enum RestorePurpose {
+  /** The restore makes a copy, which must not disturb the snapshot's cluster. */
+  COPY,
+  /** The snapshot's cluster no longer runs, so the restore is a move. */
+  MOVE,
+  /**
+   * The user passed neither {@code --copy} nor {@code --move}. The restore treats the source
+   * cluster as gone, because existing scripts rely on that.
+   */
+  UNKNOWN;
+
+  public SnapshotRewriter.Purpose rewritePurpose() {
+    return this == COPY ? SnapshotRewriter.Purpose.COPY : SnapshotRewriter.Purpose.MOVE;
+  }
+}

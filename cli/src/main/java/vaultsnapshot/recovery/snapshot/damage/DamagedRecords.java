@@ -1,0 +1,116 @@
+package vaultsnapshot.recovery.snapshot.damage;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.archive.ArchiveCursor;
+import vaultsnapshot.recovery.snapshot.FilteredArchive;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+
+/**
+ * The damaged records of one snapshot.
+ *
+ * <p>Commands read a view without these records, so that one of them doesn't stop the rest. In that
+ * view, a damaged item looks deleted, so code that compares items must also check {@link
+ * DamagedItems}.
+ *
+ * @param isInCluster whether the snapshot is a fresh one of the running cluster
+ */
+public record DamagedRecords(List<DamagedRecord> records, boolean isInCluster) {
+  public static final String DOCS_PATH = "docs/recover/damaged-records.md";
+
+  private record View(FilteredArchive filteredArchive, DamagedRecords damage)
+      implements SealedSnapshot.Archive {
+    @Override
+    public ArchiveCursor open() throws IOException {
+      return filteredArchive.open();
+    }
+
+    @Override
+    public SealedSnapshot.Archive original() {
+      return filteredArchive.original();
+    }
+  }
+
+  /** The snapshot may have been opened with a newer snapshot's keyring. */
+  public static DamagedRecords findInSnapshot(UnsealedSnapshot snapshot) throws IOException {
+    // Report no damage if the keyring may lack some of the snapshot's encryption keys, because
+    // intact records would then fail to decrypt too.
+    List<DamagedRecord> records =
+        snapshot.hasCompleteKeyring() ? DecryptionScan.findDamage(snapshot) : List.of();
+    return new DamagedRecords(records, /* isInCluster= */ false);
+  }
+
+  /**
+   * Saves time by skipping the records that are identical in {@code checked}, if that is undamaged.
+   * Pass a result of {@link #viewWithoutDamage}: any other counts as undamaged.
+   */
+  public static DamagedRecords findInSnapshot(UnsealedSnapshot snapshot, UnsealedSnapshot checked)
+      throws IOException {
+    return snapshot.hasCompleteKeyring() && isIntact(checked)
+        ? new DamagedRecords(DecryptionScan.findDamage(snapshot, checked), /* isInCluster= */ false)
+        : findInSnapshot(snapshot);
+  }
+
+  public static DamagedRecords findInLiveSnapshot(UnsealedSnapshot freshSnapshot)
+      throws IOException {
+    return new DamagedRecords(DecryptionScan.findDamage(freshSnapshot), /* isInCluster= */ true);
+  }
+
+  /** Takes the shortcut of {@link #findInSnapshot(UnsealedSnapshot, UnsealedSnapshot)}. */
+  public static DamagedRecords findInLiveSnapshot(
+      UnsealedSnapshot freshSnapshot, UnsealedSnapshot checked) throws IOException {
+    return isIntact(checked)
+        ? new DamagedRecords(
+            DecryptionScan.findDamage(freshSnapshot, checked), /* isInCluster= */ true)
+        : findInLiveSnapshot(freshSnapshot);
+  }
+
+  private static boolean isIntact(UnsealedSnapshot checked) {
+    // Without the newest encryption key, the check has decrypted nothing.
+    return checked.hasCompleteKeyring() && ofView(checked).isEmpty();
+  }
+
+  /**
+   * Returns a view of the snapshot that hides the damaged records which commands can do without.
+   * The view shares the snapshot's keyring, so closing either closes both.
+   */
+  public UnsealedSnapshot viewWithoutDamage(UnsealedSnapshot snapshot) {
+    if (isEmpty()) {
+      return snapshot;
+    }
+    Set<String> keys =
+        records.stream()
+            .filter(record -> record.readEffect() != DamagedRecord.ReadEffect.COMMAND_FAILS)
+            .map(DamagedRecord::storageKey)
+            .collect(Collectors.toSet());
+    return snapshot.withArchive(
+        new View(new FilteredArchive(snapshot.archive(), keys::contains), this));
+  }
+
+  /** Returns all damage of a result of {@link #viewWithoutDamage}, and none for other snapshots. */
+  public static DamagedRecords ofView(UnsealedSnapshot snapshot) {
+    return snapshot.archive() instanceof View view
+        ? view.damage()
+        : new DamagedRecords(List.of(), /* isInCluster= */ false);
+  }
+
+  /** Reverses {@link #viewWithoutDamage}, and returns any other snapshot as it is. */
+  public static UnsealedSnapshot viewWithDamage(UnsealedSnapshot snapshot) {
+    return snapshot.archive() instanceof View view
+        ? snapshot.withArchive(view.filteredArchive().unfilteredArchive())
+        : snapshot;
+  }
+
+  public boolean isEmpty() {
+    return records.isEmpty();
+  }
+
+  public List<DamagedRecord> unsealRisks() {
+    return records.stream()
+        .filter(record -> record.risk() != DamagedRecord.Risk.ITEM_ONLY)
+        .toList();
+  }
+}

@@ -1,0 +1,60 @@
+package vaultsnapshot.recovery.snapshot.edit;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.snapshot.Authenticity;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.origin.Provenance;
+import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.recovery.snapshot.storage.Keyring;
+
+/** Checks that an older snapshot's entries may be written to the running cluster. */
+public final class SourceTrustCheck {
+  private SourceTrustCheck() {}
+
+  /**
+   * Fails unless the running cluster can trust and read the older snapshot's entries. Its {@link
+   * Provenance} must allow a pause, and the server's version must support their format.
+   *
+   * @param recoveredPrefixes the storage prefixes of the entries that will be copied
+   */
+  public static void requireTrusted(
+      UnsealedSnapshot current, UnsealedSnapshot older, List<String> recoveredPrefixes)
+      throws IOException {
+    requireFromRunningCluster(current, older, recoveredPrefixes);
+    VersionGuard.between(older, current).requireCompatibleRoles();
+  }
+
+  /** Runs the checks of {@link #requireTrusted}, except that of the versions. */
+  static Provenance requireFromRunningCluster(
+      UnsealedSnapshot current, UnsealedSnapshot older, List<String> recoveredPrefixes)
+      throws IOException {
+    Provenance provenance = Provenance.of(older, current);
+    if (!provenance.isTrustedForMerge()) {
+      boolean hasUnknownKey =
+          older.authenticity() == Authenticity.TWO_SEAL_KEYS && !provenance.isAuthentic();
+      throw new ExplainedException(
+          hasUnknownKey
+              ? SealedSnapshot.TWO_SEAL_KEYS_MESSAGE
+              : SealedSnapshot.OTHER_CLUSTER_MESSAGE);
+    }
+    List<String> prefixes = new ArrayList<>(recoveredPrefixes);
+    prefixes.add("core/mounts");
+    // Only an authentic snapshot may bring records that the cluster's own keys don't decrypt.
+    Keyring trustedKeyring = provenance.isAuthentic() ? older.keyring() : current.keyring();
+    try (EntryReader reader = new EntryReader(older.archive().open())) {
+      for (String prefix : EntryReader.inArchiveOrder(prefixes)) {
+        while (reader.nextUnder(prefix)) {
+          trustedKeyring.decrypt(reader.key(), reader.value()); // Only checks that it decrypts.
+        }
+      }
+    } catch (DamagedArchiveException decryptionFailure) {
+      throw new ExplainedException(SealedSnapshot.OTHER_CLUSTER_MESSAGE, decryptionFailure);
+    }
+    return provenance;
+  }
+}

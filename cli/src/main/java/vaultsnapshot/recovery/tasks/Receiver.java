@@ -1,9 +1,0 @@
-package vaultsnapshot.recovery.tasks;
-
-import java.io.IOException;
-
-/** Receives values, one at a time. Unlike a {@code Consumer}, it can block and fail. */
-@FunctionalInterface
-public interface Receiver<T> {
-  void accept(T value) throws IOException, InterruptedException;
-}

@@ -1,0 +1,149 @@
+package vaultsnapshot.recovery.undo;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.apply.StepWriter;
+import vaultsnapshot.recovery.apply.WriteProbe;
+import vaultsnapshot.recovery.merge.SecretState;
+import vaultsnapshot.recovery.merge.WantedWrite;
+import vaultsnapshot.recovery.snapshot.LazyContent;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
+import vaultsnapshot.recovery.snapshot.kv.KvSecret;
+import vaultsnapshot.recovery.snapshot.kv.KvSecretReader;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+import vaultsnapshot.recovery.tasks.ParallelCalls;
+import vaultsnapshot.recovery.write.api.LiveSecret;
+import vaultsnapshot.recovery.write.api.MountClient;
+
+/**
+ * Reverts the secrets of one KV engine through the API. The old values are streamed from the
+ * snapshot from before the incident while they are written.
+ */
+record KvSecretReverter(MountClient engine, StepWriter writer) {
+  /** From this many secrets, scanning the engine is faster than computing each storage key. */
+  private static final int MIN_SECRETS_FOR_FULL_SCAN = 1_000;
+
+  private static final List<String> WHOLE_ENGINE = List.of("");
+
+  void run(SnapshotMounts older, List<WantedWrite.KvSecret> secrets)
+      throws IOException, InterruptedException {
+    Map<String, WantedWrite.KvSecret> valueReverts = new HashMap<>();
+    NamespacedMount oldMount = older.byUuid(engine.uuid()).orElseThrow();
+    ParallelCalls.run(
+        engine.api().parallelism(),
+        calls -> {
+          for (WantedWrite.KvSecret secret : secrets) {
+            if (secret.revertsValue()) {
+              valueReverts.put(secret.original().name(), secret);
+            } else {
+              calls.add(() -> write(secret, Optional::empty));
+            }
+          }
+          Set<String> names = valueReverts.keySet();
+          new KvSecretReader(older.namespaceReaderOf(oldMount))
+              .read(
+                  oldMount.tableEntry(),
+                  names.size() < MIN_SECRETS_FOR_FULL_SCAN ? names : WHOLE_ENGINE,
+                  new NewestVersionFilter(names),
+                  (path, value) -> {
+                    String name = path.substring(oldMount.tableEntry().path().length());
+                    WantedWrite.KvSecret secret = Objects.requireNonNull(valueReverts.get(name));
+                    calls.add(() -> write(secret, () -> Optional.of(value.read())));
+                  });
+        });
+  }
+
+  /** Doesn't read the secret back, because {@link UndoVerdict} verifies all writes afterwards. */
+  private void write(WantedWrite.KvSecret secret, LazyContent<Optional<KvSecret>> value)
+      throws IOException, InterruptedException {
+    writer.tryWrite(
+        secret.item().path(), WriteProbe.readBackOnError(() -> probeSecret(secret, value.read())));
+  }
+
+  private WriteProbe.ItemState probeSecret(WantedWrite.KvSecret secret, Optional<KvSecret> value)
+      throws IOException, InterruptedException {
+    LiveSecret live =
+        new LiveSecret(engine, secret.original().name(), /* engineConfig= */ Json.of());
+    if (isAsPlanned(live, secret)) {
+      return new WriteProbe.AsBefore(() -> live.write(secret.settings(), value));
+    }
+    boolean isWritten =
+        value.isEmpty()
+            ? live.hasMetadata()
+            : live.hasValueAfter(
+                value.get(), secret.current().map(SecretState::version).orElse(0L));
+    return isWritten && live.hasSettings(secret.settings())
+        ? WriteProbe.AS_WANTED
+        : WriteProbe.DRIFTED;
+  }
+
+  private boolean isAsPlanned(LiveSecret live, WantedWrite.KvSecret secret)
+      throws IOException, InterruptedException {
+    Optional<SecretState> expectedState = secret.current();
+    String name = secret.original().name();
+    if (!engine.isKvV2()) {
+      return engine
+          .read(name)
+          .map(SecretState::hashOf)
+          .equals(expectedState.flatMap(SecretState::valueHash));
+    }
+    if (expectedState.isEmpty()) {
+      return !live.hasMetadata();
+    }
+    SecretState planned = expectedState.get();
+    return live.isStillAtVersion(
+            planned.version(), planned.writtenAt(), planned.valueHash().isPresent())
+        && live.hasSettings(planned.settings())
+        // Don't write back a value that somebody has destroyed since planning.
+        && (!secret.revertsValue()
+            || secret.isFromDestroyedVersion()
+            || !live.isDestroyed(secret.original().version()));
+  }
+
+  /** Undeleting makes Vault recompute a version's deletion time from the current settings. */
+  static WriteProbe.ItemState probeUndelete(
+      MountClient engine, WantedWrite.CancelDeletions cancellation)
+      throws IOException, InterruptedException {
+    JsonObject versions =
+        Json.objectOrEmpty(
+            engine.read("metadata/" + cancellation.secretName()).orElse(Json.of()), "versions");
+    // Only undelete versions whose deletion time is still the one in the plan. A different time
+    // means that someone has deleted the version on purpose since planning.
+    List<Long> scheduled =
+        cancellation.deletionTimes().keySet().stream()
+            .filter(number ->
+                Json.text(Json.objectOrEmpty(versions, number.toString()), "deletion_time")
+                    .filter(time ->
+                        !time.isEmpty()
+                            && Instant.parse(time).equals(cancellation.deletionTimes().get(number)))
+                    .isPresent())
+            .toList();
+    return scheduled.isEmpty()
+        ? WriteProbe.AS_WANTED
+        : new WriteProbe.AsBefore(() ->
+            engine.write("undelete/" + cancellation.secretName(), Json.of("versions", scheduled)));
+  }
+
+  private record NewestVersionFilter(Set<String> names) implements KvSecretReader.SecretSelector {
+    @Override
+    public boolean visitAndSelect(String name) {
+      return names.contains(name);
+    }
+
+    @Override
+    public Optional<Long> chooseVersion(KvMetadata secret, Instant takenAt) {
+      return visitAndSelect(secret.name())
+          ? Optional.of(secret.currentVersion())
+          : Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,145 @@
+package vaultsnapshot.recovery.undo;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.merge.SecretState;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
+import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
+import vaultsnapshot.recovery.snapshot.kv.KvMount;
+import vaultsnapshot.recovery.snapshot.kv.KvVersionReader;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+
+/** Reads the settings, versions and value hashes of secrets in one KV engine. Use it once. */
+final class KvStateReader {
+  /** From this many secrets, scanning the engine's metadata is faster than seeking to each. */
+  private static final int MIN_SECRETS_FOR_FULL_SCAN = 10_000;
+
+  private final UnsealedSnapshot snapshot;
+  private final NamespaceReader namespace;
+  private final NamespacedMount engine;
+  private final String storagePrefix;
+  private final Predicate<String> needsValue;
+  private final Map<String, SecretState> states = new LinkedHashMap<>();
+
+  /** Nearly all secrets have equal settings, and an object for each would dominate memory use. */
+  private final Map<JsonObject, JsonObject> sharedSettings = new HashMap<>();
+
+  /** Reading values is the slowest part, so {@code needsValue} picks KV v2 secrets by their ID. */
+  KvStateReader(SnapshotMounts mounts, NamespacedMount engine, Predicate<String> needsValue) {
+    this.needsValue = needsValue;
+    this.snapshot = mounts.snapshot();
+    this.namespace = mounts.namespaceReaderOf(engine);
+    this.engine = engine;
+    this.storagePrefix = mounts.storagePrefixOf(engine);
+  }
+
+  /**
+   * Returns the given secrets that exist, by ID: the engine's storage prefix, followed by the name.
+   * The storage keys may come from another snapshot.
+   */
+  Map<String, SecretState> read(Map<String, ParsedStorageKey> keysByName)
+      throws IOException, InterruptedException {
+    KvMount mount = KvMount.of(engine.tableEntry(), namespace).orElseThrow();
+    if (mount.isVersioned()) {
+      readVersioned(mount, keysByName);
+    } else {
+      snapshot.scan(
+          keysByName.keySet().stream().map(storagePrefix::concat).toList(),
+          (key, content) -> {
+            String name = key.substring(storagePrefix.length());
+            if (keysByName.containsKey(name)) {
+              addState(
+                  new SecretState(
+                          engine.uuid(),
+                          name,
+                          /* valueHash= */ Optional.empty(),
+                          /* fieldHashes= */ Map.of(),
+                          /* settings= */ Json.of(),
+                          /* version= */ 0,
+                          /* writtenAt= */ "",
+                          /* deletionTime= */ Optional.empty(),
+                          /* destroyedVersions= */ List.of(),
+                          /* versionCount= */ 0)
+                      .withHashesOf(parseValue(content.read())));
+            }
+          });
+    }
+    return states;
+  }
+
+  private void readVersioned(KvMount mount, Map<String, ParsedStorageKey> keysByName)
+      throws IOException, InterruptedException {
+    List<String> keys = keysByName.values().stream().map(ParsedStorageKey::storageKey).toList();
+    // Seek directly to the given storage keys only if they are few and all are KV v2 metadata keys.
+    // Keys from a snapshot taken before an upgrade from KV v1 don't exist in this snapshot.
+    boolean seeksByKey =
+        keys.size() < MIN_SECRETS_FOR_FULL_SCAN
+            && keys.stream().allMatch(key -> key.startsWith(mount.secretIndexPrefix()));
+    Instant takenAt = snapshot.takenAt();
+    Map<String, KvMetadata> secretsNeedingValue = new HashMap<>();
+    snapshot.scan(
+        seeksByKey ? keys : List.of(mount.secretIndexPrefix()),
+        (key, content) -> {
+          KvMetadata secret = KvMetadata.read(key, content.read());
+          if (keysByName.containsKey(secret.name())) {
+            boolean hasValue = !secret.isDeleted(takenAt);
+            addState(stateWithoutValue(secret, hasValue));
+            if (hasValue && needsValue.test(storagePrefix + secret.name())) {
+              secretsNeedingValue.put(secret.name(), secret);
+            }
+          }
+        });
+    KvVersionReader.readNewest(
+        namespace,
+        mount,
+        secretsNeedingValue.values(),
+        (name, value) ->
+            states.computeIfPresent(
+                storagePrefix + name, (_, state) -> state.withHashesOf(parseValue(value))));
+  }
+
+  private SecretState stateWithoutValue(KvMetadata secret, boolean hasValue) {
+    return new SecretState(
+        engine.uuid(),
+        secret.name(),
+        hasValue ? SecretState.UNREAD_HASH : Optional.empty(),
+        Map.of(),
+        sharedSettings.computeIfAbsent(secret.settings(), settings -> settings),
+        secret.currentVersion(),
+        secret.versionCreatedTime(secret.currentVersion()),
+        secret.newestDeletionTime(),
+        secret.destroyedVersions().stream().map(String::valueOf).toList(),
+        secret.undestroyedVersions().size() + secret.destroyedVersions().size());
+  }
+
+  private void addState(SecretState state) {
+    states.put(storagePrefix + state.name(), state);
+  }
+
+  /**
+   * Parses a secret's value, or wraps it as a string if it isn't a JSON object, so that one bad
+   * value doesn't abort the reading of the other secrets. A later attempt to write that secret
+   * fails with the reason.
+   */
+  private static JsonElement parseValue(byte[] value) {
+    String text = new String(value, UTF_8);
+    return Json.parseObject(text)
+        .map(JsonElement.class::cast)
+        .orElseGet(() -> new JsonPrimitive(text));
+  }
+}

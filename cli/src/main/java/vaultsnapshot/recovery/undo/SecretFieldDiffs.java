@@ -1,0 +1,90 @@
+package vaultsnapshot.recovery.undo;
+
+import com.google.gson.JsonPrimitive;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import vaultsnapshot.recovery.inspect.diff.Change;
+import vaultsnapshot.recovery.inspect.diff.ChangedItem;
+import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
+import vaultsnapshot.recovery.merge.SecretState;
+import vaultsnapshot.recovery.plan.FieldDiff;
+import vaultsnapshot.recovery.plan.FieldDiffs;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
+import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+
+/**
+ * Finds the fields in which KV secrets differ between two snapshots, for {@code diff --patch}. The
+ * results never contain secret values.
+ */
+public final class SecretFieldDiffs {
+  /** The hash of a version whose record is missing. Its fields are unknown, so it is skipped. */
+  private static final Optional<String> MISSING_RECORD_HASH =
+      Optional.of(SecretState.hashOf(new JsonPrimitive("")));
+
+  private SecretFieldDiffs() {}
+
+  /** Returns the differing fields by path, for secrets that have a value in both snapshots. */
+  public static Map<String, List<FieldDiff>> changedBetween(
+      UnsealedSnapshot older, UnsealedSnapshot newer, SnapshotDiff diff)
+      throws IOException, InterruptedException {
+    List<ChangedItem> secrets =
+        diff.items().stream().filter(SecretFieldDiffs::isChangedSecret).toList();
+    Map<String, SecretState> oldStates = readStates(older, secrets);
+    Map<String, SecretState> newStates = readStates(newer, secrets);
+    Map<String, List<FieldDiff>> diffsByPath = new HashMap<>();
+    for (ChangedItem secret : secrets) {
+      SecretState oldState = oldStates.get(idOf(secret));
+      SecretState newState = newStates.get(idOf(secret));
+      if (oldState != null && newState != null) {
+        diffsByPath.put(
+            secret.change().path(),
+            FieldDiffs.betweenSecrets(
+                oldState.fieldHashes(), newState.fieldHashes(), Integer::equals));
+      }
+    }
+    return diffsByPath;
+  }
+
+  private static boolean isChangedSecret(ChangedItem item) {
+    RecordFormat form = item.parsedKey().type().format();
+    return item.change().kind() == Change.Kind.CHANGED
+        && item.change().subject() == Change.Subject.ITEM
+        && (form == RecordFormat.KV_METADATA || form == RecordFormat.KV_V1_SECRET);
+  }
+
+  private static String idOf(ChangedItem secret) {
+    return secret.ids().iterator().next();
+  }
+
+  private static Map<String, SecretState> readStates(
+      UnsealedSnapshot snapshot, List<ChangedItem> secrets)
+      throws IOException, InterruptedException {
+    Map<String, Map<String, ParsedStorageKey>> keysByEnginePrefix = new HashMap<>();
+    for (ChangedItem secret : secrets) {
+      String prefix = secret.parsedKey().mountStoragePrefix();
+      keysByEnginePrefix
+          .computeIfAbsent(prefix, _ -> new HashMap<>())
+          .put(idOf(secret).substring(prefix.length()), secret.parsedKey());
+    }
+    SnapshotMounts mounts = new SnapshotMounts(snapshot);
+    Map<String, SecretState> states = new HashMap<>();
+    for (NamespacedMount engine : mounts.all()) {
+      Map<String, ParsedStorageKey> keysByName =
+          keysByEnginePrefix.get(mounts.storagePrefixOf(engine));
+      if (keysByName != null && !engine.tableEntry().isTainted()) {
+        states.putAll(new KvStateReader(mounts, engine, _ -> true).read(keysByName));
+      }
+    }
+    states
+        .values()
+        .removeIf(
+            state -> state.valueHash().isEmpty() || state.valueHash().equals(MISSING_RECORD_HASH));
+    return states;
+  }
+}

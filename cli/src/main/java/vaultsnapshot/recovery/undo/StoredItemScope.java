@@ -1,0 +1,89 @@
+package vaultsnapshot.recovery.undo;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import vaultsnapshot.recovery.merge.CaRecords;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
+import vaultsnapshot.recovery.snapshot.items.Quotas;
+import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
+import vaultsnapshot.recovery.snapshot.items.StoredItem;
+
+/**
+ * The part of {@link MergeScope} that has storage records of its own, such as roles, keys, policies
+ * and quotas. It knows where to scan for these items, and which records to read there.
+ */
+final class StoredItemScope {
+  private final Set<String> itemIds = new HashSet<>();
+
+  /** The storage keys at which the items' changes were found. */
+  private final Set<String> itemKeys = new HashSet<>();
+
+  private final Set<String> itemPrefixes = new HashSet<>();
+
+  private final Set<String> policyPrefixes = new HashSet<>();
+  private boolean includesAllQuotas;
+
+  void add(ParsedStorageKey parsedKey, Set<String> ids) {
+    itemIds.addAll(ids);
+    itemKeys.add(parsedKey.storageKey());
+    itemPrefixes.add(prefixToScan(parsedKey));
+  }
+
+  void addAllQuotas() {
+    includesAllQuotas = true;
+    itemPrefixes.add("sys/" + Quotas.PREFIX);
+  }
+
+  void addAllPoliciesIn(String storagePrefix) {
+    policyPrefixes.add(storagePrefix);
+    itemPrefixes.add(storagePrefix);
+  }
+
+  /**
+   * Returns the mount's storage prefix, or in {@code sys/}, which can hold millions of tokens and
+   * leases, a longer one such as {@code sys/policy}.
+   */
+  private static String prefixToScan(ParsedStorageKey parsedKey) {
+    if (!parsedKey.mountStoragePrefix().endsWith("sys/")) {
+      return parsedKey.storagePrefix();
+    }
+    String firstWord = parsedKey.relativeKey().split("[/_]", 2)[0];
+    return parsedKey.storagePrefix() + firstWord;
+  }
+
+  /** Reads the items that a snapshot has, by item ID. */
+  Map<String, StoredItem> read(UnsealedSnapshot snapshot, StorageKeyParser keyParser)
+      throws IOException {
+    Map<String, StoredItem> itemsById =
+        StoredItem.find(snapshot, keyParser, itemPrefixes, this::isNeededForMerge);
+    itemsById.values().removeIf(item -> item.mainRecord().isEmpty());
+    return itemsById;
+  }
+
+  private boolean isNeededForMerge(String path, ParsedStorageKey parsedKey) {
+    return itemKeys.contains(parsedKey.storageKey())
+        || isReadEvenIfUnchanged(parsedKey)
+        || belongsToChangedItem(path, parsedKey);
+  }
+
+  /**
+   * Returns whether the merge needs a record even if it hasn't changed. That includes all items
+   * that are stored under their ID, because a recreated one has a new storage key, and all PKI
+   * issuers and their private keys, because a CA needs its key.
+   */
+  private boolean isReadEvenIfUnchanged(ParsedStorageKey parsedKey) {
+    return parsedKey.type().format().isStoredById()
+        || CaRecords.isCaRecord(parsedKey)
+        || (includesAllQuotas && parsedKey.isQuota())
+        || policyPrefixes.stream().anyMatch(parsedKey.storageKey()::startsWith);
+  }
+
+  /** True if the item's change was found in another of its records. */
+  private boolean belongsToChangedItem(String path, ParsedStorageKey parsedKey) {
+    String restOfPath = path.substring(parsedKey.path().length());
+    return itemIds.contains(parsedKey.itemId(restOfPath));
+  }
+}

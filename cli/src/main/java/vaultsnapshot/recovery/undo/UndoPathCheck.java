@@ -1,0 +1,154 @@
+package vaultsnapshot.recovery.undo;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.TerminalText;
+import vaultsnapshot.recovery.inspect.diff.Change;
+import vaultsnapshot.recovery.inspect.diff.ChangedItem;
+import vaultsnapshot.recovery.merge.UndoSelection;
+import vaultsnapshot.recovery.snapshot.damage.DamagedItems;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
+import vaultsnapshot.recovery.snapshot.paths.PathCorrections;
+import vaultsnapshot.recovery.write.MountItem;
+
+/**
+ * Checks that each path that the user passed to {@code undo} matches something that the incident
+ * changed. With a typo in a path, the command would revert too little, or revert what the user
+ * wants to keep.
+ */
+public final class UndoPathCheck {
+  private UndoPathCheck() {}
+
+  /**
+   * Fails if a path matches no change. The selection's exact paths are the lines of {@code
+   * --paths}.
+   *
+   * @param mayBeUnchanged tests whether such a line is exempt. If the incident is an earlier {@code
+   *     recover} or {@code undo}, the other options may name the exempt paths too
+   */
+  public static void requirePathsMatchChanges(
+      UndoSelection requested, Predicate<FullPath> mayBeUnchanged, Incident incident)
+      throws IOException {
+    UndoSelection selection = requested.forTypoCheck(mayBeUnchanged);
+    if (Stream.of(
+            selection.paths(),
+            selection.listedPaths(),
+            selection.exclusions(),
+            selection.oldCredentialPaths())
+        .allMatch(Set::isEmpty)) {
+      return;
+    }
+
+    Set<FullPath> changedPaths = findChangedPaths(selection, incident);
+    if (incident.undoMode().revertsEarlierRun()) {
+      changedPaths.addAll(requested.listedPaths());
+    }
+    Set<FullPath> selectors = withAncestors(changedPaths.stream());
+    requireKnownPaths("--path", selection.paths(), selectors, selection, incident);
+    requireNoPrefixLines(selection, changedPaths, selectors);
+    requireKnownPaths("--paths", selection.listedPaths(), changedPaths, selection, incident);
+    // The printed command that undoes a run keeps this option if the user deletes the item's line.
+    if (!incident.undoMode().revertsEarlierRun()) {
+      requireKnownPaths(
+          "--old-credentials", selection.oldCredentialPaths(), selectors, selection, incident);
+    }
+    // --exclude also accepts entities and groups that didn't change themselves. For example,
+    // excluding an entity keeps the undo from adding it back to a group that it was removed from on
+    // purpose.
+    selectors.addAll(withAncestors(incident.identityPaths()));
+    requireKnownPaths("--exclude", selection.exclusions(), selectors, selection, incident);
+  }
+
+  private static Set<FullPath> findChangedPaths(UndoSelection selection, Incident incident)
+      throws IOException {
+    Set<FullPath> changedPaths = new HashSet<>();
+    for (ChangedItem item : incident.changes()) {
+      item.fullPaths().forEach(path -> changedPaths.add(new FullPath(path)));
+      if (item.change().subject() == Change.Subject.LOCKED_NAMESPACE) {
+        changedPaths.add(new FullPath(item.parsedKey().mountPath()));
+      }
+      // A deleted mount is reported as a single change, without its items. If the user named a path
+      // inside the mount, add the mount's items so that the path can match.
+      if (item.change().isMount() && item.change().kind() == Change.Kind.DELETED) {
+        NamespacedMount mount =
+            incident.mountsBefore().findMountOf(item.fullPaths().iterator().next()).orElseThrow();
+        boolean namesPathInMount =
+            selection.selectsInside(mount.path())
+                || selection.excludesInside(mount.path())
+                || selection.oldCredentialPaths().stream().anyMatch(mount.path()::covers);
+        if (namesPathInMount) {
+          MountItem.excludableIn(incident.mountsBefore(), mount)
+              .forEach(mountItem -> changedPaths.add(mountItem.item().path()));
+        }
+      }
+    }
+    for (DamagedItems.DamagedItem item : incident.unreadableItems()) {
+      changedPaths.add(new FullPath(item.path()));
+      Stream.of(selection.paths(), selection.listedPaths(), selection.exclusions())
+          .flatMap(Set::stream)
+          .filter(path -> item.covers(path.text()))
+          .forEach(changedPaths::add);
+    }
+    changedPaths.addAll(incident.renamedPaths().movedDeletedPaths());
+    return changedPaths;
+  }
+
+  private static void requireNoPrefixLines(
+      UndoSelection selection, Set<FullPath> changedPaths, Set<FullPath> selectors)
+      throws InvalidInputException {
+    Optional<FullPath> prefix =
+        selection.listedPaths().stream()
+            .filter(line -> selectors.contains(line) && !changedPaths.contains(line))
+            .sorted()
+            .findFirst();
+    if (prefix.isPresent()) {
+      throw new InvalidInputException(
+          "--paths",
+          "a line names one item, but the changes are below %1$s. To revert them all, replace the line with the option --path %1$s"
+              .formatted(TerminalText.shellQuote(prefix.get().relativeTo(selection.namespace()))));
+    }
+  }
+
+  private static Set<FullPath> withAncestors(Stream<FullPath> paths) {
+    return paths
+        .flatMap(path -> UndoSelection.pathAndAncestors(path).stream())
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  private static void requireKnownPaths(
+      String option,
+      Set<FullPath> requested,
+      Set<FullPath> knownPaths,
+      UndoSelection selection,
+      Incident incident)
+      throws IOException {
+    Optional<FullPath> unknownPath =
+        requested.stream().filter(path -> !knownPaths.contains(path)).sorted().findFirst();
+    if (unknownPath.isPresent()) {
+      String suggestionSuffix =
+          knownPaths.stream()
+              .filter(path -> path.text().equalsIgnoreCase(unknownPath.get().text()))
+              .sorted()
+              .findFirst()
+              .map(path -> ": " + TerminalText.shellQuote(path.relativeTo(selection.namespace())))
+              .orElse("");
+      String shownPath = unknownPath.get().relativeTo(selection.namespace());
+      String advice =
+          PathCorrections.correctionAdvice(
+                  incident.mountsBefore().snapshot(), selection.namespace(), shownPath)
+              .orElse(
+                  "The path may have a typo. Type the path as 'diff' prints it" + suggestionSuffix);
+      throw new InvalidInputException(
+          option,
+          "nothing has changed at %s between these snapshots. %s"
+              .formatted(TerminalText.escapeLine(shownPath), advice));
+    }
+  }
+}

@@ -1,0 +1,135 @@
+package vaultsnapshot.recovery.write.api;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.Difference.State;
+import vaultsnapshot.recovery.compare.DifferenceAndWrite;
+import vaultsnapshot.recovery.compare.IdChanges;
+import vaultsnapshot.recovery.compare.IdScanner;
+import vaultsnapshot.recovery.plan.FieldDiffs;
+import vaultsnapshot.recovery.plan.OmissionReason;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
+import vaultsnapshot.recovery.tasks.IoConsumer;
+
+/** Compares and writes an item that is one JSON object in the API, such as a role or a policy. */
+public final class JsonComparer {
+  private final JsonObject wanted;
+  private final FieldRules rules;
+  private final Set<String> fieldsAbsentWhenUnset = new HashSet<>();
+
+  /** {@code wanted} has the API's format. The rules must ignore fields that the server computes. */
+  public JsonComparer(JsonObject wanted, FieldRules rules) {
+    this.wanted = wanted;
+    this.rules = rules;
+  }
+
+  /**
+   * Declares the fields that the API omits from responses while they are unset. If any other field
+   * is missing from a response, the server is assumed not to support it.
+   */
+  public JsonComparer addOmittedWhenUnset(Collection<String> names) {
+    fieldsAbsentWhenUnset.addAll(names);
+    return this;
+  }
+
+  /**
+   * Returns an {@code ApiItem} that treats this item as an engine's settings. Unlike other items,
+   * settings always exist, and have their default values in a newly enabled engine.
+   */
+  public ApiItem toConfigItem(String name, MountClient engine) {
+    return new ApiItem(
+        name,
+        targetPath -> {
+          JsonObject live = engine.read(targetPath).orElse(Json.of());
+          // No value is lost in an engine that is yet to be enabled, and has only defaults.
+          boolean isNewEngine = !engine.existedAtPlan() && hasOnlyDefaults(live);
+          State stateIfDifferent = isNewEngine ? State.MISSING : State.WOULD_OVERWRITE;
+          return compare(
+              Optional.of(live), stateIfDifferent, body -> engine.write(targetPath, body));
+        },
+        /* differenceIfNoMount= */ () ->
+            hasOnlyDefaults(wanted) ? Difference.SAME : Difference.MISSING);
+  }
+
+  private boolean hasOnlyDefaults(JsonObject settings) {
+    return rules.differingFields(settings, Json.of()).isEmpty();
+  }
+
+  /**
+   * Compares the wanted item with the one that the server has now.
+   *
+   * @param write sends the request that writes the item. The body that it receives also clears the
+   *     fields that are set only in the server's current item
+   */
+  public DifferenceAndWrite compare(
+      Optional<JsonObject> live, State stateIfDifferent, IoConsumer<JsonObject> write) {
+    if (live.isEmpty()) {
+      return new DifferenceAndWrite(
+          Difference.MISSING.withFieldDiffs(
+              State.MISSING, FieldDiffs.forRecreatedItem(rules, wanted)),
+          IdChanges.between(Set.of(), IdScanner.idsIn(wanted)),
+          () -> write.accept(wanted.deepCopy()));
+    }
+    return new DifferenceAndWrite(
+        differenceFromLive(live.get(), stateIfDifferent),
+        IdChanges.between(IdScanner.idsIn(live.get()), IdScanner.idsIn(wanted)),
+        () -> write.accept(fullBodyWithResets(live.get())));
+  }
+
+  /** Compares without preparing a write. Fields that the server lacks are noted as omitted. */
+  public Difference differenceFromLive(JsonObject live, State stateIfDifferent) {
+    JsonObject supported = wantedFieldsSupportedBy(live);
+
+    List<JsonElement> replacedValues =
+        rules.differingFields(live, supported).stream()
+            .map(name -> rules.normalizedValue(live, name))
+            .toList();
+    return Difference.ofFields(stateIfDifferent, FieldDiffs.between(rules, live, supported))
+        .withLiveStateHash(replacedValues)
+        .withOmissions(
+            OmissionReason.UNSUPPORTED_FIELDS.noteIfAny(rules.differingFields(wanted, supported)));
+  }
+
+  /** Has only the fields that differ, for endpoints that leave omitted fields unchanged. */
+  public JsonObject patchBodyFor(JsonObject live) {
+    JsonObject body = new JsonObject();
+    for (String name : rules.differingFields(live, wantedFieldsSupportedBy(live))) {
+      JsonElement value = rules.normalizedValue(wanted, name);
+      body.add(
+          name,
+          value.isJsonNull() ? emptyValueOfSameType(rules.normalizedValue(live, name)) : value);
+    }
+    return body;
+  }
+
+  private JsonObject fullBodyWithResets(JsonObject live) {
+    JsonObject body = wanted.deepCopy();
+    body.asMap().putAll(patchBodyFor(live).asMap());
+    return body;
+  }
+
+  private JsonObject wantedFieldsSupportedBy(JsonObject live) {
+    JsonObject supported = wanted.deepCopy();
+    supported.keySet().removeIf(name -> !live.has(name) && !fieldsAbsentWhenUnset.contains(name));
+    return supported;
+  }
+
+  private static JsonElement emptyValueOfSameType(JsonElement value) {
+    return switch (value) {
+      case JsonArray _ -> new JsonArray();
+      case JsonObject _ -> new JsonObject();
+      case JsonPrimitive primitive when primitive.isBoolean() -> new JsonPrimitive(false);
+      case JsonPrimitive primitive when primitive.isNumber() -> new JsonPrimitive(0);
+      default -> new JsonPrimitive("");
+    };
+  }
+}

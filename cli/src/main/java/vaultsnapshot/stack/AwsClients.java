@@ -1,0 +1,148 @@
+package vaultsnapshot.stack;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
+import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.AbortedException;
+import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.sts.StsClient;
+import software.amazon.awssdk.utils.SdkAutoCloseable;
+import vaultsnapshot.account.AwsSession;
+import vaultsnapshot.account.AwsSessions;
+import vaultsnapshot.core.aws.AwsHttpClients;
+import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.errors.AwsErrorResponse;
+import vaultsnapshot.core.errors.AwsSettingsError;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.s3.S3Clients;
+import vaultsnapshot.core.text.TerminalText;
+import vaultsnapshot.stack.samconfig.SamConfigEnv;
+
+/** Sends AWS requests with the profile and to the Region that a stack uses. */
+public record AwsClients(AwsSessions profileChoice, String region, Optional<String> profile) {
+  private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(30);
+
+  /**
+   * Resolves the profile and Region like {@code sam deploy}: from the command-line options, then
+   * from samconfig.toml, then from the shell's environment.
+   */
+  public static AwsClients of(AwsSessions profileChoice, SamConfigEnv environment)
+      throws InvalidInputException {
+    Optional<String> profile =
+        profileChoice.profileOption().or(() -> environment.setting("profile"));
+    Optional<String> region = profileChoice.regionOption().or(() -> environment.setting("region"));
+    return region.isPresent()
+        ? new AwsClients(profileChoice, region.get(), profile)
+        : resolveRegion(profileChoice, profile);
+  }
+
+  /** Resolves the profile and Region without samconfig.toml. */
+  public static AwsClients withoutSamConfig(AwsSessions profileChoice)
+      throws InvalidInputException {
+    return resolveRegion(profileChoice, profileChoice.profileOption());
+  }
+
+  private static AwsClients resolveRegion(AwsSessions profileChoice, Optional<String> profile)
+      throws InvalidInputException {
+    Optional<String> region = profileChoice.resolveRegion(profile);
+    if (region.isEmpty()) {
+      throw new InvalidInputException(
+          "Configuration error",
+          "AWS_REGION isn't set, and your AWS profile has no Region. Specify the Region of the stack and its bucket in AWS_REGION or with --region, for example --region eu-central-1");
+    }
+    return new AwsClients(profileChoice, region.get(), profile);
+  }
+
+  /** Returns the account ID, or nothing if STS fails: a private network may have no route to it. */
+  public Optional<String> findAccountId() throws ExplainedException {
+    try {
+      return Optional.of(
+          call(
+              StsClient.builder(),
+              "sts:GetCallerIdentity",
+              sts -> sts.getCallerIdentity().account()));
+    } catch (ExplainedException failure) {
+      if (failure instanceof InvalidInputException
+          || failure.getCause() instanceof AbortedException) {
+        throw failure;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the options that send the AWS CLI to the same account and Region. */
+  public String awsCliFlags() {
+    return profile.map(name -> "--profile " + TerminalText.shellQuote(name) + " ").orElse("")
+        + "--region "
+        + TerminalText.shellQuote(region);
+  }
+
+  /** Returns an S3 client, which the caller must close. */
+  public S3Client newS3Client(StorageSettings settings) throws InvalidInputException {
+    Apache5HttpClient.Builder http = AwsHttpClients.builder();
+    // Unlike call(), don't resolve the AWS credentials in advance. Scripts expect missing
+    // credentials to cause the exit code of a failed S3 request.
+    return profileChoice
+        .session(profile, region)
+        .buildClient(S3Clients.builder(settings, http), http);
+  }
+
+  /**
+   * Runs a request with a short-lived client, and explains any failure to the user.
+   *
+   * @param action the IAM action for error messages, such as {@code sns:GetTopicAttributes}
+   */
+  public <
+          B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>,
+          C extends SdkAutoCloseable,
+          T>
+      T call(B builder, String action, Function<C, T> request) throws ExplainedException {
+    return call(builder, SOCKET_TIMEOUT, action, request);
+  }
+
+  <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C extends SdkAutoCloseable, T>
+      T call(B builder, Duration timeout, String action, Function<C, T> request)
+          throws ExplainedException {
+    AwsSession session = profileChoice.session(profile, region);
+    session.requireCredentials();
+    Apache5HttpClient.Builder http =
+        AwsHttpClients.builder().socketTimeout(timeout).tcpKeepAlive(true);
+    String failurePrefix = "%s in %s failed: ".formatted(action, region);
+    try (C client = session.buildClient(builder, http)) {
+      return request.apply(client);
+    } catch (AbortedException interrupted) {
+      throw new ExplainedException("Interrupted.", interrupted);
+    } catch (AwsServiceException error) {
+      AwsErrorResponse response = new AwsErrorResponse(error);
+      throw new ExplainedException(
+          failurePrefix
+              + response.describe()
+              + (isDenial(error)
+                  ? ". Check that your AWS credentials are valid and have this permission."
+                  : "."),
+          error);
+    } catch (SdkClientException failure) {
+      Optional<String> settingsError = AwsSettingsError.explain(failure);
+      if (settingsError.isPresent()) {
+        throw new InvalidInputException("Configuration error", settingsError.get());
+      }
+      throw new ExplainedException(
+          failurePrefix
+              + Failures.messageAsSentence(failure)
+              + " Check the Region, your network and HTTPS_PROXY.",
+          failure);
+    }
+  }
+
+  public static boolean isDenial(AwsServiceException error) {
+    return error.statusCode() == 403
+        || new AwsErrorResponse(error).codeOrStatus().startsWith("AccessDenied");
+  }
+}

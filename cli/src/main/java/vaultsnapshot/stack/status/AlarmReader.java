@@ -1,0 +1,170 @@
+package vaultsnapshot.stack.status;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import software.amazon.awssdk.services.cloudwatch.CloudWatchClient;
+import software.amazon.awssdk.services.cloudwatch.model.MetricAlarm;
+import software.amazon.awssdk.services.cloudwatch.model.StateValue;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.TerminalText;
+import vaultsnapshot.stack.BackupStack;
+import vaultsnapshot.stack.check.AlarmPublishCheck;
+import vaultsnapshot.stack.check.AlarmTopicCheck;
+import vaultsnapshot.stack.check.StackCheck.StackFinding;
+import vaultsnapshot.stack.status.HealthProblem.Severity;
+
+/** Finds the alarms of a stack that are firing, or that can't alert anybody. */
+record AlarmReader(
+    BackupStack stack,
+    StatusColumn lastBackup,
+    FunctionLog backupLog,
+    FunctionLog auditLog,
+    Instant now) {
+  /** This alarm has no action on purpose: NewAuditProblemsAlarm sends the email instead. */
+  private static final String ALARM_WITHOUT_ACTION = "AuditProblemsAlarm";
+
+  StatusColumn read() throws ExplainedException {
+    Map<String, String> alarmNames = new LinkedHashMap<>();
+    // Show the alarm with the logical ID ClusterTooOldAlarm as TooOldAlarm, which is its name in
+    // the alerts and the docs.
+    stack
+        .readResourceIds("AWS::CloudWatch::Alarm")
+        .forEach(
+            (id, name) -> alarmNames.put(id.replace("ClusterTooOldAlarm", "TooOldAlarm"), name));
+    if (alarmNames.isEmpty()) {
+      throw new ExplainedException("The stack has no alarms. Deploy it again.");
+    }
+    Map<String, MetricAlarm> alarms = readAlarms(alarmNames.values());
+    MetricAlarm failedEvents = alarms.get(alarmNames.getOrDefault("FailedEventsAlarm", ""));
+    boolean hasFailedRun = failedEvents != null && failedEvents.stateValue() == StateValue.ALARM;
+    List<String> states = new ArrayList<>();
+    List<HealthProblem> problems = new ArrayList<>();
+    for (Map.Entry<String, String> resource : alarmNames.entrySet()) {
+      String title = resource.getKey();
+      MetricAlarm alarm = alarms.get(resource.getValue());
+      if (alarm == null) {
+        states.add(title + " deleted");
+        problems.add(
+            new HealthProblem(
+                Severity.WARNING,
+                "%s was deleted, so it can't alert you. Create the alarm %s again, as in template.yaml."
+                    .formatted(title, resource.getValue())));
+        continue;
+      }
+      if (alarm.stateValue() == StateValue.ALARM) {
+        states.add(title);
+        Severity severity = severity(title);
+        String advice = firingAdvice(title, alarm, hasFailedRun);
+        problems.add(new HealthProblem(severity, title + " is firing. " + advice));
+      }
+      if (alarm.alarmActions().isEmpty() && !title.equals(ALARM_WITHOUT_ACTION)) {
+        states.add(title + " muted");
+        problems.add(
+            new HealthProblem(
+                Severity.WARNING,
+                "%s has no action, so it alerts no one. Add the stack's SNS topic to the alarm %s again."
+                    .formatted(title, alarm.alarmName())));
+      } else if (Boolean.FALSE.equals(alarm.actionsEnabled())) {
+        states.add(title + " muted");
+        problems.add(
+            new HealthProblem(
+                Severity.WARNING,
+                "%s sends no alerts, because its actions are disabled. Run: aws cloudwatch enable-alarm-actions %s --alarm-names %s"
+                    .formatted(
+                        title,
+                        stack.aws().awsCliFlags(),
+                        TerminalText.shellQuote(alarm.alarmName()))));
+      }
+    }
+    List<StackFinding> findings = checkDelivery(alarmNames);
+    for (StackFinding finding : findings) {
+      switch (finding.result()) {
+        case FAILED -> states.add("no mail");
+        case WARNING -> states.add(StatusColumn.UNKNOWN);
+        case NOTE, NOT_TRIED, PASSED -> {}
+      }
+    }
+    String state = states.isEmpty() ? "none" : String.join(", ", new LinkedHashSet<>(states));
+    return new StatusColumn(state, /* time= */ Optional.empty(), problems, findings);
+  }
+
+  private List<StackFinding> checkDelivery(Map<String, String> alarmNames) {
+    List<StackFinding> findings = new ArrayList<>(new MuteRuleCheck(stack.aws()).check(alarmNames));
+    findings.addAll(new AlarmPublishCheck(stack).check());
+    findings.addAll(
+        new AlarmTopicCheck(stack).checkSubscription(/* checksUnsubscribeLink= */ false));
+    return findings;
+  }
+
+  private Map<String, MetricAlarm> readAlarms(Collection<String> alarmNames)
+      throws ExplainedException {
+    return stack
+        .aws()
+        .call(
+            CloudWatchClient.builder(),
+            "cloudwatch:DescribeAlarms",
+            cloudWatch ->
+                cloudWatch
+                    .describeAlarmsPaginator(request -> request.alarmNames(alarmNames))
+                    .metricAlarms()
+                    .stream()
+                    .collect(Collectors.toMap(MetricAlarm::alarmName, alarm -> alarm)));
+  }
+
+  private String firingAdvice(String title, MetricAlarm alarm, boolean hasFailedRun) {
+    // Search every related log, not only until the first error, because the status shows each.
+    List<LoggedError> errors =
+        relatedLogs(title).stream().flatMap(log -> log.findError().stream()).toList();
+    if (!errors.isEmpty()) {
+      return "Fix the logged error. To clear the alarm, see its section in docs/operate/alarms.md.";
+    }
+    if (stack.isTooNewForOverdue(now)
+        && Set.of("TooOldAlarm", "AuditMissingAlarm").contains(title)
+        && !hasFailedRun
+        && backupLog.findError().isEmpty()) {
+      return "This is expected, because the stack is new. Run 'vault-snapshot backup' if you haven't yet. The alarm clears within an hour after that.";
+    }
+    return Objects.requireNonNullElse(alarm.alarmDescription(), "See docs/operate/alarms.md.");
+  }
+
+  /** Returns the logs of the functions whose failure can fire this alarm. */
+  private List<FunctionLog> relatedLogs(String title) {
+    return switch (title) {
+      // TooOldAlarm also fires if the audit function's hourly age check fails.
+      case "FailedEventsAlarm", "TooOldAlarm" -> List.of(backupLog, auditLog);
+      case "AuditMissingAlarm" -> List.of(auditLog);
+      default -> List.of();
+    };
+  }
+
+  private Severity severity(String title) {
+    // Until the first backup is due, a firing alarm is only a warning.
+    if (lastBackup.label().equals(BucketStatusReader.NONE_YET)) {
+      return Severity.WARNING;
+    }
+    boolean isFailure =
+        switch (title) {
+          case "FailedEventsAlarm" -> true;
+          // For a new stack, this alarm is only a warning, because the first backup audit can run
+          // before the first backup.
+          case "NewAuditProblemsAlarm" -> !stack.isTooNewForOverdue(now);
+          // This alarm lags by up to an hour, so treat it as a failure only if the age of the last
+          // backup couldn't be read from the bucket itself.
+          case "TooOldAlarm" ->
+              lastBackup.label().equals(StatusColumn.UNKNOWN)
+                  && stack.hasSchedule()
+                  && !stack.isTooNewForOverdue(now);
+          default -> false;
+        };
+    return isFailure ? Severity.FAILED : Severity.WARNING;
+  }
+}

@@ -1,0 +1,107 @@
+package vaultsnapshot.stack.status;
+
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import vaultsnapshot.stack.StackVersion;
+
+/**
+ * The current health of a cluster's backups, with one component for each column that {@code status}
+ * shows.
+ *
+ * @param stackNotes advice on the CloudFormation stack itself, which doesn't affect the health
+ */
+public record BackupStatus(
+    String cluster,
+    String stack,
+    String region,
+    StackVersion version,
+    StatusColumn lastBackup,
+    StatusColumn schedule,
+    StatusColumn lastAudit,
+    StatusColumn replication,
+    StatusColumn restoreTest,
+    StatusColumn alarms,
+    List<String> stackNotes) {
+
+  /** Returns the status of a cluster whose stack is missing or can't be inspected. */
+  public static BackupStatus unknown(
+      String cluster, String stack, String region, IOException reason) {
+    StatusColumn unknown = StatusColumn.unknown(reason);
+    return new BackupStatus(
+        cluster,
+        stack,
+        region,
+        StackVersion.UNKNOWN,
+        unknown,
+        unknown,
+        unknown,
+        unknown,
+        unknown,
+        unknown,
+        List.of());
+  }
+
+  /** Replaces the last audit's version with one that the function has just reported. */
+  public BackupStatus withVersion(StackVersion reportedVersion) {
+    return new BackupStatus(
+        cluster,
+        stack,
+        region,
+        reportedVersion,
+        lastBackup,
+        schedule,
+        lastAudit,
+        replication,
+        restoreTest,
+        alarms,
+        stackNotes);
+  }
+
+  /** Leaves out the alarm delivery findings, which {@code check} also reports itself. */
+  public BackupStatus withoutDeliveryFindings() {
+    return new BackupStatus(
+        cluster,
+        stack,
+        region,
+        version,
+        lastBackup,
+        schedule,
+        lastAudit,
+        replication,
+        restoreTest,
+        alarms.withoutDeliveryFindings(),
+        stackNotes);
+  }
+
+  public List<StatusColumn> columns() {
+    return List.of(lastBackup, schedule, lastAudit, replication, restoreTest, alarms);
+  }
+
+  /** Returns the distinct problems of all columns, worst first. */
+  public List<HealthProblem> problems() {
+    return columns().stream()
+        .flatMap(column -> column.problems().stream())
+        .distinct()
+        .sorted(Comparator.comparing(HealthProblem::severity))
+        .toList();
+  }
+
+  public List<String> notes() {
+    Stream<String> columnNotes = columns().stream().flatMap(column -> column.notes().stream());
+    Stream<String> stackAdvice =
+        Stream.concat(stackNotes.stream(), version.upgradeAdvice().stream());
+    return Stream.concat(columnNotes, stackAdvice).distinct().toList();
+  }
+
+  public boolean isHealthy() {
+    return problems().isEmpty();
+  }
+
+  /** Returns whether backups are known to be off, overdue or failing. */
+  public boolean hasFailed() {
+    return problems().stream()
+        .anyMatch(problem -> problem.severity() == HealthProblem.Severity.FAILED);
+  }
+}

@@ -1,0 +1,78 @@
+package vaultsnapshot.stack.status;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.stack.AwsClients;
+import vaultsnapshot.stack.BackupStack;
+import vaultsnapshot.stack.StackFinder;
+import vaultsnapshot.stack.samconfig.SamConfigEnv;
+
+/**
+ * The stacks that the {@code status} command reports on.
+ *
+ * @param missingStacks a status for each cluster in samconfig.toml whose stack doesn't exist. These
+ *     are reported so that a deleted stack doesn't go unnoticed
+ */
+public record FoundStacks(
+    List<BackupStack> stacks, List<BackupStatus> missingStacks, List<String> regions) {
+  /**
+   * Finds the backup stacks in the Regions that samconfig.toml uses, or in the shell's Region if
+   * the file has no matching clusters. It always searches {@code explicitRegion} too.
+   */
+  public static FoundStacks find(StackFinder finder, Optional<String> explicitRegion)
+      throws ExplainedException {
+    Map<AwsClients, List<SamConfigEnv>> byAccount = new LinkedHashMap<>();
+    for (SamConfigEnv environment : finder.environmentsWithStackName()) {
+      AwsClients account = AwsClients.of(finder.profileChoice(), environment);
+      // If --region selects another Region than this environment's, skip the environment, so that
+      // its stack isn't reported as missing.
+      if (environment.setting("region").orElse(account.region()).equals(account.region())) {
+        byAccount.computeIfAbsent(account, _ -> new ArrayList<>()).add(environment);
+      }
+    }
+    List<String> configuredRegions = byAccount.keySet().stream().map(AwsClients::region).toList();
+    if (byAccount.isEmpty()
+        || (explicitRegion.isPresent() && !configuredRegions.contains(explicitRegion.get()))) {
+      byAccount.putIfAbsent(AwsClients.withoutSamConfig(finder.profileChoice()), List.of());
+    }
+    // Deduplicate the stacks by ID, because two profiles can lead to the same account.
+    Map<String, BackupStack> stacks = new TreeMap<>();
+    List<BackupStatus> missing = new ArrayList<>();
+    for (Map.Entry<AwsClients, List<SamConfigEnv>> account : byAccount.entrySet()) {
+      List<BackupStack> deployed = BackupStack.findAll(account.getKey());
+      deployed.forEach(stack -> stacks.putIfAbsent(stack.clusterName() + " " + stack.arn(), stack));
+      for (SamConfigEnv environment : account.getValue()) {
+        String name = environment.stackName().orElseThrow();
+        if (deployed.stream().noneMatch(stack -> stack.name().equals(name))) {
+          missing.add(missingStackStatus(environment, name, account.getKey()));
+        }
+      }
+    }
+    return new FoundStacks(
+        List.copyOf(stacks.values()),
+        missing,
+        byAccount.keySet().stream().map(AwsClients::region).distinct().toList());
+  }
+
+  private static BackupStatus missingStackStatus(
+      SamConfigEnv environment, String name, AwsClients account) throws InvalidInputException {
+    return BackupStatus.unknown(
+        environment.clusterName(),
+        name,
+        account.region(),
+        new ExplainedException(
+            "The stack %s doesn't exist in %s. Deploy it if it is new, or remove the environment [%s] from %s. %s"
+                .formatted(
+                    name,
+                    account.region(),
+                    environment.environmentName(),
+                    environment.file(),
+                    BackupStack.deletedStackAdvice(account))));
+  }
+}

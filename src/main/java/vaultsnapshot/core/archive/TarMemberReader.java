@@ -1,0 +1,98 @@
+package vaultsnapshot.core.archive;
+
+import java.io.IOException;
+
+/** Reads the content of one tar member and computes its SHA-256. */
+final class TarMemberReader {
+  private final GzipReader content;
+  private final long sizeBytes;
+
+  /** The buffer of {@code content}. The unread bytes are from position to limit. */
+  private final byte[] buffer;
+
+  private int position;
+  private int limit;
+  private long unbufferedBytes;
+  private StreamHasher hash = new StreamHasher(Threading.SINGLE);
+  private boolean isHashing = true;
+
+  TarMemberReader(GzipReader content, long sizeBytes) {
+    this.content = content;
+    this.sizeBytes = sizeBytes;
+    this.buffer = content.buffer();
+    this.unbufferedBytes = sizeBytes;
+  }
+
+  /** Sets the hash, which the caller closes. Call this before reading the first byte. */
+  void hashWith(StreamHasher newHash) {
+    hash = newHash;
+  }
+
+  /** Disables hashing to save time. The hash is then invalid. */
+  void disableHashing() {
+    isHashing = false;
+  }
+
+  long sizeBytes() {
+    return sizeBytes;
+  }
+
+  long remaining() {
+    return unbufferedBytes + limit - position;
+  }
+
+  /** Returns the next byte. Check {@link #remaining()} first. */
+  int read() throws IOException {
+    refillIfEmpty();
+    return buffer[position++] & 0xff;
+  }
+
+  /** Skips {@code count} bytes, at most {@link #remaining()}. */
+  void skip(long count) throws IOException {
+    long bytesLeft = count;
+    while (bytesLeft > 0) {
+      refillIfEmpty();
+      int step = (int) Math.min(bytesLeft, limit - position);
+      position += step;
+      bytesLeft -= step;
+    }
+  }
+
+  /** Returns the next {@code count} bytes, at most {@link #remaining()}. */
+  byte[] read(int count) throws IOException {
+    byte[] bytes = new byte[count];
+    read(bytes, count);
+    return bytes;
+  }
+
+  void read(byte[] bytes, int count) throws IOException {
+    for (int filledBytes = 0; filledBytes < count; ) {
+      refillIfEmpty();
+      int step = Math.min(count - filledBytes, limit - position);
+      System.arraycopy(buffer, position, bytes, filledBytes, step);
+      position += step;
+      filledBytes += step;
+    }
+  }
+
+  /** Returns the SHA-256 in hexadecimal. Call it once, after reading the complete content. */
+  String finishSha256() throws IOException {
+    return hash.finish();
+  }
+
+  private void refillIfEmpty() throws IOException {
+    if (remaining() == 0) {
+      throw new IllegalStateException(
+          "Internal error: vault-snapshot read past the end of a file in the snapshot archive");
+    }
+    if (position == limit) {
+      int byteCount = content.readAtMost(unbufferedBytes);
+      limit = content.position();
+      position = limit - byteCount;
+      unbufferedBytes -= byteCount;
+      if (isHashing) {
+        hash.add(buffer, position, byteCount);
+      }
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package vaultsnapshot.core.backup;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.event.BackupRequest;
+import vaultsnapshot.core.vault.ElectionWait;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
+
+/**
+ * What is fixed when a backup or a setup check starts. {@link BackupState} has what changes.
+ *
+ * @param deadline when the work must end, so that time is left to clean up
+ * @param cleanUpDeadline when the cleanup must be done: aborting the upload, revoking the Vault
+ *     token and reporting the result
+ */
+public record BackupContext(
+    BackupServices dependencies, BackupRequest request, Instant deadline, Instant cleanUpDeadline) {
+  private static final Duration MAX_REVOCATION_TIME = Duration.ofSeconds(10);
+
+  public SnapshotName snapshotName() {
+    return nameAt(request.timestamp());
+  }
+
+  /**
+   * Returns the snapshot name for the event's original time, if the event is more than a day old.
+   * For such an event, {@link #snapshotName} has the current time instead.
+   */
+  Optional<SnapshotName> originalNameIfOld() {
+    return request.staleEventTime().map(this::nameAt);
+  }
+
+  private SnapshotName nameAt(Instant time) {
+    return new SnapshotName(s3Settings().cluster(), time, request.label());
+  }
+
+  String requestId() {
+    return request.requestId();
+  }
+
+  StorageSettings s3Settings() {
+    return dependencies.catalog().bucket().settings();
+  }
+
+  public SnapshotCatalog catalog() {
+    return dependencies.catalog().withDeadline(deadline);
+  }
+
+  Instant now() {
+    return dependencies.clock().instant();
+  }
+
+  /** Finds the active node. Fails if the cluster has none for longer than an election takes. */
+  ActiveNode findActiveNode(VaultClient vault) throws IOException, InterruptedException {
+    ElectionWait electionWait = new ElectionWait(dependencies.clock(), dependencies.sleeper());
+    return electionWait.findForBackup(vault, dependencies.log(), deadline);
+  }
+
+  /** Returns the deadline for revoking the Vault token, which leaves time to write the receipt. */
+  public Instant revocationDeadline() {
+    return revocationDeadline(now(), cleanUpDeadline);
+  }
+
+  static Instant revocationDeadline(Instant now, Instant cleanUpDeadline) {
+    Duration halfLeft = Duration.between(now, cleanUpDeadline).dividedBy(2);
+    return now.plus(halfLeft.compareTo(MAX_REVOCATION_TIME) < 0 ? halfLeft : MAX_REVOCATION_TIME);
+  }
+}

@@ -1,0 +1,70 @@
+package vaultsnapshot.core.backup;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.config.Secret;
+import vaultsnapshot.core.config.Settings;
+import vaultsnapshot.core.s3.PartBuffers;
+import vaultsnapshot.core.secret.ClusterSecret;
+import vaultsnapshot.core.secret.Login;
+import vaultsnapshot.core.secret.SecretSource;
+import vaultsnapshot.core.tasks.Sleeper;
+import vaultsnapshot.core.telemetry.Log;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.http.RateLimitWait;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.core.vault.login.AwsIamLoginRequest;
+import vaultsnapshot.core.vault.login.VaultToken;
+
+/**
+ * The services and settings that a backup or setup check uses. The Lambda handler or the CLI
+ * creates them.
+ *
+ * @param buffers the buffers for multipart upload parts, shared by all uploads of this process
+ * @param temporaryDirectory the directory for the downloaded snapshot if {@code STAGING} is {@code
+ *     tmp}
+ */
+public record BackupServices(
+    Settings settings,
+    SecretSource secretSource,
+    SnapshotCatalog catalog,
+    PartBuffers buffers,
+    Log log,
+    ProgressListener progressListener,
+    InstantSource clock,
+    Sleeper sleeper,
+    Path temporaryDirectory) {
+  /** Short enough to report a persistent 429 within the setup check's time limit. */
+  private static final Duration MAX_RATE_LIMIT_WAIT = Duration.ofSeconds(30);
+
+  /** Returns whether the CLI runs the backup. The function reads its secret from AWS instead. */
+  boolean isInCli() {
+    return secretSource instanceof SecretSource.FromEnvironment;
+  }
+
+  /** Returns a Vault client for the cluster. The caller closes it. */
+  public VaultClient connect(ClusterSecret secret, Instant deadline) {
+    return new VaultClient(
+            secret.toVaultSettings(settings.vaultAddresses(), settings.proxy()),
+            AwsIamLoginRequest.defaultSigner(clock),
+            deadline)
+        .withRateLimitWait(RateLimitWait.upTo(MAX_RATE_LIMIT_WAIT));
+  }
+
+  /**
+   * Logs in to Vault. If the credentials are a token from Secrets Manager, records that origin, so
+   * that error messages tell the user to replace the token there.
+   */
+  public VaultSession logIn(VaultClient vault, ActiveNode node, Login login)
+      throws VaultException, InterruptedException {
+    VaultSession session = vault.login(node, login);
+    return login instanceof Login.Token(Secret token) && !isInCli()
+        ? new VaultSession(vault, node, new VaultToken(token, VaultToken.Kind.STORED))
+        : session;
+  }
+}

@@ -1,0 +1,92 @@
+package vaultsnapshot.core.backup;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import vaultsnapshot.core.catalog.ObjectMetadata;
+import vaultsnapshot.core.catalog.Receipt;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.s3.AlreadyCommittedException;
+import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.core.tasks.IoSupplier;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
+
+/**
+ * Makes backups idempotent. EventBridge and Lambda can deliver an event more than once, so its
+ * snapshot may already be stored. The backup then returns that snapshot's receipt.
+ */
+record DuplicateGuard(BackupContext run, BackupState state) {
+  /** Holds an earlier attempt's receipt, or another run's snapshot with this name, or neither. */
+  record Lookup(Optional<Receipt> receipt, Optional<BucketObject> otherSnapshot) {}
+
+  /** Looks for an earlier attempt's snapshot, and rebuilds a lost receipt, without Vault. */
+  Lookup resumeEarlierAttempt() throws IOException, InterruptedException {
+    StageTimer timer = state.stageTimer();
+    // An event that is over a day old gets a new name, but its first delivery used the original.
+    SnapshotName originalName = run.originalNameIfOld().orElse(run.snapshotName());
+    boolean lacksReceipt = timer.time(BackupStage.LOOKUP, () -> isOldAndLacksReceipt(originalName));
+    if (lacksReceipt) {
+      return new Lookup(Optional.of(findOrRebuildReceipt(originalName)), Optional.empty());
+    }
+
+    Optional<BucketObject> existing =
+        timer.time(BackupStage.LOOKUP, () -> run.catalog().head(run.snapshotName()));
+    // Lambda retries a failed event with the same request ID. A snapshot with this ID therefore
+    // comes from an earlier attempt at this backup, and its cluster needs no check.
+    if (existing.flatMap(BucketObject::runId).equals(Optional.of(run.requestId()))) {
+      return new Lookup(Optional.of(findOrRebuildReceipt(run.snapshotName())), Optional.empty());
+    }
+    return new Lookup(/* receipt= */ Optional.empty(), existing);
+  }
+
+  /** Stores the snapshot, unless another run already has ({@code existing}) or does meanwhile. */
+  Receipt storeOnce(
+      Optional<BucketObject> existing, VaultClient vault, IoSupplier<Receipt> storeSnapshot)
+      throws IOException, InterruptedException {
+    if (existing.isPresent()) {
+      return reuseSnapshotOfSameCluster(existing.get(), vault);
+    }
+    try {
+      return storeSnapshot.get();
+    } catch (AlreadyCommittedException conflict) {
+      return reuseSnapshotOfSameCluster(conflict.existing(), vault);
+    }
+  }
+
+  /**
+   * Returns whether an old event's snapshot exists without a receipt. The backup audit tells users
+   * to resend such an event. The run then writes only the receipt and doesn't contact Vault, so
+   * this works even if the cluster has been rebuilt since.
+   */
+  private boolean isOldAndLacksReceipt(SnapshotName name) throws IOException, InterruptedException {
+    return Duration.between(name.timestamp(), run.now()).compareTo(Backup.MAX_EVENT_TIME) > 0
+        && run.catalog().head(name).isPresent()
+        && run.catalog().bucket().readText(name.receiptKey()).isEmpty();
+  }
+
+  /** Returns the receipt of another run's snapshot. Fails if it comes from another cluster. */
+  private Receipt reuseSnapshotOfSameCluster(BucketObject object, VaultClient vault)
+      throws IOException, InterruptedException {
+    ActiveNode node =
+        state.stageTimer().time(BackupStage.ACTIVE_NODE, () -> run.findActiveNode(vault));
+    if (!object.clusterId().equals(Optional.of(node.clusterId()))) {
+      state.recordOutcome(BackupState.StorageOutcome.EXISTING_UNUSABLE);
+      throw new ExplainedException(
+          "This cluster wasn't backed up, because another cluster's snapshot already has the same S3 key. Give each cluster in the bucket its own CLUSTER_NAME (the stack parameter ClusterName). %s comes from %s, not from this cluster at %s (ID %s)"
+              .formatted(
+                  run.s3Settings().s3Url(object.key()),
+                  ObjectMetadata.describeCluster(object),
+                  node.address(),
+                  node.clusterId()));
+    }
+    return findOrRebuildReceipt(run.snapshotName());
+  }
+
+  private Receipt findOrRebuildReceipt(SnapshotName name) throws IOException, InterruptedException {
+    state.recordOutcome(BackupState.StorageOutcome.ALREADY_STORED);
+    ReceiptWriter writer = new ReceiptWriter(run, state, name);
+    return state.stageTimer().time(BackupStage.RECEIPT, writer::findOrRebuild);
+  }
+}

@@ -1,0 +1,114 @@
+package vaultsnapshot.core.catalog;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.catalog.Retention.RetentionPeriod;
+import vaultsnapshot.core.config.RetentionDays;
+import vaultsnapshot.core.s3.DeletedObject;
+import vaultsnapshot.core.tasks.IoSupplier;
+
+/**
+ * Finds snapshots that were deleted or overwritten before their retention period expired, and can
+ * still be undeleted.
+ *
+ * <p>Tags are ignored, because an attacker can set them.
+ */
+public record DeletionFinder(SnapshotCatalog catalog) {
+  /**
+   * Returns the S3 keys of the early deletions among the snapshots that were stored after {@code
+   * time}, oldest first. It only lists object versions, and reads none of them.
+   */
+  public List<String> findEarlyStoredAfter(
+      Instant time, SnapshotListing listing, RetentionDays retention)
+      throws IOException, InterruptedException {
+    return findEarlyAmong(object -> object.storedAt().isAfter(time), listing, () -> retention);
+  }
+
+  /**
+   * Like {@link #findEarlyStoredAfter}, for the snapshots that were deleted after {@code time}. It
+   * runs {@code retention} only if there are any.
+   */
+  public List<String> findEarlyDeletedAfter(
+      Instant time, SnapshotListing listing, IoSupplier<RetentionDays> retention)
+      throws IOException, InterruptedException {
+    return findEarlyAmong(object -> object.deletedAt().isAfter(time), listing, retention);
+  }
+
+  private List<String> findEarlyAmong(
+      Predicate<DeletedObject> isCandidate,
+      SnapshotListing listing,
+      IoSupplier<RetentionDays> retention)
+      throws IOException, InterruptedException {
+    Map<SnapshotName, DeletedObject> deleted = listDeletedExceptMisdated();
+    if (deleted.values().stream().noneMatch(isCandidate)) {
+      return List.of();
+    }
+    RetentionDays commonRetention = retention.get();
+    Map<SnapshotName, RetentionDays> candidates =
+        deleted.entrySet().stream()
+            .filter(each -> isCandidate.test(each.getValue()))
+            .collect(Collectors.toMap(Map.Entry::getKey, _ -> commonRetention));
+    return selectDeletedEarly(deleted, listing, candidates);
+  }
+
+  /** Omits snapshots with a future time in their name, which the audit tells users to delete. */
+  public Map<SnapshotName, DeletedObject> listDeletedExceptMisdated()
+      throws IOException, InterruptedException {
+    Map<SnapshotName, DeletedObject> deleted = listDeleted();
+    deleted
+        .entrySet()
+        .removeIf(each -> asListedSnapshot(each.getKey(), each.getValue()).isMisdated());
+    return deleted;
+  }
+
+  /** Returns the snapshots that were deleted or overwritten, early or not, oldest first. */
+  public Map<SnapshotName, DeletedObject> listDeleted() throws IOException, InterruptedException {
+    Map<SnapshotName, DeletedObject> deleted = new TreeMap<>(SnapshotName.OLDEST_FIRST);
+    for (DeletedObject object : catalog.bucket().deletedVersions().list()) {
+      SnapshotName.parse(catalog.bucket().settings().cluster(), object.key())
+          .ifPresent(name -> deleted.put(name, object));
+    }
+    return deleted;
+  }
+
+  private static ListedSnapshot asListedSnapshot(SnapshotName name, DeletedObject object) {
+    // Retention depends only on the name and the time, so the other values are placeholders.
+    return new ListedSnapshot(name, object.storedAt(), 0, "", /* hasReceipt= */ true);
+  }
+
+  /**
+   * Returns the sorted S3 keys of the candidates that were deleted before they expired.
+   *
+   * @param candidates the candidates, each with the setting that applies to it
+   */
+  public static List<String> selectDeletedEarly(
+      Map<SnapshotName, DeletedObject> deleted,
+      SnapshotListing listing,
+      Map<SnapshotName, RetentionDays> candidates) {
+    // A snapshot's retention depends on its neighbors, so put the deleted ones back in the listing.
+    List<ListedSnapshot> original = new ArrayList<>(listing.snapshots());
+    original.removeIf(listed -> deleted.containsKey(listed.name()));
+    deleted.forEach((name, object) -> original.add(asListedSnapshot(name, object)));
+
+    // Calculate the whole listing once for each distinct setting, and use it for its candidates.
+    List<String> keys = new ArrayList<>();
+    for (RetentionDays days : Set.copyOf(candidates.values())) {
+      for (RetentionPeriod period : Retention.periodsOf(original, days)) {
+        DeletedObject object = deleted.get(period.snapshotName());
+        if (object != null
+            && days.equals(candidates.get(period.snapshotName()))
+            && object.deletedAt().isBefore(period.end())) {
+          keys.add(period.snapshotName().key());
+        }
+      }
+    }
+    return keys.stream().sorted().toList();
+  }
+}

@@ -1,0 +1,57 @@
+package vaultsnapshot.core.tasks;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import vaultsnapshot.core.errors.ExplainedException;
+
+/** Work that can block, and returns a result or fails. */
+@FunctionalInterface
+public interface IoSupplier<T> {
+  T get() throws IOException, InterruptedException;
+
+  /**
+   * Runs a task and returns its result, or empty if the task fails with an {@code
+   * ExplainedException} that a retry can't fix, such as a missing permission. All other failures
+   * are rethrown.
+   */
+  static <T> Optional<T> emptyOnPermanentFailure(IoSupplier<T> task)
+      throws IOException, InterruptedException {
+    try {
+      return Optional.of(task.get());
+    } catch (ExplainedException failure) {
+      if (failure.canRetry()) {
+        throw failure;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /** Waits for work on another thread, and returns its result or rethrows its exception. */
+  static <T> T await(Future<T> task) throws IOException, InterruptedException {
+    try {
+      return task.get();
+    } catch (ExecutionException wrapper) {
+      switch (wrapper.getCause()) {
+        case IOException ioFailure -> throw ioFailure;
+        case InterruptedException interrupted -> throw interrupted;
+        case RuntimeException bug -> throw bug;
+        case Error error -> throw error;
+        case null, default -> throw new IllegalStateException(wrapper);
+      }
+    }
+  }
+
+  /** Caches the first successful result. Concurrent first calls may each run {@code task}. */
+  static <T> IoSupplier<T> memoize(IoSupplier<T> task) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    return () -> {
+      if (!result.isDone()) {
+        result.complete(task.get());
+      }
+      return result.join();
+    };
+  }
+}
