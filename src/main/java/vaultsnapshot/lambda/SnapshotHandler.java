@@ -90,10 +90,10 @@ public final class SnapshotHandler implements RequestStreamHandler {
         EventReader.readBackupRequest(event, invocation.requestId(), Instant.now(), problems);
     problems.throwIfAny("settings and event");
     invocation.logStart(request.action());
-    BackupServices dependencies = dependencies(invocation);
+    BackupServices services = dependencies(invocation);
     return switch (request.action()) {
-      case BACKUP -> backUp(dependencies, request, invocation);
-      case CHECK -> check(dependencies, request, invocation);
+      case BACKUP -> backUp(services, request, invocation);
+      case CHECK -> check(services, request, invocation);
     };
   }
 
@@ -112,16 +112,14 @@ public final class SnapshotHandler implements RequestStreamHandler {
   }
 
   /** Takes a backup, writes its metrics, and returns the receipt. */
-  static String backUp(
-      BackupServices dependencies, BackupRequest request, InvocationContext invocation)
+  static String backUp(BackupServices services, BackupRequest request, InvocationContext invocation)
       throws InvalidInputException, BackupException, InterruptedException {
     InvocationDeadlines deadlines = invocation.deadlines();
     Receipt receipt =
-        new Backup(dependencies)
-            .run(request, deadlines.workDeadline(), deadlines.cleanUpDeadline());
+        new Backup(services).run(request, deadlines.workDeadline(), deadlines.cleanUpDeadline());
     // Publish the metrics even if an earlier attempt at this event had already stored the snapshot.
     // That attempt may have failed before it published them.
-    SnapshotCatalog catalog = dependencies.catalog().withDeadline(deadlines.cleanUpDeadline());
+    SnapshotCatalog catalog = services.catalog().withDeadline(deadlines.cleanUpDeadline());
     Optional<Long> dropPercent = SizeDrop.readMaxDropPercent(receipt, catalog, invocation.log());
     invocation.metrics().writeBackupStored(receipt.clusterChange().isPresent(), dropPercent);
     invocation.logEnd(
@@ -132,11 +130,11 @@ public final class SnapshotHandler implements RequestStreamHandler {
   }
 
   private static String check(
-      BackupServices dependencies, BackupRequest request, InvocationContext invocation)
+      BackupServices services, BackupRequest request, InvocationContext invocation)
       throws InvalidInputException, InterruptedException {
     InvocationDeadlines deadlines = invocation.deadlines();
     SetupReport report =
-        new SetupCheck(dependencies)
+        new SetupCheck(services)
             .run(request, deadlines.workDeadline(), deadlines.cleanUpDeadline());
     Log log = invocation.log();
     for (SetupReport.Check check : report.checks()) {

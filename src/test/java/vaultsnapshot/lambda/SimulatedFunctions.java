@@ -64,7 +64,7 @@ public final class SimulatedFunctions implements AutoCloseable {
     String id = UUID.randomUUID().toString();
     BackupRequest request =
         new BackupRequest(BackupRequest.Action.BACKUP, now, Optional.empty(), Optional.empty(), id);
-    String receipt = SnapshotHandler.backUp(servers.dependencies(), request, invocation(now));
+    String receipt = SnapshotHandler.backUp(servers.services(), request, invocation(now));
     // A backup needs the machine's clock for its deadlines, so correct the time afterwards.
     String key = Json.text(Json.parseObject(receipt).orElseThrow(), "key").orElseThrow();
     Map<String, String> metadata = new HashMap<>(bucket().metadata(key));

@@ -49,7 +49,7 @@ final class JsonOutput {
   }
 
   /** Returns the buffered output. After a failure, it is one JSON object with an error field. */
-  String text(int exitCode, ArgumentRedactor secrets) {
+  String text(int exitCode, ArgumentRedactor redactor) {
     if (exitCode == ExitCode.SUCCESS) {
       return document.toString(UTF_8);
     }
@@ -59,7 +59,7 @@ final class JsonOutput {
             json.isEmpty()
                 ? "The command failed. Standard error says why."
                 : "The command found or left problems, which the other fields describe.");
-    json.add("error", Json.of("message", secrets.hideIn(message)));
+    json.add("error", Json.of("message", redactor.hideIn(message)));
     return JsonMapper.format(json);
   }
 }

@@ -26,38 +26,36 @@ import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.stack.samconfig.SamConfigEnv;
 
 /** Sends AWS requests with the profile and to the Region that a stack uses. */
-public record AwsClients(AwsSessions profileChoice, String region, Optional<String> profile) {
+public record AwsClients(AwsSessions sessions, String region, Optional<String> profile) {
   private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(30);
 
   /**
    * Resolves the profile and Region like {@code sam deploy}: from the command-line options, then
    * from samconfig.toml, then from the shell's environment.
    */
-  public static AwsClients of(AwsSessions profileChoice, SamConfigEnv environment)
+  public static AwsClients of(AwsSessions sessions, SamConfigEnv configEnv)
       throws InvalidInputException {
-    Optional<String> profile =
-        profileChoice.profileOption().or(() -> environment.setting("profile"));
-    Optional<String> region = profileChoice.regionOption().or(() -> environment.setting("region"));
+    Optional<String> profile = sessions.profileOption().or(() -> configEnv.setting("profile"));
+    Optional<String> region = sessions.regionOption().or(() -> configEnv.setting("region"));
     return region.isPresent()
-        ? new AwsClients(profileChoice, region.get(), profile)
-        : resolveRegion(profileChoice, profile);
+        ? new AwsClients(sessions, region.get(), profile)
+        : resolveRegion(sessions, profile);
   }
 
   /** Resolves the profile and Region without samconfig.toml. */
-  public static AwsClients withoutSamConfig(AwsSessions profileChoice)
-      throws InvalidInputException {
-    return resolveRegion(profileChoice, profileChoice.profileOption());
+  public static AwsClients withoutSamConfig(AwsSessions sessions) throws InvalidInputException {
+    return resolveRegion(sessions, sessions.profileOption());
   }
 
-  private static AwsClients resolveRegion(AwsSessions profileChoice, Optional<String> profile)
+  private static AwsClients resolveRegion(AwsSessions sessions, Optional<String> profile)
       throws InvalidInputException {
-    Optional<String> region = profileChoice.resolveRegion(profile);
+    Optional<String> region = sessions.resolveRegion(profile);
     if (region.isEmpty()) {
       throw new InvalidInputException(
           "Configuration error",
           "AWS_REGION isn't set, and your AWS profile has no Region. Specify the Region of the stack and its bucket in AWS_REGION or with --region, for example --region eu-central-1");
     }
-    return new AwsClients(profileChoice, region.get(), profile);
+    return new AwsClients(sessions, region.get(), profile);
   }
 
   /** Returns the account ID, or nothing if STS fails: a private network may have no route to it. */
@@ -89,9 +87,7 @@ public record AwsClients(AwsSessions profileChoice, String region, Optional<Stri
     Apache5HttpClient.Builder http = AwsHttpClients.builder();
     // Unlike call(), don't resolve the AWS credentials in advance. Scripts expect missing
     // credentials to cause the exit code of a failed S3 request.
-    return profileChoice
-        .session(profile, region)
-        .buildClient(S3Clients.builder(settings, http), http);
+    return sessions.session(profile, region).buildClient(S3Clients.builder(settings, http), http);
   }
 
   /**
@@ -110,7 +106,7 @@ public record AwsClients(AwsSessions profileChoice, String region, Optional<Stri
   <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C extends SdkAutoCloseable, T>
       T call(B builder, Duration timeout, String action, Function<C, T> request)
           throws ExplainedException {
-    AwsSession session = profileChoice.session(profile, region);
+    AwsSession session = sessions.session(profile, region);
     session.requireCredentials();
     Apache5HttpClient.Builder http =
         AwsHttpClients.builder().socketTimeout(timeout).tcpKeepAlive(true);

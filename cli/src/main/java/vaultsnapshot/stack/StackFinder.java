@@ -17,29 +17,29 @@ import vaultsnapshot.stack.samconfig.SamConfigEnv;
 /**
  * Finds the stack of a cluster.
  *
- * @param environments the environments of samconfig.toml that have been filled in
+ * @param configEnvs the environments of samconfig.toml that have been filled in
  * @param firstReadError why an environment of that file can't be read, if there is one
  */
 public record StackFinder(
-    AwsSessions profileChoice, List<SamConfigEnv> environments, Optional<String> firstReadError) {
+    AwsSessions sessions, List<SamConfigEnv> configEnvs, Optional<String> firstReadError) {
   /** Reads samconfig.toml. If it doesn't exist, the finder has no configured clusters. */
-  public static StackFinder of(AwsSessions profileChoice, Path file) throws IOException {
+  public static StackFinder of(AwsSessions sessions, Path file) throws IOException {
     List<SamConfigEnv> usable = new ArrayList<>();
     List<String> problems = new ArrayList<>();
     if (Files.exists(file)) {
-      for (SamConfigEnv environment : SamConfigEnv.read(file).allEnvironments()) {
+      for (SamConfigEnv configEnv : SamConfigEnv.read(file).allEnvs()) {
         try {
-          if (environment.isFilledIn() && environment.identifiesStack()) {
-            usable.add(environment);
+          if (configEnv.isFilledIn() && configEnv.identifiesStack()) {
+            usable.add(configEnv);
           }
         } catch (InvalidInputException problem) {
           problems.add(
               "%s To skip [%s], choose another environment's cluster with --cluster NAME."
-                  .formatted(problem.getMessage(), environment.environmentName()));
+                  .formatted(problem.getMessage(), configEnv.environmentName()));
         }
       }
     }
-    return new StackFinder(profileChoice, usable, problems.stream().findFirst());
+    return new StackFinder(sessions, usable, problems.stream().findFirst());
   }
 
   /** Returns all environments that name a stack. Fails if any environment is unreadable. */
@@ -47,10 +47,8 @@ public record StackFinder(
     return withStackName(matching(Optional.empty()));
   }
 
-  private static List<SamConfigEnv> withStackName(List<SamConfigEnv> environments) {
-    return environments.stream()
-        .filter(environment -> environment.stackName().isPresent())
-        .toList();
+  private static List<SamConfigEnv> withStackName(List<SamConfigEnv> configEnvs) {
+    return configEnvs.stream().filter(configEnv -> configEnv.stackName().isPresent()).toList();
   }
 
   /**
@@ -59,9 +57,9 @@ public record StackFinder(
    */
   private List<SamConfigEnv> matching(Optional<String> cluster) throws InvalidInputException {
     List<SamConfigEnv> matches = new ArrayList<>();
-    for (SamConfigEnv environment : environments) {
-      if (cluster.isEmpty() || cluster.get().equals(environment.clusterName())) {
-        matches.add(environment);
+    for (SamConfigEnv configEnv : configEnvs) {
+      if (cluster.isEmpty() || cluster.get().equals(configEnv.clusterName())) {
+        matches.add(configEnv);
       }
     }
     if (firstReadError.isPresent() && (cluster.isEmpty() || matches.isEmpty())) {
@@ -73,17 +71,16 @@ public record StackFinder(
   /** Returns the stack of the cluster's SAM environment. If none matches, doesn't call AWS. */
   public Optional<BackupStack> findViaSamConfig(Optional<String> cluster)
       throws ExplainedException {
-    Optional<SamConfigEnv> environment = findEnvironment(cluster);
-    if (environment.isEmpty()) {
+    Optional<SamConfigEnv> configEnv = findEnvironment(cluster);
+    if (configEnv.isEmpty()) {
       return Optional.empty();
     }
     BackupStack stack =
         BackupStack.require(
-            AwsClients.of(profileChoice, environment.get()),
-            environment.get().stackName().orElseThrow());
+            AwsClients.of(sessions, configEnv.get()), configEnv.get().stackName().orElseThrow());
     if (cluster.isPresent() && !stack.clusterName().equals(cluster.get())) {
       throw new InvalidInputException(
-          environment.get().file()
+          configEnv.get().file()
               + " assigns the stack %s to the cluster %s, but the deployed stack backs up %s. Correct ClusterName or stack_name."
                   .formatted(stack.name(), cluster.get(), stack.clusterName()));
     }
@@ -99,11 +96,11 @@ public record StackFinder(
     List<SamConfigEnv> matches = matching(cluster);
     List<SamConfigEnv> withStack = withStackName(matches);
     Set<String> clusterNames = new HashSet<>();
-    for (SamConfigEnv environment : matches) {
+    for (SamConfigEnv configEnv : matches) {
       clusterNames.add(
-          environment.clusterName().isEmpty()
+          configEnv.clusterName().isEmpty()
               ? "(no ClusterName in samconfig.toml)"
-              : environment.clusterName());
+              : configEnv.clusterName());
     }
     // A cluster without a stack_name counts too, or another would be taken for the only one.
     if (clusterNames.size() > 1 && !withStack.isEmpty()) {
@@ -112,7 +109,7 @@ public record StackFinder(
     if (withStack.size() > 1) {
       throw ambiguityError(
           Optional.of(withStack.getFirst().clusterName()),
-          withStack.stream().map(environment -> environment.stackName().orElseThrow()).toList());
+          withStack.stream().map(configEnv -> configEnv.stackName().orElseThrow()).toList());
     }
     return withStack.stream().findFirst();
   }
@@ -130,17 +127,17 @@ public record StackFinder(
   }
 
   /** The file may have no stack name because the user passes it to each {@code sam deploy}. */
-  private BackupStack searchWithoutName(SamConfigEnv environment) throws ExplainedException {
+  private BackupStack searchWithoutName(SamConfigEnv configEnv) throws ExplainedException {
     try {
-      return searchRegion(Optional.of(environment.clusterName()).filter(name -> !name.isEmpty()));
+      return searchRegion(Optional.of(configEnv.clusterName()).filter(name -> !name.isEmpty()));
     } catch (InvalidInputException notFound) {
-      throw new InvalidInputException(environment.missingStackNameMessage() + " Add it there.");
+      throw new InvalidInputException(configEnv.missingStackNameMessage() + " Add it there.");
     }
   }
 
   private BackupStack searchRegion(Optional<String> cluster) throws ExplainedException {
-    AwsClients account = AwsClients.withoutSamConfig(profileChoice);
-    List<BackupStack> stacks = BackupStack.findAll(account);
+    AwsClients aws = AwsClients.withoutSamConfig(sessions);
+    List<BackupStack> stacks = BackupStack.findAll(aws);
     List<BackupStack> matches =
         stacks.stream()
             .filter(stack -> cluster.isEmpty() || cluster.get().equals(stack.clusterName()))
@@ -152,12 +149,12 @@ public record StackFinder(
           "Configuration error",
           "No stack in %s backs up %s. Check the Region and your AWS profile.%s\n%s"
               .formatted(
-                  account.region(),
+                  aws.region(),
                   cluster.map(name -> "the cluster '" + name + "'").orElse("a cluster"),
                   stacks.isEmpty()
                       ? " To back up from this machine instead of Lambda, run 'vault-snapshot snapshot'."
                       : " Clusters with a stack in this Region: " + otherClusters,
-                  BackupStack.deletedStackAdvice(account)));
+                  BackupStack.deletedStackAdvice(aws)));
     }
     if (matches.size() > 1) {
       throw ambiguityError(

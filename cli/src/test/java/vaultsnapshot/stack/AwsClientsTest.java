@@ -32,12 +32,12 @@ final class AwsClientsTest {
     Machine.assumeLinux("the TCP timers in /proc");
     Map<String, String> variables = new HashMap<>(NoAws.VARIABLES);
     variables.putAll(Map.of("AWS_ACCESS_KEY_ID", "test", "AWS_SECRET_ACCESS_KEY", "test"));
-    AwsClients account = new AwsClients(new AwsSessions(variables), "eu-west-1", Optional.empty());
+    AwsClients aws = new AwsClients(new AwsSessions(variables), "eu-west-1", Optional.empty());
 
     try (MockWebServer server =
         LoopbackServer.start(Optional.empty(), _ -> LoopbackServer.text(200, "{}"))) {
       Duration delay =
-          account.call(
+          aws.call(
               LambdaClient.builder().endpointOverride(server.url("/").uri()),
               "lambda:InvokeFunction",
               lambda -> {

@@ -44,8 +44,8 @@ final class BackupStackTest {
   }
 
   private static BackupStack stack(String state, Map<String, String> parameters) {
-    AwsClients account = new AwsClients(NoAws.choice(), "eu-west-1", Optional.empty());
+    AwsClients aws = new AwsClients(NoAws.sessions(), "eu-west-1", Optional.empty());
     return new BackupStack(
-        account, "backups", "id", state, Instant.EPOCH, Instant.EPOCH, parameters, Map.of());
+        aws, "backups", "id", state, Instant.EPOCH, Instant.EPOCH, parameters, Map.of());
   }
 }

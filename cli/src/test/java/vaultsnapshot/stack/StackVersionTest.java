@@ -40,7 +40,7 @@ final class StackVersionTest {
   void reportThatIsNoVersionLeavesItUnknown(String reported) {
     BackupStack stack =
         new BackupStack(
-            new AwsClients(NoAws.choice(), "eu-west-1", Optional.empty()),
+            new AwsClients(NoAws.sessions(), "eu-west-1", Optional.empty()),
             "backups",
             "id",
             "CREATE_COMPLETE",

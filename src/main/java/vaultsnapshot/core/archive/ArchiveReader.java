@@ -93,8 +93,8 @@ public final class ArchiveReader implements ArchiveCursor {
   }
 
   /** Sets the hash of {@code state.bin}, which the caller closes. Call it before any entry. */
-  void setStateHash(StreamHasher hash) {
-    state.hashWith(hash);
+  void setStateHash(StreamHasher hasher) {
+    state.hashWith(hasher);
   }
 
   /**

@@ -49,36 +49,36 @@ public final class ArchiveVerifier {
 
   /** Verifies an archive, and passes its seal's records to {@code sealCollector}. */
   public static VerifiedSnapshot verify(
-      InputStream archive, Threading cores, SealFingerprint.Collector sealCollector)
+      InputStream archive, Threading threading, SealFingerprint.Collector sealCollector)
       throws IOException {
     EntryHead.Receiver onEntry = (entry, _, _) -> sealCollector.addEntry(entry);
-    return verify(archive, cores, ENTRY_HEAD_BYTES, onEntry, sealCollector::addSealedSums);
+    return verify(archive, threading, ENTRY_HEAD_BYTES, onEntry, sealCollector::addSealedSums);
   }
 
   private static VerifiedSnapshot verify(
       InputStream archive,
-      Threading cores,
+      Threading threading,
       int entryHeadBytes,
       EntryHead.Receiver onEntry,
       Consumer<byte[]> onSealedSums)
       throws IOException {
     Crc32c crc32c = new Crc32c();
-    try (StreamHasher archiveHash = new StreamHasher(cores);
-        StreamHasher stateHash = new StreamHasher(cores)) {
+    try (StreamHasher archiveHasher = new StreamHasher(threading);
+        StreamHasher stateHasher = new StreamHasher(threading)) {
       CompressedInput compressedInput =
           new CompressedInput(
               archive,
               (bytes, length) -> {
-                archiveHash.add(bytes, 0, length);
+                archiveHasher.add(bytes, 0, length);
                 crc32c.update(bytes, length);
               });
       try (ArchiveReader reader = new ArchiveReader(compressedInput)) {
-        reader.setStateHash(stateHash);
+        reader.setStateHash(stateHasher);
         ArchiveReader.Scan scan = reader.scanEntries(entryHeadBytes, onEntry);
         List<String> unknownContent = verifyEnd(reader, scan.sealLayoutCheck(), onSealedSums);
         return new VerifiedSnapshot(
             compressedInput.bytesRead(),
-            archiveHash.finish(),
+            archiveHasher.finish(),
             crc32c.base64(),
             reader.meta(),
             scan.entryCount(),
@@ -98,8 +98,8 @@ public final class ArchiveVerifier {
       int entryHeadBytes,
       EntryHead.Receiver onEntry)
       throws IOException {
-    try (StreamHasher hash = new StreamHasher(Threading.PARALLEL, stateOutput)) {
-      reader.setStateHash(hash);
+    try (StreamHasher hasher = new StreamHasher(Threading.PARALLEL, stateOutput)) {
+      reader.setStateHash(hasher);
       ArchiveReader.Scan scan = reader.scanEntries(entryHeadBytes, onEntry);
       return verifyEnd(reader, scan.sealLayoutCheck(), /* onSealedSums= */ _ -> {});
     }

@@ -26,7 +26,7 @@ public final class OuterGzip extends BulkReadInputStream {
   private final MessageDigest sha256 = Sha256.newDigest();
   private final Crc32c crc32c = new Crc32c();
   private final CompressedInput compressedInput;
-  private final GzipReader content;
+  private final GzipReader gzip;
   private boolean hasEnded;
 
   private OuterGzip(InputStream storedFile) throws IOException {
@@ -38,8 +38,8 @@ public final class OuterGzip extends BulkReadInputStream {
               sha256.update(bytes, 0, length);
               crc32c.update(bytes, length);
             });
-    this.content = GzipReader.open(compressedInput);
-    content.setErrorLocation("the outer gzip layer");
+    this.gzip = GzipReader.open(compressedInput);
+    gzip.setErrorLocation("the outer gzip layer");
   }
 
   /**
@@ -108,12 +108,12 @@ public final class OuterGzip extends BulkReadInputStream {
     if (length == 0) {
       return 0;
     }
-    if (content.atEnd()) {
+    if (gzip.atEnd()) {
       finish();
       return -1;
     }
-    int count = content.readAtMost(length);
-    System.arraycopy(content.buffer(), content.position() - count, buffer, offset, count);
+    int count = gzip.readAtMost(length);
+    System.arraycopy(gzip.buffer(), gzip.position() - count, buffer, offset, count);
     return count;
   }
 
@@ -123,7 +123,7 @@ public final class OuterGzip extends BulkReadInputStream {
     }
     hasEnded = true;
     try {
-      content.finish();
+      gzip.finish();
     } catch (DamagedArchiveException damaged) {
       // Replace the advice to cut off the extra bytes, because they may be part of the snapshot.
       throw damaged.trailingDataOffset().isPresent()
@@ -135,7 +135,7 @@ public final class OuterGzip extends BulkReadInputStream {
 
   @Override
   public void close() throws IOException {
-    content.close();
+    gzip.close();
     storedFile.close();
   }
 }

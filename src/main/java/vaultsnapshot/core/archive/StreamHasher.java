@@ -15,14 +15,14 @@ final class StreamHasher implements AutoCloseable {
   private final MessageDigest sha256 = Sha256.newDigest();
   private final OutputStream out;
 
-  StreamHasher(Threading cores) {
-    this(cores, OutputStream.nullOutputStream());
+  StreamHasher(Threading threading) {
+    this(threading, OutputStream.nullOutputStream());
   }
 
   /** Creates a hash that also copies its input to {@code teeOutput}, which it never closes. */
-  StreamHasher(Threading cores, OutputStream teeOutput) {
+  StreamHasher(Threading threading, OutputStream teeOutput) {
     OutputStream hashingStream = new DigestOutputStream(teeOutput, sha256);
-    out = cores == Threading.SINGLE ? hashingStream : new BackgroundOutputStream(hashingStream);
+    out = threading == Threading.SINGLE ? hashingStream : new BackgroundOutputStream(hashingStream);
   }
 
   void add(byte[] bytes, int offset, int length) throws IOException {

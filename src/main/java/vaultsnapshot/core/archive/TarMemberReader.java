@@ -4,28 +4,28 @@ import java.io.IOException;
 
 /** Reads the content of one tar member and computes its SHA-256. */
 final class TarMemberReader {
-  private final GzipReader content;
+  private final GzipReader gzip;
   private final long sizeBytes;
 
-  /** The buffer of {@code content}. The unread bytes are from position to limit. */
+  /** The buffer of {@code gzip}. The unread bytes are from position to limit. */
   private final byte[] buffer;
 
   private int position;
   private int limit;
   private long unbufferedBytes;
-  private StreamHasher hash = new StreamHasher(Threading.SINGLE);
+  private StreamHasher hasher = new StreamHasher(Threading.SINGLE);
   private boolean isHashing = true;
 
-  TarMemberReader(GzipReader content, long sizeBytes) {
-    this.content = content;
+  TarMemberReader(GzipReader gzip, long sizeBytes) {
+    this.gzip = gzip;
     this.sizeBytes = sizeBytes;
-    this.buffer = content.buffer();
+    this.buffer = gzip.buffer();
     this.unbufferedBytes = sizeBytes;
   }
 
   /** Sets the hash, which the caller closes. Call this before reading the first byte. */
   void hashWith(StreamHasher newHash) {
-    hash = newHash;
+    hasher = newHash;
   }
 
   /** Disables hashing to save time. The hash is then invalid. */
@@ -77,7 +77,7 @@ final class TarMemberReader {
 
   /** Returns the SHA-256 in hexadecimal. Call it once, after reading the complete content. */
   String finishSha256() throws IOException {
-    return hash.finish();
+    return hasher.finish();
   }
 
   private void refillIfEmpty() throws IOException {
@@ -86,12 +86,12 @@ final class TarMemberReader {
           "Internal error: vault-snapshot read past the end of a file in the snapshot archive");
     }
     if (position == limit) {
-      int byteCount = content.readAtMost(unbufferedBytes);
-      limit = content.position();
+      int byteCount = gzip.readAtMost(unbufferedBytes);
+      limit = gzip.position();
       position = limit - byteCount;
       unbufferedBytes -= byteCount;
       if (isHashing) {
-        hash.add(buffer, position, byteCount);
+        hasher.add(buffer, position, byteCount);
       }
     }
   }

@@ -45,12 +45,12 @@ final class TarReader {
 
   private static final String END_MARKER = "the tar end marker";
 
-  private final GzipReader content;
+  private final GzipReader gzip;
   private final Map<String, String> sha256ByMember = new LinkedHashMap<>();
   private Instant lastMemberTime = Instant.EPOCH;
 
-  TarReader(GzipReader content) {
-    this.content = content;
+  TarReader(GzipReader gzip) {
+    this.gzip = gzip;
   }
 
   /**
@@ -58,7 +58,7 @@ final class TarReader {
    * end, then call {@link #finishMember}.
    */
   TarMemberReader open(String name) throws IOException {
-    content.setErrorLocation(name);
+    gzip.setErrorLocation(name);
     TarHeader header =
         readNextKnownHeader(name)
             .orElseThrow(() ->
@@ -72,7 +72,7 @@ final class TarReader {
       throw new DamagedArchiveException(name + " isn't a regular file");
     }
     lastMemberTime = header.time();
-    return new TarMemberReader(content, header.sizeBytes());
+    return new TarMemberReader(gzip, header.sizeBytes());
   }
 
   /** Returns when the last opened member was written, rounded to seconds. */
@@ -101,7 +101,7 @@ final class TarReader {
 
   /** Reads the rest of the archive, which ends with at least two blocks of zeros. */
   void finish() throws IOException {
-    content.setErrorLocation(END_MARKER);
+    gzip.setErrorLocation(END_MARKER);
     Optional<TarHeader> duplicate = readNextKnownHeader(END_MARKER);
     if (duplicate.isPresent()) {
       throw new DamagedArchiveException(
@@ -113,8 +113,8 @@ final class TarReader {
         throw new DamagedArchiveException("unexpected data follows the end of its tar archive");
       }
       zeroBytes += BLOCK_BYTES;
-    } while (!content.atEnd() && zeroBytes <= MAX_ZEROS_AFTER_END_BYTES);
-    if (!content.atEnd()) {
+    } while (!gzip.atEnd() && zeroBytes <= MAX_ZEROS_AFTER_END_BYTES);
+    if (!gzip.atEnd()) {
       throw new DamagedArchiveException(
           "too much padding follows the end of its tar archive (more than %s zero bytes)"
               .formatted(MAX_ZEROS_AFTER_END_BYTES));
@@ -143,7 +143,7 @@ final class TarReader {
     for (byte[] block = readBlock(); !TarHeader.isAllZeros(block); block = readBlock()) {
       TarHeader header = TarHeader.parse(block, location);
       if (header.type() == TarHeader.TYPE_PAX) {
-        TarMemberReader paxRecords = new TarMemberReader(content, header.sizeBytes());
+        TarMemberReader paxRecords = new TarMemberReader(gzip, header.sizeBytes());
         byte[] bytes = readSmallMember(paxRecords, "the pax header");
         skipPadding(paxRecords, "the pax header");
         header = withPaxRecords(TarHeader.parse(readBlock(), location), bytes);
@@ -151,7 +151,7 @@ final class TarReader {
       if (REQUIRED_MEMBERS.contains(header.name())) {
         return Optional.of(header);
       }
-      TarMemberReader unknownMember = new TarMemberReader(content, header.sizeBytes());
+      TarMemberReader unknownMember = new TarMemberReader(gzip, header.sizeBytes());
       unknownMember.skip(unknownMember.remaining());
       finishMember(unknownMember, header.name());
     }
@@ -192,7 +192,7 @@ final class TarReader {
 
   private void skipPadding(TarMemberReader member, String name) throws IOException {
     byte[] padding = new byte[(int) (-member.sizeBytes() & (BLOCK_BYTES - 1))];
-    content.readFully(padding);
+    gzip.readFully(padding);
     if (!TarHeader.isAllZeros(padding)) {
       throw new DamagedArchiveException("the padding after " + printableName(name) + " isn't zero");
     }
@@ -200,7 +200,7 @@ final class TarReader {
 
   private byte[] readBlock() throws IOException {
     byte[] block = new byte[BLOCK_BYTES];
-    content.readFully(block);
+    gzip.readFully(block);
     return block;
   }
 }

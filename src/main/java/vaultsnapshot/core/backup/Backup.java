@@ -30,13 +30,13 @@ public final class Backup {
 
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(60);
 
-  private final BackupServices dependencies;
+  private final BackupServices services;
   private final Log log;
   private final BackupWarnings warnings;
 
-  public Backup(BackupServices dependencies) {
-    this.dependencies = dependencies;
-    this.log = dependencies.log();
+  public Backup(BackupServices services) {
+    this.services = services;
+    this.log = services.log();
     this.warnings = new BackupWarnings(log);
   }
 
@@ -49,14 +49,14 @@ public final class Backup {
    */
   public Receipt run(BackupRequest request, Instant deadline, Instant cleanUpDeadline)
       throws BackupException, InterruptedException {
-    BackupContext run = new BackupContext(dependencies, request, deadline, cleanUpDeadline);
-    BackupState state = new BackupState(run);
+    BackupContext context = new BackupContext(services, request, deadline, cleanUpDeadline);
+    BackupState state = new BackupState(context);
     try {
-      DuplicateGuard.Lookup lookup = new DuplicateGuard(run, state).resumeEarlierAttempt();
+      DuplicateGuard.Lookup lookup = new DuplicateGuard(context, state).resumeEarlierAttempt();
       if (lookup.receipt().isEmpty()) {
-        return backUp(run, state, lookup.otherSnapshot());
+        return backUp(context, state, lookup.otherSnapshot());
       }
-      tagOldSnapshots(run, state.stageTimer());
+      tagOldSnapshots(context, state.stageTimer());
       return lookup.receipt().get();
     } catch (IOException | RuntimeException failure) {
       throw state.toException(failure);
@@ -65,33 +65,33 @@ public final class Backup {
     }
   }
 
-  private Receipt backUp(BackupContext run, BackupState state, Optional<BucketObject> existing)
+  private Receipt backUp(BackupContext context, BackupState state, Optional<BucketObject> existing)
       throws IOException, InterruptedException {
     StageTimer timer = state.stageTimer();
     Optional<BucketObject> previousSnapshot =
-        timer.time(BackupStage.PREVIOUS_SNAPSHOT, () -> findPreviousSnapshot(run));
-    ClusterSecret secret = readCredentials(run, timer);
-    try (VaultClient vault = dependencies.connect(secret, run.deadline())) {
-      Transfer transfer = new Transfer(run, state, vault, secret.login(), previousSnapshot);
-      IoSupplier<Receipt> store = () -> writeReceipt(run, state, transfer.run());
-      Receipt receipt = new DuplicateGuard(run, state).storeOnce(existing, vault, store);
-      tagOldSnapshots(run, timer);
+        timer.time(BackupStage.PREVIOUS_SNAPSHOT, () -> findPreviousSnapshot(context));
+    ClusterSecret secret = readCredentials(context, timer);
+    try (VaultClient vault = services.connect(secret, context.deadline())) {
+      Transfer transfer = new Transfer(context, state, vault, secret.login(), previousSnapshot);
+      IoSupplier<Receipt> store = () -> writeReceipt(context, state, transfer.run());
+      Receipt receipt = new DuplicateGuard(context, state).storeOnce(existing, vault, store);
+      tagOldSnapshots(context, timer);
       return receipt;
     }
   }
 
-  private ClusterSecret readCredentials(BackupContext run, StageTimer timer)
+  private ClusterSecret readCredentials(BackupContext context, StageTimer timer)
       throws IOException, InterruptedException {
     ClusterSecret secret =
-        timer.time(BackupStage.CREDENTIALS, () -> dependencies.secretSource().read(run.deadline()));
+        timer.time(BackupStage.CREDENTIALS, () -> services.secretSource().read(context.deadline()));
     secret.unknownKeysWarning().ifPresent(log::warn);
     secret.ignoredSettings().caWarnings().forEach(log::warn);
     return secret;
   }
 
-  private Receipt writeReceipt(BackupContext run, BackupState state, CommittedSnapshot snapshot)
+  private Receipt writeReceipt(BackupContext context, BackupState state, CommittedSnapshot snapshot)
       throws IOException, InterruptedException {
-    ReceiptWriter writer = new ReceiptWriter(run, state, run.snapshotName());
+    ReceiptWriter writer = new ReceiptWriter(context, state, context.snapshotName());
     Receipt receipt = state.stageTimer().time(BackupStage.RECEIPT, () -> writer.write(snapshot));
     state.recordOutcome(BackupState.StorageOutcome.WITH_RECEIPT);
     warnings.warnOfReceiptAnomalies(receipt);
@@ -99,11 +99,11 @@ public final class Backup {
   }
 
   /** Finds the newest snapshot, to detect a rebuilt or different cluster. A failure only warns. */
-  private Optional<BucketObject> findPreviousSnapshot(BackupContext run)
+  private Optional<BucketObject> findPreviousSnapshot(BackupContext context)
       throws InterruptedException {
-    Instant timeout = run.now().plus(LOOKUP_TIMEOUT);
-    Instant deadline = timeout.isBefore(run.deadline()) ? timeout : run.deadline();
-    SnapshotCatalog catalog = run.catalog().withDeadline(deadline);
+    Instant timeout = context.now().plus(LOOKUP_TIMEOUT);
+    Instant deadline = timeout.isBefore(context.deadline()) ? timeout : context.deadline();
+    SnapshotCatalog catalog = context.catalog().withDeadline(deadline);
     try {
       List<ListedSnapshot> snapshots = catalog.listNewestFirst();
       return snapshots.isEmpty() ? Optional.empty() : catalog.head(snapshots.getFirst().name());
@@ -114,22 +114,24 @@ public final class Backup {
   }
 
   /** Tags old snapshots for expiration. The backup succeeds even if this fails. */
-  private void tagOldSnapshots(BackupContext run, StageTimer timer) throws InterruptedException {
-    if (dependencies.settings().isSamLocal()) {
+  private void tagOldSnapshots(BackupContext context, StageTimer timer)
+      throws InterruptedException {
+    if (services.settings().isSamLocal()) {
       log.info("A local run lets no snapshots expire.");
       return;
     }
-    if (run.s3Settings().retentionDays().isEmpty()) {
+    if (context.s3Settings().retentionDays().isEmpty()) {
       warnings.logRetentionUnknown();
     }
     try {
       int taggedCount =
-          timer.time(BackupStage.RETENTION, () -> new RetentionTagger(run.catalog()).tagExpired());
+          timer.time(
+              BackupStage.RETENTION, () -> new RetentionTagger(context.catalog()).tagExpired());
       if (taggedCount > 0) {
         log.info("Old snapshots tagged, so that they expire", field("count", taggedCount));
       }
     } catch (BucketException failure) {
-      if (dependencies.isInCli() && failure.status() == 403) {
+      if (services.isInCli() && failure.status() == 403) {
         warnings.warnCliMayNotTag(failure);
       } else {
         warnings.warnTaggingFailed(failure);

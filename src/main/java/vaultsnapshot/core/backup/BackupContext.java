@@ -20,7 +20,7 @@ import vaultsnapshot.core.vault.discovery.ActiveNode;
  *     token and reporting the result
  */
 public record BackupContext(
-    BackupServices dependencies, BackupRequest request, Instant deadline, Instant cleanUpDeadline) {
+    BackupServices services, BackupRequest request, Instant deadline, Instant cleanUpDeadline) {
   private static final Duration MAX_REVOCATION_TIME = Duration.ofSeconds(10);
 
   public SnapshotName snapshotName() {
@@ -44,21 +44,21 @@ public record BackupContext(
   }
 
   StorageSettings s3Settings() {
-    return dependencies.catalog().bucket().settings();
+    return services.catalog().bucket().settings();
   }
 
   public SnapshotCatalog catalog() {
-    return dependencies.catalog().withDeadline(deadline);
+    return services.catalog().withDeadline(deadline);
   }
 
   Instant now() {
-    return dependencies.clock().instant();
+    return services.clock().instant();
   }
 
   /** Finds the active node. Fails if the cluster has none for longer than an election takes. */
   ActiveNode findActiveNode(VaultClient vault) throws IOException, InterruptedException {
-    ElectionWait electionWait = new ElectionWait(dependencies.clock(), dependencies.sleeper());
-    return electionWait.findForBackup(vault, dependencies.log(), deadline);
+    ElectionWait electionWait = new ElectionWait(services.clock(), services.sleeper());
+    return electionWait.findForBackup(vault, services.log(), deadline);
   }
 
   /** Returns the deadline for revoking the Vault token, which leaves time to write the receipt. */

@@ -34,16 +34,16 @@ final class BackupState {
     }
   }
 
-  BackupState(BackupContext run) {
-    BackupServices dependencies = run.dependencies();
-    stageTimer = new StageTimer(dependencies.clock(), dependencies.log());
+  BackupState(BackupContext context) {
+    BackupServices services = context.services();
+    stageTimer = new StageTimer(services.clock(), services.log());
     transferRetries =
         new Retries(
             Retries.SNAPSHOT_DELAYS,
-            dependencies.clock(),
-            dependencies.sleeper(),
-            dependencies.log(),
-            run.deadline());
+            services.clock(),
+            services.sleeper(),
+            services.log(),
+            context.deadline());
   }
 
   StageTimer stageTimer() {

@@ -17,7 +17,7 @@ import vaultsnapshot.core.vault.discovery.ActiveNode;
  * Makes backups idempotent. EventBridge and Lambda can deliver an event more than once, so its
  * snapshot may already be stored. The backup then returns that snapshot's receipt.
  */
-record DuplicateGuard(BackupContext run, BackupState state) {
+record DuplicateGuard(BackupContext context, BackupState state) {
   /** Holds an earlier attempt's receipt, or another run's snapshot with this name, or neither. */
   record Lookup(Optional<Receipt> receipt, Optional<BucketObject> otherSnapshot) {}
 
@@ -25,18 +25,19 @@ record DuplicateGuard(BackupContext run, BackupState state) {
   Lookup resumeEarlierAttempt() throws IOException, InterruptedException {
     StageTimer timer = state.stageTimer();
     // An event that is over a day old gets a new name, but its first delivery used the original.
-    SnapshotName originalName = run.originalNameIfOld().orElse(run.snapshotName());
+    SnapshotName originalName = context.originalNameIfOld().orElse(context.snapshotName());
     boolean lacksReceipt = timer.time(BackupStage.LOOKUP, () -> isOldAndLacksReceipt(originalName));
     if (lacksReceipt) {
       return new Lookup(Optional.of(findOrRebuildReceipt(originalName)), Optional.empty());
     }
 
     Optional<BucketObject> existing =
-        timer.time(BackupStage.LOOKUP, () -> run.catalog().head(run.snapshotName()));
+        timer.time(BackupStage.LOOKUP, () -> context.catalog().head(context.snapshotName()));
     // Lambda retries a failed event with the same request ID. A snapshot with this ID therefore
     // comes from an earlier attempt at this backup, and its cluster needs no check.
-    if (existing.flatMap(BucketObject::runId).equals(Optional.of(run.requestId()))) {
-      return new Lookup(Optional.of(findOrRebuildReceipt(run.snapshotName())), Optional.empty());
+    if (existing.flatMap(BucketObject::runId).equals(Optional.of(context.requestId()))) {
+      return new Lookup(
+          Optional.of(findOrRebuildReceipt(context.snapshotName())), Optional.empty());
     }
     return new Lookup(/* receipt= */ Optional.empty(), existing);
   }
@@ -61,32 +62,32 @@ record DuplicateGuard(BackupContext run, BackupState state) {
    * this works even if the cluster has been rebuilt since.
    */
   private boolean isOldAndLacksReceipt(SnapshotName name) throws IOException, InterruptedException {
-    return Duration.between(name.timestamp(), run.now()).compareTo(Backup.MAX_EVENT_TIME) > 0
-        && run.catalog().head(name).isPresent()
-        && run.catalog().bucket().readText(name.receiptKey()).isEmpty();
+    return Duration.between(name.timestamp(), context.now()).compareTo(Backup.MAX_EVENT_TIME) > 0
+        && context.catalog().head(name).isPresent()
+        && context.catalog().bucket().readText(name.receiptKey()).isEmpty();
   }
 
   /** Returns the receipt of another run's snapshot. Fails if it comes from another cluster. */
   private Receipt reuseSnapshotOfSameCluster(BucketObject object, VaultClient vault)
       throws IOException, InterruptedException {
     ActiveNode node =
-        state.stageTimer().time(BackupStage.ACTIVE_NODE, () -> run.findActiveNode(vault));
+        state.stageTimer().time(BackupStage.ACTIVE_NODE, () -> context.findActiveNode(vault));
     if (!object.clusterId().equals(Optional.of(node.clusterId()))) {
       state.recordOutcome(BackupState.StorageOutcome.EXISTING_UNUSABLE);
       throw new ExplainedException(
           "This cluster wasn't backed up, because another cluster's snapshot already has the same S3 key. Give each cluster in the bucket its own CLUSTER_NAME (the stack parameter ClusterName). %s comes from %s, not from this cluster at %s (ID %s)"
               .formatted(
-                  run.s3Settings().s3Url(object.key()),
+                  context.s3Settings().s3Url(object.key()),
                   ObjectMetadata.describeCluster(object),
                   node.address(),
                   node.clusterId()));
     }
-    return findOrRebuildReceipt(run.snapshotName());
+    return findOrRebuildReceipt(context.snapshotName());
   }
 
   private Receipt findOrRebuildReceipt(SnapshotName name) throws IOException, InterruptedException {
     state.recordOutcome(BackupState.StorageOutcome.ALREADY_STORED);
-    ReceiptWriter writer = new ReceiptWriter(run, state, name);
+    ReceiptWriter writer = new ReceiptWriter(context, state, name);
     return state.stageTimer().time(BackupStage.RECEIPT, writer::findOrRebuild);
   }
 }

@@ -16,7 +16,7 @@ import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.vault.login.SessionEndResult;
 
 /** Writes the receipts of snapshots, and rebuilds lost ones. */
-record ReceiptWriter(BackupContext run, BackupState state, SnapshotName name) {
+record ReceiptWriter(BackupContext context, BackupState state, SnapshotName name) {
   /** Another run may have stored the snapshot just now, and may still be writing its receipt. */
   private static final Duration RECEIPT_POLL_INTERVAL = Duration.ofSeconds(1);
 
@@ -32,7 +32,7 @@ record ReceiptWriter(BackupContext run, BackupState state, SnapshotName name) {
             state.attempts(),
             state.sessionEndResult().flatMap(ReceiptWriter::tokenRevoked),
             state.stageTimer().durations());
-    put(receipt, run.catalog().withDeadline(run.cleanUpDeadline()));
+    put(receipt, context.catalog().withDeadline(context.cleanUpDeadline()));
     return receipt;
   }
 
@@ -48,14 +48,14 @@ record ReceiptWriter(BackupContext run, BackupState state, SnapshotName name) {
   /** Returns the receipt that an earlier run wrote. If there is none, rebuilds and writes it. */
   Receipt findOrRebuild() throws IOException, InterruptedException {
     for (int waitCount = 0; ; waitCount++) {
-      Optional<Receipt> receipt = run.catalog().readReceipt(name);
+      Optional<Receipt> receipt = context.catalog().readReceipt(name);
       if (receipt.isPresent()) {
         return receipt.get().withStatus(ReceiptStatus.ALREADY_STORED);
       }
       if (waitCount == MAX_WAITS) {
         return rebuild();
       }
-      run.dependencies().sleeper().sleep(RECEIPT_POLL_INTERVAL);
+      context.services().sleeper().sleep(RECEIPT_POLL_INTERVAL);
     }
   }
 
@@ -86,9 +86,9 @@ record ReceiptWriter(BackupContext run, BackupState state, SnapshotName name) {
   }
 
   private Receipt rebuild() throws IOException, InterruptedException {
-    SnapshotCatalog catalog = run.catalog();
+    SnapshotCatalog catalog = context.catalog();
     BucketObject object = catalog.head(name).orElseThrow(() -> deletedSnapshotError());
-    ProgressListener listener = run.dependencies().progressListener();
+    ProgressListener listener = context.services().progressListener();
     LongConsumer onBytes = listener.forStage(BackupStage.READ_BACK.label(), object.sizeBytes());
     StageTimer timer = state.stageTimer();
     VerifiedSnapshot snapshot;

@@ -28,14 +28,15 @@ final class StageTimer {
     this.log = log;
   }
 
-  <T> T time(BackupStage newStage, IoSupplier<T> task) throws IOException, InterruptedException {
+  <T> T time(BackupStage newStage, IoSupplier<T> supplier)
+      throws IOException, InterruptedException {
     Optional<BackupStage> outerStage = runningStage;
     runningStage = Optional.of(newStage);
     stageToReport = newStage;
     Instant start = clock.instant();
     T result;
     try {
-      result = task.get();
+      result = supplier.get();
     } finally {
       runningStage = outerStage;
     }

@@ -36,7 +36,7 @@ import vaultsnapshot.core.vault.login.VaultToken;
  * <p>The Vault token is revoked afterwards, or before the upload if {@code STAGING} is {@code tmp}.
  */
 final class Transfer {
-  private final BackupContext run;
+  private final BackupContext context;
   private final BackupState state;
   private final StageTimer stageTimer;
   private final VaultClient vault;
@@ -51,12 +51,12 @@ final class Transfer {
 
   /** Creates a transfer, to be run once. {@code previousSnapshot} is the bucket's newest. */
   Transfer(
-      BackupContext run,
+      BackupContext context,
       BackupState state,
       VaultClient vault,
       Login login,
       Optional<BucketObject> previousSnapshot) {
-    this.run = run;
+    this.context = context;
     this.state = state;
     this.stageTimer = state.stageTimer();
     this.vault = vault;
@@ -67,7 +67,7 @@ final class Transfer {
   /** Tries until the snapshot is stored. Revokes the token even if all attempts fail. */
   CommittedSnapshot run() throws IOException, InterruptedException {
     try {
-      return switch (run.dependencies().settings().staging()) {
+      return switch (context.services().settings().staging()) {
         case STREAM -> state.runWithRetries(this::transferByStreaming);
         case TMP -> transferThroughFile();
       };
@@ -100,7 +100,7 @@ final class Transfer {
 
   /** Downloads the snapshot to a file first. If the upload fails, only the upload is repeated. */
   private CommittedSnapshot transferThroughFile() throws IOException, InterruptedException {
-    try (TempFile file = TempFile.createIn(run.dependencies().temporaryDirectory())) {
+    try (TempFile file = TempFile.createIn(context.services().temporaryDirectory())) {
       StagedSnapshot staged = state.runWithRetries(() -> downloadTo(file));
       stageTimer.timeAction(BackupStage.REVOKE, this::endSession);
       return state.runWithRetries(() -> uploadFile(staged));
@@ -146,8 +146,9 @@ final class Transfer {
     if (session.isEmpty()) {
       return;
     }
-    BackupWarnings warnings = new BackupWarnings(run.dependencies().log());
-    SessionEndResult result = session.get().withDeadline(run.revocationDeadline()).revokeOrRenew();
+    BackupWarnings warnings = new BackupWarnings(context.services().log());
+    SessionEndResult result =
+        session.get().withDeadline(context.revocationDeadline()).revokeOrRenew();
     state.recordSessionEnd(result);
     switch (result) {
       case SessionEndResult.Revoked _, SessionEndResult.NotNeeded _ -> {}
@@ -159,14 +160,15 @@ final class Transfer {
   }
 
   private Download startDownload() throws IOException, InterruptedException {
-    ActiveNode found = stageTimer.time(BackupStage.ACTIVE_NODE, () -> run.findActiveNode(vault));
+    ActiveNode found =
+        stageTimer.time(BackupStage.ACTIVE_NODE, () -> context.findActiveNode(vault));
     VaultSession openSession =
         stageTimer.time(
             BackupStage.LOGIN,
             () -> session.isPresent() ? session.get().withNode(found) : logIn(found));
     session = Optional.of(openSession);
     ActiveNode node = stageTimer.time(BackupStage.RAFT_INDEX, () -> vault.recheckActiveNode(found));
-    Instant takenAt = run.now();
+    Instant takenAt = context.now();
     SnapshotDownload body =
         stageTimer.time(BackupStage.SNAPSHOT_REQUEST, () -> requestSnapshot(openSession));
     return new Download(body, node.withAddress(body.nodeAddress()), takenAt);
@@ -174,7 +176,7 @@ final class Transfer {
 
   private VaultSession logIn(ActiveNode node) throws VaultException, InterruptedException {
     try {
-      return run.dependencies().logIn(vault, node, login);
+      return context.services().logIn(vault, node, login);
     } catch (VaultException failure) {
       throw ChangedClusterAdvice.explainIfClusterChanged(failure, node, previousSnapshot)
           .orElse(failure);
@@ -196,23 +198,25 @@ final class Transfer {
   }
 
   private SnapshotUpload startUpload(Download download) throws IOException, InterruptedException {
-    Optional<RetentionDays> retentionDays = run.s3Settings().retentionDays();
+    Optional<RetentionDays> retentionDays = context.s3Settings().retentionDays();
     Map<String, String> metadata =
         ObjectMetadata.forNewSnapshot(
-            run.requestId(),
+            context.requestId(),
             download.node(),
             download.takenAt(),
             previousSnapshot,
             retentionDays,
             takenBy());
-    return run.catalog().startUpload(run.snapshotName(), metadata, run.dependencies().buffers());
+    return context
+        .catalog()
+        .startUpload(context.snapshotName(), metadata, context.services().buffers());
   }
 
   private TakenBy takenBy() {
-    if (run.dependencies().isInCli()) {
+    if (context.services().isInCli()) {
       return TakenBy.CLI;
     }
-    return run.dependencies().settings().isSamLocal() ? TakenBy.LOCAL : TakenBy.FUNCTION;
+    return context.services().settings().isSamLocal() ? TakenBy.LOCAL : TakenBy.FUNCTION;
   }
 
   /** S3 rejects the commit unless the upload has the verified snapshot's size and CRC32C. */
@@ -222,7 +226,7 @@ final class Transfer {
       BucketObject object =
           stageTimer.time(
               BackupStage.COMMIT,
-              () -> upload.commit(snapshot.sizeBytes(), snapshot.crc32c(), run.deadline()));
+              () -> upload.commit(snapshot.sizeBytes(), snapshot.crc32c(), context.deadline()));
       state.recordOutcome(BackupState.StorageOutcome.COMMITTED);
       return new CommittedSnapshot(snapshot, object);
     } catch (UnclearCommitException | InterruptedException unclearOutcome) {
@@ -235,7 +239,7 @@ final class Transfer {
   private <T> T timeWithDeadline(BackupStage stage, Callable<T> call, Runnable abort)
       throws IOException, InterruptedException {
     try {
-      return stageTimer.time(stage, () -> DeadlineCall.run(call, run.deadline(), abort));
+      return stageTimer.time(stage, () -> DeadlineCall.run(call, context.deadline(), abort));
     } catch (DamagedArchiveException damaged) {
       throw damaged.withSealHint();
     }
@@ -248,7 +252,7 @@ final class Transfer {
   /** Reports the reads as progress of the current stage, so call this within that stage. */
   private InputStream withProgress(InputStream stream, Optional<Long> sizeBytes) {
     String stage = stageTimer.stageToReport().label();
-    ProgressListener listener = run.dependencies().progressListener();
+    ProgressListener listener = context.services().progressListener();
     return new ProgressInputStream(stream, bytes -> listener.onProgress(stage, bytes, sizeBytes));
   }
 

@@ -20,7 +20,8 @@ import vaultsnapshot.core.text.TerminalText;
  * Reads a stored snapshot completely, and compares it with its receipt and S3's checksum. {@code
  * onBytes} receives the number of bytes read so far, beginning with 0.
  */
-public record StoredSnapshotCheck(SnapshotCatalog catalog, Threading cores, LongConsumer onBytes) {
+public record StoredSnapshotCheck(
+    SnapshotCatalog catalog, Threading threading, LongConsumer onBytes) {
   private static final String MISSING_RECEIPT_MESSAGE = "The receipt is missing";
 
   /** The prefix of a moved snapshot's problem. Don't reword it: stored audit records contain it. */
@@ -80,7 +81,7 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Threading cores, Long
     Optional<String> unreadable = version.archivedMessage(catalog.bucket().settings());
     if (unreadable.isEmpty()) {
       try {
-        content = Optional.of(catalog.verify(version, onBytes, cores, seal));
+        content = Optional.of(catalog.verify(version, onBytes, threading, seal));
       } catch (DamagedArchiveException damaged) {
         problems.add(damaged.getMessage());
       }

@@ -17,10 +17,10 @@ public interface IoSupplier<T> {
    * ExplainedException} that a retry can't fix, such as a missing permission. All other failures
    * are rethrown.
    */
-  static <T> Optional<T> emptyOnPermanentFailure(IoSupplier<T> task)
+  static <T> Optional<T> emptyOnPermanentFailure(IoSupplier<T> supplier)
       throws IOException, InterruptedException {
     try {
-      return Optional.of(task.get());
+      return Optional.of(supplier.get());
     } catch (ExplainedException failure) {
       if (failure.canRetry()) {
         throw failure;
@@ -45,11 +45,11 @@ public interface IoSupplier<T> {
   }
 
   /** Caches the first successful result. Concurrent first calls may each run {@code task}. */
-  static <T> IoSupplier<T> memoize(IoSupplier<T> task) {
+  static <T> IoSupplier<T> memoize(IoSupplier<T> supplier) {
     CompletableFuture<T> result = new CompletableFuture<>();
     return () -> {
       if (!result.isDone()) {
-        result.complete(task.get());
+        result.complete(supplier.get());
       }
       return result.join();
     };

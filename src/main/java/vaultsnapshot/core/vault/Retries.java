@@ -42,12 +42,12 @@ public final class Retries {
     return attempts;
   }
 
-  /** Runs {@code task} until it succeeds, fails permanently, or no attempt or time is left. */
-  public <T> T run(IoSupplier<T> task) throws IOException, InterruptedException {
+  /** Runs {@code supplier} until it succeeds, fails permanently, or no attempt or time is left. */
+  public <T> T run(IoSupplier<T> supplier) throws IOException, InterruptedException {
     for (Duration baseDelay : delays) {
       Instant attemptStart = clock.instant();
       try {
-        return task.get();
+        return supplier.get();
       } catch (ExplainedException failure) {
         Duration delay = delayAfter(failure, baseDelay);
         if (!failure.canRetry() || !hasTimeForRetry(attemptStart, delay)) {
@@ -62,7 +62,7 @@ public final class Retries {
         sleeper.sleep(delay);
       }
     }
-    return task.get();
+    return supplier.get();
   }
 
   private static Duration delayAfter(Exception failure, Duration baseDelay) {

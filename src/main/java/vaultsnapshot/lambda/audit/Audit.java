@@ -319,12 +319,12 @@ public final class Audit {
   }
 
   /** Every audit reports a defect again, until the snapshot is gone or passes a later read. */
-  private void reportDefect(AuditEntry snapshot, String defect) {
+  private void reportDefect(AuditEntry entry, String defect) {
     ProblemCode code = ReadBackCheck.codeOf(defect);
     if (code == ProblemCode.SNAPSHOT_TOO_LARGE) {
       problems.add(code, catalog.keyPrefix(), ReadBackCheck.TOO_LARGE_MESSAGE);
     } else {
-      problems.add(code, snapshot.key(), List.of(snapshot.storedAt().toString()), defect);
+      problems.add(code, entry.key(), List.of(entry.storedAt().toString()), defect);
     }
   }
 

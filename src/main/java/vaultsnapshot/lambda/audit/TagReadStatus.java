@@ -14,15 +14,15 @@ enum TagReadStatus {
   /** The audit's record has no field for the status, so this read time stands for a problem. */
   private static final Instant PROBLEM_MARKER_TIME = Instant.EPOCH;
 
-  static TagReadStatus of(AuditEntry snapshot) {
-    if (snapshot.tagReadAt().isEmpty()) {
+  static TagReadStatus of(AuditEntry entry) {
+    if (entry.tagReadAt().isEmpty()) {
       return NEVER_READ;
     }
-    return snapshot.tagReadAt().get().equals(PROBLEM_MARKER_TIME) ? HAD_PROBLEM : READ;
+    return entry.tagReadAt().get().equals(PROBLEM_MARKER_TIME) ? HAD_PROBLEM : READ;
   }
 
   /** Returns the same entry with the status {@link #HAD_PROBLEM}. */
-  static AuditEntry markProblem(AuditEntry snapshot) {
-    return snapshot.withTag(snapshot.tag(), Optional.of(PROBLEM_MARKER_TIME));
+  static AuditEntry markProblem(AuditEntry entry) {
+    return entry.withTag(entry.tag(), Optional.of(PROBLEM_MARKER_TIME));
   }
 }

@@ -37,7 +37,7 @@ public final class DailyAudit {
     RetentionCheck check = new RetentionCheck(catalog, listing, days, problems);
     check.checkNewestTags();
     check.checkLowered();
-    List<AuditRecord.AuditEntry> snapshots =
+    List<AuditRecord.AuditEntry> entries =
         new TagCheck(catalog, listing, now, problems, log)
             .run(Audit.pairWithRecord(listing.snapshots(), previous)).stream()
                 .map(ReadBackCheck.TrackedSnapshot::entry)
@@ -46,7 +46,7 @@ public final class DailyAudit {
         Optional.of(
             new AuditRecord(
                 now,
-                snapshots,
+                entries,
                 losses,
                 problems.texts(),
                 problems.codedProblems(),

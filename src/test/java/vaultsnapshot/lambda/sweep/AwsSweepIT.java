@@ -301,7 +301,7 @@ final class AwsSweepIT {
             bucket.name,
             "CLUSTER_NAME",
             "prod");
-    BackupServices dependencies =
+    BackupServices services =
         new BackupServices(
             Settings.read(new Environment(variables, new InputProblems())),
             new SecretStore(secrets, secretId),
@@ -313,7 +313,7 @@ final class AwsSweepIT {
             _ -> {},
             temporary);
     Instant deadline = Instant.now().plus(Duration.ofMinutes(10));
-    new Backup(dependencies)
+    new Backup(services)
         .run(BackupFixture.scheduled(NOW.toString()), deadline, deadline.plusSeconds(20));
   }
 

@@ -160,7 +160,7 @@ public final class BackupFixture implements AutoCloseable {
   public Receipt run(BackupRequest request)
       throws IOException, BackupException, InterruptedException {
     Instant deadline = Instant.now().plus(timeLimit);
-    return new Backup(dependencies()).run(request, deadline, deadline.plusSeconds(20));
+    return new Backup(services()).run(request, deadline, deadline.plusSeconds(20));
   }
 
   /** Runs a backup as the CLI does, which is given its Vault credentials. */
@@ -178,7 +178,7 @@ public final class BackupFixture implements AutoCloseable {
 
   public SetupReport check(BackupRequest request) throws IOException, InterruptedException {
     Instant deadline = Instant.now().plus(timeLimit);
-    return new SetupCheck(dependencies()).run(request, deadline, deadline.plusSeconds(20));
+    return new SetupCheck(services()).run(request, deadline, deadline.plusSeconds(20));
   }
 
   /** Returns how many snapshots were requested. */
@@ -222,7 +222,7 @@ public final class BackupFixture implements AutoCloseable {
   }
 
   /** Returns what the function needs for a backup. */
-  public BackupServices dependencies() throws IOException {
+  public BackupServices services() throws IOException {
     return dependencies(secretStore());
   }
 

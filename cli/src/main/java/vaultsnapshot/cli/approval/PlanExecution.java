@@ -245,7 +245,7 @@ public record PlanExecution(
   }
 
   private static Optional<SnapshotMounts> mountsOfSource(ReviewableRun run) throws IOException {
-    Optional<UnsealedSnapshot> source = run.plannedRun().findSourceSnapshot();
+    Optional<UnsealedSnapshot> source = run.planned().findSourceSnapshot();
     return source.isPresent() ? Optional.of(new SnapshotMounts(source.get())) : Optional.empty();
   }
 
@@ -282,7 +282,7 @@ public record PlanExecution(
   /** If an error or Ctrl-C stops the writes, this prints what was written so far, and throws. */
   private RunResult write(ReviewableRun run, PlanReport report, RevertRecorder recorder)
       throws IOException, InterruptedException {
-    Optional<PausePlan> pausePlan = run.plannedRun().preparePause();
+    Optional<PausePlan> pausePlan = run.planned().preparePause();
     Optional<PauseReporter> pauseReporter =
         pausePlan.map(plan -> new PauseReporter(context(), plan, runRecorder));
     PauseWriter pause =
@@ -290,7 +290,7 @@ public record PlanExecution(
             ? pauseRunner(pausePlan.get(), pauseReporter.orElseThrow(), recorder)
             : PauseWriter.NONE;
     // Planning needs this snapshot, so its disk space can't be freed any earlier.
-    run.plannedRun().deleteTemporarySnapshot();
+    run.planned().deleteTemporarySnapshot();
     PlanRunner runner = runnerWithProgress(run);
     runRecorder.trackWritesOf(runner);
 
@@ -314,7 +314,7 @@ public record PlanExecution(
   private static PlanRunner runnerWithProgress(ReviewableRun run)
       throws IOException, InterruptedException {
     return new PlanRunner(
-        run.plannedRun().writePlan(),
+        run.planned().writePlan(),
         Poller.REAL_TIME,
         run.sourceSnapshotFile()
             .map(file ->
@@ -333,12 +333,12 @@ public record PlanExecution(
     }
   }
 
-  private PauseWriter pauseRunner(PausePlan plan, PauseReporter report, RevertRecorder recorder) {
+  private PauseWriter pauseRunner(PausePlan plan, PauseReporter reporter, RevertRecorder recorder) {
     return new PauseRunner(
         connection,
         pauseOptions.applyTo(plan),
-        () -> report.createBackupFile(recorder::beginWithPauseBackup),
-        report);
+        () -> reporter.createBackupFile(recorder::beginWithPauseBackup),
+        reporter);
   }
 
   private static RunResult resultWithoutWrites(ReviewableRun run, List<Skip> unresolved) {

@@ -28,16 +28,16 @@ public interface ReviewableRun extends Replannable<ReviewableRun> {
    */
   record Confirmations(boolean needsYes, Optional<TargetCluster> clusterToConfirm) {}
 
-  PlannedRun<?> plannedRun();
+  PlannedRun<?> planned();
 
   @Override
   default Plan plan() {
-    return plannedRun().plan();
+    return planned().plan();
   }
 
   @Override
   default ComparedPaths comparedPaths() {
-    return plannedRun().comparedPaths();
+    return planned().comparedPaths();
   }
 
   /** Describes the plan for display and saving. {@code downtime} is that of its pause, if any. */
@@ -67,12 +67,12 @@ public interface ReviewableRun extends Replannable<ReviewableRun> {
 
   /** Adds the skipped items to the result. For {@code undo}, verifies the writes in Vault. */
   default RunResult finalResult(RunResult writeResult) throws IOException, InterruptedException {
-    return plannedRun().finalResult(writeResult);
+    return planned().finalResult(writeResult);
   }
 
   /** Returns the MACs that show whether a saved plan is out of date. */
   default PlanMacs macs(PlanReport report) {
-    Optional<UnsealedSnapshot> source = plannedRun().findSourceSnapshot();
+    Optional<UnsealedSnapshot> source = planned().findSourceSnapshot();
     if (source.isEmpty()) {
       return PlanMacs.unauthenticated(argumentsJson());
     }

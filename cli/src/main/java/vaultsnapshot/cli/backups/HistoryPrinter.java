@@ -105,7 +105,7 @@ record HistoryPrinter(CommandContext context, ExternalHistory history) {
     JsonObject json =
         Json.of(
             "status", "listed",
-            "history", history.address().toHistoryOption(),
+            "history", history.folderLocation().toHistoryOption(),
             "next", next.map(HistoryFile::name),
             "snapshots", files.stream().map(this::toJson).toList());
     return JsonMapper.format(json).strip();

@@ -59,7 +59,7 @@ public final class ManualBackup {
       }
       PrintStream log =
           isQuiet ? new PrintStream(OutputStream.nullOutputStream()) : progress.logStream();
-      BackupServices dependencies =
+      BackupServices services =
           new BackupServices(
               settings,
               new SecretSource.FromEnvironment(secret),
@@ -79,8 +79,7 @@ public final class ManualBackup {
               /* staleEventTime= */ Optional.empty(),
               Optional.of(label),
               UUID.randomUUID().toString());
-      return new Backup(dependencies)
-          .run(request, deadline, deadline.plus(Deadlines.CLEANUP_TIMEOUT));
+      return new Backup(services).run(request, deadline, deadline.plus(Deadlines.CLEANUP_TIMEOUT));
     }
   }
 }

@@ -321,10 +321,10 @@ public record CommandContext(
   }
 
   /** On standard error, redacts these secrets, and any in variables that become part of paths. */
-  public CommandContext withRedaction(ArgumentRedactor secrets) {
+  public CommandContext withRedaction(ArgumentRedactor redactor) {
     List<String> values =
         VARIABLES_PRINTED_IN_PATHS.stream().map(name -> variables.getOrDefault(name, "")).toList();
-    PrintStream redactedErr = new SafeOutput(err, secrets.withSecretsIn(values));
+    PrintStream redactedErr = new SafeOutput(err, redactor.withSecretsIn(values));
     return copy(in, out, redactedErr, layouts, workingDirectory);
   }
 

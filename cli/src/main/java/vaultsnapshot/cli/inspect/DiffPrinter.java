@@ -144,12 +144,12 @@ record DiffPrinter(
   }
 
   /** Scripts read this table, so it includes the intervals without changes. */
-  private String countsTable(List<Comparison> intervals) {
+  private String countsTable(List<Comparison> comparisons) {
     boolean showsWhatColumn = !scope.paths().isEmpty();
     TextTable table =
         new TextTable(/* rightAlignedColumns...= */ 2, 3, 4)
             .addRow("FROM", "UNTIL", "ADDED", "CHANGED", "DELETED", showsWhatColumn ? "WHAT" : "");
-    for (Comparison comparison : intervals) {
+    for (Comparison comparison : comparisons) {
       SnapshotDiff diff = comparison.diff();
       List<Change> changes = diff.changes();
       table.addRow(
@@ -173,24 +173,25 @@ record DiffPrinter(
         : formatDetails(diff.changes().getFirst(), diff);
   }
 
-  void printHistory(List<Comparison> intervals, List<Entry> skippedSnapshots) {
+  void printHistory(List<Comparison> comparisons, List<Entry> skippedSnapshots) {
     if (printsJson) {
-      List<JsonObject> rows = intervals.stream().map(this::toJson).toList();
+      List<JsonObject> rows = comparisons.stream().map(this::toJson).toList();
       List<String> leftOut = skippedSnapshots.stream().map(Entry::name).toList();
       context.printRaw(JsonMapper.format(Json.of("intervals", rows, "leftOut", leftOut)).strip());
     } else if (context.isInteractive()) {
       List<Instant> skipped = skippedSnapshots.stream().map(Entry::time).toList();
       Layout layout = context.layouts().out();
-      context.printRaw(HistoryTable.render(layout, intervals, skipped, this::detailsOfOnlyChange));
+      context.printRaw(
+          HistoryTable.render(layout, comparisons, skipped, this::detailsOfOnlyChange));
     } else {
-      context.printRaw(countsTable(intervals));
+      context.printRaw(countsTable(comparisons));
       if (scope.paths().isEmpty()) {
         context.printStderr(
             "This table has only counts. To see which items changed, add --path PATH or --json.");
       }
     }
     Map<String, List<String>> endsByNote = new LinkedHashMap<>();
-    for (Comparison comparison : intervals) {
+    for (Comparison comparison : comparisons) {
       for (String note : notes(comparison.diff())) {
         endsByNote
             .computeIfAbsent(note, _ -> new ArrayList<>())
@@ -202,15 +203,15 @@ record DiffPrinter(
       context.printStderr(
           "%s ending %s: %s".formatted(noun, InputProblems.joinFirstTen(ends, ", "), note));
     });
-    explainScope(intervals);
-    suggestNextStep(intervals);
+    explainScope(comparisons);
+    suggestNextStep(comparisons);
     if (!skippedSnapshots.isEmpty()) {
       context.printStderr(
           "Warning: Some changes may be missing, because %s couldn't be read. The lines above say why."
               .formatted(Amounts.pluralize(skippedSnapshots.size(), "snapshot")));
     }
     if (!scope.paths().isEmpty()) {
-      intervals.reversed().stream()
+      comparisons.reversed().stream()
           .flatMap(comparison -> revertPathsAdvice(comparison).stream())
           .findFirst()
           .ifPresent(context::printStderr);
@@ -218,11 +219,12 @@ record DiffPrinter(
   }
 
   /** Never chooses among several intervals, because only the user knows which change was bad. */
-  private void suggestNextStep(List<Comparison> intervals) {
-    List<Comparison> revertible = intervals.stream().filter(DiffPrinter::isRevertible).toList();
+  private void suggestNextStep(List<Comparison> comparisons) {
+    List<Comparison> revertible = comparisons.stream().filter(DiffPrinter::isRevertible).toList();
     if (revertible.size() == 1) {
       suggestCommands(revertible.getFirst());
-    } else if (intervals.stream().anyMatch(comparison -> !comparison.diff().changes().isEmpty())) {
+    } else if (comparisons.stream()
+        .anyMatch(comparison -> !comparison.diff().changes().isEmpty())) {
       context.printStderr(
           "'diff' and 'undo' take any row's FROM and UNTIL%s."
               .formatted(scope.paths().isEmpty() ? "" : ", with the same --path"));
@@ -317,17 +319,18 @@ record DiffPrinter(
   }
 
   /** A mistyped path or a forgotten VAULT_NAMESPACE must not be mistaken for "no changes". */
-  private void explainScope(List<Comparison> intervals) {
+  private void explainScope(List<Comparison> comparisons) {
     if (!scope.namespace().isEmpty()) {
       context.printStderr(
           "Only the namespace %s is shown, because VAULT_NAMESPACE selects it."
               .formatted(TerminalText.escapeLine(scope.namespace())));
     }
-    if (intervals.stream().anyMatch(comparison -> !comparison.diff().unreadableItems().isEmpty())) {
+    if (comparisons.stream()
+        .anyMatch(comparison -> !comparison.diff().unreadableItems().isEmpty())) {
       return; // A path that seems unchanged may only be unreadable.
     }
     List<ChangedItem> changedItems =
-        intervals.stream().flatMap(comparison -> comparison.diff().items().stream()).toList();
+        comparisons.stream().flatMap(comparison -> comparison.diff().items().stream()).toList();
     List<String> unchangedPaths = new ArrayList<>(scope.paths());
     unchangedPaths.removeAll(scope.pathsMatching(changedItems));
     for (String path : unchangedPaths) {

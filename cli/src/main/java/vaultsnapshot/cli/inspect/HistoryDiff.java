@@ -21,7 +21,7 @@ import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.errors.ExplainedException;
 
 /** Compares consecutive snapshots of a history, for {@code diff --since}. */
-record HistoryDiff(CommandContext context, SnapshotHistory history, DiffReader comparer) {
+record HistoryDiff(CommandContext context, SnapshotHistory history, DiffReader reader) {
 
   /** The snapshots of a period. Unreadable ones, such as archived ones, can't be downloaded. */
   record Series(List<Entry> readableNewestFirst, List<Entry> unreadableEntries) {}
@@ -29,12 +29,12 @@ record HistoryDiff(CommandContext context, SnapshotHistory history, DiffReader c
   /**
    * The changes in a series.
    *
-   * @param intervals one for each pair of neighbors, oldest first
+   * @param comparisons one for each pair of neighbors, oldest first
    * @param skippedEntries the unreadable snapshots, and then the damaged ones
    */
-  record Result(List<Comparison> intervals, List<Entry> skippedEntries, boolean foundDamage) {
+  record Result(List<Comparison> comparisons, List<Entry> skippedEntries, boolean foundDamage) {
     boolean hasNoChanges() {
-      return intervals.stream().allMatch(comparison -> comparison.diff().items().isEmpty());
+      return comparisons.stream().allMatch(comparison -> comparison.diff().items().isEmpty());
     }
   }
 
@@ -80,7 +80,7 @@ record HistoryDiff(CommandContext context, SnapshotHistory history, DiffReader c
   Result compare(Series series) throws IOException, InterruptedException {
     List<Entry> entries = series.readableNewestFirst();
     context.printStderr(TextKind.PROGRESS, DiffPrinter.downloadMessage(entries));
-    List<Comparison> intervals = new ArrayList<>();
+    List<Comparison> comparisons = new ArrayList<>();
     List<Entry> damaged = new ArrayList<>();
     // At most two snapshots are open, the newer one first, because each takes disk space.
     Deque<SnapshotWithFile> open = new ArrayDeque<>();
@@ -92,15 +92,15 @@ record HistoryDiff(CommandContext context, SnapshotHistory history, DiffReader c
           UnpackedSnapshot file = downloads.fetch(entry);
           open.addLast(
               open.isEmpty()
-                  ? comparer.openNewest(file)
-                  : comparer.openPreceding(file, open.getFirst().snapshot()));
+                  ? reader.openNewest(file)
+                  : reader.openPreceding(file, open.getFirst().snapshot()));
         } catch (DamagedArchiveException damage) {
           context.printStderr("Skipped %s. %s".formatted(entry.name(), damage.getMessage()));
           damaged.add(entry);
         }
         if (open.size() == 2) {
           try (SnapshotWithFile newer = open.removeFirst()) {
-            intervals.addFirst(comparer.compareNeighbors(open.getFirst(), newer));
+            comparisons.addFirst(reader.compareNeighbors(open.getFirst(), newer));
           }
         }
       }
@@ -111,6 +111,6 @@ record HistoryDiff(CommandContext context, SnapshotHistory history, DiffReader c
     }
     List<Entry> skippedEntries =
         Stream.concat(series.unreadableEntries().stream(), damaged.stream()).toList();
-    return new Result(intervals, skippedEntries, !damaged.isEmpty());
+    return new Result(comparisons, skippedEntries, !damaged.isEmpty());
   }
 }

@@ -27,21 +27,21 @@ final class HistoryTable {
   /** Renders the intervals, oldest first, each with its {@code details} at the end. */
   static String render(
       Layout layout,
-      List<Comparison> intervals,
+      List<Comparison> comparisons,
       List<Instant> unreadableTimes,
       Function<SnapshotDiff, String> details) {
     HistoryTable history = new HistoryTable(layout);
-    if (intervals.isEmpty()) {
+    if (comparisons.isEmpty()) {
       return "No two snapshots could be compared.";
     }
     NavigableSet<Instant> skippedTimes = new TreeSet<>(unreadableTimes);
-    Instant start = intervals.getFirst().fromTime();
-    Instant end = intervals.getLast().toTime();
+    Instant start = comparisons.getFirst().fromTime();
+    Instant end = comparisons.getLast().toTime();
     if (!skippedTimes.headSet(start).isEmpty()) {
       IntervalSummary summary = IntervalSummary.ofUnreadable(skippedTimes.headSet(start).size());
       history.addOrHide(skippedTimes.first(), start, summary, /* details= */ "");
     }
-    for (Comparison comparison : intervals) {
+    for (Comparison comparison : comparisons) {
       long skippedCount =
           skippedTimes.tailSet(comparison.fromTime()).stream()
               .takeWhile(comparison.toTime()::isAfter)

@@ -180,15 +180,15 @@ public final class OpenCommand implements Callable<Integer> {
       String reportedVersion = selected.serverVersion().orElse("");
       ServerVersion estimatedVersion =
           SnapshotOrigin.fromArchiveStart(selected.openArchive(deadline)).highestVersionRun();
-      ServerBinary installed = findServer(estimatedVersion.withNumber(reportedVersion));
-      recorder.ifPresent(each -> each.trackServer(installed));
+      ServerBinary binary = findServer(estimatedVersion.withNumber(reportedVersion));
+      recorder.ifPresent(each -> each.trackServer(binary));
 
       try (UnpackedSnapshot file = UnpackedSnapshot.unpack(context, tracked);
           UnsealedSnapshot source = spareKey.decrypt(context, file.skipNeighborsIfExternal())) {
         checkRecords(source, file.location());
 
         context.printStderr("Starting a temporary server.");
-        TemporaryServer server = TemporaryServer.start(installed, context.temporaryDirectory());
+        TemporaryServer server = TemporaryServer.start(binary, context.temporaryDirectory());
         try {
           context.printStderr("Waiting until the server has loaded the snapshot.");
           ServerVersion version = ServerVersion.lastInstalled(source).withNumber(reportedVersion);
@@ -203,14 +203,14 @@ public final class OpenCommand implements Callable<Integer> {
   }
 
   private ServerBinary findServer(ServerVersion version) throws IOException, InterruptedException {
-    ServerBinary installed = ServerBinary.find(pathVariable(), version);
-    context.printStderr("Server:   %s, %s".formatted(installed.version(), installed.program()));
-    if (installed.version().isOpenBao() != version.isOpenBao()) {
+    ServerBinary binary = ServerBinary.find(pathVariable(), version);
+    context.printStderr("Server:   %s, %s".formatted(binary.version(), binary.program()));
+    if (binary.version().isOpenBao() != version.isOpenBao()) {
       context.warn(
           "Warning: The snapshot comes from %s, but your PATH has no suitable '%s'. The CLI converts the data for %s instead, so this run doesn't test a restore into your cluster's product."
-              .formatted(version, version.isOpenBao() ? "bao" : "vault", installed.version()));
+              .formatted(version, version.isOpenBao() ? "bao" : "vault", binary.version()));
     }
-    return installed;
+    return binary;
   }
 
   /** Decrypts every record, because the server gets no leases and reads few others at startup. */

@@ -55,14 +55,12 @@ final class RestoreTestRecorder {
     }
     try (BucketConnection connection = BucketConnection.openFor(context, snapshot)) {
       requireOneCluster(context, snapshot, connection.settings().cluster());
-      Optional<AwsClients> stackAccount =
+      Optional<AwsClients> stackAws =
           context.stackSelection().accountOf(connection.settings().bucket());
-      AwsClients account =
-          stackAccount.isPresent()
-              ? stackAccount.get()
-              : AwsClients.withoutSamConfig(context.aws());
+      AwsClients aws =
+          stackAws.isPresent() ? stackAws.get() : AwsClients.withoutSamConfig(context.aws());
       return new RestoreTestRecorder(
-          context, Optional.of(new ClusterMetrics(account, connection.settings().cluster())));
+          context, Optional.of(new ClusterMetrics(aws, connection.settings().cluster())));
     }
   }
 

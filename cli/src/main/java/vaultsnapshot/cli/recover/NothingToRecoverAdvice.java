@@ -30,11 +30,11 @@ final class NothingToRecoverAdvice {
    * values are only read if the user has chosen fields, to check that the version has them.
    */
   static void suggestPreviousVersion(
-      RecoverSession recovery, RequestedSecret secret, RecoveryRequest request)
+      RecoverSession session, RequestedSecret secret, RecoveryRequest request)
       throws IOException, InterruptedException {
     try {
-      if (recovery.execution().savedPlan().isPresent()
-          || recovery.execution().backupDecider().tokenMayHaveUseLimit()
+      if (session.execution().savedPlan().isPresent()
+          || session.execution().backupDecider().tokenMayHaveUseLimit()
           || secret.findInCluster().isEmpty()) {
         return;
       }
@@ -55,11 +55,11 @@ final class NothingToRecoverAdvice {
       SuggestedRecover command =
           SuggestedRecover.ofLiveVersion(
               request.narrowedTo(reader.path()).withLiveVersion(version));
-      recovery
+      session
           .commandRenderer()
           .render(command)
           .map(advice::concat)
-          .ifPresent(recovery.context()::printStderr);
+          .ifPresent(session.context()::printStderr);
     } catch (ExplainedException unreadable) {
       // The result is still right without this advice.
     }
@@ -84,7 +84,7 @@ final class NothingToRecoverAdvice {
 
   /** {@code --field host,user} isn't split, because a field's name can contain a comma. */
   static void warnOfCommaInField(
-      RecoverSession recovery, RequestedSecret secret, RecoveryRequest request, RunResult result)
+      RecoverSession session, RequestedSecret secret, RecoveryRequest request, RunResult result)
       throws IOException, InterruptedException {
     List<String> joinedNames =
         result.unresolved().stream()
@@ -117,27 +117,26 @@ final class NothingToRecoverAdvice {
             .map(name -> " --field " + ShellText.quote(name))
             .collect(Collectors.joining());
     String advice = "--field takes one name, so repeat it for each field";
-    recovery.context().warnOnce(advice + (allFieldsExist ? ":" + options : "."));
+    session.context().warnOnce(advice + (allFieldsExist ? ":" + options : "."));
   }
 
-  static void reportAllSnapshotsSkipped(RecoverSession recovery) {
-    String subject =
-        recovery.execution().runRecorder().hasSentWrites() ? "Nothing else" : "Nothing";
+  static void reportAllSnapshotsSkipped(RecoverSession session) {
+    String subject = session.execution().runRecorder().hasSentWrites() ? "Nothing else" : "Nothing";
     String failure = "The search failed, because it skipped all older snapshots. ";
-    recovery.context().printError(failure + subject + " was changed.");
+    session.context().printError(failure + subject + " was changed.");
   }
 
   /** Suggests a snapshot that a search skipped for its keys or cluster ID. */
   static void suggestSkippedSnapshot(
-      RecoverSession recovery, RecoveryRequest request, String location) {
+      RecoverSession session, RecoveryRequest request, String location) {
     String remedy =
         SuggestedRecover.of(RecoverArguments.of(request), location, Set.of())
             .repeatedWith()
-            .flatMap(recovery.commandRenderer()::render)
+            .flatMap(session.commandRenderer()::render)
             .map("run:"::concat)
             .orElse("add --snapshot " + ShellText.quote(location));
     String advice =
         "If this cluster was initialized again or got new keys, a skipped snapshot may have your data. To use the newest, which needs its own keys, ";
-    recovery.context().printStderr(advice + remedy);
+    session.context().printStderr(advice + remedy);
   }
 }

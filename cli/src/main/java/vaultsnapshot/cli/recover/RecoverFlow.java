@@ -25,7 +25,7 @@ import vaultsnapshot.recovery.trust.SameClusterGuard;
  * them.
  */
 record RecoverFlow(
-    RecoverSession recovery,
+    RecoverSession session,
     SnapshotOpener opener,
     SearchableHistory history,
     StrayArguments strayArguments) {
@@ -35,9 +35,9 @@ record RecoverFlow(
     ExclusionCheck exclusions = ExclusionCheck.startWithCluster(typedRequest, promptPolicy());
 
     try (UnpackedSnapshot file = download()) {
-      recovery.gate().checkRaftIndexAndNodes(file.checkResults());
+      session.gate().checkRaftIndexAndNodes(file.checkResults());
       RetainedVersionOffer offer =
-          new RetainedVersionOffer(recovery, typedRequest, file, file.readSealed().takenAt());
+          new RetainedVersionOffer(session, typedRequest, file, file.readSealed().takenAt());
       return switch (offer.offer(history.olderChoice(file.location()))) {
         case RetainedVersionOffer.Ended ended ->
             ended.result().status() == RunResult.Status.COMPLETE;
@@ -53,7 +53,7 @@ record RecoverFlow(
   }
 
   private UnpackedSnapshot download() throws IOException, InterruptedException {
-    CommandContext context = recovery.context();
+    CommandContext context = session.context();
     SelectedSnapshot selected = SnapshotSelector.select(context, history.snapshotArgument());
     context.printStderr(TextKind.CHOSEN_SNAPSHOT, "Reading " + selected.location());
     return UnpackedSnapshot.unpackAndOwn(
@@ -78,20 +78,19 @@ record RecoverFlow(
       ExclusionCheck exclusions)
       throws IOException, InterruptedException {
     WalkMessages messages =
-        new WalkMessages(recovery, history, typedRequest, snapshot.snapshot().namespacePaths());
+        new WalkMessages(session, history, typedRequest, snapshot.snapshot().namespacePaths());
     Optional<SameClusterGuard> guard = startGuardIfNeeded(snapshot);
     try {
       // Unlike the typed request, this one has the fields and corrections that the user has chosen.
       RecoveryRequest request =
-          new PathCorrectionOffer(recovery.connection(), promptPolicy(), needsKeys.request())
+          new PathCorrectionOffer(session.connection(), promptPolicy(), needsKeys.request())
               .correctPaths(snapshot.snapshot());
-      new StrayArgumentCheck(strayArguments, request, recovery)
+      new StrayArgumentCheck(strayArguments, request, session)
           .requireSuspectsExist(snapshot, () -> history.findOlder(snapshot.file().location()));
       SnapshotWithFile.Decryptor decryptor = unsealerFor(guard);
       PlanFromSnapshot firstPlan = plan(request, snapshot);
       try (SnapshotWalk walk =
-          new SnapshotWalk(
-              recovery, history, decryptor, messages, exclusions, request, firstPlan)) {
+          new SnapshotWalk(session, history, decryptor, messages, exclusions, request, firstPlan)) {
         return walk.run(needsKeys.olderSearch());
       }
     } finally {
@@ -106,18 +105,18 @@ record RecoverFlow(
     Set<String> knownExclusions =
         promptPolicy().appliesSavedPlan() ? request.selection().exclusions() : Set.of();
     SearchContext search = new SearchContext(/* isChosenByUser= */ true, knownExclusions);
-    return recovery.plan(request, DroppedPaths.NOTHING, snapshot, search);
+    return session.plan(request, DroppedPaths.NOTHING, snapshot, search);
   }
 
   /** Another tool's history can mix clusters, so a search must stay with the first snapshot's. */
   private Optional<SameClusterGuard> startGuardIfNeeded(SnapshotWithFile first)
       throws IOException, InterruptedException {
-    boolean hasExternalHistory = recovery.context().historyOption().location().isPresent();
+    boolean hasExternalHistory = session.context().historyOption().location().isPresent();
     if (!hasExternalHistory || !history.maySearch()) {
       return Optional.empty();
     }
     return Optional.of(
-        recovery.gate().newSameClusterGuard(first.file().readSealed(), first.snapshot()));
+        session.gate().newSameClusterGuard(first.file().readSealed(), first.snapshot()));
   }
 
   private SnapshotWithFile.Decryptor unsealerFor(Optional<SameClusterGuard> guard) {
@@ -128,6 +127,6 @@ record RecoverFlow(
   }
 
   private PromptPolicy promptPolicy() {
-    return recovery.execution().promptPolicy();
+    return session.execution().promptPolicy();
   }
 }

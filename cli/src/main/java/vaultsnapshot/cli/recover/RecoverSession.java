@@ -85,7 +85,7 @@ record RecoverSession(
   /** A plan as it stood after any exclusions at the approval prompt, and what became of it. */
   record ReviewedPlan(ReviewableRecover plan, ReviewOutcome outcome) {
     FinishedPlan finishedWith(RunResult result) {
-      return new FinishedPlan(plan.plannedRun(), plan.report(Optional.empty()), result);
+      return new FinishedPlan(plan.planned(), plan.report(Optional.empty()), result);
     }
   }
 
@@ -111,7 +111,7 @@ record RecoverSession(
   }
 
   PlanFromSnapshot plan(
-      RecoveryRequest request, DroppedPaths leftOut, SnapshotWithFile source, SearchContext search)
+      RecoveryRequest request, DroppedPaths dropped, SnapshotWithFile source, SearchContext search)
       throws IOException, InterruptedException {
     RecoverChecks checks =
         RecoverChecks.checkClusterId(gate(), source.checked(), targetCluster.id());
@@ -125,7 +125,7 @@ record RecoverSession(
             execution.savedPlan().isPresent()
                 ? request
                 : MovedExclusions.withSnapshotPaths(request, snapshot),
-            leftOut,
+            dropped,
             // The planner offers no pause for another cluster's snapshot.
             checks.otherClusterWarnings());
     checkKeysIfRead(source);

@@ -31,7 +31,7 @@ record RepeatedEditHints(
    * @param newerPlan a plan from any newer snapshot, which must be open
    */
   static RepeatedEditHints find(
-      RecoverSession recovery,
+      RecoverSession session,
       SnapshotHistory history,
       PlanFromSnapshot plan,
       PlanFromSnapshot newerPlan)
@@ -50,13 +50,11 @@ record RepeatedEditHints(
       // The newer snapshot's keyring opens this one without another prompt.
       try (SnapshotWithFile snapshot =
           SnapshotWithFile.decrypt(
-              UnpackedSnapshot.unpack(recovery.context(), history.snapshotOf(next.get())),
-              file ->
-                  recovery.gate().openUncheckedForAdvice(file, newerPlan.opened().snapshot()))) {
+              UnpackedSnapshot.unpack(session.context(), history.snapshotOf(next.get())),
+              file -> session.gate().openUncheckedForAdvice(file, newerPlan.opened().snapshot()))) {
         PlannedRecover run = plan.plannedRun();
         return between(
-            plan,
-            recovery.plan(run.request(), run.droppedPaths(), snapshot, plan.snapshotChoice()));
+            plan, session.plan(run.request(), run.droppedPaths(), snapshot, plan.snapshotChoice()));
       }
     } catch (ExplainedException unreadable) {
       // The plan is still valid without this advice.

@@ -40,7 +40,7 @@ import vaultsnapshot.recovery.write.api.RetainedVersion;
  * no unseal keys, because the snapshot isn't decrypted.
  */
 record RetainedVersionOffer(
-    RecoverSession recovery, RecoveryRequest request, UnpackedSnapshot file, Instant takenAt) {
+    RecoverSession session, RecoveryRequest request, UnpackedSnapshot file, Instant takenAt) {
   private static final String QUESTION = "Apply? [y/N] ";
 
   sealed interface Outcome {}
@@ -52,12 +52,12 @@ record RetainedVersionOffer(
       implements Outcome {}
 
   RetainedVersionOffer withRequest(RecoveryRequest newRequest) {
-    return new RetainedVersionOffer(recovery, newRequest, file, takenAt);
+    return new RetainedVersionOffer(session, newRequest, file, takenAt);
   }
 
   Outcome offer(Optional<Choice> olderChoice) throws IOException, InterruptedException {
     NeedsKeys needsKeys = new NeedsKeys(request, Optional.empty());
-    if (!recovery.execution().mayAsk(Question.RETAINED_VERSION)
+    if (!session.execution().mayAsk(Question.RETAINED_VERSION)
         || request.argumentSelection().paths().isEmpty()) {
       return needsKeys;
     }
@@ -74,7 +74,7 @@ record RetainedVersionOffer(
   private Outcome review(
       RetainedVersion retained, WritePlan writePlan, Optional<Choice> olderChoice)
       throws IOException, InterruptedException {
-    PlanExecution execution = recovery.execution();
+    PlanExecution execution = session.execution();
     RequestedSecret secret = RequestedSecret.of(retained.secretReader());
     boolean hasFields = request.kvChoice().isLimitedToFields();
     Plan plan =
@@ -88,11 +88,11 @@ record RetainedVersionOffer(
             .withChoice(olderChoice);
     PlanReport report = execution.addBackupAndHints(report(plan)).withAddedHints(entries.hints());
 
-    return switch (ask(report, new Menu(recovery.context(), entries.choices()))) {
+    return switch (ask(report, new Menu(session.context(), entries.choices()))) {
       case Answer.ChosenFields fields -> withRequest(fields.applyTo(request)).offer(olderChoice);
       case Answer.ChosenVersion version ->
           new Ended(
-              new VersionRecovery(recovery, secret, Optional.empty()).recover(version.request()));
+              new VersionRecovery(session, secret, Optional.empty()).recover(version.request()));
       case Answer.SearchOlder olderAnswer -> new NeedsKeys(request, Optional.of(olderAnswer));
       case Answer.Simple.YES -> new Ended(execution.applyWithoutSource(writePlan, report));
       // "No" only declines this version, and goes on to the snapshot. Quitting ends the run.
@@ -120,7 +120,7 @@ record RetainedVersionOffer(
   }
 
   private Answer ask(PlanReport report, Menu menu) throws IOException, InterruptedException {
-    CommandContext context = recovery.context();
+    CommandContext context = session.context();
     List<Line> plan =
         PlanRenderer.of(report, context, context.outputMode().withoutDetails()).renderAllItems();
     context.printPlan(plan);
@@ -141,7 +141,7 @@ record RetainedVersionOffer(
     if (retained.isPresent() && request.kvChoice().isLimitedToFields()) {
       printFieldsAdvice(retained.get());
     } else if (retained.isPresent()) {
-      CommandContext context = recovery.context();
+      CommandContext context = session.context();
       String name = request.displayPath(path().text());
       for (Note warning : retained.get().laterWriteNotes()) {
         context.warn("Warning: %s %s if you roll it back.".formatted(name, textOf(warning)));
@@ -156,11 +156,11 @@ record RetainedVersionOffer(
     if (IoSupplier.emptyOnPermanentFailure(() -> planIfExact(retained).isPresent()).orElse(false)) {
       String advice =
           "Nothing was changed. Vault still has a version from before the snapshot. To take the fields from it without keys, run:";
-      recovery
+      session
           .commandRenderer()
           .render(SuggestedRecover.ofLiveVersion(request.withLiveVersion(retained.version())))
           .map(advice::concat)
-          .ifPresent(recovery.context()::print);
+          .ifPresent(session.context()::print);
     }
   }
 
@@ -169,7 +169,7 @@ record RetainedVersionOffer(
   }
 
   private Optional<RetainedVersion> findRetainedVersion() throws IOException, InterruptedException {
-    return file.hasClusterId(Optional.of(recovery.targetCluster().id()))
+    return file.hasClusterId(Optional.of(session.targetCluster().id()))
         ? RetainedVersionFinder.find(request, takenAt)
         : Optional.empty();
   }
@@ -179,14 +179,14 @@ record RetainedVersionOffer(
   }
 
   private Suggester suggester() {
-    return recovery.suggestionsFor(
+    return session.suggestionsFor(
         SuggestedRecover.of(RecoverArguments.of(request), file.location(), Set.of()));
   }
 
   private PlanReport report(Plan plan) {
     return new PlanReport(
         PlanReport.Operation.RECOVER,
-        recovery.targetCluster(),
+        session.targetCluster(),
         file.clusterName(),
         List.of(new PlanReport.Snapshot(file.location(), file.sha256(), takenAt)),
         TimeWindow.UNLIMITED,

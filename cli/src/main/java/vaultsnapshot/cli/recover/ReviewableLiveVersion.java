@@ -18,25 +18,25 @@ import vaultsnapshot.recovery.recover.api.PlannedLiveVersion;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /** A plan of {@code recover --live-version} as the CLI shows and confirms it. */
-record ReviewableLiveVersion(RecoverSession recovery, PlannedLiveVersion plannedRun)
+record ReviewableLiveVersion(RecoverSession session, PlannedLiveVersion planned)
     implements ReviewableRun {
   @Override
   public PlanReport report(Optional<PlanReport.Downtime> downtime) {
     return new PlanReport(
         PlanReport.Operation.RECOVER,
-        recovery.targetCluster(),
+        session.targetCluster(),
         /* storedClusterName= */ Optional.empty(),
         /* snapshots= */ List.of(),
         TimeWindow.UNLIMITED,
         plan(),
         downtime,
         /* excludedPaths= */ List.of(),
-        recovery.suggestionsFor(SuggestedRecover.ofLiveVersion(plannedRun.request())));
+        session.suggestionsFor(SuggestedRecover.ofLiveVersion(planned.request())));
   }
 
   @Override
   public JsonObject argumentsJson() {
-    return JsonMapper.toObject(RecoverArguments.of(plannedRun.request()));
+    return JsonMapper.toObject(RecoverArguments.of(planned.request()));
   }
 
   @Override
@@ -51,7 +51,7 @@ record ReviewableLiveVersion(RecoverSession recovery, PlannedLiveVersion planned
 
   @Override
   public ReviewableRun replanWithout(DroppedPaths paths) {
-    return new ReviewableLiveVersion(recovery, plannedRun.replanWithout(paths));
+    return new ReviewableLiveVersion(session, planned.replanWithout(paths));
   }
 
   @Override

@@ -28,7 +28,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.trust.PlanWarnings;
 
 /** A plan of {@code recover} as the CLI shows and confirms it. */
-record ReviewableRecover(Inputs inputs, PlannedRecover plannedRun) implements ReviewableRun {
+record ReviewableRecover(Inputs inputs, PlannedRecover planned) implements ReviewableRun {
 
   /**
    * What a plan's report and confirmation need besides the plan itself.
@@ -56,12 +56,12 @@ record ReviewableRecover(Inputs inputs, PlannedRecover plannedRun) implements Re
         new PlanReport.Snapshot(location, inputs.file().sha256(), inputs.takenAt());
     Plan plan = inputs.warnings().addTo(plan());
     List<Note> notices = inputs.passedOver().noticesFor(plan(), location, inputs.takenAt());
-    Set<String> exclusions = plannedRun.request().selection().exclusions();
+    Set<String> exclusions = planned.request().selection().exclusions();
 
     CommandRenderer commands = inputs.connection().commandRenderer();
-    RecoverArguments arguments = RecoverArguments.of(plannedRun.recoveryPlan().request());
+    RecoverArguments arguments = RecoverArguments.of(planned.recoveryPlan().request());
     SuggestedRecover command =
-        SuggestedRecover.of(arguments, location, plannedRun.droppedPaths().all());
+        SuggestedRecover.of(arguments, location, planned.droppedPaths().all());
     return new PlanReport(
             PlanReport.Operation.RECOVER,
             inputs.target(),
@@ -78,7 +78,7 @@ record ReviewableRecover(Inputs inputs, PlannedRecover plannedRun) implements Re
 
   @Override
   public JsonObject argumentsJson() {
-    return JsonMapper.toObject(RecoverArguments.of(plannedRun.request()));
+    return JsonMapper.toObject(RecoverArguments.of(planned.request()));
   }
 
   @Override
@@ -86,9 +86,9 @@ record ReviewableRecover(Inputs inputs, PlannedRecover plannedRun) implements Re
       throws IOException, InterruptedException {
     // Items that Vault's API could write need a "yes", even if this plan writes them during the
     // pause. The questions then don't depend on how an item is written.
-    boolean needsYes = plannedRun.recoveryPlan().hasApiItems() || plannedRun.impliesOverwrite();
-    if (plannedRun.recoveryPlan().hasStorageItems()) {
-      return new Confirmations(needsYes, Optional.of(plannedRun.readTargetCluster()));
+    boolean needsYes = planned.recoveryPlan().hasApiItems() || planned.impliesOverwrite();
+    if (planned.recoveryPlan().hasStorageItems()) {
+      return new Confirmations(needsYes, Optional.of(planned.readTargetCluster()));
     }
     // A plan with only follow-up repairs, such as those left by an interrupted pause, accepts
     // --confirm in place of a "yes", because a script that repeats that run passes only --confirm.
@@ -106,13 +106,13 @@ record ReviewableRecover(Inputs inputs, PlannedRecover plannedRun) implements Re
 
   @Override
   public ReviewableRun replanWithout(DroppedPaths paths) throws IOException, InterruptedException {
-    return new ReviewableRecover(inputs, plannedRun.replanWithout(paths));
+    return new ReviewableRecover(inputs, planned.replanWithout(paths));
   }
 
   @Override
   public ReviewableRun replanExcluding(FullPath path) throws IOException, InterruptedException {
     RecoverArguments.requireExclusionUnderPaths(
-        plannedRun.request().selection().paths(), RequestedPath.of(path.text()));
-    return new ReviewableRecover(inputs, plannedRun.replanWithExclusion(path));
+        planned.request().selection().paths(), RequestedPath.of(path.text()));
+    return new ReviewableRecover(inputs, planned.replanWithExclusion(path));
   }
 }

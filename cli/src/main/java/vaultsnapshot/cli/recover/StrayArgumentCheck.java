@@ -32,7 +32,7 @@ import vaultsnapshot.recovery.write.api.MountClient;
  * <p>Each {@code index} is that of a PATH in the typed line.
  */
 record StrayArgumentCheck(
-    StrayArguments strayArguments, RecoveryRequest request, RecoverSession recovery) {
+    StrayArguments strayArguments, RecoveryRequest request, RecoverSession session) {
   /** Lists the snapshots before the chosen one. That can take many requests, so it is put off. */
   @FunctionalInterface
   interface OlderSnapshotsSource {
@@ -96,7 +96,7 @@ record StrayArgumentCheck(
       RequestedPath path =
           RequestedPath.of(new VaultPathConverter().convert(joinedPath))
               .withNamespacePrefix(FullPath.namespacePrefix(context().namespace()));
-      if (mounts.findMountOf(path.path()).isPresent() && recovery.hasItemsAt(path, chosen)) {
+      if (mounts.findMountOf(path.path()).isPresent() && session.hasItemsAt(path, chosen)) {
         return Optional.of(joinedPath);
       }
     }
@@ -166,7 +166,7 @@ record StrayArgumentCheck(
         try (SnapshotWithFile candidate =
             SnapshotWithFile.decrypt(
                 downloads.fetch(entry),
-                file -> recovery.gate().openUncheckedForAdvice(file, chosen))) {
+                file -> session.gate().openUncheckedForAdvice(file, chosen))) {
           isFound.set(mayHavePath(new SnapshotMounts(candidate.snapshot()), index));
         } catch (ExplainedException unreadable) {
           String name = TerminalText.escapeLine(entry.name());

@@ -28,7 +28,7 @@ import vaultsnapshot.recovery.snapshot.names.PolicyName;
 
 /** Tells the user what happens between the plans of a {@link SnapshotWalk}, without repeats. */
 final class WalkMessages {
-  private final RecoverSession recovery;
+  private final RecoverSession session;
   private final CommandContext context;
   private final SearchableHistory history;
   private final SearchTexts texts;
@@ -47,16 +47,16 @@ final class WalkMessages {
 
   /** The {@code namespaces} are the prefixes of those in the first snapshot. */
   WalkMessages(
-      RecoverSession recovery,
+      RecoverSession session,
       SearchableHistory history,
       RecoveryRequest typedRequest,
       Set<String> namespaces) {
-    this.recovery = recovery;
-    this.context = recovery.context();
+    this.session = session;
+    this.context = session.context();
     this.history = history;
     this.texts =
         new SearchTexts(
-            context, typedRequest, recovery.execution().options().showsFullLists(context));
+            context, typedRequest, session.execution().options().showsFullLists(context));
     this.namespaces = namespaces;
   }
 
@@ -64,7 +64,7 @@ final class WalkMessages {
   void keepFirstReport(PlanReport report) {
     if (absenceExplainer.isEmpty()) {
       absenceExplainer =
-          Optional.of(new AbsentPathExplainer(recovery.execution(), report, !namespaces.isEmpty()));
+          Optional.of(new AbsentPathExplainer(session.execution(), report, !namespaces.isEmpty()));
     }
   }
 
@@ -120,13 +120,13 @@ final class WalkMessages {
     boolean hasPlanToReturnTo = search.reason() == Reason.OLDER_REQUESTED;
     boolean hasFailed = result.hasSkippedAll() && !hasPlanToReturnTo;
     if (hasFailed) {
-      NothingToRecoverAdvice.reportAllSnapshotsSkipped(recovery);
+      NothingToRecoverAdvice.reportAllSnapshotsSkipped(session);
     } else {
       texts.reportNotFound(search, result.describeComparedCount());
     }
     if (!hasPlanToReturnTo && result.newestOtherClusterLocation().isPresent()) {
       NothingToRecoverAdvice.suggestSkippedSnapshot(
-          recovery, searchRequest, result.newestOtherClusterLocation().get());
+          session, searchRequest, result.newestOtherClusterLocation().get());
     }
 
     OlderSnapshots candidates = result.candidates();
@@ -184,7 +184,7 @@ final class WalkMessages {
         suggestCheckingAccess(current.plan(), request);
         suggestPreviousVersion(current, request);
         RecoverSession.FinishedPlan outcome = current.outcome();
-        recovery.execution().finish(outcome.report(), outcome.result());
+        session.execution().finish(outcome.report(), outcome.result());
       }
       case NOTHING_AT_PATHS -> {
         hasFruitlessPath = true;
@@ -211,7 +211,7 @@ final class WalkMessages {
   private void suggestPreviousVersion(PlanInReview current, RecoveryRequest request)
       throws IOException, InterruptedException {
     if (current.secret().isPresent() && current.plan().plannedRun().request().isForOneItem()) {
-      NothingToRecoverAdvice.suggestPreviousVersion(recovery, current.secret().get(), request);
+      NothingToRecoverAdvice.suggestPreviousVersion(session, current.secret().get(), request);
     }
   }
 
@@ -232,7 +232,7 @@ final class WalkMessages {
                 Stream.of("auth/", "identity/", PolicyName.SYS_ACL_PREFIX).map(prefix::concat))
             .map(FullPath::new)
             .toList();
-    texts.suggestCheckingAccess(recovery.commandRenderer(), plan.opened().file(), accessPaths);
+    texts.suggestCheckingAccess(session.commandRenderer(), plan.opened().file(), accessPaths);
   }
 
   private Optional<String> diffSinceCommand(PlanFromSnapshot plan) {
@@ -243,6 +243,6 @@ final class WalkMessages {
         plan.plannedRun().recoveryPlan().selectedPaths().stream()
             .map(path -> new FullPath(path.path()))
             .toList();
-    return Optional.of(recovery.commandRenderer().diffSinceLine(paths));
+    return Optional.of(session.commandRenderer().diffSinceLine(paths));
   }
 }

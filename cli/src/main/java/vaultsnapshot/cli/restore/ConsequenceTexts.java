@@ -111,14 +111,14 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
         .sorted(Comparator.comparingLong(change -> counts.getOrDefault(parentOf(change), 0L)));
   }
 
-  private static String parentOf(Consequences.AccessEffect row) {
-    return row.path().text().replaceFirst("[^/]*/?$", "");
+  private static String parentOf(Consequences.AccessEffect effect) {
+    return effect.path().text().replaceFirst("[^/]*/?$", "");
   }
 
-  private String describe(Consequences.AccessEffect row) {
-    List<String> details = new ArrayList<>(row.descriptions());
-    details.addAll(AccessTexts.describe(row.path(), row.change(), listLimit.showsAll()));
-    return row.path().text() + (details.isEmpty() ? "" : ": " + String.join("; ", details));
+  private String describe(Consequences.AccessEffect effect) {
+    List<String> details = new ArrayList<>(effect.descriptions());
+    details.addAll(AccessTexts.describe(effect.path(), effect.change(), listLimit.showsAll()));
+    return effect.path().text() + (details.isEmpty() ? "" : ": " + String.join("; ", details));
   }
 
   private static String describeLostKey(RevertedCredentials.LostKey key) {

@@ -51,7 +51,7 @@ record LostItemTexts(ItemChanges changes, List<Consequences.AccessEffect> access
   /** The largest mounts come first. In a tie, access changes come last: they have their own row. */
   private List<String> paths() {
     Set<String> accessPaths =
-        accessChanges.stream().map(row -> row.path().text()).collect(Collectors.toSet());
+        accessChanges.stream().map(effect -> effect.path().text()).collect(Collectors.toSet());
     Comparator<Change> order =
         Comparator.comparingLong(LostItemTexts::itemCountOf)
             .reversed()

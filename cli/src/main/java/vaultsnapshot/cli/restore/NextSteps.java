@@ -204,11 +204,11 @@ final class NextSteps {
 
   private static String loginAdvice(RestorePlan plan) {
     List<String> kept = new ArrayList<>();
-    Optional<AccessAfterRestore> login = plan.impact().accessAfterRestore();
-    if (login.filter(AccessAfterRestore::keepsUnsealOrRecoveryKeys).isPresent()) {
+    Optional<AccessAfterRestore> access = plan.impact().accessAfterRestore();
+    if (access.filter(AccessAfterRestore::keepsUnsealOrRecoveryKeys).isPresent()) {
       kept.add(plan.target().seal().isShamir() ? "unseal keys" : "recovery keys");
     }
-    if (login.filter(AccessAfterRestore::keepsRootTokens).isPresent()) {
+    if (access.filter(AccessAfterRestore::keepsRootTokens).isPresent()) {
       kept.add("root tokens");
     }
     if (plan.purpose() == RestorePurpose.COPY) {

@@ -317,26 +317,26 @@ final class RestoreTexts {
         + reason;
   }
 
-  private static String loginWarning(AccessAfterRestore login) {
-    if (!login.invalidatesOperatorToken()) {
+  private static String loginWarning(AccessAfterRestore access) {
+    if (!access.invalidatesOperatorToken()) {
       return "";
     }
     String tokenWarning = "Your current token will stop working after the restore.";
-    if (login.loginMethods().isEmpty()) {
+    if (access.loginMethods().isEmpty()) {
       return tokenWarning
           + " Make sure that you have credentials that were valid when the snapshot was"
           + " taken.";
     }
-    List<String> logins = login.loginMethods().get();
+    List<String> logins = access.loginMethods().get();
     if (logins.isEmpty()) {
       return tokenWarning
           + " The snapshot brings no auth method and no root token."
-          + (login.keepsRootTokens()
+          + (access.keepsRootTokens()
               ? " To log in afterwards, use one of this cluster's root tokens."
               : " You may be locked out: read docs/outage/root-token-lost.md before you continue.");
     }
     return tokenWarning
-        + (login.keepsRootTokens()
+        + (access.keepsRootTokens()
             ? " To log in afterwards, use one of this cluster's root tokens, or one of these"
                 + " from the snapshot: "
             : " To log in afterwards, you need credentials that were valid when the snapshot was taken. The snapshot has: ")

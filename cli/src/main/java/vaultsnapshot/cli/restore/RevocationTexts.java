@@ -74,10 +74,10 @@ record RevocationTexts(TargetCluster target, CommandRenderer renderer) {
    * previous data. They aren't revoked automatically, because only the user knows whether such a
    * token belongs to this cluster or came from an earlier restore of another cluster's snapshot.
    */
-  String carriedOverTokensStep(AccessAfterRestore login) {
-    List<RootTokens.Token> tokens = login.carriedOverRootTokens();
+  String carriedOverTokensStep(AccessAfterRestore access) {
+    List<RootTokens.Token> tokens = access.carriedOverRootTokens();
     boolean isOnlyInitialToken =
-        target.contents().hasOnlyDefaults() && tokens.stream().allMatch(login::isOperatorToken);
+        target.contents().hasOnlyDefaults() && tokens.stream().allMatch(access::isOperatorToken);
     if (tokens.isEmpty() || isOnlyInitialToken) {
       return "";
     }
@@ -87,7 +87,7 @@ record RevocationTexts(TargetCluster target, CommandRenderer renderer) {
             .map(token ->
                 revokeRootTokenLines(
                     token,
-                    login.isOperatorToken(token)
+                    access.isOperatorToken(token)
                         ? " (your current token: keep it unless you have another way to log in)"
                         : ""))
             .collect(Collectors.joining());

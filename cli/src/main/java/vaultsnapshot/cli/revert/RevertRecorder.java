@@ -46,7 +46,7 @@ public final class RevertRecorder {
   private final PlanReport report;
   private final RevertSelection selection;
   private final ManualRevert manualRevert;
-  private final RunRecorder runRecord;
+  private final RunRecorder recorder;
   private final RunFiles files;
 
   /** False with {@code --no-backup}, which also makes {@code report.backsUpFirst()} false. */
@@ -96,7 +96,7 @@ public final class RevertRecorder {
       ClusterConnection cluster,
       PlanReport report,
       Optional<SnapshotMounts> sourceMounts,
-      RunRecorder runRecord,
+      RunRecorder recorder,
       boolean mayWriteFiles) {
     this(
         context,
@@ -105,7 +105,7 @@ public final class RevertRecorder {
             (file, activity) -> LiveSnapshots.download(context, cluster.logIn(), file, activity)),
         report,
         sourceMounts,
-        runRecord,
+        recorder,
         mayWriteFiles);
   }
 
@@ -114,14 +114,14 @@ public final class RevertRecorder {
       RunFiles files,
       PlanReport report,
       Optional<SnapshotMounts> sourceMounts,
-      RunRecorder runRecord,
+      RunRecorder recorder,
       boolean mayWriteFiles) {
     this.context = context;
     this.files = files;
     this.report = report;
     this.selection = new RevertSelection(context.namespace(), report.plan().changes());
     this.manualRevert = new ManualRevert(report, sourceMounts);
-    this.runRecord = runRecord;
+    this.recorder = recorder;
     this.mayWriteFiles = mayWriteFiles;
     this.startedAt = context.clock().instant().truncatedTo(ChronoUnit.MILLIS);
   }
@@ -252,7 +252,7 @@ public final class RevertRecorder {
     } else {
       endWithoutCommands(instructions, writes);
     }
-    files.failureMessage().ifPresent(runRecord::recordBackupFailure);
+    files.failureMessage().ifPresent(recorder::recordBackupFailure);
   }
 
   private void endWithCommands(RevertInstructions instructions, Writes writes) {
@@ -306,7 +306,7 @@ public final class RevertRecorder {
     try {
       savePaths(written);
       RevertStep step = undoStep(written, takeSecondSnapshot(completedNormally));
-      runRecord.recordRevertCommand(
+      recorder.recordRevertCommand(
           step.commands().getFirst().strip(), files.getOrCreateDirectory().path());
       return Optional.of(step);
     } catch (IOException failure) {

@@ -81,13 +81,13 @@ public record BucketConnection(StorageSettings settings, S3Client s3) implements
   }
 
   /** Connects to a history in S3. The connection's keys are relative to the history's folder. */
-  static BucketConnection openHistory(CommandContext context, HistoryLocation address)
+  static BucketConnection openHistory(CommandContext context, HistoryLocation folderLocation)
       throws InvalidInputException {
     return open(
         context,
         Map.of(
-            "SNAPSHOT_BUCKET", address.bucket(),
-            "SNAPSHOT_PREFIX", address.s3Prefix(),
+            "SNAPSHOT_BUCKET", folderLocation.bucket(),
+            "SNAPSHOT_PREFIX", folderLocation.s3Prefix(),
             "CLUSTER_NAME", ""));
   }
 
@@ -162,8 +162,8 @@ public record BucketConnection(StorageSettings settings, S3Client s3) implements
   /** Creates an S3 client with the AWS credentials for the bucket. The caller closes it. */
   public static S3Client createS3Client(CommandContext context, StorageSettings settings)
       throws InvalidInputException {
-    Optional<AwsClients> account = context.stackSelection().accountOf(settings.bucket());
-    return (account.isPresent() ? account.get() : AwsClients.withoutSamConfig(context.aws()))
+    Optional<AwsClients> aws = context.stackSelection().accountOf(settings.bucket());
+    return (aws.isPresent() ? aws.get() : AwsClients.withoutSamConfig(context.aws()))
         .newS3Client(settings);
   }
 

@@ -131,22 +131,23 @@ public final class ExternalHistoryHints {
             .map(key -> HistoryLocation.ofHistoryContaining(connection.settings().s3Url(key)))
             .distinct()
             .sorted(
-                Comparator.comparing((HistoryLocation address) ->
-                        !("/" + address.s3Prefix()).contains("/" + cluster + "/"))
-                    .thenComparing(address -> !address.s3Prefix().contains(cluster))
+                Comparator.comparing((HistoryLocation folderLocation) ->
+                        !("/" + folderLocation.s3Prefix()).contains("/" + cluster + "/"))
+                    .thenComparing(folderLocation -> !folderLocation.s3Prefix().contains(cluster))
                     .thenComparing(HistoryLocation::folder))
             .toList();
     CommandRenderer renderer = CommandRenderer.standalone(context.namespace());
     return addresses.stream()
             .limit(MAX_SUGGESTED_HISTORIES)
-            .map(address -> renderer.onNewLine(argumentsWithHistory(context, address)))
+            .map(
+                folderLocation -> renderer.onNewLine(argumentsWithHistory(context, folderLocation)))
             .collect(Collectors.joining())
         + (addresses.size() > MAX_SUGGESTED_HISTORIES ? "\nThere are more such prefixes." : "");
   }
 
   /** Adds {@code --history} to the typed command if it accepts that, or else to {@code list}. */
   private static List<String> argumentsWithHistory(
-      CommandContext context, HistoryLocation address) {
+      CommandContext context, HistoryLocation folderLocation) {
     List<String> typed = context.historyOption().commandArguments();
     int endOfOptions = typed.contains("--") ? typed.indexOf("--") : typed.size();
     List<String> words = new ArrayList<>();
@@ -167,14 +168,14 @@ public final class ExternalHistoryHints {
       words.clear();
       words.add("list");
     }
-    words.addAll(List.of(HistoryOption.OPTION, address.toHistoryOption()));
+    words.addAll(List.of(HistoryOption.OPTION, folderLocation.toHistoryOption()));
 
     // With --history, no stack is searched, so pass on this bucket's profile and Region.
-    Optional<AwsClients> stackAccount = context.stackSelection().accountOf(address.bucket());
+    Optional<AwsClients> stackAws = context.stackSelection().accountOf(folderLocation.bucket());
     Optional<String> profile =
-        context.aws().profileOption().or(() -> stackAccount.flatMap(AwsClients::profile));
+        context.aws().profileOption().or(() -> stackAws.flatMap(AwsClients::profile));
     Optional<String> region =
-        context.aws().regionOption().or(() -> stackAccount.map(AwsClients::region));
+        context.aws().regionOption().or(() -> stackAws.map(AwsClients::region));
     profile.ifPresent(name -> words.addAll(List.of("--profile", name)));
     region.ifPresent(name -> words.addAll(List.of("--region", name)));
     if (acceptsHistory) {

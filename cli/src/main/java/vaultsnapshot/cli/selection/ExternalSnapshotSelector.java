@@ -32,7 +32,8 @@ record ExternalSnapshotSelector(CommandContext context, ExternalHistory history)
     checkSkippedFiles(match, onUnreadableFile);
     NodeMismatch.find(history.storedHistory().tierFolders(), chosenFile)
         .map(nodes ->
-            TrustCheckTexts.warningText(HistoryNeighbors.warningAbout(nodes, history.address())))
+            TrustCheckTexts.warningText(
+                HistoryNeighbors.warningAbout(nodes, history.folderLocation())))
         .ifPresent(context::warnOnce);
     history.hints().hintIfOneSnapshot().ifPresent(context::printStderrOnce);
     return history.snapshotOf(history.entryOf(chosenFile));

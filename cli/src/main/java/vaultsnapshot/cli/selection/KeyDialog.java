@@ -16,15 +16,15 @@ import vaultsnapshot.recovery.snapshot.unseal.UnsealNotice;
 public record KeyDialog(CommandContext context) implements UnsealDialog {
 
   @Override
-  public <T> T ask(KeyRequest request, EnteredKeys.KeyAttempt<T> opener)
+  public <T> T ask(KeyRequest request, EnteredKeys.KeyAttempt<T> attempt)
       throws IOException, InterruptedException {
-    return new KeyPrompt(context, request).ask(opener);
+    return new KeyPrompt(context, request).ask(attempt);
   }
 
   @Override
-  public <T> Optional<T> askOrSkip(KeyRequest request, EnteredKeys.KeyAttempt<T> opener)
+  public <T> Optional<T> askOrSkip(KeyRequest request, EnteredKeys.KeyAttempt<T> attempt)
       throws IOException, InterruptedException {
-    return new KeyPrompt(context, request).askOrSkip(opener);
+    return new KeyPrompt(context, request).askOrSkip(attempt);
   }
 
   @Override

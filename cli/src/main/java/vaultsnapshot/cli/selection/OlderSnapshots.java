@@ -72,7 +72,7 @@ public record OlderSnapshots(CommandContext context, SnapshotHistory history, in
   }
 
   /** Reads the snapshots from newest to oldest, and tells the user which ones it skips. */
-  public void visitUntil(SnapshotVisitor reader) throws IOException, InterruptedException {
+  public void visitUntil(SnapshotVisitor visitor) throws IOException, InterruptedException {
     List<Entry> entries = entries();
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
@@ -87,7 +87,7 @@ public record OlderSnapshots(CommandContext context, SnapshotHistory history, in
             "Skipped %s, which was taken just before a restore and may contain bad data. To use it anyway, add --snapshot %s"
                 .formatted(
                     TerminalText.escapeLine(entry.name()), TerminalText.shellQuote(entry.name())));
-      } else if (reader.visitAndShouldStop(entry)) {
+      } else if (visitor.visitAndShouldStop(entry)) {
         return;
       }
     }

@@ -33,7 +33,7 @@ public record SkippedFileHints(CommandContext context, StoredHistory history) {
     List<String> lines = new ArrayList<>();
     lines.add(
         "No usable snapshot found in %s."
-            .formatted(TerminalText.escapeLine(history.address().toHistoryOption())));
+            .formatted(TerminalText.escapeLine(history.folderLocation().toHistoryOption())));
     history.timeline().filesProbedSoFar().stream()
         .filter(file -> file.problem().isPresent())
         .max(Comparator.comparing(HistoryFile::storedAt))
@@ -44,12 +44,13 @@ public record SkippedFileHints(CommandContext context, StoredHistory history) {
                         TerminalText.escapeLine(file.name()),
                         file.problem().orElseThrow(),
                         CommandRenderer.of(context)
-                            .onNewLine("verify", history.address().folder() + file.name()))));
+                            .onNewLine(
+                                "verify", history.folderLocation().folder() + file.name()))));
     if (history.timeline().filesProbedSoFar().stream()
         .anyMatch(HistoryFile::mayBeCompressedOrEncrypted)) {
       lines.add(UNPACK_ADVICE);
     }
-    if (history.address().isInS3() && history.timeline().filesProbedSoFar().size() == 1) {
+    if (history.folderLocation().isInS3() && history.timeline().filesProbedSoFar().size() == 1) {
       lines.add(OBJECT_VERSIONS_ADVICE);
     }
     lines.addAll(describeIgnoredContent());
@@ -86,7 +87,8 @@ public record SkippedFileHints(CommandContext context, StoredHistory history) {
             .limit(MAX_SUGGESTED_FOLDERS)
             .map(name ->
                 new HistoryLocation(
-                        history.address().folder() + name, history.address().fileNamePrefix())
+                        history.folderLocation().folder() + name,
+                        history.folderLocation().fileNamePrefix())
                     .toHistoryOption())
             .map(folder ->
                 CommandRenderer.standalone().onNewLine("list", HistoryOption.OPTION, folder)

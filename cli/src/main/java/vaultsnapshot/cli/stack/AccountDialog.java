@@ -62,22 +62,22 @@ record AccountDialog(CommandContext context, DeployTarget target) {
     context.warn(
         "Warning: You passed --profile %3$s, but [%1$s] in %4$s has the AWS profile %2$s. Later commands will use %2$s, and won't find the Secrets Manager secret if that is a different account. Run setup with --profile %2$s, or change the profile in the file."
             .formatted(
-                target.environment().environmentName(),
+                target.configEnv().environmentName(),
                 TerminalText.shellQuote(savedProfile),
                 TerminalText.shellQuote(target.aws().profile().orElseThrow()),
-                target.environment().file()));
+                target.configEnv().file()));
   }
 
   private void warnAboutAccount(DeployTarget.AccountMismatch mismatch) {
     context.warn(
         "Warning: The SAM environment [%s] uses AWS account %s, but your current account is %s. This cluster's Vault credentials will be stored in your current account. To use the account of [%s], run setup with --profile %s"
             .formatted(
-                mismatch.environment().environmentName(),
+                mismatch.configEnv().environmentName(),
                 mismatch.accountId(),
                 accountId(),
-                mismatch.environment().environmentName(),
+                mismatch.configEnv().environmentName(),
                 mismatch
-                    .environment()
+                    .configEnv()
                     .setting("profile")
                     .map(TerminalText::shellQuote)
                     .orElse("NAME")));

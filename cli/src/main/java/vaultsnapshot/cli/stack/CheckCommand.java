@@ -57,7 +57,7 @@ public final class CheckCommand implements Callable<Integer> {
         "Checking the stack %s in %s. This can take two minutes."
             .formatted(stack.name(), stack.aws().region()));
     Report report =
-        new StackCheck(stack, chosenStack.environment(), StatusCommand.usesS3PathStyle(context))
+        new StackCheck(stack, chosenStack.configEnv(), StatusCommand.usesS3PathStyle(context))
             .run(context::printStderr);
     BackupStatus status = StatusCommand.readStatus(context, stack).withVersion(report.version());
     boolean passed = report.hasNoProblems() && !status.hasFailed();
@@ -129,11 +129,11 @@ public final class CheckCommand implements Callable<Integer> {
   }
 
   private static String runbookAdvice(BackupStack stack) {
-    AwsClients account = stack.aws();
+    AwsClients aws = stack.aws();
     return "\nSave this line in your runbook. It lets the CLI find the bucket even if the CloudFormation stack is unavailable:\n  export %sAWS_REGION=%s SNAPSHOT_BUCKET=%s CLUSTER_NAME=%s"
         .formatted(
-            account.profile().map(name -> "AWS_PROFILE=" + shellQuote(name) + " ").orElse(""),
-            shellQuote(account.region()),
+            aws.profile().map(name -> "AWS_PROFILE=" + shellQuote(name) + " ").orElse(""),
+            shellQuote(aws.region()),
             shellQuote(stack.bucket()),
             shellQuote(stack.clusterName()));
   }

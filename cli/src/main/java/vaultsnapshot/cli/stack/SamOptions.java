@@ -39,15 +39,14 @@ final class SamOptions {
   }
 
   /** Returns the options that make a command use the same stack, each with a leading space. */
-  static String optionsToSuggest(CommandContext context, SamConfigEnv environment) {
+  static String optionsToSuggest(CommandContext context, SamConfigEnv configEnv) {
     String options = "";
-    if (!environment.file().equals(DEFAULT_FILE)) {
+    if (!configEnv.file().equals(DEFAULT_FILE)) {
       options +=
-          " --config-file "
-              + TerminalText.shellQuote(environment.file().toAbsolutePath().toString());
+          " --config-file " + TerminalText.shellQuote(configEnv.file().toAbsolutePath().toString());
     }
-    if (!environment.environmentName().equals(SamConfigEnv.DEFAULT_NAME)) {
-      options += " --config-env " + TerminalText.shellQuote(environment.environmentName());
+    if (!configEnv.environmentName().equals(SamConfigEnv.DEFAULT_NAME)) {
+      options += " --config-env " + TerminalText.shellQuote(configEnv.environmentName());
     }
     return options + context.aws().optionsToSuggest();
   }

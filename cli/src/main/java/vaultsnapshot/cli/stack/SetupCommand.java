@@ -118,7 +118,7 @@ public final class SetupCommand implements Callable<Integer> {
           plan.untrustedAddress().isPresent()
               ? "Nothing was changed, because setup never replaces a secret."
               : "Setup found nothing to create or update. Nothing was changed.");
-      printNextSteps(plan.environment());
+      printNextSteps(plan.configEnv());
       return ExitCode.SUCCESS;
     }
     if (dryRun) {
@@ -134,7 +134,7 @@ public final class SetupCommand implements Callable<Integer> {
         plan.missingResources().contains(LoginResource.SECRET)
             ? "The new Vault credentials work. They are stored in " + arn
             : "Done. The Vault credentials are stored in " + arn);
-    printNextSteps(plan.environment());
+    printNextSteps(plan.configEnv());
     return ExitCode.SUCCESS;
   }
 
@@ -181,14 +181,14 @@ public final class SetupCommand implements Callable<Integer> {
     return plan;
   }
 
-  private void printNextSteps(SamConfigEnv environment) {
-    String options = SamOptions.optionsToSuggest(context, environment);
+  private void printNextSteps(SamConfigEnv configEnv) {
+    String options = SamOptions.optionsToSuggest(context, configEnv);
     // The release archive includes the built function, so it needs no 'sam build'.
     String build = Files.exists(sam.file.resolveSibling("function.zip")) ? "" : "  sam build\n";
     String check = CommandRenderer.standalone().onNewLine("check") + options;
     String backup = CommandRenderer.standalone().onNewLine("backup") + options;
     // Unlike SAM, 'backup' doesn't fall back to the default environment among several clusters.
-    if (environment.environmentName().equals(SamConfigEnv.DEFAULT_NAME)) {
+    if (configEnv.environmentName().equals(SamConfigEnv.DEFAULT_NAME)) {
       backup += " --cluster " + cluster;
     }
     context.print("\nNext:\n%s  sam deploy%s%s%s".formatted(build, options, check, backup));
@@ -235,20 +235,20 @@ public final class SetupCommand implements Callable<Integer> {
     return parameters;
   }
 
-  private void warnIfRegionDiffers(SamConfigEnv environment) throws InvalidInputException {
+  private void warnIfRegionDiffers(SamConfigEnv configEnv) throws InvalidInputException {
     // In the samconfig.toml that the release ships, the secret ARN's Region is a placeholder.
     Optional<String> savedRegion =
-        environment.isFilledIn() ? environment.region() : environment.setting("region");
+        configEnv.isFilledIn() ? configEnv.region() : configEnv.setting("region");
     if (savedRegion.isEmpty()) {
       return;
     }
-    Optional<String> currentRegion = context.aws().configuredRegion(environment.setting("profile"));
+    Optional<String> currentRegion = context.aws().configuredRegion(configEnv.setting("profile"));
     if (currentRegion.isPresent() && !currentRegion.equals(savedRegion)) {
       context.warn(
           "Warning: [%1$s] in %2$s is for %3$s, but your current Region is %4$s. Setup doesn't move an environment or its secret. For a new stack in %4$s, run setup with --region %4$s --config-env NEW, where NEW is an unused name."
               .formatted(
-                  environment.environmentName(),
-                  environment.file(),
+                  configEnv.environmentName(),
+                  configEnv.file(),
                   savedRegion.get(),
                   currentRegion.get()));
     }

@@ -32,7 +32,7 @@ record SetupTexts(String cluster, String role, Path samFile, VaultSettings vault
     }
     if (!plan.changedParameters().containsKey("VaultAddr")) {
       table.addRow(
-          "keep", "VaultAddr=" + plan.environment().parameters().getOrDefault("VaultAddr", ""));
+          "keep", "VaultAddr=" + plan.configEnv().parameters().getOrDefault("VaultAddr", ""));
     }
     plan.changedParameters().forEach((name, value) -> table.addRow("set", name + "=" + value));
     if (plan.secretArn().isEmpty()) {
@@ -48,9 +48,9 @@ record SetupTexts(String cluster, String role, Path samFile, VaultSettings vault
             SetupPlan.joinAddresses(vault.addresses()),
             accountDialog.accountId(),
             plan.stackName(),
-            plan.account().region()
-                + plan.account().profile().map(" with the AWS profile "::concat).orElse(""),
-            plan.environment().environmentName(),
+            plan.aws().region()
+                + plan.aws().profile().map(" with the AWS profile "::concat).orElse(""),
+            plan.configEnv().environmentName(),
             samFile,
             table.text().indent(2),
             plan.offeredAddresses().isEmpty()

@@ -25,7 +25,7 @@ final class StackOptions {
   private Optional<String> stackName = Optional.empty();
 
   /** A stack, with its environment in samconfig.toml if it was found through that file. */
-  record ChosenStack(BackupStack stack, Optional<SamConfigEnv> environment) {}
+  record ChosenStack(BackupStack stack, Optional<SamConfigEnv> configEnv) {}
 
   boolean hasStackOption() {
     return stackName.isPresent() || sam.environment.isPresent();
@@ -57,38 +57,38 @@ final class StackOptions {
       if (sam.environment.isPresent()) {
         throw new InvalidInputException("--stack-name can't be used with --config-env.");
       }
-      AwsClients account = AwsClients.withoutSamConfig(context.aws());
-      return new ChosenStack(BackupStack.require(account, stackName.get()), Optional.empty());
+      AwsClients aws = AwsClients.withoutSamConfig(context.aws());
+      return new ChosenStack(BackupStack.require(aws, stackName.get()), Optional.empty());
     }
     boolean usesSamDefaults = sam.usesDefaultFile() && sam.environment.isEmpty();
     if (usesSamDefaults
         && context.stackSelection().samConfigPath().filter(Files::exists).isEmpty()) {
       return findByClusterVariable(context);
     }
-    SamConfigEnv environment =
+    SamConfigEnv configEnv =
         SamConfigEnv.read(sam.resolveFile(context))
             .forEnvironment(sam.environment.orElse(SamConfigEnv.DEFAULT_NAME));
-    Optional<String> name = environment.stackName();
+    Optional<String> name = configEnv.stackName();
     if (name.isEmpty()) {
       throw new InvalidInputException(
-          environment.missingStackNameMessage() + " Check --config-env, or use --stack-name.");
+          configEnv.missingStackNameMessage() + " Check --config-env, or use --stack-name.");
     }
-    AwsClients account = AwsClients.of(context.aws(), environment);
+    AwsClients aws = AwsClients.of(context.aws(), configEnv);
     // Ignore the example samconfig.toml if its stack doesn't exist. The release archive contains
     // that file, so it is also present for users who deploy with Terraform.
     if (usesSamDefaults
-        && environment.hasPlaceholderSecret()
-        && BackupStack.find(account, name.get()).isEmpty()) {
+        && configEnv.hasPlaceholderSecret()
+        && BackupStack.find(aws, name.get()).isEmpty()) {
       return findByClusterVariable(context);
     }
-    BackupStack stack = BackupStack.require(account, name.get());
+    BackupStack stack = BackupStack.require(aws, name.get());
     Optional<String> clusterVariable = context.environment().text("CLUSTER_NAME");
     if (clusterVariable.isPresent() && !clusterVariable.get().equals(stack.clusterName())) {
       context.warn(
           "Warning: Using the cluster %s from your SAM configuration, although CLUSTER_NAME names a different cluster. If you meant the other cluster, run the command with --cluster %s"
               .formatted(stack.clusterName(), TerminalText.shellQuote(clusterVariable.get())));
     }
-    return new ChosenStack(stack, Optional.of(environment));
+    return new ChosenStack(stack, Optional.of(configEnv));
   }
 
   /** Finds the stack of the cluster in CLUSTER_NAME, or else the only stack. */
@@ -105,6 +105,6 @@ final class StackOptions {
   /** Returns a command for this stack, which may be one of several that the run covers. */
   static String suggestedCommand(String command, BackupStack stack) {
     return CommandRenderer.standalone().inline(command, "--cluster", stack.clusterName())
-        + stack.aws().profileChoice().optionsToSuggest();
+        + stack.aws().sessions().optionsToSuggest();
   }
 }

@@ -84,20 +84,20 @@ public final class StatusCommand implements Callable<Integer> {
 
   private boolean showStatus() throws IOException, InterruptedException {
     FoundStacks search = searchStacks();
-    List<BackupStatus> clusters = new ArrayList<>();
+    List<BackupStatus> statuses = new ArrayList<>();
     for (BackupStack stack : search.stacks()) {
-      clusters.add(readStatus(context, stack, findPeerStacks(stack, search)));
+      statuses.add(readStatus(context, stack, findPeerStacks(stack, search)));
     }
-    clusters.addAll(search.missingStacks());
-    boolean healthy = !clusters.isEmpty() && clusters.stream().allMatch(BackupStatus::isHealthy);
+    statuses.addAll(search.missingStacks());
+    boolean healthy = !statuses.isEmpty() && statuses.stream().allMatch(BackupStatus::isHealthy);
     if (json) {
-      context.printRaw(StatusTexts.json(clusters, healthy));
-    } else if (!clusters.isEmpty()) {
-      context.printRaw(StatusTexts.formatTable(clusters, context.clock().instant()));
+      context.printRaw(StatusTexts.json(statuses, healthy));
+    } else if (!statuses.isEmpty()) {
+      context.printRaw(StatusTexts.formatTable(statuses, context.clock().instant()));
       if (!healthy) {
-        context.printFailure("\n" + StatusTexts.formatProblems(clusters));
+        context.printFailure("\n" + StatusTexts.formatProblems(statuses));
       }
-      StatusTexts.noteLines(clusters).forEach(context::printStderr);
+      StatusTexts.noteLines(statuses).forEach(context::printStderr);
     }
     return healthy;
   }

@@ -22,7 +22,7 @@ import vaultsnapshot.stack.status.StatusColumn;
 final class StatusTexts {
   private StatusTexts() {}
 
-  static String formatTable(List<BackupStatus> clusters, Instant now) {
+  static String formatTable(List<BackupStatus> statuses, Instant now) {
     TextTable table =
         new TextTable()
             .addRow(
@@ -34,8 +34,8 @@ final class StatusTexts {
                 "RESTORE TEST",
                 "ALARMS",
                 "VERSION");
-    for (BackupStatus status : clusters) {
-      List<String> cells = new ArrayList<>(List.of(clusterTitle(status, clusters)));
+    for (BackupStatus status : statuses) {
+      List<String> cells = new ArrayList<>(List.of(clusterTitle(status, statuses)));
       status.columns().forEach(column -> cells.add(cell(column, now)));
       cells.add(status.version().number().orElse("not reported yet"));
       table.addRow(cells.toArray(String[]::new));
@@ -43,16 +43,16 @@ final class StatusTexts {
     return table.text();
   }
 
-  static String formatProblems(List<BackupStatus> clusters) {
+  static String formatProblems(List<BackupStatus> statuses) {
     List<String> lines = new ArrayList<>();
-    for (BackupStatus status : clusters) {
+    for (BackupStatus status : statuses) {
       for (HealthProblem problem : status.problems()) {
         lines.add(
-            TerminalText.escapeLine(clusterTitle(status, clusters) + ": " + problem.message()));
+            TerminalText.escapeLine(clusterTitle(status, statuses) + ": " + problem.message()));
       }
       errorLines(status)
           .forEach(error ->
-              lines.add(TerminalText.escapeLine(clusterTitle(status, clusters)) + ": " + error));
+              lines.add(TerminalText.escapeLine(clusterTitle(status, statuses)) + ": " + error));
     }
     return String.join("\n", lines);
   }
@@ -72,12 +72,12 @@ final class StatusTexts {
         .formatted(function, error.time().truncatedTo(ChronoUnit.SECONDS), error.message());
   }
 
-  static List<String> noteLines(List<BackupStatus> clusters) {
+  static List<String> noteLines(List<BackupStatus> statuses) {
     List<String> lines = new ArrayList<>();
-    for (BackupStatus status : clusters) {
+    for (BackupStatus status : statuses) {
       for (String note : status.notes()) {
         lines.add(
-            TerminalText.escapeLine("Note for " + clusterTitle(status, clusters) + ": " + note));
+            TerminalText.escapeLine("Note for " + clusterTitle(status, statuses) + ": " + note));
       }
     }
     return lines;
@@ -113,8 +113,8 @@ final class StatusTexts {
     return time.toDays() < 2 ? time.toHours() + " h" : time.toDays() + " days";
   }
 
-  static String json(List<BackupStatus> clusters, boolean healthy) {
-    List<JsonObject> all = clusters.stream().map(StatusTexts::json).toList();
+  static String json(List<BackupStatus> statuses, boolean healthy) {
+    List<JsonObject> all = statuses.stream().map(StatusTexts::json).toList();
     return JsonMapper.format(Json.of("healthy", healthy, "clusters", all)).strip();
   }
 

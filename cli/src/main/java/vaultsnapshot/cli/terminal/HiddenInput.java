@@ -39,11 +39,12 @@ public final class HiddenInput {
     return runShell("stty -g >/dev/null");
   }
 
-  public static <T> T runWithEchoOff(IoSupplier<T> task) throws IOException, InterruptedException {
+  public static <T> T runWithEchoOff(IoSupplier<T> supplier)
+      throws IOException, InterruptedException {
     boolean interrupted = false;
     try {
       runShell("stty -echo && " + DISCARD_INPUT_COMMAND);
-      return runWithResumeHandler(task);
+      return runWithResumeHandler(supplier);
     } catch (InterruptedException interruption) {
       interrupted = true;
       throw interruption;
@@ -54,12 +55,12 @@ public final class HiddenInput {
     }
   }
 
-  private static <T> T runWithResumeHandler(IoSupplier<T> task)
+  private static <T> T runWithResumeHandler(IoSupplier<T> supplier)
       throws IOException, InterruptedException {
     Process resumeHandler = shellBuilder(HIDE_ON_RESUME_SCRIPT).start();
     try {
       resumeHandler.getInputStream().readNBytes(1); // Waits until the script is ready.
-      return task.get();
+      return supplier.get();
     } finally {
       resumeHandler.getOutputStream().close(); // Ends the script.
       resumeHandler.waitFor();

@@ -118,9 +118,9 @@ public record Layout(int width, TerminalSize terminal) {
       terminalProbe.environment().keySet().retainAll(Set.of("PATH"));
       try {
         Process shell = terminalProbe.start();
-        TerminalSize window =
+        TerminalSize size =
             TerminalSize.parse(new String(shell.getInputStream().readAllBytes(), UTF_8));
-        Layout layout = new Layout(isPlain ? 0 : window.columns(), window);
+        Layout layout = new Layout(isPlain ? 0 : size.columns(), size);
         boolean errorsOnTerminal = shell.onExit().join().exitValue() == 0;
         return new StreamLayouts(
             layout, errorsOnTerminal ? layout : Layout.PLAIN, errorsOnTerminal);

@@ -13,15 +13,15 @@ import vaultsnapshot.core.text.TerminalText;
  * both, so use {@link #writeBytes} to write control characters on purpose.
  */
 public final class SafeOutput extends PrintStream {
-  private final ArgumentRedactor secrets;
+  private final ArgumentRedactor redactor;
 
   public SafeOutput(OutputStream out) {
     this(out, ArgumentRedactor.NONE);
   }
 
-  public SafeOutput(OutputStream out, ArgumentRedactor secrets) {
+  public SafeOutput(OutputStream out, ArgumentRedactor redactor) {
     super(out, true, StandardCharsets.UTF_8);
-    this.secrets = secrets;
+    this.redactor = redactor;
   }
 
   /** Asks a shell, because Java detects a terminal only if standard input is a terminal too. */
@@ -38,6 +38,6 @@ public final class SafeOutput extends PrintStream {
 
   @Override
   public void print(@Nullable String text) {
-    super.print(TerminalText.escapeKeepingLineBreaks(secrets.hideIn(String.valueOf(text))));
+    super.print(TerminalText.escapeKeepingLineBreaks(redactor.hideIn(String.valueOf(text))));
   }
 }

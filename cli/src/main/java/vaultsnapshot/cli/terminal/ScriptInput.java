@@ -29,10 +29,10 @@ public final class ScriptInput extends InputStream {
   }
 
   /** Runs a task that may read keys. A yes or no before the keys is held back until it ends. */
-  public <T> T runDeferringAnswer(IoSupplier<T> task) throws IOException, InterruptedException {
+  public <T> T runDeferringAnswer(IoSupplier<T> supplier) throws IOException, InterruptedException {
     expectsKeys = true;
     try {
-      return task.get();
+      return supplier.get();
     } finally {
       expectsKeys = false;
       in.unread(heldAnswer);

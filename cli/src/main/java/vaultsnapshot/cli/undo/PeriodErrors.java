@@ -25,7 +25,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  *
  * @param keptOptions the typed options that a {@link SuggestedUndo} lacks, such as --confirm
  */
-record PeriodErrors(UndoRange times, CommandRenderer commandRenderer, List<String> keptOptions) {
+record PeriodErrors(UndoRange range, CommandRenderer commandRenderer, List<String> keptOptions) {
 
   /** Refuses a plan that would revert secrets that were written only outside the typed times. */
   InvalidInputException writesOutsideWindowError(ReviewableUndo undo) throws IOException {
@@ -81,13 +81,13 @@ record PeriodErrors(UndoRange times, CommandRenderer commandRenderer, List<Strin
   }
 
   private SnapshotGap endTimeGap() {
-    return times.endTimeGap().orElseThrow();
+    return range.endTimeGap().orElseThrow();
   }
 
   private String explainLongerPeriod(Instant fromSnapshotTime) {
     SnapshotGap gap = endTimeGap();
     String requestSentence =
-        TimeConverter.parseDateTime(times.fromText())
+        TimeConverter.parseDateTime(range.fromText())
             .map(from ->
                 "You asked to revert changes from %s to %s.".formatted(from, gap.requestedTime()))
             .orElse("You asked to revert changes up to %s.".formatted(gap.requestedTime()));
@@ -127,7 +127,7 @@ record PeriodErrors(UndoRange times, CommandRenderer commandRenderer, List<Strin
     Set<FullPath> outsidePaths = undo.plan().pathsWrittenOutsideWindow();
     if (!outsidePaths.isEmpty()) {
       boolean leavesChanges = hasChangesInsideWindow(undo);
-      if (!leavesChanges || !undo.plannedRun().fitsExcludeOption(outsidePaths)) {
+      if (!leavesChanges || !undo.planned().fitsExcludeOption(outsidePaths)) {
         return Optional.empty();
       }
     }
@@ -135,7 +135,7 @@ record PeriodErrors(UndoRange times, CommandRenderer commandRenderer, List<Strin
   }
 
   private Optional<String> commandWithSnapshotLocations(ReviewableUndo undo) {
-    return render(undo, times.fromSnapshot().location(), endLocation(undo), Set.of());
+    return render(undo, range.fromSnapshot().location(), endLocation(undo), Set.of());
   }
 
   private Optional<String> render(

@@ -30,7 +30,7 @@ import vaultsnapshot.recovery.trust.PlanWarnings;
 import vaultsnapshot.recovery.undo.PlannedUndo;
 
 /** An {@code undo} plan, with everything that the CLI needs to show it and ask for approval. */
-record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo plannedRun)
+record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planned)
     implements ReviewableRun {
 
   /**
@@ -59,7 +59,7 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
             arguments.window(),
             inputs.warnings().addTo(plan()),
             downtime,
-            plannedRun.selection().exclusions().stream().sorted().toList(),
+            planned.selection().exclusions().stream().sorted().toList(),
             suggester())
         .withAddedHints(hints());
   }
@@ -74,14 +74,14 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
     return Suggester.of(
         renderer,
         SuggestedUndo.of(arguments, inputs.startText(), inputs.endText(), promptExclusions()),
-        plannedRun.differingPaths(),
+        planned.differingPaths(),
         /* canSuggestInteractiveUndo= */ false);
   }
 
   private List<Hint> hints() {
     List<Hint> hints = new ArrayList<>();
     VaultCommands vaultCommands = new VaultCommands(inputs.target().address());
-    for (KeptKvVersion version : plannedRun.kvVersionsAtStart()) {
+    for (KeptKvVersion version : planned.kvVersionsAtStart()) {
       vaultCommands
           .rollbackLine(version.namespace(), version.secretPath(), version.number())
           .ifPresent(command ->
@@ -91,7 +91,7 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
                       "Version %d was current at your start time. To get that value instead, exclude this path, and run this, which doesn't ask:%s"
                           .formatted(version.number(), command))));
     }
-    plannedRun
+    planned
         .policiesEditedLater()
         .forEach((path, texts) ->
             hints.add(
@@ -105,8 +105,8 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
 
   /** Returns the paths dropped at the prompt, as {@code --exclude} if that can select them. */
   private Exclusions promptExclusions() throws IOException {
-    Set<FullPath> paths = plannedRun.selection().droppedPaths().all();
-    return plannedRun.fitsExcludeOption(paths)
+    Set<FullPath> paths = planned.selection().droppedPaths().all();
+    return planned.fitsExcludeOption(paths)
         ? Exclusions.of(paths, /* promptOnlyPaths= */ Set.of())
         : Exclusions.of(Set.of(), /* promptOnlyPaths= */ paths);
   }
@@ -118,7 +118,7 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
 
   @Override
   public Confirmations confirmations(PauseOptions options) {
-    return new Confirmations(/* needsYes= */ false, Optional.of(plannedRun.targetCluster()));
+    return new Confirmations(/* needsYes= */ false, Optional.of(planned.targetCluster()));
   }
 
   @Override
@@ -128,7 +128,7 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
 
   @Override
   public ReviewableRun replanWithout(DroppedPaths paths) throws IOException, InterruptedException {
-    return new ReviewableUndo(inputs, arguments, plannedRun.replanWithout(paths));
+    return new ReviewableUndo(inputs, arguments, planned.replanWithout(paths));
   }
 
   @Override
@@ -137,7 +137,7 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
     return new ReviewableUndo(
         inputs,
         narrowed,
-        plannedRun.replanWithSelection(narrowed.toSelection(inputs.target().namespace())));
+        planned.replanWithSelection(narrowed.toSelection(inputs.target().namespace())));
   }
 
   @Override
@@ -145,6 +145,6 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
     CommandContext context = inputs.connection().context();
     context.print(
         TextKind.PROGRESS, "Comparing the cluster with the FROM snapshot to verify the result.");
-    return plannedRun.finalResult(writeResult);
+    return planned.finalResult(writeResult);
   }
 }

@@ -52,7 +52,7 @@ import vaultsnapshot.recovery.undo.UndoPathCheck;
 record UndoFlow(
     PlanExecution execution,
     PlanReport.Cluster cluster,
-    UndoRange times,
+    UndoRange range,
     UndoArguments arguments,
     Set<String> optionalPaths,
     PeriodErrors errors) {
@@ -87,7 +87,7 @@ record UndoFlow(
 
   RunResult run() throws IOException, InterruptedException {
     try (CurrentClusterReader reader = new CurrentClusterReader(connection());
-        UnpackedSnapshot file = UnpackedSnapshot.unpackAndHash(context(), times.fromSnapshot());
+        UnpackedSnapshot file = UnpackedSnapshot.unpackAndHash(context(), range.fromSnapshot());
         CheckedSnapshot checkedSnapshot = openStart(file, reader)) {
       StartSnapshot start =
           new StartSnapshot(
@@ -115,13 +115,13 @@ record UndoFlow(
    */
   private CheckedPeriod readPeriod(StartSnapshot start, UnsealedSnapshot runningCluster)
       throws IOException, InterruptedException {
-    if (times.endTimeGap().isEmpty()) {
-      return times.toSnapshot().isPresent()
-          ? readUpToSnapshot(start, times.toSnapshot().get(), runningCluster)
+    if (range.endTimeGap().isEmpty()) {
+      return range.toSnapshot().isPresent()
+          ? readUpToSnapshot(start, range.toSnapshot().get(), runningCluster)
           : readUpToNow(start, runningCluster);
     }
 
-    Optional<SnapshotGap.NextSnapshot> nextSnapshot = times.endTimeGap().get().nextSnapshot();
+    Optional<SnapshotGap.NextSnapshot> nextSnapshot = range.endTimeGap().get().nextSnapshot();
     if (nextSnapshot.isEmpty()) {
       context()
           .printStderr(
@@ -178,7 +178,7 @@ record UndoFlow(
   private boolean mustRefuseEndTime(
       StartSnapshot start, UnsealedSnapshot end, UnsealedSnapshot runningCluster)
       throws IOException, InterruptedException {
-    return times.endTimeGap().isPresent()
+    return range.endTimeGap().isPresent()
         && !execution.mayAsk(Question.WIDER_PERIOD)
         && !isUnchangedAroundEndTime(start, end, runningCluster);
   }
@@ -188,13 +188,13 @@ record UndoFlow(
       StartSnapshot start, UnsealedSnapshot snapshotAfter, UnsealedSnapshot runningCluster)
       throws IOException, InterruptedException {
     DiffScope scope = new DiffScope(FullPath.namespacePrefix(cluster.namespace()), "");
-    if (times.selectsSameSnapshot()) {
+    if (range.selectsSameSnapshot()) {
       return SnapshotDiff.between(start.snapshotWithFile().snapshot(), snapshotAfter, scope)
           .items()
           .isEmpty();
     }
     try (UnpackedSnapshot file =
-            UnpackedSnapshot.unpack(context(), times.toSnapshot().orElseThrow());
+            UnpackedSnapshot.unpack(context(), range.toSnapshot().orElseThrow());
         UnsealedSnapshot snapshotBefore =
             open(file.skipNeighborChecks(), runningCluster).decrypted()) {
       return SnapshotDiff.between(snapshotBefore, snapshotAfter, scope).items().isEmpty();
@@ -219,11 +219,11 @@ record UndoFlow(
   /** Plans up to the last snapshot before the end time, if that gives a plan. */
   private Optional<ReviewableUndo> planShorterPeriod(
       StartSnapshot start, CurrentClusterReader reader) throws IOException, InterruptedException {
-    if (times.selectsSameSnapshot()) {
+    if (range.selectsSameSnapshot()) {
       return Optional.empty();
     }
     try (UnpackedSnapshot file =
-            UnpackedSnapshot.unpackAndHash(context(), times.toSnapshot().orElseThrow());
+            UnpackedSnapshot.unpackAndHash(context(), range.toSnapshot().orElseThrow());
         UnsealedSnapshot end = open(file, freshSnapshot(reader)).decrypted()) {
       return Optional.of(plan(periodOf(start, end, Optional.of(file)), reader));
     } catch (ExplainedException failure) {
@@ -268,7 +268,7 @@ record UndoFlow(
             cluster.id(),
             period.start().snapshotWithFile().snapshot().takenAt(),
             period.incident().endTime(),
-            SnapshotFile.findFile(times.fromText()),
+            SnapshotFile.findFile(range.fromText()),
             arguments.toSelection(cluster.namespace()));
     return isFromRevertFile() ? Optional.empty() : Optional.of(scope);
   }
@@ -306,7 +306,7 @@ record UndoFlow(
   }
 
   private long countSnapshotsInBetween(Period period) throws InterruptedException {
-    Optional<SnapshotHistory> history = times.fromSnapshot().history();
+    Optional<SnapshotHistory> history = range.fromSnapshot().history();
     if (history.isEmpty()) {
       return 0;
     }
@@ -317,7 +317,7 @@ record UndoFlow(
       return history
           .get()
           .countBetween(
-              times.fromSnapshot().location(), listedEnd.orElse(period.incident().endTime()));
+              range.fromSnapshot().location(), listedEnd.orElse(period.incident().endTime()));
     } catch (IOException listingFailure) {
       // An undo between two named snapshots must work without the permission to list them.
       return 0;
@@ -368,22 +368,22 @@ record UndoFlow(
   private String suggestedFrom(Period period) {
     boolean maySelectAnotherLater =
         arguments.window().start().isEmpty()
-            && SnapshotSelector.parseAsOfTime(times.fromText()).isPresent();
+            && SnapshotSelector.parseAsOfTime(range.fromText()).isPresent();
     return maySelectAnotherLater
         ? period.start().description().takenAt().toString()
-        : times.fromText();
+        : range.fromText();
   }
 
   /** Returns TO for suggested commands: the typed time, or else the snapshot at the end. */
   private Optional<String> suggestedTo(Period period) {
-    return arguments.window().end().isPresent() ? times.toText() : period.endLocation();
+    return arguments.window().end().isPresent() ? range.toText() : period.endLocation();
   }
 
   private PlannedUndo planWrites(Period period, CurrentClusterReader reader)
       throws IOException, InterruptedException {
     IntermediateSnapshots later =
         new IntermediateSnapshots(
-            connection(), freshSnapshot(reader), times.fromSnapshot(), period.endLocation());
+            connection(), freshSnapshot(reader), range.fromSnapshot(), period.endLocation());
     return PlannedUndo.planFor(
         new PlannedUndo.Inputs(
             period.incident(),

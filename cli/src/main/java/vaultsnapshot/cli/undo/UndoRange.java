@@ -43,9 +43,9 @@ record UndoRange(
       throw new InvalidInputException(
           "Invalid arguments", "FROM is later than TO. Specify the time before the incident first");
     }
-    UndoRange times = new UndoRange(fromText, fromSnapshot, toText, toSnapshot, gap);
+    UndoRange range = new UndoRange(fromText, fromSnapshot, toText, toSnapshot, gap);
     // With a gap, the period ends at a later snapshot, so TO may select the same one as FROM.
-    if (gap.isEmpty() && times.selectsSameSnapshot()) {
+    if (gap.isEmpty() && range.selectsSameSnapshot()) {
       throw new InvalidInputException(
           "Invalid arguments",
           "FROM and TO select the same snapshot, %s, so nothing differs. Specify one snapshot from before the incident and one from after it. 'vault-snapshot list%s' shows them"
@@ -53,7 +53,7 @@ record UndoRange(
                   TerminalText.escapeLine(fromSnapshot.location()),
                   context.historyOption().commandSuffix()));
     }
-    return times;
+    return range;
   }
 
   boolean selectsSameSnapshot() {

@@ -35,12 +35,12 @@ public record TokenPolicies(
       // The token has only the default policy to begin with, and no step can detach that.
       return Optional.empty();
     }
-    TokenPolicies sources = this;
+    TokenPolicies policies = this;
     for (int i = 0; i < orderedSteps.size() - 1; i++) {
       for (OperatorAccessChange change : orderedSteps.get(i).tokenChanges()) {
-        sources = sources.withChange(change);
+        policies = policies.withChange(change);
       }
-      if (!sources.mayHaveNonDefaultPolicy()) {
+      if (!policies.mayHaveNonDefaultPolicy()) {
         return Optional.of(orderedSteps.get(i));
       }
     }

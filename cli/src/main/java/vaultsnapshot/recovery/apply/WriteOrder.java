@@ -32,7 +32,7 @@ final class WriteOrder {
             .anyMatch(Set.of(Phase.PRECHECK, Phase.DATA, Phase.SYS_SETTINGS)::contains);
   }
 
-  static List<WriteStep> sort(List<WriteStep> steps, TokenPolicies sources) {
+  static List<WriteStep> sort(List<WriteStep> steps, TokenPolicies policies) {
     WriteOrder order = new WriteOrder(steps);
     List<WriteStep> sorted = new ArrayList<>(steps);
     // Sort once before steps are moved to later phases, so that steps that end up in the same phase
@@ -50,7 +50,7 @@ final class WriteOrder {
     sorted.sort(BY_PHASE_THEN_LOCKOUT_RISK);
     // If a step takes the token's last policy away, make it the very last write. That is only safe
     // for a step in the last phase, because nothing depends on those.
-    Optional<WriteStep> lockoutStep = sources.findLockoutStep(sorted);
+    Optional<WriteStep> lockoutStep = policies.findLockoutStep(sorted);
     if (lockoutStep.isPresent() && lockoutStep.get().phase() == Phase.OPERATOR_ACCESS_LOSS) {
       sorted.remove(lockoutStep.get());
       sorted.add(lockoutStep.get());

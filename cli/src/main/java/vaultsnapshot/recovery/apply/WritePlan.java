@@ -77,12 +77,12 @@ public final class WritePlan {
     if (!mayGainAccess && !mayLoseAccess) {
       return this;
     }
-    TokenPolicies sources = mayLoseAccess ? rights.readPolicySources() : TokenPolicies.UNKNOWN;
+    TokenPolicies policies = mayLoseAccess ? rights.readPolicySources() : TokenPolicies.UNKNOWN;
     List<WriteStep> orderedSteps =
         WriteOrder.sort(
-            mayGainAccess ? rights.markDeniedSteps(unorderedSteps) : unorderedSteps, sources);
+            mayGainAccess ? rights.markDeniedSteps(unorderedSteps) : unorderedSteps, policies);
     List<Skip> skips = new ArrayList<>(reviewPlan.skipped());
-    Optional<WriteStep> lockoutStep = sources.findLockoutStep(orderedSteps);
+    Optional<WriteStep> lockoutStep = policies.findLockoutStep(orderedSteps);
     if (lockoutStep.isPresent()) {
       skips.add(
           new Skip(

@@ -52,7 +52,7 @@ public final class WriteDetector implements AutoCloseable {
   private static final Duration FAST_POLL_WINDOW = Duration.ofMillis(1_500);
 
   private final VaultSession session;
-  private final Poller serverClock;
+  private final Poller poller;
   private final NavigableMap<Instant, MetricsInterval> intervals = new ConcurrentSkipListMap<>();
   private final Thread pollingThread = Thread.ofVirtual().unstarted(this::readUntilClosed);
   private volatile Instant countingSince = Instant.MAX;
@@ -75,22 +75,22 @@ public final class WriteDetector implements AutoCloseable {
     }
   }
 
-  /** {@code serverClock} must be the active node's clock, from {@link ServerClock}. */
-  public WriteDetector(VaultSession session, Poller serverClock) {
+  /** {@code poller} must be the active node's clock, from {@link ServerClock}. */
+  public WriteDetector(VaultSession session, Poller poller) {
     this.session = session;
-    this.serverClock = serverClock;
+    this.poller = poller;
   }
 
   /** Tries the counters out, which can take as long as one metrics interval. */
-  public static Optional<UnusableReason> findUnusableReason(
-      VaultSession session, Poller serverClock) throws InterruptedException {
-    try (WriteDetector counters = new WriteDetector(session, serverClock)) {
-      counters.countingSince = counters.readAndStoreInterval().start();
-      counters.sendTestRequests();
+  public static Optional<UnusableReason> findUnusableReason(VaultSession session, Poller poller)
+      throws InterruptedException {
+    try (WriteDetector detector = new WriteDetector(session, poller)) {
+      detector.countingSince = detector.readAndStoreInterval().start();
+      detector.sendTestRequests();
       // Poll slowly. This runs before the pause exempts sys/metrics, so fast polling could exceed
       // one of the cluster's own rate limit quotas.
-      counters.awaitEndOfInterval(SLOW_POLL_DELAY);
-      verifyAndSubtractCounts(counters.sumCounts(), TEST_WRITE_COUNTS);
+      detector.awaitEndOfInterval(SLOW_POLL_DELAY);
+      verifyAndSubtractCounts(detector.sumCounts(), TEST_WRITE_COUNTS);
       return Optional.empty();
     } catch (UnusableException unusable) {
       return Optional.of(unusable.reason);
@@ -115,16 +115,16 @@ public final class WriteDetector implements AutoCloseable {
 
   private Instant awaitEndOfInterval(Duration pollDelayNearEnd)
       throws UnusableException, InterruptedException {
-    Instant lastPollAt = serverClock.clock().instant();
+    Instant lastPollAt = poller.clock().instant();
     Instant deadline = lastPollAt.plus(NEW_INTERVAL_TIMEOUT);
     Instant shownIntervalStart = readAndStoreInterval().start();
     while (lastPollAt.isBefore(deadline)) {
-      Duration timeLeft = MetricsInterval.timeUntilNextInterval(serverClock.clock().instant());
+      Duration timeLeft = MetricsInterval.timeUntilNextInterval(poller.clock().instant());
       boolean isNearBoundary =
           timeLeft.compareTo(FAST_POLL_WINDOW) < 0
               || MetricsInterval.LENGTH.minus(timeLeft).compareTo(FAST_POLL_WINDOW) < 0;
-      serverClock.sleeper().sleep(isNearBoundary ? pollDelayNearEnd : SLOW_POLL_DELAY);
-      Instant polledAt = serverClock.clock().instant();
+      poller.sleeper().sleep(isNearBoundary ? pollDelayNearEnd : SLOW_POLL_DELAY);
+      Instant polledAt = poller.clock().instant();
       if (readAndStoreInterval().start().isAfter(shownIntervalStart)) {
         return lastPollAt;
       }

@@ -39,15 +39,15 @@ final class ItemOverwrite {
   private final StoredItem oldItem;
   private final StoredItem currentItem;
   private final boolean revertsCredentials;
-  private final ItemRecord currentPart;
+  private final ItemRecord currentRecord;
   private final ItemComparison comparison;
 
   ItemOverwrite(StoredItem oldItem, StoredItem currentItem, boolean revertsCredentials) {
     this.oldItem = oldItem;
     this.currentItem = currentItem;
     this.revertsCredentials = revertsCredentials;
-    this.currentPart = currentItem.mainRecord().orElseThrow();
-    this.comparison = ItemComparison.backward(oldItem.mainRecord().orElseThrow(), currentPart);
+    this.currentRecord = currentItem.mainRecord().orElseThrow();
+    this.comparison = ItemComparison.backward(oldItem.mainRecord().orElseThrow(), currentRecord);
   }
 
   Write plan() throws IOException {
@@ -55,14 +55,15 @@ final class ItemOverwrite {
     List<String> boundFields = revertsCredentials ? List.of() : fieldsBoundToPassword();
     List<FieldDiff> settingDiffs = changedSettingsExcept(boundFields);
     if (revertsCredentials
-        && ItemComparison.isTransitKeyRolledBack(oldItem.mainRecord().orElseThrow(), currentPart)) {
+        && ItemComparison.isTransitKeyRolledBack(
+            oldItem.mainRecord().orElseThrow(), currentRecord)) {
       // The current key has only some of the old key's versions, so the write adds the others.
       Difference difference =
           overwriteDifference(settingDiffs, List.of(SideEffect.ADDS_KEY_VERSIONS.note()));
       return new Write(difference.withFlag(Difference.WriteFlag.RECREATED), recordsToWrite());
     }
 
-    boolean hasCredentials = !currentPart.type().fieldRules().credentialFields().isEmpty();
+    boolean hasCredentials = !currentRecord.type().fieldRules().credentialFields().isEmpty();
     Write write =
         hasCredentials && !revertsCredentials
             ? planOldSettings(settingDiffs, lostCredentials, boundFields)
@@ -89,7 +90,7 @@ final class ItemOverwrite {
             .filter(name -> !boundNames.contains(name))
             .collect(Collectors.toSet());
     return FieldDiffs.between(
-            currentPart.type().fieldRules(), currentItem.fields(), oldItem.fields())
+            currentRecord.type().fieldRules(), currentItem.fields(), oldItem.fields())
         .stream()
         .filter(field -> settingNames.contains(field.name()))
         .toList();
@@ -113,7 +114,7 @@ final class ItemOverwrite {
       List<FieldDiff> settingDiffs, List<String> lostCredentials, List<String> boundFields)
       throws IOException {
     JsonObject mainRecord = recordWithCurrentCredentials(boundFields);
-    FieldRules rules = currentPart.type().fieldRules();
+    FieldRules rules = currentRecord.type().fieldRules();
     List<String> refilledPasswords =
         rules.emptiedPasswordFields(oldItem.fields(), currentItem.fields()).stream()
             .map(FieldRules::displayName)
@@ -163,8 +164,8 @@ final class ItemOverwrite {
     JsonObject old = oldItem.fields();
     JsonObject current = currentItem.fields();
     return rules.credentialGroups().stream()
-        .filter(account -> !rules.differingFields(account.passwordFields(), old, current).isEmpty())
-        .flatMap(account -> rules.differingFields(account.boundFields(), old, current).stream())
+        .filter(group -> !rules.differingFields(group.passwordFields(), old, current).isEmpty())
+        .flatMap(group -> rules.differingFields(group.boundFields(), old, current).stream())
         .distinct()
         .toList();
   }
@@ -211,7 +212,7 @@ final class ItemOverwrite {
           holdsKeyMaterial(currentItem)
               ? SideEffect.DESTROYS_KEY.note()
               : SideEffect.REPLACES_CREDENTIALS.noteWithValues(credentials));
-      if (isOverdueOidcKey(oldItem, currentPart.takenAt())) {
+      if (isOverdueOidcKey(oldItem, currentRecord.takenAt())) {
         remarks.add(SideEffect.OVERDUE_KEY.note());
       }
     }

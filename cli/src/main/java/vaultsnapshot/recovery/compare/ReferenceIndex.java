@@ -72,10 +72,10 @@ public final class ReferenceIndex implements ItemIdLookup {
   }
 
   /** Selects the formats that can refer to an ID, or have one (see {@link #vaultIdOf}). */
-  private static boolean isIndexed(RecordType.RecordFormat form) {
-    return switch (form) {
+  private static boolean isIndexed(RecordType.RecordFormat format) {
+    return switch (format) {
       case JSON, SETTINGS, OIDC_KEY, APP_ROLE -> true;
-      default -> form.isStoredById();
+      default -> format.isStoredById();
     };
   }
 

@@ -28,7 +28,7 @@ record ListedFiles(List<ListingEntry> files, List<String> skippedFolders) {
           "\\d{8}T\\d{6}Z(-[a-z0-9-]+)?\\.json|audit/|spare-keys/|(.*/)?lost\\+found/|(.*/)?\\._[^/]*");
 
   /** Lists a history. If it has too many files, tries again without its tier folders. */
-  static ListedFiles list(HistoryLocation address, SnapshotFolder folder)
+  static ListedFiles list(HistoryLocation folderLocation, SnapshotFolder folder)
       throws IOException, InterruptedException {
     List<ListingEntry> entries = folder.list(SubfolderFilter.DATES_OR_TIERS_ONLY);
     if (entries.size() > SnapshotFolder.MAX_ENTRIES
@@ -39,13 +39,14 @@ record ListedFiles(List<ListingEntry> files, List<String> skippedFolders) {
       throw new InvalidInputException(
           "--history",
           "%s has more than %d files. Specify a folder further down, such as that of one cluster or year"
-              .formatted(TerminalText.escapeLine(address.folder()), SnapshotFolder.MAX_ENTRIES));
+              .formatted(
+                  TerminalText.escapeLine(folderLocation.folder()), SnapshotFolder.MAX_ENTRIES));
     }
     List<ListingEntry> candidates =
         entries.stream().filter(file -> !NON_SNAPSHOT_NAME.matcher(file.name()).matches()).toList();
     return new ListedFiles(
         candidates.stream()
-            .filter(file -> address.includesFile(file.name()))
+            .filter(file -> folderLocation.includesFile(file.name()))
             .sorted(Comparator.comparing(ListingEntry::storedAt).reversed())
             .toList(),
         candidates.stream()

@@ -29,10 +29,10 @@ public record TierClusterMismatch(List<HistoryFile> sample) {
   private static final Duration MAX_LAG_OF_RUNNING_JOB = Duration.ofDays(1);
 
   /** Reads a sample of a history's files, and returns the conflict if there is one. */
-  static Optional<TierClusterMismatch> find(ListedFiles contents, FileClassifier classifier)
+  static Optional<TierClusterMismatch> find(ListedFiles listed, FileClassifier classifier)
       throws IOException, InterruptedException {
     Map<Boolean, List<ListingEntry>> filesByIsInTierFolder =
-        contents.files().stream()
+        listed.files().stream()
             .filter(file -> !FileClassifier.isSmallAndNotNamedLikeSnapshot(file))
             .collect(Collectors.groupingBy(file -> SubfolderFilter.isInTierFolder(file.name())));
     boolean hasFilesInsideAndOutside = filesByIsInTierFolder.size() == 2;

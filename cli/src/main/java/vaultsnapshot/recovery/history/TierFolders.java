@@ -13,22 +13,22 @@ public final class TierFolders {
   private final List<ListingEntry> listing;
   private final Timeline timeline;
   private final FileClassifier classifier;
-  private final Optional<TierClusterMismatch> conflict;
+  private final Optional<TierClusterMismatch> mismatch;
 
   TierFolders(
       List<ListingEntry> listing,
       Timeline timeline,
       FileClassifier classifier,
-      Optional<TierClusterMismatch> conflict) {
+      Optional<TierClusterMismatch> mismatch) {
     this.listing = listing;
     this.timeline = timeline;
     this.classifier = classifier;
-    this.conflict = conflict;
+    this.mismatch = mismatch;
   }
 
   /** For a file in a tier folder, returns any evidence that it may be from another cluster. */
   public Optional<TierClusterMismatch> clusterMismatchFor(HistoryFile file) {
-    return file.isInTierFolder() ? conflict : Optional.empty();
+    return file.isInTierFolder() ? mismatch : Optional.empty();
   }
 
   /**

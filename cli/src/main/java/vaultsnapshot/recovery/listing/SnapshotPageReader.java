@@ -67,10 +67,10 @@ public record SnapshotPageReader(
     List<SnapshotPage.Entry> entries = new ArrayList<>();
     Map<ListedSnapshot, ExplainedException> failures = new LinkedHashMap<>();
     for (ListedSnapshot listed : page) {
-      Optional<StoredFacts> lookup = rowReader.lookUp(listed);
-      if (lookup.isPresent()) {
-        entries.add(rowReader.readEntry(listed, lookup.get()));
-        lookup.get().failure().ifPresent(failure -> failures.put(listed, failure));
+      Optional<StoredFacts> facts = rowReader.lookUp(listed);
+      if (facts.isPresent()) {
+        entries.add(rowReader.readEntry(listed, facts.get()));
+        facts.get().failure().ifPresent(failure -> failures.put(listed, failure));
       }
     }
 

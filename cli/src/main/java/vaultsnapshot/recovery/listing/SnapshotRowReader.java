@@ -125,18 +125,18 @@ record SnapshotRowReader(
         && expiry.isTaggedToExpire(listed.name());
   }
 
-  SnapshotPage.Entry readEntry(ListedSnapshot listed, StoredFacts lookup)
+  SnapshotPage.Entry readEntry(ListedSnapshot listed, StoredFacts facts)
       throws IOException, InterruptedException {
     SnapshotName name = listed.name();
     ShownRetention retention = readRetention(expiry.periodOf(name));
 
-    Optional<BucketObject> storedObject = lookup.storedObject();
+    Optional<BucketObject> storedObject = facts.storedObject();
     Instant takenAt =
         storedObject.map(object -> ObjectMetadata.takenAt(name, object)).orElse(name.timestamp());
     long sizeBytes = storedObject.map(BucketObject::sizeBytes).orElse(listed.sizeBytes());
     Optional<String> clusterId = storedObject.flatMap(BucketObject::clusterId);
     Optional<String> defect = lastAudit.flatMap(audit -> audit.findDefectOf(listed));
-    Optional<String> unverifiedReason = defect.or(() -> lookup.problems().stream().findFirst());
+    Optional<String> unverifiedReason = defect.or(() -> facts.problems().stream().findFirst());
 
     return new SnapshotPage.Entry(
         name.key(),
@@ -146,7 +146,7 @@ record SnapshotRowReader(
         listed.storageClass(),
         retention.label(),
         retention.keptUntil(),
-        lookup.raftIndex(),
+        facts.raftIndex(),
         clusterId,
         unverifiedReason);
   }

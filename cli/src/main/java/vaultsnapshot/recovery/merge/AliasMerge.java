@@ -32,7 +32,7 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 final class AliasMerge {
   private final IdentityDraft draft;
   private final UndoSelection selection;
-  private final MergeInputs states;
+  private final MergeInputs inputs;
   private final Set<String> recoveredMountUuids;
 
   private final Map<String, OwnedAlias> beforeById;
@@ -85,16 +85,16 @@ final class AliasMerge {
   AliasMerge(
       IdentityDraft draft,
       UndoSelection selection,
-      MergeInputs states,
+      MergeInputs inputs,
       Set<String> recoveredMountUuids) {
     this.draft = draft;
     this.selection = selection;
-    this.states = states;
+    this.inputs = inputs;
     this.recoveredMountUuids = recoveredMountUuids;
     this.beforeById = aliasesIn(draft.before);
     this.afterById = aliasesIn(draft.after);
     this.nowById = aliasesIn(draft.now);
-    for (ClusterState state : List.of(states.before, states.after, states.now)) {
+    for (ClusterState state : List.of(inputs.before, inputs.after, inputs.now)) {
       state
           .activeMounts()
           .forEach(method -> authMethodsByAccessor.putIfAbsent(method.mount().accessor(), method));
@@ -265,7 +265,7 @@ final class AliasMerge {
 
   private boolean belongsToSelectedDeletedMethod(OwnedAlias old) {
     return methodOf(old)
-        .filter(method -> states.after.activeMount(method.uuid()).isEmpty())
+        .filter(method -> inputs.after.activeMount(method.uuid()).isEmpty())
         .filter(method -> selection.selects(ItemRef.of(method.uuid(), method.path())))
         .isPresent();
   }
@@ -415,7 +415,7 @@ final class AliasMerge {
     return methodOf(owned)
         .map(MountState::uuid)
         .filter(
-            uuid -> recoveredMountUuids.contains(uuid) || states.now.activeMount(uuid).isPresent())
+            uuid -> recoveredMountUuids.contains(uuid) || inputs.now.activeMount(uuid).isPresent())
         .isPresent();
   }
 

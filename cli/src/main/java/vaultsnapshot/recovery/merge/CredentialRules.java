@@ -38,7 +38,7 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
   boolean alsoRevertsCredentials(ItemRef item, StoredItem old, StoredItem after, StoredItem now) {
     boolean wasAccountEdited =
         old.fieldRules().credentialGroups().stream()
-            .anyMatch(account -> differ(account.boundFields(), old, after));
+            .anyMatch(group -> differ(group.boundFields(), old, after));
     return revertsCredentials(item, withoutTemporarySecretIds(old, after, now), now)
         && (wasAccountEdited || !lostBetween(old, after).isEmpty());
   }
@@ -81,7 +81,7 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
     Set<String> fields = new HashSet<>(old.fieldRules().credentialFields());
     old.fieldRules()
         .credentialGroups()
-        .forEach(account -> account.passwordFields().forEach(fields::remove));
+        .forEach(group -> group.passwordFields().forEach(fields::remove));
     return old.parsedKey().belongsToAuthMethod()
         && fields.stream()
             .map(List::of)
@@ -100,7 +100,7 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
   /** Returns whether credentials changed after the incident. A key is renamed instead of lost. */
   private static boolean wouldLoseNewerCredentials(StoredItem after, StoredItem now) {
     Set<String> fields = new HashSet<>(after.fieldRules().credentialFields());
-    after.fieldRules().credentialGroups().forEach(account -> fields.addAll(account.boundFields()));
+    after.fieldRules().credentialGroups().forEach(group -> fields.addAll(group.boundFields()));
     return !after.parsedKey().type().holdsKeyMaterial()
         && (differ(fields, after, now)
             || !after.credentialsLostIn(now).isEmpty()

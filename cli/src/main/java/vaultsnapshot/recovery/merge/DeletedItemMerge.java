@@ -14,18 +14,18 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
  * another item in its place, that is its <i>successor</i>.
  */
 final class DeletedItemMerge {
-  private final MergeInputs states;
+  private final MergeInputs inputs;
   private final UndoSelection selection;
   private final CredentialRules credentialRules;
   private final SuccessorFinder afterFinder;
   private final SuccessorFinder currentFinder;
 
-  DeletedItemMerge(MergeInputs states, UndoSelection selection) {
-    this.states = states;
+  DeletedItemMerge(MergeInputs inputs, UndoSelection selection) {
+    this.inputs = inputs;
     this.selection = selection;
-    this.credentialRules = new CredentialRules(states.mode, selection);
-    this.afterFinder = new SuccessorFinder(states.before.items(), states.after.items());
-    this.currentFinder = new SuccessorFinder(states.before.items(), states.now.items());
+    this.credentialRules = new CredentialRules(inputs.mode, selection);
+    this.afterFinder = new SuccessorFinder(inputs.before.items(), inputs.after.items());
+    this.currentFinder = new SuccessorFinder(inputs.before.items(), inputs.now.items());
   }
 
   MergeResult merge(ItemRef item, NamespacedMount mount, StoredItem old) {
@@ -94,7 +94,7 @@ final class DeletedItemMerge {
     List<String> lostCredentials = credentialRules.lostBetween(old, now);
     boolean mayRevertCredentials =
         selection.wantsOldCredentials(item)
-            && states.mode.mayReplaceCredentials(/* wouldLoseNewer= */ true);
+            && inputs.mode.mayReplaceCredentials(/* wouldLoseNewer= */ true);
     if (mayRevertCredentials && !lostCredentials.isEmpty()) {
       return wholeItemWrite(item, mount, Optional.of(now), old);
     }

@@ -21,19 +21,19 @@ import vaultsnapshot.recovery.snapshot.names.PolicyName;
  * item before the incident, {@code after} the item right after it, and {@code now} the current one.
  */
 final class EditedItemMerge {
-  private final MergeInputs states;
+  private final MergeInputs inputs;
   private final UndoSelection selection;
   private final CredentialRules credentialRules;
   private final DenyPolicies denyPolicies;
 
-  EditedItemMerge(MergeInputs states, UndoSelection selection) {
-    this.states = states;
+  EditedItemMerge(MergeInputs inputs, UndoSelection selection) {
+    this.inputs = inputs;
     this.selection = selection;
-    this.credentialRules = new CredentialRules(states.mode, selection);
+    this.credentialRules = new CredentialRules(inputs.mode, selection);
     // Only the revert of an earlier run needs the current deny rules.
     this.denyPolicies =
-        states.mode.revertsEarlierRun()
-            ? DenyPolicies.afterWrites(MergeResult.NOTHING, states.now)
+        inputs.mode.revertsEarlierRun()
+            ? DenyPolicies.afterWrites(MergeResult.NOTHING, inputs.now)
             : DenyPolicies.NONE;
   }
 
@@ -51,14 +51,14 @@ final class EditedItemMerge {
   /** Secret IDs that disappeared after the incident were revoked on purpose or used up. */
   private StoredItem withoutLaterRevokedIds(StoredItem old, StoredItem after) {
     Set<String> lostCredentials = new HashSet<>(CredentialRules.allSecretIdKeys(after));
-    states.now.item(old.id()).ifPresent(now -> lostCredentials.removeAll(now.records().keySet()));
+    inputs.now.item(old.id()).ifPresent(now -> lostCredentials.removeAll(now.records().keySet()));
     return old.withoutSecretIds(lostCredentials);
   }
 
   /** Trimmed versions aren't recovered: nothing proves that they belong to the current key. */
   private MergeResult revertEditOfTransitKey(
       ItemRef item, NamespacedMount mount, StoredItem old, StoredItem after) {
-    Optional<StoredItem> now = states.now.item(old.id()).filter(old::isNotRecreatedIn);
+    Optional<StoredItem> now = inputs.now.item(old.id()).filter(old::isNotRecreatedIn);
     long oldestVersion = now.map(TransitVersions::oldestStoredVersion).orElse(1L);
     boolean isWholeKeyWanted =
         selection.wantsOldCredentials(item) && !credentialRules.lostBetween(old, after).isEmpty();
@@ -92,7 +92,7 @@ final class EditedItemMerge {
   /** Merges an item that the incident has edited, unless it is gone, unknown or revoked. */
   private MergeResult revertEdit(
       ItemRef item, NamespacedMount mount, StoredItem old, StoredItem after) {
-    Optional<StoredItem> now = states.now.item(old.id());
+    Optional<StoredItem> now = inputs.now.item(old.id());
     if (now.filter(old::isNotRecreatedIn).isEmpty()) {
       return isSameExceptCredentials(old, after)
           ? MergeResult.NOTHING
@@ -128,7 +128,7 @@ final class EditedItemMerge {
     // An earlier recover or undo may have revived a secret ID or password. Reverting that run must
     // not give their holders more access than they have now. The item's other settings stay too,
     // because they say who may log in with these policies.
-    if (states.mode.revertsEarlierRun() && mayGrantMore(mount, now.fields(), merged.fields())) {
+    if (inputs.mode.revertsEarlierRun() && mayGrantMore(mount, now.fields(), merged.fields())) {
       List<String> revivedIds = now.accessorsRevivedSince(old);
       if (!revivedIds.isEmpty()) {
         return MergeResult.NOTHING.withUnrevertedDetails(

@@ -190,15 +190,15 @@ public final class FieldMerge {
     erasedPasswords.retainAll(rules.emptiedPasswordFields(before, now));
     // A password is only valid with its username and URL. So all are reverted together, and a
     // changed password that stays keeps the others from being reverted.
-    for (FieldRules.CredentialGroup account : rules.credentialGroups()) {
-      List<String> changedFields = rules.differingFields(account.boundFields(), before, after);
-      boolean wasPasswordEdited = differ(account.passwordFields(), before, after);
+    for (FieldRules.CredentialGroup group : rules.credentialGroups()) {
+      List<String> changedFields = rules.differingFields(group.boundFields(), before, after);
+      boolean wasPasswordEdited = differ(group.passwordFields(), before, after);
       if (revertsCredentials && (wasPasswordEdited || !changedFields.isEmpty())) {
-        fieldsToRevert.addAll(account.boundFields());
+        fieldsToRevert.addAll(group.boundFields());
       } else {
-        account.passwordFields().forEach(fieldsToRevert::remove);
-        if (wasPasswordEdited || differ(account.passwordFields(), after, now)) {
-          settledFields.addAll(account.boundFields());
+        group.passwordFields().forEach(fieldsToRevert::remove);
+        if (wasPasswordEdited || differ(group.passwordFields(), after, now)) {
+          settledFields.addAll(group.boundFields());
           blockedByPassword.addAll(rules.differingFields(changedFields, before, now));
         }
       }

@@ -50,7 +50,7 @@ final class IdentityDraft {
    * compare IDs.
    */
   IdentityDraft(
-      MergeInputs states,
+      MergeInputs inputs,
       MountState identityMount,
       IdentityMergeOptions options,
       Map<String, String> recreatedIdByOriginalId) {
@@ -58,9 +58,9 @@ final class IdentityDraft {
     this.options = options;
     this.recreatedIdByOriginalId = recreatedIdByOriginalId;
     this.recreatedIds = Set.copyOf(recreatedIdByOriginalId.values());
-    this.before = withRecreatedIds(states.before.identitiesIn(identityMount.storagePrefix()));
-    this.after = withRecreatedIds(states.after.identitiesIn(identityMount.storagePrefix()));
-    this.now = states.now.identitiesIn(identityMount.storagePrefix());
+    this.before = withRecreatedIds(inputs.before.identitiesIn(identityMount.storagePrefix()));
+    this.after = withRecreatedIds(inputs.after.identitiesIn(identityMount.storagePrefix()));
+    this.now = inputs.now.identitiesIn(identityMount.storagePrefix());
   }
 
   /** Skips IDs that the store lacks: a group that still lists one has no link to the new copy. */

@@ -42,8 +42,8 @@ public final class IdentityMerge {
   }
 
   public static MergedIdentities merge(
-      MergeInputs states, MountState mount, UndoSelection selection, IdentityMergeOptions options) {
-    return merge(states, mount, selection, options, Set.of(), DenyPolicies.NONE);
+      MergeInputs inputs, MountState mount, UndoSelection selection, IdentityMergeOptions options) {
+    return merge(inputs, mount, selection, options, Set.of(), DenyPolicies.NONE);
   }
 
   /**
@@ -53,23 +53,23 @@ public final class IdentityMerge {
    * @param denyPolicies an added member stays in a group that gives it one of these
    */
   static MergedIdentities merge(
-      MergeInputs states,
+      MergeInputs inputs,
       MountState mount,
       UndoSelection selection,
       IdentityMergeOptions options,
       Set<String> recoveredMountUuids,
       DenyPolicies denyPolicies) {
-    IdentityDraft originals = new IdentityDraft(states, mount, options, Map.of());
+    IdentityDraft originals = new IdentityDraft(inputs, mount, options, Map.of());
     Map<String, String> newIdsByOldId =
-        findRecreatedIds(states, originals, originals.now, selection);
+        findRecreatedIds(inputs, originals, originals.now, selection);
     while (true) {
-      IdentityDraft draft = new IdentityDraft(states, mount, options, Map.copyOf(newIdsByOldId));
+      IdentityDraft draft = new IdentityDraft(inputs, mount, options, Map.copyOf(newIdsByOldId));
       Predicate<PolicyName> hasDenyRule = policy -> denyPolicies.contains(mount.mount(), policy);
       // Memberships and aliases come second, because they depend on which identities will exist.
-      if (states.now.hasNamespaceOf(mount)) {
-        new IdentityMerge(draft, selection, states.mode).run();
-        new MembershipMerge(draft, selection, states.mode, hasDenyRule).run();
-        new AliasMerge(draft, selection, states, recoveredMountUuids).run();
+      if (inputs.now.hasNamespaceOf(mount)) {
+        new IdentityMerge(draft, selection, inputs.mode).run();
+        new MembershipMerge(draft, selection, inputs.mode, hasDenyRule).run();
+        new AliasMerge(draft, selection, inputs, recoveredMountUuids).run();
       } else {
         reportDeletedNamespace(draft, selection);
       }
@@ -79,7 +79,7 @@ public final class IdentityMerge {
       // with the same name. Merge again in that case, or the copy would get the original's
       // memberships only in the next run.
       int previousCount = newIdsByOldId.size();
-      findRecreatedIds(states, originals, merged.identitiesAfterMerge(), selection)
+      findRecreatedIds(inputs, originals, merged.identitiesAfterMerge(), selection)
           .forEach(newIdsByOldId::putIfAbsent);
       if (newIdsByOldId.size() == previousCount) {
         return merged;
@@ -101,10 +101,10 @@ public final class IdentityMerge {
    * recovered with its own ID.
    */
   private static Map<String, String> findRecreatedIds(
-      MergeInputs states, IdentityDraft originals, IdentityStore current, UndoSelection selection) {
+      MergeInputs inputs, IdentityDraft originals, IdentityStore current, UndoSelection selection) {
     IdentityMergeOptions options = originals.options;
     Set<String> existingAccessors =
-        states.now.activeMounts().stream()
+        inputs.now.activeMounts().stream()
             .map(method -> method.mount().accessor())
             .collect(Collectors.toSet());
     Map<String, String> newIdsByOldId =

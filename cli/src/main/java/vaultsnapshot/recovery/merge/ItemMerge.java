@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * defaults.
  */
 final class ItemMerge {
-  private final MergeInputs states;
+  private final MergeInputs inputs;
   private final UndoSelection selection;
   private final DeletedItemMerge deletedItemMerge;
   private final EditedItemMerge editedItemMerge;
@@ -29,14 +29,14 @@ final class ItemMerge {
   /** The private keys and default settings that selected CAs need, which count as selected. */
   private final Set<String> idsForIssuers = new HashSet<>();
 
-  ItemMerge(MergeInputs states, UndoSelection selection) {
-    this.states = states;
+  ItemMerge(MergeInputs inputs, UndoSelection selection) {
+    this.inputs = inputs;
     this.selection = selection;
-    this.deletedItemMerge = new DeletedItemMerge(states, selection);
-    this.editedItemMerge = new EditedItemMerge(states, selection);
-    CaRecords caRecords = new CaRecords(states.before.items(), states.after.items());
-    for (StoredItem old : states.before.items().values()) {
-      boolean isDeletedCa = states.after.item(old.id()).isEmpty() && CaRecords.isIssuer(old);
+    this.deletedItemMerge = new DeletedItemMerge(inputs, selection);
+    this.editedItemMerge = new EditedItemMerge(inputs, selection);
+    CaRecords caRecords = new CaRecords(inputs.before.items(), inputs.after.items());
+    for (StoredItem old : inputs.before.items().values()) {
+      boolean isDeletedCa = inputs.after.item(old.id()).isEmpty() && CaRecords.isIssuer(old);
       if (isDeletedCa && isSelected(old)) {
         caRecords.itemsNeededBy(old).forEach(needed -> idsForIssuers.add(needed.id()));
       }
@@ -44,10 +44,10 @@ final class ItemMerge {
   }
 
   MergeResult run() {
-    Map<String, StoredItem> candidates = new LinkedHashMap<>(states.before.items());
+    Map<String, StoredItem> candidates = new LinkedHashMap<>(inputs.before.items());
     // A mount's settings have default values until they get a storage record. So if the incident
     // created that record, it counts as an edit to revert, not as an added item to keep.
-    states.after.items().values().stream()
+    inputs.after.items().values().stream()
         .filter(StoredItem::isSettings)
         .forEach(settings -> candidates.putIfAbsent(settings.id(), settings));
     candidates.values().removeIf(item -> item.parsedKey().isQuota()); // See QuotaMerge.
@@ -58,26 +58,26 @@ final class ItemMerge {
 
   private MergeResult merge(StoredItem stored) {
     Optional<MountState> oldMount =
-        states.oldMountAtPrefix(stored.parsedKey().mountStoragePrefix());
+        inputs.oldMountAtPrefix(stored.parsedKey().mountStoragePrefix());
     if (oldMount.isEmpty() || !isSelected(stored)) {
       return MergeResult.NOTHING;
     }
     ItemRef item = refOf(stored);
-    Optional<StoredItem> after = states.after.item(stored.id());
+    Optional<StoredItem> after = inputs.after.item(stored.id());
     if (stored.isSettings()) {
-      Optional<StoredItem> before = states.before.item(stored.id());
+      Optional<StoredItem> before = inputs.before.item(stored.id());
       return stored.fieldRules().differingFields(fieldsOf(before), fieldsOf(after)).isEmpty()
           ? MergeResult.NOTHING
-          : states.mergeIfMounted(
+          : inputs.mergeIfMounted(
               oldMount.get(), item, mount -> mergeSettings(item, mount, stored));
     }
     boolean wasDeleted = after.filter(stored::isNotRecreatedIn).isEmpty();
     if (wasDeleted) {
-      return states.mergeIfMounted(
+      return inputs.mergeIfMounted(
           oldMount.get(), item, mount -> deletedItemMerge.merge(item, mount, stored));
     }
     if (editedItemMerge.hasChangeToRevert(stored, after.get())) {
-      return states.mergeIfMounted(
+      return inputs.mergeIfMounted(
           oldMount.get(), item, mount -> editedItemMerge.merge(item, mount, stored, after.get()));
     }
     return MergeResult.NOTHING;
@@ -86,26 +86,26 @@ final class ItemMerge {
   private boolean isSelected(StoredItem stored) {
     ItemRef item = refOf(stored);
     return (idsForIssuers.contains(stored.id()) && !selection.mustNotWrite(item))
-        || states
+        || inputs
             .oldMountAtPrefix(stored.parsedKey().mountStoragePrefix())
-            .filter(mount -> states.isSelected(selection, mount, item))
+            .filter(mount -> inputs.isSelected(selection, mount, item))
             .isPresent();
   }
 
   private ItemRef refOf(StoredItem stored) {
     return ItemRef.of(stored.mainRecord().orElseThrow())
-        .alsoSelectedBy(states.after.item(stored.id()).map(after -> new FullPath(after.path())));
+        .alsoSelectedBy(inputs.after.item(stored.id()).map(after -> new FullPath(after.path())));
   }
 
   private MergeResult mergeSettings(ItemRef item, NamespacedMount mount, StoredItem stored) {
-    Optional<StoredItem> before = states.before.item(stored.id());
-    Optional<StoredItem> now = states.now.item(stored.id());
+    Optional<StoredItem> before = inputs.before.item(stored.id());
+    Optional<StoredItem> now = inputs.now.item(stored.id());
     FieldRules rules = stored.fieldRules();
     FieldMerge.Result result =
         FieldMerge.merge(
             rules,
             fieldsOf(before),
-            fieldsOf(states.after.item(stored.id())),
+            fieldsOf(inputs.after.item(stored.id())),
             fieldsOf(now),
             /* revertsCredentials= */ false);
     // Start with the defaults, because once the storage record exists, the mount reads any field
@@ -127,7 +127,7 @@ final class ItemMerge {
    * still have the same name after the merge.
    */
   private MergeResult withUniqueNames(MergeResult result) {
-    Map<String, StoredItem> remainingItems = new HashMap<>(states.now.items());
+    Map<String, StoredItem> remainingItems = new HashMap<>(inputs.now.items());
     itemWritesOf(result)
         .forEach(write -> write.current().ifPresent(item -> remainingItems.remove(item.id())));
     SuccessorFinder finder = new SuccessorFinder(/* oldItems= */ Map.of(), remainingItems);
@@ -143,12 +143,12 @@ final class ItemMerge {
 
   /** Skips reverting a mount's default issuer or key if its target won't exist afterwards. */
   private MergeResult withoutDanglingDefaults(MergeResult result) {
-    Set<String> idsAfterMerge = new HashSet<>(states.now.items().keySet());
+    Set<String> idsAfterMerge = new HashSet<>(inputs.now.items().keySet());
     itemWritesOf(result).forEach(write -> idsAfterMerge.add(write.wantedOrCurrent().id()));
     MergeResult filtered = result;
     for (WantedWrite.Item write : itemWritesOf(result).toList()) {
       Optional<StoredItem> defaultItem =
-          write.wanted().flatMap(CaRecords::defaultIssuerOrKeyId).flatMap(states.before::item);
+          write.wanted().flatMap(CaRecords::defaultIssuerOrKeyId).flatMap(inputs.before::item);
       if (defaultItem.isPresent() && !idsAfterMerge.contains(defaultItem.get().id())) {
         filtered =
             filtered.withWriteSkipped(

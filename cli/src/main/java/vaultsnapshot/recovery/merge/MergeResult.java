@@ -25,8 +25,8 @@ public record MergeResult(
     List<WantedWrite> wantedWrites, List<UnrevertedChange> unrevertedChanges) {
   static final MergeResult NOTHING = new MergeResult(List.of(), List.of());
 
-  public static MergeResult of(MergeInputs states, UndoSelection selection) {
-    MergeResult mountResult = new MountMerge(states, selection).run();
+  public static MergeResult of(MergeInputs inputs, UndoSelection selection) {
+    MergeResult mountResult = new MountMerge(inputs, selection).run();
     // A quota or alias can only be reverted if its mount exists afterwards, so collect the mounts
     // that are recovered.
     Set<String> recoveredUuids =
@@ -34,23 +34,23 @@ public record MergeResult(
             .filter(WantedWrite.MountRecovery.class::isInstance)
             .map(mount -> mount.item().id())
             .collect(Collectors.toSet());
-    MergeResult itemResult = new ItemMerge(states, selection).run();
+    MergeResult itemResult = new ItemMerge(inputs, selection).run();
     // An entity or group that an earlier run created must stay in the groups that restrict it.
     DenyPolicies denials =
-        states.mode.revertsEarlierRun()
-            ? DenyPolicies.afterWrites(itemResult, states.now)
+        inputs.mode.revertsEarlierRun()
+            ? DenyPolicies.afterWrites(itemResult, inputs.now)
             : DenyPolicies.NONE;
 
     List<MergeResult> results = new ArrayList<>(List.of(mountResult));
-    results.add(new SettingsMerge(states, selection).run());
-    results.add(new QuotaMerge(states, selection, recoveredUuids).run());
+    results.add(new SettingsMerge(inputs, selection).run());
+    results.add(new QuotaMerge(inputs, selection, recoveredUuids).run());
     results.add(itemResult);
-    results.add(new SecretMerge(states, selection).run());
-    for (String prefix : states.before.identities().keySet()) {
-      MountState mount = states.oldMountAtPrefix(prefix).orElseThrow();
+    results.add(new SecretMerge(inputs, selection).run());
+    for (String prefix : inputs.before.identities().keySet()) {
+      MountState mount = inputs.oldMountAtPrefix(prefix).orElseThrow();
       MergedIdentities identities =
           IdentityMerge.merge(
-              states, mount, selection, IdentityMergeOptions.UNDO, recoveredUuids, denials);
+              inputs, mount, selection, IdentityMergeOptions.UNDO, recoveredUuids, denials);
       results.add(identities.mergeResult());
     }
     return join(results.stream()).withoutItemsOfGoneNamespaces();
@@ -77,14 +77,14 @@ public record MergeResult(
    * writes aren't part of the incident. A deleted secret remains a conflict.
    */
   public MergeResult withOutsideWindowEditsAsNotes(
-      MergeInputs states, Map<FullPath, WriteTimes> writeTimes) {
+      MergeInputs inputs, Map<FullPath, WriteTimes> writeTimes) {
     List<UnrevertedChange> changes = new ArrayList<>();
     for (UnrevertedChange change : unrevertedChanges) {
       ItemRef item = change.item();
       WriteTimes times = writeTimes.getOrDefault(item.path(), WriteTimes.UNKNOWN);
       boolean isEditedOutside =
           change.reason() == MergeSkipReason.EDITED_LATER && times.areOutsideWindow();
-      if (isEditedOutside && hasValue(states.after, item) && hasValue(states.now, item)) {
+      if (isEditedOutside && hasValue(inputs.after, item) && hasValue(inputs.now, item)) {
         List<String> details =
             times.instants().stream()
                 .map(time -> time.truncatedTo(ChronoUnit.SECONDS).toString())

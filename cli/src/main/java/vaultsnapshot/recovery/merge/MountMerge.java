@@ -16,11 +16,11 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * by UUID.
  */
 public final class MountMerge {
-  private final MergeInputs states;
+  private final MergeInputs inputs;
   private final UndoSelection selection;
 
-  MountMerge(MergeInputs states, UndoSelection selection) {
-    this.states = states;
+  MountMerge(MergeInputs inputs, UndoSelection selection) {
+    this.inputs = inputs;
     this.selection = selection;
   }
 
@@ -35,7 +35,7 @@ public final class MountMerge {
 
   MergeResult run() {
     List<MountState> mounts =
-        states.before.mounts().values().stream()
+        inputs.before.mounts().values().stream()
             .filter(old -> !old.mount().tableEntry().isBuiltIn() && isSelected(old))
             .toList();
 
@@ -54,30 +54,30 @@ public final class MountMerge {
   private boolean isSelected(MountState old) {
     ItemRef item = refOf(old);
     return selection.selects(item)
-        || (states.after.activeMount(old.uuid()).isEmpty()
+        || (inputs.after.activeMount(old.uuid()).isEmpty()
             && selection.selectsInside(old.path())
             && !selection.mustNotWrite(item));
   }
 
   private ItemRef refOf(MountState old) {
-    return ItemRef.of(old.uuid(), old.path()).alsoSelectedBy(pathIn(states.after, old));
+    return ItemRef.of(old.uuid(), old.path()).alsoSelectedBy(pathIn(inputs.after, old));
   }
 
   private boolean isGone(MountState old) {
-    return states.after.activeMount(old.uuid()).isEmpty()
-        && states.now.activeMount(old.uuid()).isEmpty();
+    return inputs.after.activeMount(old.uuid()).isEmpty()
+        && inputs.now.activeMount(old.uuid()).isEmpty();
   }
 
   private boolean needsMoveBack(MountState old) {
-    Optional<FullPath> after = pathIn(states.after, old);
+    Optional<FullPath> after = pathIn(inputs.after, old);
     boolean wasMoved = after.isPresent() && !after.get().equals(old.path());
     boolean isPartlyRecovered = after.isEmpty() && isAtTemporaryPath(old);
-    boolean isBack = pathIn(states.now, old).equals(Optional.of(old.path()));
+    boolean isBack = pathIn(inputs.now, old).equals(Optional.of(old.path()));
     return (wasMoved || isPartlyRecovered) && !isBack;
   }
 
   private boolean isAtTemporaryPath(MountState old) {
-    return pathIn(states.now, old).equals(Optional.of(atTemporaryPath(old.mount()).path()));
+    return pathIn(inputs.now, old).equals(Optional.of(atTemporaryPath(old.mount()).path()));
   }
 
   private static Optional<FullPath> pathIn(ClusterState state, MountState old) {
@@ -86,15 +86,15 @@ public final class MountMerge {
 
   private MergeResult revertMove(MountState old) {
     ItemRef item = refOf(old);
-    Optional<MountState> now = states.now.activeMount(old.uuid());
+    Optional<MountState> now = inputs.now.activeMount(old.uuid());
     if (now.isEmpty()) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.DELETED_LATER);
     }
-    boolean wasMovedLater = !pathIn(states.now, old).equals(pathIn(states.after, old));
+    boolean wasMovedLater = !pathIn(inputs.now, old).equals(pathIn(inputs.after, old));
     if (wasMovedLater && !isAtTemporaryPath(old)) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.EDITED_LATER, "path");
     }
-    if (!states.now.hasNamespaceOf(old)) {
+    if (!inputs.now.hasNamespaceOf(old)) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.NAMESPACE_DELETED);
     }
     return MergeResult.ofWrite(new WantedWrite.MountMove(item, now.get().mount(), old.mount()));
@@ -130,13 +130,13 @@ public final class MountMerge {
     if (wasBeingDisabled) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.INCOMPLETE_ENGINE);
     }
-    if (!states.now.hasNamespaceOf(old)) {
+    if (!inputs.now.hasNamespaceOf(old)) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.NAMESPACE_DELETED);
     }
     Optional<MountState> successor =
         mountsOverlapping(old.path())
             .filter(other -> other.path().equals(old.path()))
-            .filter(other -> !states.before.mounts().containsKey(other.uuid()))
+            .filter(other -> !inputs.before.mounts().containsKey(other.uuid()))
             .findFirst();
     if (successor.isPresent() && !mayBeDisplaced(successor.get())) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.CREATED_AGAIN);
@@ -159,7 +159,7 @@ public final class MountMerge {
   /** A mount must give up the path if it is new and empty, or if the incident enabled it. */
   private boolean mayBeDisplaced(MountState successor) {
     return successor.isNewAndEmpty()
-        || states
+        || inputs
             .after
             .activeMount(successor.uuid())
             .filter(after -> after.path().equals(successor.path()))
@@ -192,14 +192,14 @@ public final class MountMerge {
             .map(MountState::path);
     // The namespaces that contain the mount always overlap its path, but aren't in its way.
     Stream<FullPath> namespaces =
-        states.now.namespaces().values().stream()
+        inputs.now.namespaces().values().stream()
             .filter(path -> !original.namespacePrefix().startsWith(path.text()))
             .filter(original.path()::overlaps);
     return Stream.concat(mounts, namespaces).sorted().findFirst();
   }
 
   private Stream<MountState> mountsOverlapping(FullPath path) {
-    return states.now.mounts().values().stream()
+    return inputs.now.mounts().values().stream()
         .filter(other -> other.path().overlaps(path) && !other.mount().tableEntry().isTainted());
   }
 }

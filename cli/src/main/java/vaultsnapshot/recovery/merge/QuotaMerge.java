@@ -28,28 +28,28 @@ final class QuotaMerge {
 
   private static final List<String> STORED_PATH_FIELDS = List.of("namespace_path", "mount_path");
 
-  private final MergeInputs states;
+  private final MergeInputs inputs;
   private final UndoSelection selection;
   private final Set<String> recoveredMountUuids;
 
-  QuotaMerge(MergeInputs states, UndoSelection selection, Set<String> recoveredMountUuids) {
-    this.states = states;
+  QuotaMerge(MergeInputs inputs, UndoSelection selection, Set<String> recoveredMountUuids) {
+    this.inputs = inputs;
     this.selection = selection;
     this.recoveredMountUuids = recoveredMountUuids;
   }
 
   MergeResult run() {
     return MergeResult.join(
-        states.before.items().values().stream()
+        inputs.before.items().values().stream()
             .filter(item -> item.parsedKey().isQuota())
             .map(this::merge));
   }
 
   private MergeResult merge(StoredItem old) {
     ItemRef item = ItemRef.of(old.mainRecord().orElseThrow());
-    Optional<MountState> oldMount = mountAtStoredPath(old, states.before);
-    Optional<JsonObject> after = comparableFieldsIn(states.after, old);
-    Optional<JsonObject> now = comparableFieldsIn(states.now, old);
+    Optional<MountState> oldMount = mountAtStoredPath(old, inputs.before);
+    Optional<JsonObject> after = comparableFieldsIn(inputs.after, old);
+    Optional<JsonObject> now = comparableFieldsIn(inputs.now, old);
     JsonObject before = comparableFields(old, oldMount);
     FieldRules rules = old.fieldRules();
     if (!isSelected(item, oldMount) || isSame(rules, before, after) || isSame(rules, before, now)) {
@@ -62,7 +62,7 @@ final class QuotaMerge {
     // The whole old quota is written. The field merge below only decides whether that is safe.
     WantedWrite write =
         new WantedWrite.Quota(
-            item, states.now.item(old.id()), old, oldMount.map(MountState::mount));
+            item, inputs.now.item(old.id()), old, oldMount.map(MountState::mount));
     if (now.isEmpty()) {
       boolean wasDeletedLater = after.isPresent() && !losesItsMount(after.get());
       return wasDeletedLater
@@ -84,8 +84,8 @@ final class QuotaMerge {
    */
   private MergeResult missingMountResult(ItemRef item, StoredItem old, MountState oldMount) {
     boolean limitsAnotherMount =
-        states.now.item(old.id()).isPresent()
-            && states.after.activeMount(oldMount.uuid()).isPresent();
+        inputs.now.item(old.id()).isPresent()
+            && inputs.after.activeMount(oldMount.uuid()).isPresent();
     return MergeResult.ofUnreverted(
         item,
         limitsAnotherMount ? MergeSkipReason.ENGINE_DISABLED : MergeSkipReason.LINK_LEFT_OUT,
@@ -105,14 +105,14 @@ final class QuotaMerge {
   private boolean isSelected(ItemRef item, Optional<MountState> mount) {
     boolean isMountSelected =
         mount.isPresent()
-            && states.after.activeMount(mount.get().uuid()).isEmpty()
+            && inputs.after.activeMount(mount.get().uuid()).isEmpty()
             && (selection.selects(ItemRef.of(mount.get().uuid(), mount.get().path()))
                 || selection.selectsInside(mount.get().path()));
     return selection.selects(item) || (isMountSelected && !selection.mustNotWrite(item));
   }
 
   private boolean mountWillExist(String uuid) {
-    return recoveredMountUuids.contains(uuid) || states.now.activeMount(uuid).isPresent();
+    return recoveredMountUuids.contains(uuid) || inputs.now.activeMount(uuid).isPresent();
   }
 
   private Optional<JsonObject> comparableFieldsIn(ClusterState state, StoredItem old) {
@@ -142,7 +142,7 @@ final class QuotaMerge {
    * quota's record still says {@code a/}.
    */
   private Optional<MountState> inferMount(StoredItem quota, ClusterState state, StoredItem old) {
-    Optional<MountState> oldMount = mountAtStoredPath(old, states.before);
+    Optional<MountState> oldMount = mountAtStoredPath(old, inputs.before);
     if (oldMount.isEmpty() && storedMountPathOf(quota).equals(storedMountPathOf(old))) {
       return Optional.empty(); // The quota has no mount, or had an outdated path all along.
     }
@@ -158,10 +158,10 @@ final class QuotaMerge {
 
   /** Returns the mounts that a stored quota may apply to, with the best evidence first. */
   private List<MountState> likelyMounts(StoredItem quota, ClusterState state, StoredItem old) {
-    Optional<MountState> oldMount = mountAtStoredPath(old, states.before);
+    Optional<MountState> oldMount = mountAtStoredPath(old, inputs.before);
     List<MountState> candidates = new ArrayList<>();
     // The quota has kept its ID and path until now, so the running server knows its mount.
-    if (states.now.item(quota.id()).filter(now -> hasSameIdAndMount(quota, now)).isPresent()) {
+    if (inputs.now.item(quota.id()).filter(now -> hasSameIdAndMount(quota, now)).isPresent()) {
       mountReportedByServer(quota).ifPresent(candidates::add);
     }
     // The incident didn't point it elsewhere, so it has followed its old mount.
@@ -171,7 +171,7 @@ final class QuotaMerge {
     // Its stored path is up to date.
     mountAtStoredPath(quota, state).ifPresent(candidates::add);
     // It was pointed at a mount that the incident then moved.
-    mountAtStoredPath(quota, states.before).ifPresent(candidates::add);
+    mountAtStoredPath(quota, inputs.before).ifPresent(candidates::add);
     // Its stored path leads to no mount, so assume that it still has the old one.
     if (storedMountPathOf(quota).isPresent()) {
       oldMount.ifPresent(candidates::add);
@@ -180,8 +180,8 @@ final class QuotaMerge {
   }
 
   private Optional<MountState> mountReportedByServer(StoredItem quota) {
-    FullPath reportedPath = states.now.quotaTargets().get(quota.path());
-    return states.now.activeMounts().stream()
+    FullPath reportedPath = inputs.now.quotaTargets().get(quota.path());
+    return inputs.now.activeMounts().stream()
         .filter(mount -> reportedPath != null && mount.path().covers(reportedPath))
         .findFirst();
   }

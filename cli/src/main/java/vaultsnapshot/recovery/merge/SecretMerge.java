@@ -17,42 +17,42 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * <i>revives</i> a secret if it writes a value to one that was soft-deleted.
  */
 final class SecretMerge {
-  private final MergeInputs states;
+  private final MergeInputs inputs;
   private final UndoSelection selection;
 
-  SecretMerge(MergeInputs states, UndoSelection selection) {
-    this.states = states;
+  SecretMerge(MergeInputs inputs, UndoSelection selection) {
+    this.inputs = inputs;
     this.selection = selection;
   }
 
   MergeResult run() {
     return MergeResult.join(
-        states.before.secrets().entrySet().stream()
+        inputs.before.secrets().entrySet().stream()
             .map(old -> merge(old.getKey(), old.getValue())));
   }
 
   private MergeResult merge(String id, SecretState old) {
-    MountState engine = states.before.activeMount(old.engineUuid()).orElseThrow();
+    MountState engine = inputs.before.activeMount(old.engineUuid()).orElseThrow();
     Optional<FullPath> enginePathAfter =
-        states.after.activeMount(old.engineUuid()).map(MountState::path);
+        inputs.after.activeMount(old.engineUuid()).map(MountState::path);
     ItemRef item =
         ItemRef.of(id, engine.path().append(old.name()))
             .alsoSelectedBy(enginePathAfter.map(path -> path.append(old.name())));
-    Optional<SecretState> maybeAfter = states.after.secret(id);
-    Optional<SecretState> now = states.now.secret(id);
-    if (!states.isSelected(selection, engine, item)) {
+    Optional<SecretState> maybeAfter = inputs.after.secret(id);
+    Optional<SecretState> now = inputs.now.secret(id);
+    if (!inputs.isSelected(selection, engine, item)) {
       return MergeResult.NOTHING;
     }
     boolean wasSoftDeleted = !hasValue(old) && old.version() > 0;
     if (wasSoftDeleted && maybeAfter.isEmpty()) {
       // The secret was already soft-deleted before the incident. That may have been intended, so it
       // isn't recovered. If its whole mount was recovered, there is nothing left to report.
-      return states.wasMountRecovered(engine)
+      return inputs.wasMountRecovered(engine)
           ? MergeResult.NOTHING
           : MergeResult.ofUnreverted(item, MergeSkipReason.ALREADY_DELETED);
     }
     if (maybeAfter.isEmpty()) {
-      return states.mergeIfMounted(engine, item, mount -> revertDeletion(item, mount, old, now));
+      return inputs.mergeIfMounted(engine, item, mount -> revertDeletion(item, mount, old, now));
     }
 
     SecretState after = maybeAfter.get();
@@ -63,7 +63,7 @@ final class SecretMerge {
               now.isPresent()
                   ? revertEdit(item, mount, old, after, now.get())
                   : removedLater(item, old, after);
-      merged = states.mergeIfMounted(engine, item, merge);
+      merged = inputs.mergeIfMounted(engine, item, merge);
     }
     if (after.hasExpiredSince(old)) {
       merged =
@@ -113,7 +113,7 @@ final class SecretMerge {
   }
 
   private boolean hadNoValueBeforeRun(SecretState old) {
-    return states.mode.revertsEarlierRun() && !hasValue(old);
+    return inputs.mode.revertsEarlierRun() && !hasValue(old);
   }
 
   private MergeResult revertEdit(
@@ -157,7 +157,7 @@ final class SecretMerge {
       return mergeFields(withoutValue(old.mergeFields()), withoutValue(after.mergeFields()), now);
     }
     boolean hasRunsValueExpired =
-        states.mode.revertsEarlierRun()
+        inputs.mode.revertsEarlierRun()
             && after.version() != old.version()
             && now.hasExpiredSince(after);
     if (hasRunsValueExpired) {

@@ -25,26 +25,26 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 final class SettingsMerge {
   private static final String KV_VERSION_FIELD = "options.version";
 
-  private final MergeInputs states;
+  private final MergeInputs inputs;
   private final UndoSelection selection;
 
-  SettingsMerge(MergeInputs states, UndoSelection selection) {
-    this.states = states;
+  SettingsMerge(MergeInputs inputs, UndoSelection selection) {
+    this.inputs = inputs;
     this.selection = selection;
   }
 
   MergeResult run() {
     // Include the items that only exist after the incident: new settings count as an edit.
-    Map<String, ItemRecord> specialItems = new TreeMap<>(states.after.customFormatItems());
-    specialItems.putAll(states.before.customFormatItems());
+    Map<String, ItemRecord> specialItems = new TreeMap<>(inputs.after.customFormatItems());
+    specialItems.putAll(inputs.before.customFormatItems());
     return MergeResult.join(
         Stream.concat(
-            states.before.activeMounts().stream().map(this::mergeTuning),
+            inputs.before.activeMounts().stream().map(this::mergeTuning),
             specialItems.values().stream().map(this::mergeSpecialItem)));
   }
 
   private MergeResult mergeTuning(MountState old) {
-    Optional<MountState> mountAfter = states.after.activeMount(old.uuid());
+    Optional<MountState> mountAfter = inputs.after.activeMount(old.uuid());
     if (mountAfter.isEmpty()) {
       return MergeResult.NOTHING; // The tuning is recovered with the mount.
     }
@@ -59,7 +59,7 @@ final class SettingsMerge {
     if (rules.differingFields(before, after).isEmpty() || !selection.selects(item)) {
       return MergeResult.NOTHING;
     }
-    Optional<NamespacedMount> current = states.now.activeMount(old.uuid()).map(MountState::mount);
+    Optional<NamespacedMount> current = inputs.now.activeMount(old.uuid()).map(MountState::mount);
     if (current.isEmpty()) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.ENGINE_DISABLED, old.path().text());
     }
@@ -90,20 +90,20 @@ final class SettingsMerge {
     // Autopilot's record is outside all mounts, but its API is in sys/.
     boolean isAutopilot = type.format() == RecordFormat.AUTOPILOT;
     String prefix = isAutopilot ? "sys/" : specialItem.parsedKey().mountStoragePrefix();
-    Optional<MountState> mount = states.oldMountAtPrefix(prefix);
+    Optional<MountState> mount = inputs.oldMountAtPrefix(prefix);
     boolean isSelected =
         mount
-            .map(old -> states.isSelected(selection, old, item))
+            .map(old -> inputs.isSelected(selection, old, item))
             .orElseGet(() -> selection.selects(item));
-    Optional<ItemRecord> before = states.before.customFormatItem(specialItem.id());
-    Optional<ItemRecord> after = states.after.customFormatItem(specialItem.id());
-    Optional<ItemRecord> now = states.now.customFormatItem(specialItem.id());
+    Optional<ItemRecord> before = inputs.before.customFormatItem(specialItem.id());
+    Optional<ItemRecord> after = inputs.after.customFormatItem(specialItem.id());
+    Optional<ItemRecord> now = inputs.now.customFormatItem(specialItem.id());
     if (!isSelected || isSame(type, before, after) || isSame(type, before, now)) {
       return MergeResult.NOTHING;
     }
     boolean isRevertible = type.format().isSettings() && mount.isPresent();
     if (isRevertible) {
-      return states.mergeIfMounted(
+      return inputs.mergeIfMounted(
           mount.get(),
           item,
           current ->

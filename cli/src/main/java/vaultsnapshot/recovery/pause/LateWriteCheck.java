@@ -33,12 +33,12 @@ final class LateWriteCheck implements AutoCloseable {
   private static final Duration ROTATION_MARGIN = Duration.ofSeconds(2);
 
   private final VaultSession session;
-  private final Poller serverClock;
+  private final Poller poller;
   private final AutopilotTickGuard autopilotGuard;
   private final Duration unobservedTimeLimit;
   private final List<NamespacedMount> mounts;
   private final InFlightRequests inFlightRequests;
-  private final WriteDetector counters;
+  private final WriteDetector detector;
 
   /** Whether the counters are usable. Volatile: the HTTP client runs the check on its thread. */
   private volatile boolean isCounting;
@@ -48,25 +48,25 @@ final class LateWriteCheck implements AutoCloseable {
 
   LateWriteCheck(
       VaultSession session,
-      Poller serverClock,
+      Poller poller,
       AutopilotTickGuard autopilotGuard,
       NetworkSpeed network,
       List<NamespacedMount> mounts) {
     this.session = session;
-    this.serverClock = serverClock;
+    this.poller = poller;
     this.autopilotGuard = autopilotGuard;
     // Allow for the round trip that confirms the node is still the leader. Otherwise every check
     // would exceed the limit on a slow connection.
     this.unobservedTimeLimit = MAX_UNOBSERVED_TIME.plus(network.roundTrip());
     this.mounts = mounts;
-    this.inFlightRequests = new InFlightRequests(session, serverClock);
-    this.counters = new WriteDetector(session, serverClock);
+    this.inFlightRequests = new InFlightRequests(session, poller);
+    this.detector = new WriteDetector(session, poller);
   }
 
   /** Waits for a new {@code sys/metrics} interval. Take the snapshot right afterwards. */
   void startCounting() throws InterruptedException {
     try {
-      counters.start();
+      detector.start();
       isCounting = true;
     } catch (WriteDetector.UnusableException unusable) {
       // Without the counters of sys/metrics, the check relies on the Raft index alone.
@@ -85,7 +85,7 @@ final class LateWriteCheck implements AutoCloseable {
     }
     try {
       for (int attempt = 0; attempt < MAX_COUNTER_READS; attempt++) {
-        Instant intervalEnd = counters.awaitEndOfInterval();
+        Instant intervalEnd = detector.awaitEndOfInterval();
         List<String> inFlight = inFlightRequests.listStillInFlight();
         if (SessionPinning.isPinned(session)) {
           // Confirm that the node is still active. If it has become a standby, its counters and
@@ -94,7 +94,7 @@ final class LateWriteCheck implements AutoCloseable {
         }
         ClusterActivity activity =
             ClusterActivity.ofCounters(
-                counters.readCountsOfOtherClients(),
+                detector.readCountsOfOtherClients(),
                 mounts,
                 pendingRotationPaths(baseline),
                 inFlight);
@@ -143,11 +143,11 @@ final class LateWriteCheck implements AutoCloseable {
   }
 
   private Instant now() {
-    return serverClock.clock().instant();
+    return poller.clock().instant();
   }
 
   @Override
   public void close() {
-    counters.close();
+    detector.close();
   }
 }

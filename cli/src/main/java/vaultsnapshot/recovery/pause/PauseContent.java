@@ -47,15 +47,15 @@ public record PauseContent(
 
   public static PauseContent join(List<PauseContent> parts) {
     Map<String, String> movedAsidePaths = new HashMap<>();
-    parts.forEach(part -> movedAsidePaths.putAll(part.movedAsidePaths));
+    parts.forEach(content -> movedAsidePaths.putAll(content.movedAsidePaths));
     return new PauseContent(
-        parts.stream().flatMap(part -> part.mounts.stream()).toList(),
+        parts.stream().flatMap(content -> content.mounts.stream()).toList(),
         parts.stream()
-            .flatMap(part -> part.omittedStorageKeys.stream())
+            .flatMap(content -> content.omittedStorageKeys.stream())
             .collect(Collectors.toSet()),
         movedAsidePaths,
-        parts.stream().flatMap(part -> part.items.stream()).toList(),
-        parts.stream().flatMap(part -> part.dependentChanges.stream()).toList());
+        parts.stream().flatMap(content -> content.items.stream()).toList(),
+        parts.stream().flatMap(content -> content.dependentChanges.stream()).toList());
   }
 
   /** Returns the paths of the secrets engines and auth methods that the pause writes to. */

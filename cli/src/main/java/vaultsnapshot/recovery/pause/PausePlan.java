@@ -52,7 +52,7 @@ public record PausePlan(
   }
 
   static PausePlan prepare(
-      ClusterWithSnapshot cluster, UnsealedSnapshot older, PauseContent content, Poller polling)
+      ClusterWithSnapshot cluster, UnsealedSnapshot older, PauseContent content, Poller poller)
       throws IOException, InterruptedException {
     PauseDamageCheck.requireClusterCanUnseal(cluster);
     List<NamespacedMount> mounts = content.mounts();
@@ -71,8 +71,8 @@ public record PausePlan(
                     cluster.snapshot())));
     NetworkSpeed network =
         NetworkSpeed.measure(
-            cluster.session(), cluster.sizeBytes() + merge.addedBytes(), polling.clock());
-    PauseSchedule schedule = PauseSchedule.of(cluster, pinnedSession, network, polling);
+            cluster.session(), cluster.sizeBytes() + merge.addedBytes(), poller.clock());
+    PauseSchedule schedule = PauseSchedule.of(cluster, pinnedSession, network, poller);
     UploadCheck.run(pinnedSession, network, schedule.metricsWaitTime()).ifPresent(warnings::add);
     return new PausePlan(
         cluster,
@@ -80,9 +80,9 @@ public record PausePlan(
         content.items(),
         ItemToVerify.allOf(content, older, cluster.mounts()),
         merge,
-        new InFlightRequests(pinnedSession, polling).canList(),
+        new InFlightRequests(pinnedSession, poller).canList(),
         AuditDevices.describeAll(cluster.snapshot()),
-        new StandbyCheck(cluster.session(), cluster.target(), polling).findUnavailable(),
+        new StandbyCheck(cluster.session(), cluster.target(), poller).findUnavailable(),
         NamespaceWithSeal.listWithChildren(cluster.session(), cluster.target()),
         warnings,
         schedule);

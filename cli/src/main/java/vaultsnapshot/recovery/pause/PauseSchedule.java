@@ -73,11 +73,11 @@ public record PauseSchedule(
   private static final Duration MAX_POSTPONEMENT = Duration.ofMinutes(2);
 
   static PauseSchedule of(
-      ClusterWithSnapshot cluster, VaultSession pinnedSession, NetworkSpeed network, Poller polling)
+      ClusterWithSnapshot cluster, VaultSession pinnedSession, NetworkSpeed network, Poller poller)
       throws IOException, InterruptedException {
     LeaseExpiries expiries = LeaseExpiries.of(cluster.snapshot());
     List<Rotation> rotations = Rotation.findAll(cluster.snapshot(), cluster.mounts());
-    Poller serverClock = ServerClock.estimate(pinnedSession, polling);
+    Poller serverClock = ServerClock.estimate(pinnedSession, poller);
     Instant now = serverClock.clock().instant();
     Duration downloadTime = cluster.downloadTime();
     int quotaCount = cluster.rateLimits().quotasByPath().size();

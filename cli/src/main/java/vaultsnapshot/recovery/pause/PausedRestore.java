@@ -112,7 +112,7 @@ public final class PausedRestore {
 
   /** The pause is always ended afterwards, unless no node can be reached. */
   public PauseResult run(Options options) {
-    Poller serverClock;
+    Poller poller;
     String tokenName;
     AutopilotTickGuard guard;
     VaultSession pinnedSession;
@@ -127,7 +127,7 @@ public final class PausedRestore {
               plan.schedule().network(),
               listener::onDeadlockGuardUnavailable,
               localClock);
-      serverClock = awaitStart(pinnedSession);
+      poller = awaitStart(pinnedSession);
     } catch (IOException | InterruptedException failure) {
       return new PauseResult(
           effect, Optional.of(failure), PauseState.NOT_PAUSED, Duration.ZERO, ClusterActivity.NONE);
@@ -139,7 +139,7 @@ public final class PausedRestore {
     // This is the server's clock, except that each wait also reports progress.
     Poller pauseClock =
         new Poller(
-            serverClock.clock(),
+            poller.clock(),
             duration -> {
               reportProgress.run();
               localClock.sleeper().sleep(duration);
@@ -206,8 +206,8 @@ public final class PausedRestore {
   /** Waits for the scheduled start while clients can still work. Returns the server's clock. */
   private Poller awaitStart(VaultSession pinnedSession) throws IOException, InterruptedException {
     recheckCluster(pinnedSession);
-    Poller serverClock = ServerClock.estimate(pinnedSession, localClock);
-    Instant now = serverClock.clock().instant();
+    Poller poller = ServerClock.estimate(pinnedSession, localClock);
+    Instant now = poller.clock().instant();
     Instant start = plan.schedule().earliestStart(now);
     if (start.isAfter(now)) {
       listener.onPostponed(Duration.between(now, start));
@@ -217,12 +217,12 @@ public final class PausedRestore {
     if (plan.schedule().usesCounters(/* attempt= */ 1, start)) {
       // Requests can only be counted from the start of a metrics interval. Wait until just before
       // the next one now, while clients aren't blocked yet.
-      serverClock = ServerClock.measure(pinnedSession, localClock);
-      Instant blockedAt = serverClock.clock().instant().plus(plan.schedule().setupTime());
+      poller = ServerClock.measure(pinnedSession, localClock);
+      Instant blockedAt = poller.clock().instant().plus(plan.schedule().setupTime());
       localClock.sleeper().sleep(MetricsInterval.timeUntilNextInterval(blockedAt));
       requirePlannedQuotas(pinnedSession);
     }
-    return serverClock;
+    return poller;
   }
 
   /** Repeats the checks of the cluster, which may have changed while the user reviewed the plan. */

@@ -73,12 +73,12 @@ public record RestoreImpact(
         Optional.of(api.lookUpToken()).filter(status -> !status.equals(TokenStatus.UNKNOWN));
     List<Lease> expiringLeases =
         consequences.map(found -> found.leaseChanges().expiringLeases()).orElse(List.of());
-    RestoredLogins credentials =
+    RestoredLogins logins =
         new RestoredLogins(
             decrypted.source(), comparison.sourceRelation(), purpose, takenAt, expiringLeases);
-    Optional<AccessAfterRestore> login =
+    Optional<AccessAfterRestore> access =
         checks.runOrSkip(
-            () -> AccessAfterRestore.of(comparison, payload, decrypted, token, credentials));
+            () -> AccessAfterRestore.of(comparison, payload, decrypted, token, logins));
     RestorePayload upload = conflictFree.orElse(payload);
     ServerSettingsImpact settings =
         ServerSettingsImpact.compare(comparison, purpose, upload, decrypted, checks);
@@ -90,7 +90,7 @@ public record RestoreImpact(
         declared,
         conflictFree.isPresent(),
         consequences,
-        login,
+        access,
         settings,
         decrypted.source().filter(UnsealedSnapshot::isAuthentic).isPresent(),
         isBackupNewer,
@@ -118,7 +118,7 @@ public record RestoreImpact(
       DecryptedSnapshots decrypted,
       BestEffortChecks checks)
       throws IOException, InterruptedException {
-    if (!(payload instanceof SameSealPayload plain)) {
+    if (!(payload instanceof SameSealPayload sameSeal)) {
       return Optional.of(payload);
     }
     Optional<UnsealedSnapshot> snapshot = decrypted.source();
@@ -133,7 +133,7 @@ public record RestoreImpact(
       return Optional.empty();
     }
     return checks.runOrSkip(() ->
-        plain.adaptedToTarget(declarations.get(), snapshot.get(), decrypted.target(), checks));
+        sameSeal.adaptedToTarget(declarations.get(), snapshot.get(), decrypted.target(), checks));
   }
 
   public boolean isComparedWithTarget() {

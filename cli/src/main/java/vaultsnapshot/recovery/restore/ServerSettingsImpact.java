@@ -42,8 +42,8 @@ public record ServerSettingsImpact(
           Map.of());
     }
     List<TargetWarning> warnings = new ArrayList<>();
-    if (payload instanceof SameSealPayload plain
-        && !plain.keepsRecoveryKeys()
+    if (payload instanceof SameSealPayload sameSeal
+        && !sameSeal.keepsRecoveryKeys()
         && comparison.mayHaveOtherRecoveryKeys()) {
       warnings.add(new TargetWarning.RecoveryKeysDiffer());
     }

@@ -26,14 +26,14 @@ public record RunLimitedToSavedPlan<R>(
 
   public static <R extends Replannable<R>> RunLimitedToSavedPlan<R> of(
       R freshRun, SavedPlanCheck check) throws IOException, InterruptedException {
-    DroppedPaths leftOut = check.findUnlistedPaths(freshRun.plan());
+    DroppedPaths dropped = check.findUnlistedPaths(freshRun.plan());
     R limitedRun =
-        leftOut.equals(DroppedPaths.NOTHING) ? freshRun : freshRun.replanWithout(leftOut);
+        dropped.equals(DroppedPaths.NOTHING) ? freshRun : freshRun.replanWithout(dropped);
     List<Skip> outdatedReasons =
         check.findBlockers(freshRun.plan(), freshRun.comparedPaths(), limitedRun.plan());
-    Set<FullPath> unlistedPaths = new HashSet<>(leftOut.notInSavedPlan());
+    Set<FullPath> unlistedPaths = new HashSet<>(dropped.notInSavedPlan());
     limitedRun.plan().changes().forEach(change -> unlistedPaths.remove(change.path()));
-    List<Skip> unresolvedFailures = check.findFixableFailures(leftOut);
+    List<Skip> unresolvedFailures = check.findFixableFailures(dropped);
     unresolvedFailures.forEach(skip -> unlistedPaths.remove(skip.path()));
     return new RunLimitedToSavedPlan<>(
         limitedRun, outdatedReasons, unresolvedFailures, unlistedPaths);

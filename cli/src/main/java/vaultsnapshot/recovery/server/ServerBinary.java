@@ -31,11 +31,11 @@ public record ServerBinary(Path program, ServerVersion version) {
           "The snapshot comes from %s. This command can't open it, because that requires a licensed Vault Enterprise server."
               .formatted(snapshotVersion));
     }
-    List<ServerBinary> installed = findAll(searchPath);
+    List<ServerBinary> binary = findAll(searchPath);
     Comparator<ServerBinary> sameProductFirst =
         Comparator.comparing(server -> server.version.isOpenBao() != snapshotVersion.isOpenBao());
     Optional<ServerBinary> usable =
-        installed.stream()
+        binary.stream()
             // Skip Vault Enterprise, which needs a license to start.
             .filter(server -> !server.version.isEnterprise())
             .filter(server -> !server.version.isOlderThan(snapshotVersion))
@@ -44,9 +44,9 @@ public record ServerBinary(Path program, ServerVersion version) {
       return usable.get();
     }
     String found =
-        installed.isEmpty()
+        binary.isEmpty()
             ? "neither 'vault' nor 'bao' is on your PATH"
-            : "%s is %s".formatted(installed.getFirst().program, installed.getFirst().version);
+            : "%s is %s".formatted(binary.getFirst().program, binary.getFirst().version);
     throw new ExplainedException(
         "Opening a snapshot requires a compatible server binary on this machine. The snapshot comes from %s, but %s. Install %s."
             .formatted(snapshotVersion, found, describeSuitableServers(snapshotVersion)));

@@ -41,27 +41,27 @@ public record FilteredArchive(SealedSnapshot.Archive unfilteredArchive, Predicat
 
     @Override
     public void skipTowards(byte[] key) {
-      reader.archiveContent().skipTowards(key);
+      reader.cursor().skipTowards(key);
     }
 
     @Override
     public String metaJson() {
-      return reader.archiveContent().metaJson();
+      return reader.cursor().metaJson();
     }
 
     @Override
     public Instant takenAt() {
-      return reader.archiveContent().takenAt();
+      return reader.cursor().takenAt();
     }
 
     @Override
     public byte[] readSums() throws IOException {
-      return reader.archiveContent().readSums();
+      return reader.cursor().readSums();
     }
 
     @Override
     public byte[] readSealedSums() throws IOException {
-      return reader.archiveContent().readSealedSums();
+      return reader.cursor().readSealedSums();
     }
 
     @Override

@@ -266,7 +266,7 @@ public record UnsealedSnapshot(
   /** Returns when the server began to write the archive, rounded to seconds. */
   public Instant takenAt() throws IOException {
     try (EntryReader reader = new EntryReader(archive.open())) {
-      return reader.archiveContent().takenAt();
+      return reader.cursor().takenAt();
     }
   }
 }

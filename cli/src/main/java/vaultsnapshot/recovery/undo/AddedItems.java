@@ -27,14 +27,14 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * paths, so an entity or group appears under its current name, or not at all if it is gone. If the
  * incident is an earlier {@code recover} or {@code undo}, other deleted items are omitted too.
  */
-record AddedItems(List<ChangedItem> changes, MergeInputs states, UnsealedSnapshot freshSnapshot) {
+record AddedItems(List<ChangedItem> changes, MergeInputs inputs, UnsealedSnapshot freshSnapshot) {
   /** In these formats, each item has its own storage key, so a missing key means a deletion. */
   private static final Set<RecordFormat> KEY_PER_ITEM_FORMATS =
       Set.of(RecordFormat.JSON, RecordFormat.APP_ROLE);
 
   /** Returns the current paths of the created items that match the selection. */
   List<FullPath> pathsSelectedBy(UndoSelection selection) throws IOException {
-    boolean revertsRun = states.mode.revertsEarlierRun();
+    boolean revertsRun = inputs.mode.revertsEarlierRun();
     // What a run created can still grant access, even if it is excluded from the revert.
     UndoSelection selectionToList = revertsRun ? selection.withoutExclusions() : selection;
     List<ChangedItem> createdItems =
@@ -60,7 +60,7 @@ record AddedItems(List<ChangedItem> changes, MergeInputs states, UnsealedSnapsho
    */
   private Set<String> findDeletedKeys(List<ChangedItem> items) throws IOException {
     Set<String> prefixes =
-        states.now.mounts().values().stream()
+        inputs.now.mounts().values().stream()
             .map(MountState::storagePrefix)
             .collect(Collectors.toSet());
     Set<String> keys =
@@ -78,8 +78,8 @@ record AddedItems(List<ChangedItem> changes, MergeInputs states, UnsealedSnapsho
   /** Maps each identity's path after the incident to its current one, or to empty if it is gone. */
   private Map<FullPath, Optional<FullPath>> currentPathsOfIdentities() {
     Map<FullPath, Optional<FullPath>> paths = new HashMap<>();
-    for (MountState mount : states.after.mounts().values()) {
-      for (Identity identity : states.after.identitiesIn(mount.storagePrefix()).all()) {
+    for (MountState mount : inputs.after.mounts().values()) {
+      for (Identity identity : inputs.after.identitiesIn(mount.storagePrefix()).all()) {
         Optional<String> currentPath = findCurrent(identity, mount).map(Identity::namePath);
         paths.put(mount.path().append(identity.namePath()), currentPath.map(mount.path()::append));
       }
@@ -89,8 +89,8 @@ record AddedItems(List<ChangedItem> changes, MergeInputs states, UnsealedSnapsho
 
   /** An identity from before the incident that has since taken the name isn't a recreated one. */
   private Optional<Identity> findCurrent(Identity identity, MountState mount) {
-    IdentityStore before = states.before.identitiesIn(mount.storagePrefix());
-    IdentityStore now = states.now.identitiesIn(mount.storagePrefix());
+    IdentityStore before = inputs.before.identitiesIn(mount.storagePrefix());
+    IdentityStore now = inputs.now.identitiesIn(mount.storagePrefix());
     return now.get(identity.id())
         .or(() -> now.findWithSameName(identity).filter(other -> before.get(other.id()).isEmpty()));
   }

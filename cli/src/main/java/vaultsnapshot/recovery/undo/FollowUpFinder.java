@@ -26,7 +26,7 @@ import vaultsnapshot.vault.LogicalApi;
  */
 record FollowUpFinder(
     SnapshotMounts olderMounts,
-    MergeInputs states,
+    MergeInputs inputs,
     ClusterWithSnapshot cluster,
     UndoSelection selection) {
 
@@ -43,13 +43,13 @@ record FollowUpFinder(
   }
 
   private boolean isSelectedAndDeleted(NamespacedMount mount, ItemRef item) {
-    boolean wasMountDeleted = states.after.activeMount(mount.uuid()).isEmpty();
+    boolean wasMountDeleted = inputs.after.activeMount(mount.uuid()).isEmpty();
     if (wasMountDeleted) {
       return selection.selectsItemOrMount(mount.path(), item);
     }
     return selection.selects(item)
         && takesPartInMerge(item.id())
-        && !states.after.items().containsKey(item.id());
+        && !inputs.after.items().containsKey(item.id());
   }
 
   /**
@@ -78,7 +78,7 @@ record FollowUpFinder(
 
   /** True of changed and deleted items, and of related ones, such as an engine's other CAs. */
   private boolean takesPartInMerge(String id) {
-    return states.before.items().containsKey(id);
+    return inputs.before.items().containsKey(id);
   }
 
   /** Returns whether the incident deleted this static role or rotated its password. */
@@ -87,7 +87,7 @@ record FollowUpFinder(
       // An unchanged role isn't in the states, so it would look deleted below.
       return false;
     }
-    StoredItem roleAfter = states.after.items().get(role.id());
+    StoredItem roleAfter = inputs.after.items().get(role.id());
     return roleAfter == null || !RepairRequests.hasSameLastRotation(role, roleAfter);
   }
 }

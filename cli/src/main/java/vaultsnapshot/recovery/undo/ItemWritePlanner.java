@@ -38,9 +38,9 @@ final class ItemWritePlanner {
   /** The paths of keys that an earlier undo renamed to NAME-replaced, by mount storage prefix. */
   private final Map<String, Set<String>> renamedKeysByMount = new HashMap<>();
 
-  ItemWritePlanner(SnapshotMounts currentMounts, MergeInputs states) {
+  ItemWritePlanner(SnapshotMounts currentMounts, MergeInputs inputs) {
     this.currentMounts = currentMounts;
-    this.caRecords = new CaRecords(states.before.items(), states.now.items());
+    this.caRecords = new CaRecords(inputs.before.items(), inputs.now.items());
   }
 
   /**

@@ -140,9 +140,9 @@ record KvSecretReverter(MountClient engine, StepWriter writer) {
     }
 
     @Override
-    public Optional<Long> chooseVersion(KvMetadata secret, Instant takenAt) {
-      return visitAndSelect(secret.name())
-          ? Optional.of(secret.currentVersion())
+    public Optional<Long> chooseVersion(KvMetadata metadata, Instant takenAt) {
+      return visitAndSelect(metadata.name())
+          ? Optional.of(metadata.currentVersion())
           : Optional.empty();
     }
   }

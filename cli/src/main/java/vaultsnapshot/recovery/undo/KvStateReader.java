@@ -95,12 +95,12 @@ final class KvStateReader {
     snapshot.scan(
         seeksByKey ? keys : List.of(mount.secretIndexPrefix()),
         (key, content) -> {
-          KvMetadata secret = KvMetadata.read(key, content.read());
-          if (keysByName.containsKey(secret.name())) {
-            boolean hasValue = !secret.isDeleted(takenAt);
-            addState(stateWithoutValue(secret, hasValue));
-            if (hasValue && needsValue.test(storagePrefix + secret.name())) {
-              secretsNeedingValue.put(secret.name(), secret);
+          KvMetadata metadata = KvMetadata.read(key, content.read());
+          if (keysByName.containsKey(metadata.name())) {
+            boolean hasValue = !metadata.isDeleted(takenAt);
+            addState(stateWithoutValue(metadata, hasValue));
+            if (hasValue && needsValue.test(storagePrefix + metadata.name())) {
+              secretsNeedingValue.put(metadata.name(), metadata);
             }
           }
         });
@@ -113,18 +113,18 @@ final class KvStateReader {
                 storagePrefix + name, (_, state) -> state.withHashesOf(parseValue(value))));
   }
 
-  private SecretState stateWithoutValue(KvMetadata secret, boolean hasValue) {
+  private SecretState stateWithoutValue(KvMetadata metadata, boolean hasValue) {
     return new SecretState(
         engine.uuid(),
-        secret.name(),
+        metadata.name(),
         hasValue ? SecretState.UNREAD_HASH : Optional.empty(),
         Map.of(),
-        sharedSettings.computeIfAbsent(secret.settings(), settings -> settings),
-        secret.currentVersion(),
-        secret.versionCreatedTime(secret.currentVersion()),
-        secret.newestDeletionTime(),
-        secret.destroyedVersions().stream().map(String::valueOf).toList(),
-        secret.undestroyedVersions().size() + secret.destroyedVersions().size());
+        sharedSettings.computeIfAbsent(metadata.settings(), settings -> settings),
+        metadata.currentVersion(),
+        metadata.versionCreatedTime(metadata.currentVersion()),
+        metadata.newestDeletionTime(),
+        metadata.destroyedVersions().stream().map(String::valueOf).toList(),
+        metadata.undestroyedVersions().size() + metadata.destroyedVersions().size());
   }
 
   private void addState(SecretState state) {

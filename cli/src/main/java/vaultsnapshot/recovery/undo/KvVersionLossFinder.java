@@ -41,7 +41,7 @@ import vaultsnapshot.recovery.write.api.KvVersionLimits;
 final class KvVersionLossFinder {
 
   private final SnapshotMounts older;
-  private final MergeInputs states;
+  private final MergeInputs inputs;
   private final SnapshotMounts fresh;
   private final UndoSelection selection;
   private final Instant incidentStart;
@@ -74,13 +74,13 @@ final class KvVersionLossFinder {
 
   KvVersionLossFinder(
       SnapshotMounts older,
-      MergeInputs states,
+      MergeInputs inputs,
       SnapshotMounts fresh,
       UndoSelection selection,
       MergeResult mainMerge)
       throws IOException {
     this.older = older;
-    this.states = states;
+    this.inputs = inputs;
     this.fresh = fresh;
     this.selection = selection;
     // Start one second early, because the snapshot's time is rounded to seconds.
@@ -122,10 +122,10 @@ final class KvVersionLossFinder {
   /** Returns the secrets' own limits that the undo reverts, by mount UUID and secret name. */
   private Map<String, Map<String, LimitChange>> findChangedSecretLimits() {
     Map<String, Map<String, LimitChange>> found = new HashMap<>();
-    for (Map.Entry<String, SecretState> entry : states.before.secrets().entrySet()) {
+    for (Map.Entry<String, SecretState> entry : inputs.before.secrets().entrySet()) {
       SecretState old = entry.getValue();
       FullPath path = older.byUuid(old.engineUuid()).orElseThrow().path().append(old.name());
-      SecretState after = states.after.secrets().get(entry.getKey());
+      SecretState after = inputs.after.secrets().get(entry.getKey());
       if (after == null) {
         continue;
       }
@@ -138,11 +138,11 @@ final class KvVersionLossFinder {
   }
 
   private Optional<LimitChange> findChangedEngineLimits(NamespacedMount engine, KvMount mount) {
-    if (states.after.activeMount(engine.uuid()).isEmpty()) {
+    if (inputs.after.activeMount(engine.uuid()).isEmpty()) {
       return Optional.empty();
     }
     String id = mount.rootStoragePrefix() + "config";
-    return Optional.of(new LimitChange(settingsIn(states.before, id), settingsIn(states.after, id)))
+    return Optional.of(new LimitChange(settingsIn(inputs.before, id), settingsIn(inputs.after, id)))
         .filter(limits -> willBeReverted(limits, ItemRef.of(id, engine.path().append("config"))));
   }
 
@@ -170,21 +170,21 @@ final class KvVersionLossFinder {
     snapshot.scan(
         List.of(kvMount.secretIndexPrefix()),
         (key, content) -> {
-          KvMetadata secret = KvMetadata.read(key, content.read());
-          String name = secret.name();
+          KvMetadata metadata = KvMetadata.read(key, content.read());
+          String name = metadata.name();
           ItemRef item = ItemRef.of(older.storagePrefixOf(old) + name, old.path().append(name));
           if (selection.isExcludedOrUnwritable(item)) {
             return;
           }
           LimitChange limitsOfSecret =
-              secretLimits.getOrDefault(name, LimitChange.unchanged(secret.settings()));
+              secretLimits.getOrDefault(name, LimitChange.unchanged(metadata.settings()));
           Map<Long, Instant> deletions =
               findDeletionsToCancel(
-                  item, secret, limitsOfSecret, engineLimitsForExpiry(item, engine));
+                  item, metadata, limitsOfSecret, engineLimitsForExpiry(item, engine));
           if (!deletions.isEmpty()) {
             cancellations.add(new WantedWrite.CancelDeletions(item, currentMount, name, deletions));
           }
-          findRemovedRange(item, secret, limitsOfSecret, engine)
+          findRemovedRange(item, metadata, limitsOfSecret, engine)
               .ifPresent(range -> removedRanges.put(key, range));
         });
     return new MergeResult(cancellations, reportVersionsInOlderSnapshot(removedRanges));
@@ -204,7 +204,7 @@ final class KvVersionLossFinder {
 
   /** Returns the deletion times that the incident's shorter lifetime has set, by version. */
   private Map<Long, Instant> findDeletionsToCancel(
-      ItemRef item, KvMetadata secret, LimitChange limitsOfSecret, LimitChange engine) {
+      ItemRef item, KvMetadata metadata, LimitChange limitsOfSecret, LimitChange engine) {
     Optional<Duration> oldLifetime =
         KvVersionLimits.versionLifetime(limitsOfSecret.before(), engine.before());
     Optional<Duration> shorterLifetime =
@@ -217,7 +217,7 @@ final class KvVersionLossFinder {
     // Ignore versions that are so old that they would also have expired under the old lifetime.
     Instant writtenSince =
         oldLifetime.map(now::minus).filter(incidentStart::isBefore).orElse(incidentStart);
-    return secret.findScheduledDeletions(
+    return metadata.findScheduledDeletions(
         shorterLifetime.get(), notBeforeRevertedWrite(item, writtenSince));
   }
 
@@ -226,19 +226,19 @@ final class KvVersionLossFinder {
    * went from 10 to 2, a secret at version 12 has lost the versions 3 to 10.
    */
   private static Optional<RemovedRange> findRemovedRange(
-      ItemRef item, KvMetadata secret, LimitChange limitsOfSecret, LimitChange engine) {
+      ItemRef item, KvMetadata metadata, LimitChange limitsOfSecret, LimitChange engine) {
     long oldLimit = KvVersionLimits.maxVersions(limitsOfSecret.before(), engine.before());
     long newLimit = KvVersionLimits.maxVersions(limitsOfSecret.after(), engine.after());
-    long oldestUnderOldLimit = Math.max(1, secret.currentVersion() - oldLimit + 1);
-    if (newLimit < oldLimit && oldestUnderOldLimit < secret.oldestVersion()) {
-      return Optional.of(new RemovedRange(item, oldestUnderOldLimit, secret.oldestVersion()));
+    long oldestUnderOldLimit = Math.max(1, metadata.currentVersion() - oldLimit + 1);
+    if (newLimit < oldLimit && oldestUnderOldLimit < metadata.oldestVersion()) {
+      return Optional.of(new RemovedRange(item, oldestUnderOldLimit, metadata.oldestVersion()));
     }
     return Optional.empty();
   }
 
   private boolean hasValueToRevert(ItemRef item) {
-    SecretState old = states.before.secrets().get(item.id());
-    SecretState after = states.after.secrets().get(item.id());
+    SecretState old = inputs.before.secrets().get(item.id());
+    SecretState after = inputs.after.secrets().get(item.id());
     return selection.selects(item)
         && old != null
         && after != null
@@ -252,9 +252,9 @@ final class KvVersionLossFinder {
    * being reverted isn't undeleted.
    */
   private Instant notBeforeRevertedWrite(ItemRef item, Instant time) {
-    return Optional.ofNullable(states.after.secrets().get(item.id()))
+    return Optional.ofNullable(inputs.after.secrets().get(item.id()))
         .filter(written ->
-            states.mode.revertsEarlierRun()
+            inputs.mode.revertsEarlierRun()
                 && selection.selects(item)
                 && !written.writtenAt().isEmpty())
         .map(written -> Instant.parse(written.writtenAt()))

@@ -51,11 +51,12 @@ final class KvWriteTimeFinder {
           byte[] oldRecord = oldRecords.get(key);
           ParsedStorageKey parsedKey = candidates.get(key);
           if (oldRecord != null && parsedKey != null) {
-            KvMetadata secret = KvMetadata.read(key, content.read());
-            List<Instant> times = secret.changeTimesSince(KvMetadata.read(key, oldRecord), takenAt);
+            KvMetadata metadata = KvMetadata.read(key, content.read());
+            List<Instant> times =
+                metadata.changeTimesSince(KvMetadata.read(key, oldRecord), takenAt);
             if (!times.isEmpty()) {
               timesByPath.put(
-                  new FullPath(parsedKey.mountPath() + secret.name()),
+                  new FullPath(parsedKey.mountPath() + metadata.name()),
                   new WriteTimes(times, times.stream().allMatch(window::isOutside)));
             }
           }

@@ -77,8 +77,8 @@ final class LostItemFinder {
   private Optional<LostItem> readItem(NamespaceReader namespace, EntryReader reader)
       throws IOException {
     ParsedStorageKey parsedKey = olderKeyParser.parse(reader.key());
-    RecordFormat form = parsedKey.type().format();
-    if (!form.isUserManaged() && !form.isSettings()) {
+    RecordFormat format = parsedKey.type().format();
+    if (!format.isUserManaged() && !format.isSettings()) {
       return Optional.empty();
     }
     ItemRecord record =

@@ -132,20 +132,20 @@ final class MergeScope {
   }
 
   void add(ParsedStorageKey parsedKey, Set<String> ids) {
-    RecordFormat form = parsedKey.type().format();
-    if (form == RecordFormat.IDENTITIES) {
+    RecordFormat format = parsedKey.type().format();
+    if (format == RecordFormat.IDENTITIES) {
       // A namespace's entities and groups are always read together.
       identityPrefixes.add(parsedKey.mountStoragePrefix());
-    } else if (form == RecordFormat.KV_METADATA || form == RecordFormat.KV_V1_SECRET) {
+    } else if (format == RecordFormat.KV_METADATA || format == RecordFormat.KV_V1_SECRET) {
       // These are the forms of secrets in KV v2 and KV v1.
       addSecret(parsedKey, ids.iterator().next());
-    } else if (olderKeyParser.isSafeToCopy(parsedKey) && !COMPARE_ONLY_FORMATS.contains(form)) {
+    } else if (olderKeyParser.isSafeToCopy(parsedKey) && !COMPARE_ONLY_FORMATS.contains(format)) {
       storedItems.add(parsedKey, ids);
-    } else if (form == RecordFormat.AUDIT_DEVICES) {
+    } else if (format == RecordFormat.AUDIT_DEVICES) {
       // Scan the records of all audit devices, because OpenBao stores a device under a new storage
       // key when it is enabled again.
       auditDevicePrefixes.add(parsedKey.storageKey().replaceFirst("audit/.*", "audit"));
-    } else if (form != RecordFormat.MOUNTS) { // All mounts are read anyway.
+    } else if (format != RecordFormat.MOUNTS) { // All mounts are read anyway.
       compareOnlyKeys.add(parsedKey.storageKey());
     }
   }

@@ -44,8 +44,8 @@ final class MountContents {
         List.of(mounts.storagePrefixOf(mount)),
         (key, content) -> {
           ParsedStorageKey parsedKey = keyParser.parse(key);
-          RecordFormat form = parsedKey.type().format();
-          if (form.isUserManaged() || form.isSettings()) {
+          RecordFormat format = parsedKey.type().format();
+          if (format.isUserManaged() || format.isSettings()) {
             byte[] record = content.read();
             byte[] hash = Sha256.newDigest().digest(record);
             for (ItemRecord part : RecordParser.parse(parsedKey, record, takenAt)) {
@@ -71,19 +71,19 @@ final class MountContents {
   SortedSet<String> pathsChangedSince(MountContents earlier, Instant now) {
     SortedSet<String> changedPaths = new TreeSet<>();
     for (ItemRecord record : partsById.values()) {
-      ItemRecord earlierPart = earlier.partsById.get(record.id());
+      ItemRecord earlierRecord = earlier.partsById.get(record.id());
       // Unlike a deletion, a KV version's expiry leaves the record as it is.
       boolean wasWritten =
           !Arrays.equals(
               recordHashesById.get(record.id()), earlier.recordHashesById.get(record.id()));
-      if (earlierPart == null
-          || (wasWritten && !ItemComparison.forward(earlierPart, record).isSame())) {
+      if (earlierRecord == null
+          || (wasWritten && !ItemComparison.forward(earlierRecord, record).isSame())) {
         changedPaths.add(relativePathOf(record));
       }
     }
-    for (ItemRecord earlierPart : earlier.partsById.values()) {
-      if (!partsById.containsKey(earlierPart.id()) && !earlierPart.isExpiredAt(now)) {
-        changedPaths.add(earlier.relativePathOf(earlierPart));
+    for (ItemRecord earlierRecord : earlier.partsById.values()) {
+      if (!partsById.containsKey(earlierRecord.id()) && !earlierRecord.isExpiredAt(now)) {
+        changedPaths.add(earlier.relativePathOf(earlierRecord));
       }
     }
     return changedPaths;

@@ -13,19 +13,19 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  *
  * @param difference what the write changes. If it has problems, the write is refused
  * @param pauseContent the records to write during the pause; empty if the API makes the write
- * @param references the references to other items' IDs that the write adds or removes
+ * @param idChanges the references to other items' IDs that the write adds or removes
  * @param movedMountHash a hash of the contents of the mount that is renamed to make room
  */
 record PlannedWrite(
     WantedWrite wanted,
     Difference difference,
     PauseContent pauseContent,
-    IdChanges references,
+    IdChanges idChanges,
     Optional<MountHash> movedMountHash) {
 
   PlannedWrite(
-      WantedWrite wanted, Difference difference, PauseContent pauseContent, IdChanges references) {
-    this(wanted, difference, pauseContent, references, Optional.empty());
+      WantedWrite wanted, Difference difference, PauseContent pauseContent, IdChanges idChanges) {
+    this(wanted, difference, pauseContent, idChanges, Optional.empty());
   }
 
   static PlannedWrite throughApi(WantedWrite wanted, Difference difference) {

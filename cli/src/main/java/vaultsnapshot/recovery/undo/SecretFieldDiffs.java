@@ -52,10 +52,10 @@ public final class SecretFieldDiffs {
   }
 
   private static boolean isChangedSecret(ChangedItem item) {
-    RecordFormat form = item.parsedKey().type().format();
+    RecordFormat format = item.parsedKey().type().format();
     return item.change().kind() == Change.Kind.CHANGED
         && item.change().subject() == Change.Subject.ITEM
-        && (form == RecordFormat.KV_METADATA || form == RecordFormat.KV_V1_SECRET);
+        && (format == RecordFormat.KV_METADATA || format == RecordFormat.KV_V1_SECRET);
   }
 
   private static String idOf(ChangedItem secret) {

@@ -59,7 +59,7 @@ import vaultsnapshot.vault.LogicalApi;
 record UndoPlanner(
     SnapshotMounts older,
     ClusterWithSnapshot cluster,
-    MergeInputs states,
+    MergeInputs inputs,
     UndoSelection selection,
     boolean writesRolesInPause,
     Merger merger) {
@@ -109,7 +109,7 @@ record UndoPlanner(
   }
 
   private UndoRouter router() {
-    return new UndoRouter(older, cluster.mounts(), states, selection);
+    return new UndoRouter(older, cluster.mounts(), inputs, selection);
   }
 
   private static List<Skip> collectSkips(
@@ -213,7 +213,7 @@ record UndoPlanner(
       steps.add(WriteStep.ofPause(pauseWrites.stream().map(DescribedWrite::change).toList()));
     }
     steps.addAll(
-        new UndoSteps(apiWrites, older, states.now, cluster, activeNode)
+        new UndoSteps(apiWrites, older, inputs.now, cluster, activeNode)
             .build(apiPlanner.kvSettingsByMount()));
     steps.addAll(
         new MountMoves(activeNode, cluster, routing.pause())
@@ -308,8 +308,8 @@ record UndoPlanner(
       throws IOException, InterruptedException {
     Map<String, IdChanges> changes = new LinkedHashMap<>();
     writes.stream()
-        .filter(write -> !write.references().isEmpty())
-        .forEach(write -> changes.put(write.wanted().item().id(), write.references()));
+        .filter(write -> !write.idChanges().isEmpty())
+        .forEach(write -> changes.put(write.wanted().item().id(), write.idChanges()));
 
     return ReferenceCheck.run(changes, idIndexes, Optional.empty());
   }
@@ -343,7 +343,7 @@ record UndoPlanner(
       if (reasons.isEmpty()) {
         reasons = references.refusals().getOrDefault(item.id(), List.of());
       }
-      if (reasons.isEmpty() && states.mode.revertsEarlierRun()) {
+      if (reasons.isEmpty() && inputs.mode.revertsEarlierRun()) {
         reasons = findPathConflicts(write.pauseContent());
       }
       if (!reasons.isEmpty()) {

@@ -31,18 +31,18 @@ import vaultsnapshot.recovery.write.IdentityRouter;
  * @param fresh the mounts of the snapshot from which {@code states.now} was read
  */
 record UndoRouter(
-    SnapshotMounts older, SnapshotMounts fresh, MergeInputs states, UndoSelection selection) {
+    SnapshotMounts older, SnapshotMounts fresh, MergeInputs inputs, UndoSelection selection) {
   /** Describes each write and chooses its route. The result keeps the order of the writes. */
   List<PlannedWrite> route(
       List<WantedWrite> wantedWrites, IdIndexes idIndexes, ApiWritePlanner apiPlanner)
       throws IOException, InterruptedException {
     MountWritePlanner mountPlanner = new MountWritePlanner(older, fresh, selection, idIndexes);
-    ItemWritePlanner itemPlanner = new ItemWritePlanner(fresh, states);
-    IdentityRouter records =
+    ItemWritePlanner itemPlanner = new ItemWritePlanner(fresh, inputs);
+    IdentityRouter router =
         new IdentityRouter(older, fresh, wantedWrites, /* pausesAnyway= */ false);
-    IdentityComparer differences =
+    IdentityComparer comparer =
         new IdentityComparer(
-            states, new StorageKeyParser(older.snapshot()), new StorageKeyParser(fresh.snapshot()));
+            inputs, new StorageKeyParser(older.snapshot()), new StorageKeyParser(fresh.snapshot()));
 
     Map<String, IdentityStore> afterRun = identitiesAfterWrites(wantedWrites);
 
@@ -54,8 +54,7 @@ record UndoRouter(
             case WantedWrite.MountMove move -> mountPlanner.plan(move);
             case WantedWrite.Item item ->
                 itemPlanner.plan(item, /* writesPoliciesInPause= */ false);
-            case WantedWrite.EntityOrGroup identity ->
-                plan(identity, records, differences, afterRun);
+            case WantedWrite.EntityOrGroup identity -> plan(identity, router, comparer, afterRun);
             case WantedWrite.KvSecret secret -> apiPlanner.plan(secret);
             case WantedWrite.Settings settings -> ApiWritePlanner.plan(settings);
             case WantedWrite.Quota quota -> ApiWritePlanner.plan(quota);
@@ -78,21 +77,21 @@ record UndoRouter(
     }
     Map<String, IdentityStore> stores = new HashMap<>();
     changes.forEach((prefix, mountChanges) ->
-        stores.put(prefix, states.now.identitiesIn(prefix).withChanges(mountChanges)));
+        stores.put(prefix, inputs.now.identitiesIn(prefix).withChanges(mountChanges)));
     return stores;
   }
 
   private PlannedWrite plan(
       WantedWrite.EntityOrGroup write,
-      IdentityRouter records,
-      IdentityComparer differences,
+      IdentityRouter router,
+      IdentityComparer comparer,
       Map<String, IdentityStore> afterRun) {
     IdentityStore store = Objects.requireNonNull(afterRun.get(write.mount().storagePrefix()));
     Difference difference =
-        differences
+        comparer
             .describe(write)
-            .withDiffFromReplacedItem(differences.compareWithReplaced(write, store))
-            .withRemarks(Difference.State.DIFFERENT, differences.externalMemberNotes(write))
+            .withDiffFromReplacedItem(comparer.compareWithReplaced(write, store))
+            .withRemarks(Difference.State.DIFFERENT, comparer.externalMemberNotes(write))
             .withRemarks(
                 Difference.State.MISSING,
                 write.current().isEmpty() ? List.of(SideEffect.ORIGINAL_ID.note()) : List.of())
@@ -101,14 +100,14 @@ record UndoRouter(
     return new PlannedWrite(
         write,
         difference,
-        records.pauseContentOf(write),
+        router.pauseContentOf(write),
         IdentityRouter.referenceChangeOf(List.of(write)));
   }
 
   /** Vault stores these memberships in the subgroups, so the group's fields don't show them. */
   private List<Note> regainedSubgroupsNotes(
       WantedWrite.EntityOrGroup write, IdentityStore afterRun) {
-    IdentityStore current = states.now.identitiesIn(write.mount().storagePrefix());
+    IdentityStore current = inputs.now.identitiesIn(write.mount().storagePrefix());
     return SideEffect.REGAINS_SUBGROUPS.noteIfAny(
         write.wanted().filter(group -> !group.isEntity()).stream()
             .flatMap(group -> afterRun.groupsGainedSince(current, group).stream())
@@ -123,7 +122,7 @@ record UndoRouter(
    * of this run must still select them.
    */
   private List<FullPath> affectedPaths(WantedWrite.EntityOrGroup write) {
-    IdentityStore current = states.now.identitiesIn(write.mount().storagePrefix());
+    IdentityStore current = inputs.now.identitiesIn(write.mount().storagePrefix());
     Stream<FullPath> subgroups =
         write.wanted().filter(group -> !group.isEntity() && write.current().isEmpty()).stream()
             .flatMap(group -> current.groupsReferencing(group).stream())
@@ -133,13 +132,13 @@ record UndoRouter(
 
   /** Moves ACL policies, entities and groups into the pause. Other items keep their route. */
   List<PlannedWrite> moveAccessIntoPause(List<PlannedWrite> writes) throws IOException {
-    ItemWritePlanner itemPlanner = new ItemWritePlanner(fresh, states);
+    ItemWritePlanner itemPlanner = new ItemWritePlanner(fresh, inputs);
     List<WantedWrite> apiWrites =
         writes.stream()
             .filter(write -> write.pauseContent().isEmpty())
             .map(PlannedWrite::wanted)
             .toList();
-    IdentityRouter records = new IdentityRouter(older, fresh, apiWrites, /* pausesAnyway= */ true);
+    IdentityRouter router = new IdentityRouter(older, fresh, apiWrites, /* pausesAnyway= */ true);
     List<PlannedWrite> rerouted = new ArrayList<>();
     for (PlannedWrite write : writes) {
       rerouted.add(
@@ -150,8 +149,8 @@ record UndoRouter(
                 new PlannedWrite(
                     identity,
                     write.difference(),
-                    records.pauseContentOf(identity),
-                    write.references());
+                    router.pauseContentOf(identity),
+                    write.idChanges());
             default -> write;
           });
     }

@@ -24,14 +24,14 @@ import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
  * the fields that change, and the side effects.
  */
 public final class IdentityComparer {
-  private final MergeInputs states;
+  private final MergeInputs inputs;
   private final StorageKeyParser oldKeyParser;
   private final StorageKeyParser currentKeyParser;
 
   /** The parsers name the aliases' auth methods. Without a fresh snapshot, both are the same. */
   public IdentityComparer(
-      MergeInputs states, StorageKeyParser oldKeyParser, StorageKeyParser currentKeyParser) {
-    this.states = states;
+      MergeInputs inputs, StorageKeyParser oldKeyParser, StorageKeyParser currentKeyParser) {
+    this.inputs = inputs;
     this.oldKeyParser = oldKeyParser;
     this.currentKeyParser = currentKeyParser;
   }
@@ -91,11 +91,11 @@ public final class IdentityComparer {
     if (!changesAliasOfExternalGroup(write)) {
       return List.of();
     }
-    IdentityStore identities = states.now.identitiesIn(write.mount().storagePrefix());
+    IdentityStore identities = inputs.now.identitiesIn(write.mount().storagePrefix());
     Set<String> currentMembers = write.current().map(identities::memberNames).orElse(Set.of());
     Identity wanted = identities.fillExternalMembers(write.wanted().orElseThrow());
     Set<String> futureMembers = identities.memberNames(wanted);
-    IdentityStore before = states.before.identitiesIn(write.mount().storagePrefix());
+    IdentityStore before = inputs.before.identitiesIn(write.mount().storagePrefix());
     Set<String> formerMembers =
         before
             .get(wanted.id())
@@ -135,7 +135,7 @@ public final class IdentityComparer {
     if (write.current().isPresent() || recreated.isEmpty()) {
       return Optional.empty();
     }
-    IdentityStore identities = states.now.identitiesIn(write.mount().storagePrefix());
+    IdentityStore identities = inputs.now.identitiesIn(write.mount().storagePrefix());
     return identities
         .findWithSameName(recreated.get())
         .filter(current -> afterRun.get(current.id()).isEmpty())
@@ -145,7 +145,7 @@ public final class IdentityComparer {
   }
 
   private List<Note> lostPoliciesNotes(Identity removed, WantedWrite.EntityOrGroup write) {
-    IdentityStore before = states.before.identitiesIn(write.mount().storagePrefix());
+    IdentityStore before = inputs.before.identitiesIn(write.mount().storagePrefix());
     List<String> keptPolicies =
         before.findWithSameName(removed).map(Identity::policies).orElse(List.of());
     return SideEffect.LOSES_POLICIES.noteIfAny(
@@ -197,7 +197,7 @@ public final class IdentityComparer {
 
   private String nameOf(WantedWrite.EntityOrGroup write, String id) {
     String prefix = write.mount().storagePrefix();
-    Optional<Identity> old = states.before.identitiesIn(prefix).get(id);
-    return old.or(() -> states.now.identitiesIn(prefix).get(id)).map(Identity::name).orElse(id);
+    Optional<Identity> old = inputs.before.identitiesIn(prefix).get(id);
+    return old.or(() -> inputs.now.identitiesIn(prefix).get(id)).map(Identity::name).orElse(id);
   }
 }

@@ -17,14 +17,14 @@ import vaultsnapshot.stack.samconfig.SamConfigEnv;
 /** Finds stack parameters that are probably mistakes. */
 record ParameterCheck(BackupStack stack) {
   /** Reports each parameter that differs from samconfig.toml or, if unset there, its default. */
-  List<StackFinding> compareWith(SamConfigEnv environment) {
+  List<StackFinding> compareWith(SamConfigEnv configEnv) {
     Map<String, String> configuredValues;
     try {
-      if (!environment.isFilledIn()) {
+      if (!configEnv.isFilledIn()) {
         // The stack got its parameters elsewhere, for example from SAM's command line.
         return List.of();
       }
-      configuredValues = environment.parameters();
+      configuredValues = configEnv.parameters();
     } catch (InvalidInputException unreadable) {
       return note(
           "parameters",
@@ -44,9 +44,9 @@ record ParameterCheck(BackupStack stack) {
       String text =
           configuredValues.containsKey(name)
               ? "The stack has \"%s\", but %s has \"%s\". Run sam deploy to apply the file's value, or correct the file."
-                  .formatted(deployedValue, environment.file(), expectedValue)
+                  .formatted(deployedValue, configEnv.file(), expectedValue)
               : "The stack still has \"%s\", although %s doesn't set this parameter, because SAM keeps previously deployed values. To return to the default, add '%s=\"%s\"' to parameter_overrides and run sam deploy. To keep the deployed value, add that instead."
-                  .formatted(deployedValue, environment.file(), name, expectedValue);
+                  .formatted(deployedValue, configEnv.file(), name, expectedValue);
       findings.add(new StackFinding(Result.WARNING, name, text));
     }
     return findings;

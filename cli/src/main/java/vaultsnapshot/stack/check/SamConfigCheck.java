@@ -16,21 +16,21 @@ import vaultsnapshot.stack.setup.DeployDefaults;
  * settings in the build directory, and an {@code s3_prefix} that is shared with another stack, so
  * that {@code sam delete} removes the deployment package of both.
  */
-public record SamConfigCheck(SamConfigEnv environment) {
+public record SamConfigCheck(SamConfigEnv configEnv) {
   public List<StackFinding> run() {
     return Stream.concat(checkTemplateFileKey().stream(), checkSharedS3Prefix().stream()).toList();
   }
 
   private Optional<StackFinding> checkTemplateFileKey() {
-    if (!environment
+    if (!configEnv
         .setting("template_file")
         .equals(Optional.of(DeployDefaults.BUILT_TEMPLATE_PATH))) {
       return Optional.empty();
     }
-    Path strayConfigFile = environment.file().resolveSibling(".aws-sam/build/samconfig.toml");
+    Path strayConfigFile = configEnv.file().resolveSibling(".aws-sam/build/samconfig.toml");
     String advice =
         "In %s, rename the key 'template_file' to 'template'. Otherwise, 'sam deploy --guided' and --save-params save your settings under .aws-sam/build, where the next build deletes them."
-            .formatted(environment.file());
+            .formatted(configEnv.file());
     return Optional.of(
         Files.exists(strayConfigFile)
             ? new StackFinding(
@@ -43,15 +43,15 @@ public record SamConfigCheck(SamConfigEnv environment) {
 
   private Optional<StackFinding> checkSharedS3Prefix() {
     try {
-      for (SamConfigEnv other : environment.allFilledIn()) {
-        if (!other.stackName().equals(environment.stackName())
-            && packageLocation(other).equals(packageLocation(environment))) {
+      for (SamConfigEnv other : configEnv.allFilledIn()) {
+        if (!other.stackName().equals(configEnv.stackName())
+            && packageLocation(other).equals(packageLocation(configEnv))) {
           return Optional.of(
               new StackFinding(
                   Result.NOTE,
                   "s3_prefix",
                   "This stack shares its deployment package with the stack of the SAM environment [%s], so running 'sam delete' on either stack deletes the package for both. Give each its own s3_prefix in %s, and deploy both."
-                      .formatted(other.environmentName(), environment.file())));
+                      .formatted(other.environmentName(), configEnv.file())));
         }
       }
       return Optional.empty();

@@ -23,11 +23,11 @@ import vaultsnapshot.stack.samconfig.SamConfigEnv;
  * function, because only there does it have the function's network and IAM role. This class then
  * checks the stack's parameters, and that its alarms reach somebody.
  *
- * @param environment the stack's environment in samconfig.toml, if it has one
+ * @param configEnv the stack's environment in samconfig.toml, if it has one
  * @param usesPathStyle whether to use path-style S3 URLs
  */
 public record StackCheck(
-    BackupStack stack, Optional<SamConfigEnv> environment, boolean usesPathStyle) {
+    BackupStack stack, Optional<SamConfigEnv> configEnv, boolean usesPathStyle) {
   public static final String EMAIL_CHECK_NAME = "alarm mail";
 
   /** The possible outcomes of a single check, ordered from worst to best. */
@@ -88,9 +88,9 @@ public record StackCheck(
     findings.addAll(new AlarmPublishCheck(stack).check());
     ParameterCheck parameterCheck = new ParameterCheck(stack);
     findings.addAll(parameterCheck.checkSchedule());
-    if (environment.isPresent()) {
-      findings.addAll(parameterCheck.compareWith(environment.get()));
-      findings.addAll(new SamConfigCheck(environment.get()).run());
+    if (configEnv.isPresent()) {
+      findings.addAll(parameterCheck.compareWith(configEnv.get()));
+      findings.addAll(new SamConfigCheck(configEnv.get()).run());
     }
     StackVersion version = StackVersion.of(stack, Json.text(response, "toolVersion"));
     if (version.isEarlyRelease()) {

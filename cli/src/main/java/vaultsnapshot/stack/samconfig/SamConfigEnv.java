@@ -96,15 +96,15 @@ public final class SamConfigEnv {
     return toml.text();
   }
 
-  public List<SamConfigEnv> allEnvironments() {
+  public List<SamConfigEnv> allEnvs() {
     return toml.topLevelTableNames().stream().map(this::forEnvironment).toList();
   }
 
   public List<SamConfigEnv> allFilledIn() throws InvalidInputException {
     List<SamConfigEnv> matches = new ArrayList<>();
-    for (SamConfigEnv environment : allEnvironments()) {
-      if (environment.isFilledIn()) {
-        matches.add(environment);
+    for (SamConfigEnv configEnv : allEnvs()) {
+      if (configEnv.isFilledIn()) {
+        matches.add(configEnv);
       }
     }
     return matches;

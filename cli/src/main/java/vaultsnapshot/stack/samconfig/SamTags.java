@@ -19,18 +19,17 @@ public final class SamTags {
 
   private SamTags() {}
 
-  public static Map<String, String> parseTags(SamConfigEnv environment)
-      throws InvalidInputException {
+  public static Map<String, String> parseTags(SamConfigEnv configEnv) throws InvalidInputException {
     // SAM can't read a table of tags either, although its own --save-params writes one.
-    if (environment.isTomlTable(SETTING)) {
-      throw unreadableError(environment);
+    if (configEnv.isTomlTable(SETTING)) {
+      throw unreadableError(configEnv);
     }
     Map<String, String> tags = new LinkedHashMap<>();
-    for (Token token : environment.settingTokens(SETTING).orElse(List.of())) {
+    for (Token token : configEnv.settingTokens(SETTING).orElse(List.of())) {
       if (token.isString()) {
-        tags.putAll(parse(token.text()).orElseThrow(() -> unreadableError(environment)));
+        tags.putAll(parse(token.text()).orElseThrow(() -> unreadableError(configEnv)));
       } else if (!token.isListPunctuation()) {
-        throw unreadableError(environment);
+        throw unreadableError(configEnv);
       }
     }
     return tags;
@@ -54,10 +53,10 @@ public final class SamTags {
     return SamConfigEnv.unquote(text).replace("\\ ", " ");
   }
 
-  private static InvalidInputException unreadableError(SamConfigEnv environment) {
+  private static InvalidInputException unreadableError(SamConfigEnv configEnv) {
     return new InvalidInputException(
-        environment.file().toString(),
+        configEnv.file().toString(),
         "the tags of [%s] can't be read. Write them as a list, such as: tags = [\"team=platform\", \"cost center=42\"]"
-            .formatted(environment.environmentName()));
+            .formatted(configEnv.environmentName()));
   }
 }

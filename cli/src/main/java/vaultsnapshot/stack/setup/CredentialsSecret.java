@@ -110,7 +110,7 @@ record CredentialsSecret(AwsClients aws, String id) {
   private <T> T call(String action, Function<SecretsManagerClient, T> request)
       throws ExplainedException {
     String region = Arn.tryFromString(id).flatMap(Arn::region).orElse(aws.region());
-    return new AwsClients(aws.profileChoice(), region, aws.profile())
+    return new AwsClients(aws.sessions(), region, aws.profile())
         .call(SecretsManagerClient.builder(), "secretsmanager:" + action, request);
   }
 }

@@ -11,12 +11,12 @@ public final class DeployDefaults {
 
   private DeployDefaults() {}
 
-  static SamConfigEnv addTo(SamConfigEnv environment, String region) throws InvalidInputException {
-    String stackName = SetupRequest.stackNameOrDefault(environment);
+  static SamConfigEnv addTo(SamConfigEnv configEnv, String region) throws InvalidInputException {
+    String stackName = SetupRequest.stackNameOrDefault(configEnv);
     // Save the Region explicitly. SAM doesn't read AWS_REGION, so it could otherwise deploy to a
     // different Region than the one with the Secrets Manager secret.
     SamConfigEnv edited =
-        environment
+        configEnv
             .withFileVersion()
             .withSettingIfAbsent("stack_name", stackName)
             .withSettingIfAbsent("region", region);
@@ -39,11 +39,11 @@ public final class DeployDefaults {
    * The prefixes from the sample samconfig.toml don't count as unique, because a stack deployed
    * from another clone of the repository may use them.
    */
-  private static boolean hasUniquePrefix(SamConfigEnv environment) throws InvalidInputException {
-    Optional<String> prefix = environment.setting("s3_prefix");
+  private static boolean hasUniquePrefix(SamConfigEnv configEnv) throws InvalidInputException {
+    Optional<String> prefix = configEnv.setting("s3_prefix");
     return prefix.isPresent()
         && !prefix.get().matches("vault-snapshot(-staging)?")
-        && environment.allFilledIn().stream()
+        && configEnv.allFilledIn().stream()
             .noneMatch(other -> other.setting("s3_prefix").equals(prefix));
   }
 }

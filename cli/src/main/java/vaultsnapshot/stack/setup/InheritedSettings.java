@@ -121,13 +121,13 @@ public record InheritedSettings(
   }
 
   SamConfigEnv applyTo(SamConfigEnv target) throws InvalidInputException {
-    SamConfigEnv environment = target;
+    SamConfigEnv configEnv = target;
     for (Map.Entry<String, String> entry : copiedValues.entrySet()) {
-      environment =
+      configEnv =
           entry.getKey().equals(SamConfigEnv.BOUNDARY_ARN_PARAMETER)
-              ? environment.withParameter(SamConfigEnv.BOUNDARY_ARN_PARAMETER, entry.getValue())
-              : environment.withSettingFrom(entry.getKey(), source);
+              ? configEnv.withParameter(SamConfigEnv.BOUNDARY_ARN_PARAMETER, entry.getValue())
+              : configEnv.withSettingFrom(entry.getKey(), source);
     }
-    return environment;
+    return configEnv;
   }
 }

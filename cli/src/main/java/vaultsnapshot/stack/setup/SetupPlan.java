@@ -14,7 +14,7 @@ import vaultsnapshot.stack.samconfig.SamConfigEnv;
 /**
  * What {@link Setup} will do. The plan contains no credentials.
  *
- * @param environment the cluster's environment in samconfig.toml, before setup changes it
+ * @param configEnv the cluster's environment in samconfig.toml, before setup changes it
  * @param missingResources the resources to create. The other resources already exist with the right
  *     content
  * @param secretArn the ARN of the existing Secrets Manager secret, or empty if it must be created
@@ -31,7 +31,7 @@ import vaultsnapshot.stack.samconfig.SamConfigEnv;
  */
 public record SetupPlan(
     SetupRequest request,
-    SamConfigEnv environment,
+    SamConfigEnv configEnv,
     DeployTarget target,
     Set<LoginResource> missingResources,
     Optional<String> secretArn,
@@ -55,10 +55,10 @@ public record SetupPlan(
 
   /** Returns the name of the stack. A new Secrets Manager secret gets the same name. */
   public String stackName() {
-    return SetupRequest.stackNameOrDefault(environment);
+    return SetupRequest.stackNameOrDefault(configEnv);
   }
 
-  public AwsClients account() {
+  public AwsClients aws() {
     return target.aws();
   }
 
@@ -81,7 +81,7 @@ public record SetupPlan(
     newParameters.put("VaultAddr", joinAddresses(all));
     return new SetupPlan(
         request,
-        environment,
+        configEnv,
         target,
         missingResources,
         secretArn,
@@ -98,7 +98,7 @@ public record SetupPlan(
   public SetupPlan withGatewayHeaders() {
     return new SetupPlan(
         request,
-        environment,
+        configEnv,
         target,
         missingResources,
         secretArn,

@@ -62,18 +62,17 @@ public record SetupRequest(
   }
 
   /** Returns whether an environment with this one's stack name is already set up. */
-  private static boolean isTaken(SamConfigEnv environment) throws InvalidInputException {
-    return environment.allFilledIn().stream()
-        .anyMatch(
-            candidate -> stackNameOrDefault(candidate).equals(stackNameOrDefault(environment)));
+  private static boolean isTaken(SamConfigEnv configEnv) throws InvalidInputException {
+    return configEnv.allFilledIn().stream()
+        .anyMatch(candidate -> stackNameOrDefault(candidate).equals(stackNameOrDefault(configEnv)));
   }
 
-  static String stackNameOrDefault(SamConfigEnv environment) {
+  static String stackNameOrDefault(SamConfigEnv configEnv) {
     String suffix =
-        environment.environmentName().equals(SamConfigEnv.DEFAULT_NAME)
+        configEnv.environmentName().equals(SamConfigEnv.DEFAULT_NAME)
             ? ""
-            : "-" + environment.environmentName();
+            : "-" + configEnv.environmentName();
     // CloudFormation allows no underscore in a stack's name.
-    return environment.setting("stack_name").orElse("vault-snapshot" + suffix.replace('_', '-'));
+    return configEnv.setting("stack_name").orElse("vault-snapshot" + suffix.replace('_', '-'));
   }
 }

@@ -23,7 +23,7 @@ import vaultsnapshot.stack.AwsClients;
 import vaultsnapshot.stack.BackupStack;
 
 /** A cluster's metrics in CloudWatch. In each of them, a higher value is worse. */
-public record ClusterMetrics(AwsClients account, String cluster) {
+public record ClusterMetrics(AwsClients aws, String cluster) {
   /** CloudWatch keeps hourly points for this many days. */
   public static final int HOURLY_RETENTION_DAYS = 455;
 
@@ -50,7 +50,7 @@ public record ClusterMetrics(AwsClients account, String cluster) {
             .dimensions(clusterDimension())
             .value(passed ? 0.0 : 1.0)
             .build();
-    account.call(
+    aws.call(
         CloudWatchClient.builder(),
         "cloudwatch:PutMetricData",
         cloudWatch ->
@@ -104,7 +104,7 @@ public record ClusterMetrics(AwsClients account, String cluster) {
             .build();
     return collectPoints(
         metric.metricName(),
-        account.call(
+        aws.call(
             CloudWatchClient.builder(),
             "cloudwatch:GetMetricData",
             cloudWatch -> cloudWatch.getMetricDataPaginator(request).stream().toList()));

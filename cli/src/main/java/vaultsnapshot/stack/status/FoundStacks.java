@@ -28,29 +28,29 @@ public record FoundStacks(
   public static FoundStacks find(StackFinder finder, Optional<String> explicitRegion)
       throws ExplainedException {
     Map<AwsClients, List<SamConfigEnv>> byAccount = new LinkedHashMap<>();
-    for (SamConfigEnv environment : finder.environmentsWithStackName()) {
-      AwsClients account = AwsClients.of(finder.profileChoice(), environment);
+    for (SamConfigEnv configEnv : finder.environmentsWithStackName()) {
+      AwsClients aws = AwsClients.of(finder.sessions(), configEnv);
       // If --region selects another Region than this environment's, skip the environment, so that
       // its stack isn't reported as missing.
-      if (environment.setting("region").orElse(account.region()).equals(account.region())) {
-        byAccount.computeIfAbsent(account, _ -> new ArrayList<>()).add(environment);
+      if (configEnv.setting("region").orElse(aws.region()).equals(aws.region())) {
+        byAccount.computeIfAbsent(aws, _ -> new ArrayList<>()).add(configEnv);
       }
     }
     List<String> configuredRegions = byAccount.keySet().stream().map(AwsClients::region).toList();
     if (byAccount.isEmpty()
         || (explicitRegion.isPresent() && !configuredRegions.contains(explicitRegion.get()))) {
-      byAccount.putIfAbsent(AwsClients.withoutSamConfig(finder.profileChoice()), List.of());
+      byAccount.putIfAbsent(AwsClients.withoutSamConfig(finder.sessions()), List.of());
     }
     // Deduplicate the stacks by ID, because two profiles can lead to the same account.
     Map<String, BackupStack> stacks = new TreeMap<>();
     List<BackupStatus> missing = new ArrayList<>();
-    for (Map.Entry<AwsClients, List<SamConfigEnv>> account : byAccount.entrySet()) {
-      List<BackupStack> deployed = BackupStack.findAll(account.getKey());
+    for (Map.Entry<AwsClients, List<SamConfigEnv>> aws : byAccount.entrySet()) {
+      List<BackupStack> deployed = BackupStack.findAll(aws.getKey());
       deployed.forEach(stack -> stacks.putIfAbsent(stack.clusterName() + " " + stack.arn(), stack));
-      for (SamConfigEnv environment : account.getValue()) {
-        String name = environment.stackName().orElseThrow();
+      for (SamConfigEnv configEnv : aws.getValue()) {
+        String name = configEnv.stackName().orElseThrow();
         if (deployed.stream().noneMatch(stack -> stack.name().equals(name))) {
-          missing.add(missingStackStatus(environment, name, account.getKey()));
+          missing.add(missingStackStatus(configEnv, name, aws.getKey()));
         }
       }
     }
@@ -61,18 +61,18 @@ public record FoundStacks(
   }
 
   private static BackupStatus missingStackStatus(
-      SamConfigEnv environment, String name, AwsClients account) throws InvalidInputException {
+      SamConfigEnv configEnv, String name, AwsClients aws) throws InvalidInputException {
     return BackupStatus.unknown(
-        environment.clusterName(),
+        configEnv.clusterName(),
         name,
-        account.region(),
+        aws.region(),
         new ExplainedException(
             "The stack %s doesn't exist in %s. Deploy it if it is new, or remove the environment [%s] from %s. %s"
                 .formatted(
                     name,
-                    account.region(),
-                    environment.environmentName(),
-                    environment.file(),
-                    BackupStack.deletedStackAdvice(account))));
+                    aws.region(),
+                    configEnv.environmentName(),
+                    configEnv.file(),
+                    BackupStack.deletedStackAdvice(aws))));
   }
 }

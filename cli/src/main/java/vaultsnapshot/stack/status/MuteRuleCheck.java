@@ -20,7 +20,7 @@ import vaultsnapshot.stack.check.StackCheck.StackFinding;
  * Finds the CloudWatch mute rules that currently silence a stack's alarms. They need a separate
  * request, because an alarm's description doesn't show them.
  */
-record MuteRuleCheck(AwsClients account) {
+record MuteRuleCheck(AwsClients aws) {
   private static final String CHECK_NAME = "mute rules";
 
   /** AWS uses the error code UnknownOperationException. LocalStack says so only in the message. */
@@ -29,7 +29,7 @@ record MuteRuleCheck(AwsClients account) {
   /** Takes the alarms' CloudWatch names, by the titles that users see, such as TooOldAlarm. */
   List<StackFinding> check(Map<String, String> namesByTitle) {
     try {
-      return account.call(
+      return aws.call(
           CloudWatchClient.builder(),
           "cloudwatch:ListAlarmMuteRules",
           cloudWatch -> findingsForActiveRules(cloudWatch, namesByTitle));

@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.plan.RunResult;
 
 final class RunRecorderTest {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
-  private final RunRecorder runRecord =
+  private final RunRecorder recorder =
       new RunRecorder(
           new CommandContext(
               Map.of(),
@@ -32,24 +32,24 @@ final class RunRecorderTest {
 
   @Test
   void dryRunHasNoResult() {
-    runRecord.endDryRun();
+    recorder.endDryRun();
 
     assertThat(printed().has("result")).isFalse();
   }
 
   @Test
   void runThatStopsAfterItsStartIsUnfinished() {
-    runRecord.recordStart(TokenStatus.UNKNOWN);
+    recorder.recordStart(TokenStatus.UNKNOWN);
 
-    assertThat(runRecord.hasApprovedPlan()).isTrue();
+    assertThat(recorder.hasApprovedPlan()).isTrue();
     assertThat(printedStatus()).isEqualTo("unfinished");
   }
 
   @Test
   void declinedPlanIsFinishedWithoutHavingStarted() {
-    runRecord.finish(RunResult.of(RunResult.Status.CANCELLED));
+    recorder.finish(RunResult.of(RunResult.Status.CANCELLED));
 
-    assertThat(runRecord.hasApprovedPlan()).isFalse();
+    assertThat(recorder.hasApprovedPlan()).isFalse();
     assertThat(printedStatus()).isEqualTo("cancelled");
   }
 
@@ -58,7 +58,7 @@ final class RunRecorderTest {
   }
 
   private JsonObject printed() {
-    runRecord.close();
+    recorder.close();
     return JsonParser.parseString(out.toString(UTF_8)).getAsJsonObject();
   }
 }

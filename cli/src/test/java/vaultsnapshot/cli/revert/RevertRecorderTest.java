@@ -146,9 +146,9 @@ final class RevertRecorderTest {
     PlanReport report =
         SamplePlans.report(Operation.RECOVER, SamplePlans.plan(SamplePlans.rotated(path)))
             .withBackupDecision(Optional.of(PlanReport.BackupDecision.WILL_BE_TAKEN));
-    RunRecorder runRecord = new RunRecorder(context, Operation.RECOVER, false);
+    RunRecorder recorder = new RunRecorder(context, Operation.RECOVER, false);
     return new RevertRecorder(
-        context, new RunFiles(context, this::download), report, Optional.empty(), runRecord, true);
+        context, new RunFiles(context, this::download), report, Optional.empty(), recorder, true);
   }
 
   private void download(IoSupplier<OutputStream> file, String activity)

@@ -314,7 +314,7 @@ final class PlanRunnerTest {
 
   @Test
   void stepThatTakesTheLastPolicyGoesLast() {
-    TokenPolicies sources =
+    TokenPolicies policies =
         new TokenPolicies(
             List.of("default"),
             "ann",
@@ -330,8 +330,8 @@ final class PlanRunnerTest {
     List<WriteStep> steps =
         List.of(removal, step(IDENTITIES, "ann").withLockoutRiskIf(true, AccessGain.NONE));
 
-    assertThat(sources.findLockoutStep(steps)).contains(removal);
-    assertThat(sources.findLockoutStep(WriteOrder.sort(steps, sources))).isEmpty();
+    assertThat(policies.findLockoutStep(steps)).contains(removal);
+    assertThat(policies.findLockoutStep(WriteOrder.sort(steps, policies))).isEmpty();
   }
 
   @Test

@@ -16,7 +16,7 @@ final class WriteDetectorTest {
   @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1);
 
   @AutoClose
-  private final WriteDetector counters = new WriteDetector(cluster.session(), cluster.polling());
+  private final WriteDetector detector = new WriteDetector(cluster.session(), cluster.poller());
 
   @Test
   void checkLeavesNoMark() throws Exception {
@@ -42,32 +42,32 @@ final class WriteDetectorTest {
   @Test
   void onlyWritesOfOthersSinceTheStartAreCounted() throws Exception {
     cluster.write();
-    counters.start();
+    detector.start();
     RaftApi.of(cluster.session()).writeMarker("restore");
     cluster.write();
-    counters.awaitEndOfInterval();
+    detector.awaitEndOfInterval();
     cluster.write();
-    counters.awaitEndOfInterval();
+    detector.awaitEndOfInterval();
 
-    assertThat(counters.readCountsOfOtherClients())
+    assertThat(detector.readCountsOfOtherClients())
         .containsEntry("route.update.secret-", 2L)
         .containsOnlyKeys("route.update.secret-", "token.lookup", "expire.fetch-lease-times");
   }
 
   @Test
   void missedIntervalProvesNothing() throws Exception {
-    counters.start();
+    detector.start();
     RaftApi.of(cluster.session()).writeMarker("restore");
-    counters.awaitEndOfInterval();
+    detector.awaitEndOfInterval();
     cluster.write();
     cluster.skip(MetricsInterval.LENGTH.multipliedBy(2));
-    counters.awaitEndOfInterval();
+    detector.awaitEndOfInterval();
 
-    assertThatThrownBy(counters::readCountsOfOtherClients)
+    assertThatThrownBy(detector::readCountsOfOtherClients)
         .isInstanceOf(WriteDetector.UnusableException.class);
   }
 
   private Optional<UnusableReason> check() throws InterruptedException {
-    return WriteDetector.findUnusableReason(cluster.session(), cluster.polling());
+    return WriteDetector.findUnusableReason(cluster.session(), cluster.poller());
   }
 }

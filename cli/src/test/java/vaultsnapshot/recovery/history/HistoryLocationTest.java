@@ -48,15 +48,16 @@ final class HistoryLocationTest {
   @Test
   void anyValueIsRefusedOrParsesBackFromItsText() throws Exception {
     for (int round = 0; round < 5_000; round++) {
-      HistoryLocation address;
+      HistoryLocation folderLocation;
       try {
-        address =
+        folderLocation =
             HistoryLocation.parse(
                 text("s3://acme", "s3://", "/", "*", "..", "a", "1", " ", "\0", "\n"), Path::of);
       } catch (InvalidInputException refused) {
         continue;
       }
-      assertThat(HistoryLocation.parse(address.toHistoryOption(), Path::of)).isEqualTo(address);
+      assertThat(HistoryLocation.parse(folderLocation.toHistoryOption(), Path::of))
+          .isEqualTo(folderLocation);
     }
   }
 

@@ -50,11 +50,11 @@ final class CaRecordsTest {
           """)
   void missingIssuerReturnsToTheChainsOfTheOthers(String old, String now, String chains)
       throws IOException {
-    MergeInputs states = states("engine P p/ type:pki", "issuer I certificate=i; " + old, now, "=");
-    StoredItem issuer = states.before.item("logical/pki/config/issuer/I").orElseThrow();
+    MergeInputs inputs = states("engine P p/ type:pki", "issuer I certificate=i; " + old, now, "=");
+    StoredItem issuer = inputs.before.item("logical/pki/config/issuer/I").orElseThrow();
 
     List<String> changed =
-        new CaRecords(states.before.items(), states.now.items())
+        new CaRecords(inputs.before.items(), inputs.now.items())
             .caChainUpdatesFor(issuer, issuer.path(), "pki").stream()
                 .map(change -> new String(change.after().orElseThrow(), UTF_8))
                 .map(text -> JsonParser.parseString(text).getAsJsonObject())

@@ -36,10 +36,10 @@ final class CredentialRulesTest {
   void roleOfARunGivesWayOnlyOnRequestAndWithoutLaterCredentials(
       String now, String options, String result) {
     String role = "item approle role/r ";
-    MergeInputs states =
+    MergeInputs inputs =
         states(role + "hmac_key=one role_id=old", role + "hmac_key=two role_id=run", role + now);
 
-    assertThat(revert(states, options)).startsWith(result);
+    assertThat(revert(inputs, options)).startsWith(result);
   }
 
   @ParameterizedTest
@@ -61,36 +61,36 @@ final class CredentialRulesTest {
 
   @Test
   void oldPasswordDoesNotReplaceALaterAccount() {
-    MergeInputs states =
+    MergeInputs inputs =
         states(
             "login L l/ type:ldap",
             "item L config url=old bindpass=old",
             "item L config url=old bindpass=run",
             "item L config url=later bindpass=run");
 
-    assertThat(revert(states, OLD_CREDENTIALS)).startsWith("KEPT_CREDENTIALS");
+    assertThat(revert(inputs, OLD_CREDENTIALS)).startsWith("KEPT_CREDENTIALS");
   }
 
   @Test
   void revertReportsTheSigningKeysThatItKeeps() {
     String key = "item identity oidc_tokens/named_keys/k signing_key=";
-    MergeInputs states = states(key + "{key_id:old}", key + "{key_id:run}", "=");
+    MergeInputs inputs = states(key + "{key_id:old}", key + "{key_id:run}", "=");
 
-    assertThat(revert(states, ""))
+    assertThat(revert(inputs, ""))
         .isEqualTo("KEPT_SIGNING_KEYS_AFTER_RUN identity/oidc/key/k (keys)");
-    assertThat(undo(states)).isEmpty();
+    assertThat(undo(inputs)).isEmpty();
   }
 
   @ParameterizedTest
   @CsvSource({"INCIDENT", "EARLIER_RUN"})
   void secretIdThatWasRevokedLaterStaysRevoked(UndoMode mode) throws IOException {
-    MergeInputs states =
+    MergeInputs inputs =
         new MergeInputs(
             roleWith("lost kept revoked"), roleWith("kept revoked"), roleWith("kept"), mode);
 
     WantedWrite.Item write =
         (WantedWrite.Item)
-            MergeResult.of(states, SampleMerge.selection(OLD_CREDENTIALS))
+            MergeResult.of(inputs, SampleMerge.selection(OLD_CREDENTIALS))
                 .wantedWrites()
                 .getFirst();
 
@@ -110,10 +110,10 @@ final class CredentialRulesTest {
           kept revived later | KEPT_CREDENTIALS
           """)
   void revertKeepsSecretIdsThatWereIssuedAfterTheRun(String now, String result) throws IOException {
-    MergeInputs states =
+    MergeInputs inputs =
         new MergeInputs(roleWith("lost kept"), roleWith("kept revived"), roleWith(now));
 
-    assertThat(revert(states, OLD_CREDENTIALS)).startsWith(result);
+    assertThat(revert(inputs, OLD_CREDENTIALS)).startsWith(result);
   }
 
   /** Returns a state with one role. Only an item that is read from a snapshot has secret IDs. */

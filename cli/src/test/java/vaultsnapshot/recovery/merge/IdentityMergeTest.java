@@ -133,9 +133,9 @@ final class IdentityMergeTest {
           entity A ann                 | KEPT_CREDENTIALS entity/ann (MFA secret)
           """)
   void revertKeepsMfaSecretsThatChangedAfterTheRun(String now, String result) {
-    MergeInputs states = states("entity A ann mfa:m:1", "entity A ann mfa:m:2", now);
+    MergeInputs inputs = states("entity A ann mfa:m:1", "entity A ann mfa:m:2", now);
 
-    assertThat(SampleMerge.revert(states, "old-credentials:entity/ann")).isEqualTo(result);
+    assertThat(SampleMerge.revert(inputs, "old-credentials:entity/ann")).isEqualTo(result);
   }
 
   @Test

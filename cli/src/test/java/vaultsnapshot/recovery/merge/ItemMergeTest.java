@@ -218,28 +218,28 @@ final class ItemMergeTest {
           """)
   void passwordOfARunGetsNoWiderPolicies(String now, String options, String result) {
     String user = "item L user/u ";
-    MergeInputs states =
+    MergeInputs inputs =
         states(
             "login L l/",
             user + "PasswordHash=old token_policies=many",
             user + "PasswordHash=run token_policies=few",
             user + now);
 
-    assertThat(SampleMerge.revert(states, options)).startsWith(result);
-    assertThat(undo(states, options)).doesNotContain("BOUND");
+    assertThat(SampleMerge.revert(inputs, options)).startsWith(result);
+    assertThat(undo(inputs, options)).doesNotContain("BOUND");
   }
 
   @ParameterizedTest
   @CsvSource({"read, write auth/l/users/u", "deny, BOUND_TO_RUN_CREDENTIALS"})
   void passwordOfARunLosesOnlyPoliciesThatDenyNothing(String capability, String result) {
-    MergeInputs states =
+    MergeInputs inputs =
         states(
             "login L l/; policy p capabilities=[\"%s\"]".formatted(capability),
             "item L user/u PasswordHash=old token_policies=a",
             "item L user/u PasswordHash=run token_policies=a+p",
             "=");
 
-    assertThat(SampleMerge.revert(states, "")).startsWith(result);
+    assertThat(SampleMerge.revert(inputs, "")).startsWith(result);
   }
 
   @ParameterizedTest
@@ -277,13 +277,13 @@ final class ItemMergeTest {
   @Test
   void laterBindingGetsNoOldPolicies() {
     String user = "item U user/ann ";
-    MergeInputs states =
+    MergeInputs inputs =
         states(
             "login U u/",
             user + "token_policies=admin token_bound_cidrs=office",
             user + "token_policies=web token_bound_cidrs=office",
             user + "token_policies=web token_bound_cidrs=anywhere");
 
-    assertThat(undo(states)).isEqualTo("BOUND_TO_SETTINGS auth/u/users/ann (token_bound_cidrs)");
+    assertThat(undo(inputs)).isEqualTo("BOUND_TO_SETTINGS auth/u/users/ann (token_bound_cidrs)");
   }
 }

@@ -155,15 +155,15 @@ final class MembershipMergeTest {
           group G g +no; policy no x | group G g +no @A; entity A a                             | G g +no; write sys/policies/acl/no Raw=x
           """)
   void revertKeepsTheDenialsOfWhatTheRunCreated(String from, String to, String result) {
-    MergeInputs states =
+    MergeInputs inputs =
         states(
             "policy no capabilities=[\"deny\"]; policy comment #policy=\"deny\"; group H h +no",
             from,
             to,
             "=");
 
-    assertThat(SampleMerge.revert(states, "")).isEqualTo(result);
-    assertThat(undo(states)).doesNotContain("KEPT");
+    assertThat(SampleMerge.revert(inputs, "")).isEqualTo(result);
+    assertThat(undo(inputs)).doesNotContain("KEPT");
   }
 
   @Test
@@ -176,10 +176,10 @@ final class MembershipMergeTest {
 
   @Test
   void entityThatGetsItsOwnNameBackIsNoNamesake() {
-    MergeInputs states =
+    MergeInputs inputs =
         states("entity A ann; entity B bob; group G g @A @B", "entity B ann; group G g @B", "=");
 
-    assertThat(undo(states, "path:group/g path:entity/bob"))
+    assertThat(undo(inputs, "path:group/g path:entity/bob"))
         .isEqualTo("B bob; LINK_LEFT_OUT group/g (entity/ann)");
   }
 }

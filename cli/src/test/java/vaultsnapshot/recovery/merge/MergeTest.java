@@ -31,13 +31,13 @@ final class MergeTest {
           path:identity/group/                   | G g; LINK_LEFT_OUT group/g (entity/ann)
           """)
   void choiceLimitsWhatIsImpliedOnlyByExclusion(String options, String result) {
-    MergeInputs states =
+    MergeInputs inputs =
         states(
             "engine A a/; secret A s 1; secret A s/t 1; entity A ann; group G g @A",
             "engine A a/; group G g +admin",
             "=");
 
-    assertThat(undo(states, options)).isEqualTo(result);
+    assertThat(undo(inputs, options)).isEqualTo(result);
   }
 
   @ParameterizedTest
@@ -68,10 +68,10 @@ final class MergeTest {
           path:n/identity | NAMESPACE_DELETED n/entity/ann
           """)
   void deletedNamespaceIsNamedOnceForAllThatItContained(String options, String result) {
-    MergeInputs states =
+    MergeInputs inputs =
         states("namespace n; engine A a/ in:n; secret A s 1; entity A ann in:n", "", "=");
 
-    assertThat(undo(states, options)).isEqualTo(result);
+    assertThat(undo(inputs, options)).isEqualTo(result);
   }
 
   @ParameterizedTest
@@ -116,21 +116,21 @@ final class MergeTest {
 
   @Test
   void textsContainNoValues() {
-    MergeInputs states =
+    MergeInputs inputs =
         states(
             "engine A a/ description=hunter2; secret A s hunter2 custom_metadata=hunter2; policy p hunter2",
             "engine A a/",
             "=");
-    MergeResult merge = MergeResult.of(states, selection(""));
+    MergeResult merge = MergeResult.of(inputs, selection(""));
 
     assertThat(merge.wantedWrites()).hasSize(3);
     assertThat(
             List.of(
                     merge,
                     merge.wantedWrites(),
-                    states.before,
-                    states.before.mounts(),
-                    states.before.secrets())
+                    inputs.before,
+                    inputs.before.mounts(),
+                    inputs.before.secrets())
                 .toString())
         .doesNotContain("hunter2");
   }

@@ -57,10 +57,10 @@ final class RecreatedIdentitiesTest {
 
   @Test
   void oneThatExistedBesideTheOriginalAfterTheIncidentIsNoCopy() {
-    MergeInputs states =
+    MergeInputs inputs =
         states("entity A ann; group G g @A", "entity A ann; entity B bob", "entity B ann");
 
-    assertThat(undo(states))
+    assertThat(undo(inputs))
         .isEqualTo("G g; LINK_TO_NAMESAKE group/g (entity/ann group/g entity/ann)");
   }
 

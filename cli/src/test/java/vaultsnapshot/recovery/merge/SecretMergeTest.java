@@ -141,14 +141,14 @@ final class SecretMergeTest {
   @ParameterizedTest
   @CsvSource({"-, ''", "1, DELETED_LATER a/s"})
   void removalAfterARunConflictsOnlyWithAFormerValue(String former, String result) {
-    MergeInputs states =
+    MergeInputs inputs =
         states(
             "engine A a/",
             "secret A s %s version:1".formatted(former),
             "secret A s 2 version:2",
             "");
 
-    assertThat(SampleMerge.revert(states, "")).isEqualTo(result);
+    assertThat(SampleMerge.revert(inputs, "")).isEqualTo(result);
   }
 
   @ParameterizedTest
@@ -177,23 +177,23 @@ final class SecretMergeTest {
           secret A s - version:2 ends:5 | EDITED_LATER a/s (value)
           """)
   void deletionOfARunsVersionIsLaterWorkButItsExpiryIsNot(String now, String result) {
-    MergeInputs states =
+    MergeInputs inputs =
         states("engine A a/", "secret A s 1 version:1", "secret A s 2 version:2 ends:9", now);
 
-    assertThat(SampleMerge.revert(states, "")).isEqualTo(result);
-    assertThat(undo(states)).isEqualTo("EDITED_LATER a/s (value)");
+    assertThat(SampleMerge.revert(inputs, "")).isEqualTo(result);
+    assertThat(undo(inputs)).isEqualTo("EDITED_LATER a/s (value)");
   }
 
   @Test
   void revivedSecretKeepsItsLaterMetadata() {
-    MergeInputs states =
+    MergeInputs inputs =
         states(
             "engine A a/",
             "secret A s - max_versions=1",
             "secret A s 1 max_versions=2",
             "secret A s 1 max_versions=3");
 
-    assertThat(SampleMerge.revert(states, ""))
+    assertThat(SampleMerge.revert(inputs, ""))
         .isEqualTo("METADATA_EDITED_AFTER_RUN a/s (max_versions)");
   }
 
@@ -229,13 +229,13 @@ final class SecretMergeTest {
           """)
   void onlyAnEditOutsideTheTimeWindowIsNoConflict(
       String to, String now, boolean isOutside, String result) {
-    MergeInputs states = states("engine A a/", "secret A s 1", to, now);
+    MergeInputs inputs = states("engine A a/", "secret A s 1", to, now);
     Map<FullPath, WriteTimes> times =
         Map.of(new FullPath("a/s"), new WriteTimes(List.of(Instant.EPOCH), isOutside));
 
     MergeResult merge =
-        MergeResult.of(states, SampleMerge.selection(""))
-            .withOutsideWindowEditsAsNotes(states, times);
+        MergeResult.of(inputs, SampleMerge.selection(""))
+            .withOutsideWindowEditsAsNotes(inputs, times);
 
     assertThat(SampleMerge.describe(merge)).isEqualTo(result);
   }

@@ -97,8 +97,8 @@ final class PausedRestoreTest {
     makeBusy(Map.of());
     cluster.slowDown(Duration.ofMillis(120), Duration.ZERO);
     List<Instant> times = new ArrayList<>();
-    actions.put(RestoreStage.PAUSING, () -> times.add(cluster.polling().clock().instant()));
-    cluster.onDownload(() -> times.add(cluster.polling().clock().instant()));
+    actions.put(RestoreStage.PAUSING, () -> times.add(cluster.poller().clock().instant()));
+    cluster.onDownload(() -> times.add(cluster.poller().clock().instant()));
 
     assertEnded(run(false), RestoreEffect.APPLIED);
 
@@ -229,7 +229,7 @@ final class PausedRestoreTest {
 
   @Test
   void writeWhileThePauseAvoidsAutopilotIsNoticed() throws Exception {
-    Instant tick = cluster.polling().clock().instant();
+    Instant tick = cluster.poller().clock().instant();
     List<Long> stops = recordStopsAfter(tick);
     actions.put(
         RestoreStage.SENDING,
@@ -271,7 +271,7 @@ final class PausedRestoreTest {
   }
 
   private long millisFromTickToStop(Instant tick) {
-    return (Duration.between(tick, cluster.polling().clock().instant()).toMillis() + 500) % 2_000;
+    return (Duration.between(tick, cluster.poller().clock().instant()).toMillis() + 500) % 2_000;
   }
 
   @Test
@@ -349,7 +349,7 @@ final class PausedRestoreTest {
     // The snapshot of the pause has the time of the following rotation.
     cluster.serve(OpenableSnapshots.archiveWith(ldapRoleDueIn(Duration.ofHours(1))));
     List<Instant> paused = new ArrayList<>();
-    actions.put(RestoreStage.PAUSING, () -> paused.add(cluster.polling().clock().instant()));
+    actions.put(RestoreStage.PAUSING, () -> paused.add(cluster.poller().clock().instant()));
     assertEnded(run(plan, false), RestoreEffect.APPLIED);
     assertThat(paused.getFirst()).isAfter(takenAt.plusSeconds(22));
   }
@@ -473,7 +473,7 @@ final class PausedRestoreTest {
         "sys/expire/id/db/creds/app/1", Json.of("expire_time", takenAt.plusSeconds(30).toString()));
     archive = OpenableSnapshots.archiveWith(records);
     cluster.serve(archive);
-    cluster.skip(Duration.between(cluster.polling().clock().instant(), takenAt));
+    cluster.skip(Duration.between(cluster.poller().clock().instant(), takenAt));
     actions.put(RestoreStage.SENDING, cluster::writeByItself);
   }
 
@@ -522,7 +522,7 @@ final class PausedRestoreTest {
             sizeBytes),
         older,
         new PauseContent(List.of(gone), Set.of(), Map.of(), List.of(), List.of()),
-        cluster.polling());
+        cluster.poller());
   }
 
   private PauseResult run(boolean mayLoseWrites) throws IOException, InterruptedException {
@@ -532,7 +532,7 @@ final class PausedRestoreTest {
   private PauseResult run(PausePlan plan, boolean mayLoseWrites) throws IOException {
     Path backup = Files.createFile(folder.resolve("backup.snap"));
     PausePlan chosen = mayLoseWrites ? plan.withLostWritesAllowed() : plan;
-    return new PausedRestore(cluster.session(), chosen, new Listener(), cluster.polling())
+    return new PausedRestore(cluster.session(), chosen, new Listener(), cluster.poller())
         .run(new PausedRestore.Options("ann", backup, folder));
   }
 

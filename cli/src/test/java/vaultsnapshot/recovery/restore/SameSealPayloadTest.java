@@ -27,7 +27,7 @@ final class SameSealPayloadTest {
                 "core/audit",
                 Json.of("entries", List.of(Json.of("table", "audit-config", "path", "old/")))));
     UnsealedSnapshot withoutRecoveryKey = OpenableSnapshots.openBao();
-    SameSealPayload plain =
+    SameSealPayload sameSeal =
         new SameSealPayload(
             new IncomingSnapshot.SameSeal(rekeyed, null, null, true),
             InputStream::nullInputStream,
@@ -37,7 +37,7 @@ final class SameSealPayloadTest {
     BestEffortChecks checks = new BestEffortChecks();
 
     SameSealPayload fitted =
-        plain.adaptedToTarget(
+        sameSeal.adaptedToTarget(
             ConfigFileDeclarations.NONE, snapshot, Optional.of(withoutRecoveryKey), checks);
 
     assertThat(checks.firstSkipReason().orElseThrow()).contains("no recovery key");

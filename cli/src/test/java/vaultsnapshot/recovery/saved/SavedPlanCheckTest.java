@@ -124,11 +124,11 @@ final class SavedPlanCheckTest {
 
   /** Plans again as a planner would whose items are independent. */
   private List<Note.Code> outdated(Plan saved, Plan fresh) throws Exception {
-    DroppedPaths leftOut = check(saved).findUnlistedPaths(fresh);
+    DroppedPaths dropped = check(saved).findUnlistedPaths(fresh);
     Plan limited =
         new Plan(
-            fresh.changes().stream().filter(each -> !leftOut.contains(each.path())).toList(),
-            fresh.skipped().stream().filter(each -> !leftOut.contains(each.path())).toList(),
+            fresh.changes().stream().filter(each -> !dropped.contains(each.path())).toList(),
+            fresh.skipped().stream().filter(each -> !dropped.contains(each.path())).toList(),
             fresh.notices(),
             0);
     return check(saved).findBlockers(fresh, coverage, limited).stream()

@@ -19,10 +19,10 @@ final class ApiWritePlannerTest {
   @CsvSource({"secret K db new version:2 ends, true", "secret K db new version:2, false"})
   void planSaysIfTheReplacedVersionWasGoingToExpire(String after, boolean isSaid) throws Exception {
     // The engine's settings are reverted too, so the planner doesn't read them from the snapshot.
-    MergeInputs states =
+    MergeInputs inputs =
         SampleMerge.states(
             "engine K kv/", "kv-config K 5; secret K db old", "kv-config K 6;" + after, "=");
-    List<WantedWrite> wanted = MergeResult.of(states, SampleMerge.selection("")).wantedWrites();
+    List<WantedWrite> wanted = MergeResult.of(inputs, SampleMerge.selection("")).wantedWrites();
 
     try (UnsealedSnapshot fresh = OpenableSnapshots.incident("after")) {
       PlannedWrite write =

@@ -37,11 +37,11 @@ final class UndoRoutingTest {
 
   @Test
   void recordedIncidentPausesOnlyForWhatTheApiCannotWriteExactly() throws Exception {
-    MergeInputs states =
+    MergeInputs inputs =
         new Incident(before, after, "", true, TimeWindow.UNLIMITED, false)
             .readStates(fresh, new RateLimits(Json.of(), Map.of()));
 
-    assertThat(route(states))
+    assertThat(route(inputs))
         .map(write -> routeOf(write) + " " + write.path().text())
         .containsExactlyInAnyOrder(
             "API moved/",
@@ -79,26 +79,26 @@ final class UndoRoutingTest {
           """)
   void writeHasOneRouteAloneAndOneBesideAPause(
       String from, String to, String alone, String besidePause) throws Exception {
-    MergeInputs states = SampleMerge.states(TRANSIT, from, to, "=");
+    MergeInputs inputs = SampleMerge.states(TRANSIT, from, to, "=");
 
-    List<PlannedWrite> writes = route(states);
+    List<PlannedWrite> writes = route(inputs);
     assertThat(writes).map(UndoRoutingTest::routeOf).containsExactly(alone);
 
-    assertThat(router(states).moveAccessIntoPause(writes))
+    assertThat(router(inputs).moveAccessIntoPause(writes))
         .map(UndoRoutingTest::routeOf)
         .containsExactly(besidePause);
   }
 
   @Test
   void deletedEntityTakesTheOtherIdentitiesOfItsNamespaceIntoThePause() throws Exception {
-    MergeInputs states =
+    MergeInputs inputs =
         SampleMerge.states(
             "namespace team",
             "entity a ann; entity b bob +dev; entity c cat +dev in:team",
             "entity b bob +admin; entity c cat +admin in:team",
             "=");
 
-    assertThat(route(states))
+    assertThat(route(inputs))
         .map(write -> routeOf(write) + " " + write.path().text())
         .containsExactlyInAnyOrder(
             "pause identity/entity/name/ann",
@@ -108,23 +108,23 @@ final class UndoRoutingTest {
 
   @Test
   void subgroupThatRejoinsWithoutAWriteIsAmongThePathsToRevert() throws Exception {
-    MergeInputs states =
+    MergeInputs inputs =
         SampleMerge.states("group O ops ^A; group D dev", "group A admins", "", "=");
 
-    assertThat(route(states))
+    assertThat(route(inputs))
         .flatMap(write -> write.difference().affectedPaths())
         .map(FullPath::text)
         .containsExactly("identity/group/name/admins", "identity/group/name/ops");
   }
 
-  private List<PlannedWrite> route(MergeInputs states) throws IOException, InterruptedException {
-    List<WantedWrite> wanted = MergeResult.of(states, everything).wantedWrites();
-    return router(states)
+  private List<PlannedWrite> route(MergeInputs inputs) throws IOException, InterruptedException {
+    List<WantedWrite> wanted = MergeResult.of(inputs, everything).wantedWrites();
+    return router(inputs)
         .route(wanted, new IdIndexes(older, () -> fresh), new ApiWritePlanner(fresh, wanted));
   }
 
-  private UndoRouter router(MergeInputs states) {
-    return new UndoRouter(older, fresh, states, everything);
+  private UndoRouter router(MergeInputs inputs) {
+    return new UndoRouter(older, fresh, inputs, everything);
   }
 
   private static String routeOf(PlannedWrite write) {

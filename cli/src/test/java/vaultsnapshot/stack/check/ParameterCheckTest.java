@@ -27,16 +27,9 @@ final class ParameterCheckTest {
       "arn:aws:secretsmanager:eu-west-1:111111111111:secret:a-GhIjKl";
 
   static BackupStack stack(Map<String, String> parameters) {
-    AwsClients account = new AwsClients(NoAws.choice(), "eu-west-1", Optional.of("ops"));
+    AwsClients aws = new AwsClients(NoAws.sessions(), "eu-west-1", Optional.of("ops"));
     return new BackupStack(
-        account,
-        "stack",
-        "id",
-        "CREATE_COMPLETE",
-        Instant.EPOCH,
-        Instant.EPOCH,
-        parameters,
-        Map.of());
+        aws, "stack", "id", "CREATE_COMPLETE", Instant.EPOCH, Instant.EPOCH, parameters, Map.of());
   }
 
   @Test

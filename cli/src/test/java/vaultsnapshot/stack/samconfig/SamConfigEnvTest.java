@@ -66,14 +66,13 @@ final class SamConfigEnvTest {
 
   @Test
   void settingsOfDeployComeFirst() throws IOException {
-    SamConfigEnv environment =
+    SamConfigEnv configEnv =
         config(
             "[ 'default' . global.parameters ]\nregion='a'\nprofile='p'\n"
                 + TABLE
                 + "\"region\" = \"b\"");
-    AwsSessions aws = NoAws.choice();
-    assertThat(AwsClients.of(aws, environment))
-        .isEqualTo(new AwsClients(aws, "b", Optional.of("p")));
+    AwsSessions aws = NoAws.sessions();
+    assertThat(AwsClients.of(aws, configEnv)).isEqualTo(new AwsClients(aws, "b", Optional.of("p")));
   }
 
   @Test
@@ -86,17 +85,17 @@ final class SamConfigEnvTest {
                   ? SAVED_TABLE
                   : "parameter_overrides = " + FORMS.get(run % FORMS.size()))
               + " # end\n[other.deploy.parameters]\nparameter_overrides = 'A=7'";
-      SamConfigEnv environment = config(text);
+      SamConfigEnv configEnv = config(text);
       Map<String, String> expected = new HashMap<>(Map.of("A", "1", "B", "x y"));
       for (int change = 0; change < 4; change++) {
-        assertThat(environment.parameters()).as(environment.fileText()).isEqualTo(expected);
+        assertThat(configEnv.parameters()).as(configEnv.fileText()).isEqualTo(expected);
         String name = "" + "ABCD".charAt(random.nextInt(4));
         String value = "v" + "#,]$'=[".charAt(random.nextInt(7)) + random.nextInt(9);
         expected.put(name, value);
-        environment = environment.withParameter(name, value);
+        configEnv = configEnv.withParameter(name, value);
       }
-      assertThat(environment.forEnvironment("other").parameters()).isEqualTo(Map.of("A", "7"));
-      assertThat(environment.fileText())
+      assertThat(configEnv.forEnvironment("other").parameters()).isEqualTo(Map.of("A", "7"));
+      assertThat(configEnv.fileText())
           .contains(
               text.lines()
                   .filter(line -> line.contains("# "))
@@ -158,19 +157,19 @@ final class SamConfigEnvTest {
   @ParameterizedTest
   @ValueSource(strings = {"\"\"\"\nA=1\n\"\"\"", "\"\"\"\r\nA=1\r\n  \"\"\""})
   void lastLineBreakDoesNotJoinAValue(String string) throws IOException {
-    SamConfigEnv environment =
+    SamConfigEnv configEnv =
         config(TABLE + "parameter_overrides = " + string).withParameter("B", "2");
 
-    assertThat(environment.setting(SamConfigEnv.OVERRIDES_KEY)).contains("A=1 B=2");
+    assertThat(configEnv.setting(SamConfigEnv.OVERRIDES_KEY)).contains("A=1 B=2");
   }
 
   @Test
   void longUnicodeEscapesSurviveAnEdit() throws IOException {
     for (int letter : Seed.random().ints(200, 0xE000, Character.MAX_CODE_POINT + 1).toArray()) {
-      SamConfigEnv environment =
+      SamConfigEnv configEnv =
           config(TABLE + "parameter_overrides = \"A=\\U%08X0\"".formatted(letter));
 
-      assertThat(environment.withParameter("B", "2").parameters())
+      assertThat(configEnv.withParameter("B", "2").parameters())
           .containsEntry("A", Character.toString(letter) + "0");
     }
   }

@@ -19,7 +19,7 @@ final class DeployTargetTest {
   private static final String ACCOUNT = "111122223333";
   private static final String OTHER = "444455556666";
   private static final AwsClients SHELL =
-      new AwsClients(NoAws.choice(), "eu-west-1", Optional.empty());
+      new AwsClients(NoAws.sessions(), "eu-west-1", Optional.empty());
   private static final String COMPANY =
       """
       [prod.global.parameters]
@@ -41,7 +41,7 @@ final class DeployTargetTest {
     assertThat(target.accountMismatch()).isEmpty();
     assertThat(target.inheritedSettings().orElseThrow().skippedNames())
         .isEqualTo(Map.of(Reason.PER_CLUSTER, List.of("SubnetIds")));
-    assertThat(target.environment().fileText())
+    assertThat(target.configEnv().fileText())
         .isEqualTo(
             "version = 0.1\n"
                 + COMPANY
@@ -71,11 +71,11 @@ final class DeployTargetTest {
     DeployTarget target =
         target(
             COMPANY,
-            new AwsClients(NoAws.choice(), "us-east-1", Optional.empty()),
+            new AwsClients(NoAws.sessions(), "us-east-1", Optional.empty()),
             Optional.of(ACCOUNT));
     assertThat(target.inheritedSettings().orElseThrow().skippedNames())
         .containsEntry(Reason.OTHER_REGION, List.of("s3_bucket"));
-    assertThat(target.environment().setting("resolve_s3")).contains("true");
+    assertThat(target.configEnv().setting("resolve_s3")).contains("true");
   }
 
   @Test
@@ -93,7 +93,7 @@ final class DeployTargetTest {
   void thirdClusterInheritsFromItsOwnAccount() throws IOException {
     String second =
         COMPANY.replace("prod", "dev").replace(ACCOUNT, OTHER).replace("company", "sandbox");
-    assertThat(target(COMPANY + second, SHELL, Optional.of(OTHER)).environment().setting("profile"))
+    assertThat(target(COMPANY + second, SHELL, Optional.of(OTHER)).configEnv().setting("profile"))
         .contains("sandbox");
   }
 
@@ -102,11 +102,11 @@ final class DeployTargetTest {
     DeployTarget target =
         target(
             COMPANY + "[eu.deploy.parameters]\ntags = 'a=b'\ns3_prefix = 'ours'",
-            new AwsClients(NoAws.choice(), "eu-west-1", Optional.of("typed")),
+            new AwsClients(NoAws.sessions(), "eu-west-1", Optional.of("typed")),
             Optional.of(ACCOUNT));
     assertThat(target.tags()).isEqualTo(Map.of("a", "b"));
-    assertThat(target.environment().setting("s3_prefix")).contains("ours");
-    assertThat(target.environment().setting("profile")).contains("typed");
+    assertThat(target.configEnv().setting("s3_prefix")).contains("ours");
+    assertThat(target.configEnv().setting("profile")).contains("typed");
   }
 
   @Test
@@ -127,7 +127,7 @@ final class DeployTargetTest {
 
   @Test
   void profileThatDiffersFromTheOptionIsReported() throws IOException {
-    AwsClients typed = new AwsClients(NoAws.choice(), "eu-west-1", Optional.of("other"));
+    AwsClients typed = new AwsClients(NoAws.sessions(), "eu-west-1", Optional.of("other"));
     String table = "[eu.global.parameters]\n";
     assertThat(target(table + "profile = 'prod'", typed, Optional.of(OTHER)).savedProfileIfOther())
         .contains("prod");
@@ -154,10 +154,10 @@ final class DeployTargetTest {
         .containsEntry("tags", "['a=#1', 'b=2']");
   }
 
-  private static DeployTarget target(String text, AwsClients account, Optional<String> id)
+  private static DeployTarget target(String text, AwsClients aws, Optional<String> id)
       throws IOException {
-    SamConfigEnv environment =
+    SamConfigEnv configEnv =
         new SamConfigEnv(Path.of("samconfig.toml"), new Toml("samconfig.toml", text), "eu");
-    return DeployTarget.of(environment, Set.of("AlarmEmail"), account, id);
+    return DeployTarget.of(configEnv, Set.of("AlarmEmail"), aws, id);
   }
 }

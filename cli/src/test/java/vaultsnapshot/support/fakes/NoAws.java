@@ -12,11 +12,11 @@ public final class NoAws {
 
   private NoAws() {}
 
-  public static AwsSessions choice() {
+  public static AwsSessions sessions() {
     return new AwsSessions(VARIABLES);
   }
 
   public static SealCredentials sealCredentials() {
-    return new SealCredentials(Map.of(), choice(), Optional::empty);
+    return new SealCredentials(Map.of(), sessions(), Optional::empty);
   }
 }

@@ -170,7 +170,7 @@ public final class SimulatedCluster implements AutoCloseable {
    * Returns the simulated time. A pause of 200 ms, as in {@link Poller#pollUntil}, lasts a second
    * longer, so that long waits need few requests.
    */
-  public Poller polling() {
+  public Poller poller() {
     return new Poller(
         () -> now,
         duration -> {

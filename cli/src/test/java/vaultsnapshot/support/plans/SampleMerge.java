@@ -83,17 +83,17 @@ public final class SampleMerge {
   }
 
   /** Merges as the revert of a run does. */
-  public static String revert(MergeInputs states, String options) {
+  public static String revert(MergeInputs inputs, String options) {
     return undo(
-        new MergeInputs(states.before, states.after, states.now, UndoMode.EARLIER_RUN), options);
+        new MergeInputs(inputs.before, inputs.after, inputs.now, UndoMode.EARLIER_RUN), options);
   }
 
-  public static String undo(MergeInputs states) {
-    return undo(states, "");
+  public static String undo(MergeInputs inputs) {
+    return undo(inputs, "");
   }
 
-  public static String undo(MergeInputs states, String options) {
-    return describe(MergeResult.of(states, selection(options)));
+  public static String undo(MergeInputs inputs, String options) {
+    return describe(MergeResult.of(inputs, selection(options)));
   }
 
   /**
@@ -107,13 +107,13 @@ public final class SampleMerge {
             words.contains("overwrite"),
             words.contains("old-ids"),
             words.contains("other-cluster"));
-    MergeInputs states = states(snapshot, now, "=");
-    MountState engine = states.now.activeMount("identity").orElseThrow();
+    MergeInputs inputs = states(snapshot, now, "=");
+    MountState engine = inputs.now.activeMount("identity").orElseThrow();
     if (!scope.keepsOriginalIds()) {
-      ClusterState current = forApi(states.now, engine);
-      states = new MergeInputs(forApi(states.before, engine), current, current);
+      ClusterState current = forApi(inputs.now, engine);
+      inputs = new MergeInputs(forApi(inputs.before, engine), current, current);
     }
-    return IdentityMerge.merge(states, engine, selection(options), scope);
+    return IdentityMerge.merge(inputs, engine, selection(options), scope);
   }
 
   private static ClusterState forApi(ClusterState state, MountState engine) {

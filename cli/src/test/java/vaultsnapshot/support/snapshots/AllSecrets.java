@@ -27,7 +27,7 @@ public final class AllSecrets implements KvSecretReader.SecretSelector {
   }
 
   @Override
-  public Optional<Long> chooseVersion(KvMetadata secret, Instant takenAt) {
-    return secret.isDeleted(takenAt) ? Optional.empty() : Optional.of(secret.currentVersion());
+  public Optional<Long> chooseVersion(KvMetadata metadata, Instant takenAt) {
+    return metadata.isDeleted(takenAt) ? Optional.empty() : Optional.of(metadata.currentVersion());
   }
 }

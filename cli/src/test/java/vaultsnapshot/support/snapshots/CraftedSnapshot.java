@@ -27,7 +27,7 @@ public final class CraftedSnapshot {
   public CraftedSnapshot(UnsealedSnapshot original) throws IOException {
     this.original = original;
     try (EntryReader reader = new EntryReader(original.archive().open())) {
-      meta = Json.parseObject(reader.archiveContent().metaJson()).orElseThrow();
+      meta = Json.parseObject(reader.cursor().metaJson()).orElseThrow();
       while (reader.nextUnder("")) {
         records.put(reader.key(), reader.value());
       }

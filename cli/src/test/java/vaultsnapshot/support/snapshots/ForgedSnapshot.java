@@ -20,12 +20,12 @@ public final class ForgedSnapshot {
 
   public ForgedSnapshot(Path original) throws IOException {
     try (EntryReader reader = new EntryReader(Files.newInputStream(original))) {
-      meta = Json.parseObject(reader.archiveContent().metaJson()).orElseThrow();
+      meta = Json.parseObject(reader.cursor().metaJson()).orElseThrow();
       while (reader.nextUnder("")) {
         records.put(reader.key(), reader.value());
       }
-      reader.archiveContent().readSums();
-      sealedSums = reader.archiveContent().readSealedSums();
+      reader.cursor().readSums();
+      sealedSums = reader.cursor().readSealedSums();
     }
   }
 

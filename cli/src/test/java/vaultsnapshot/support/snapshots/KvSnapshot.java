@@ -72,7 +72,7 @@ public final class KvSnapshot {
           Set.of(
               names(base).storageKeyOf(name(0)),
               KvVersionReader.dataStorageKey(mount, salt(base), name(0), 1));
-      var meta = Json.parseObject(reader.archiveContent().metaJson()).orElseThrow();
+      var meta = Json.parseObject(reader.cursor().metaJson()).orElseThrow();
       long stateBytes = meta.get("Size").getAsLong() - sizeBytes(written, removed);
       meta.addProperty("Size", stateBytes);
       ArchiveWriter.write(
@@ -126,7 +126,7 @@ public final class KvSnapshot {
         stateBytes += entry(reader.key(), value).length;
       }
       stateBytes += addSecrets(base, entries, secrets, realNames);
-      var meta = Json.parseObject(reader.archiveContent().metaJson()).orElseThrow();
+      var meta = Json.parseObject(reader.cursor().metaJson()).orElseThrow();
       meta.addProperty("Size", stateBytes);
       ArchiveWriter.write(
           out,

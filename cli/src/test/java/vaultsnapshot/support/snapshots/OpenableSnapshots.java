@@ -144,8 +144,8 @@ public final class OpenableSnapshots {
         byte[] key = reader.key().getBytes(StandardCharsets.UTF_8);
         state.writeBytes(SyntheticSnapshot.entry(key, otherAccount(reader.value(), change)));
       }
-      reader.archiveContent().readSums();
-      byte[] sums = otherAccount(reader.archiveContent().readSealedSums(), inChecksums);
+      reader.cursor().readSums();
+      byte[] sums = otherAccount(reader.cursor().readSealedSums(), inChecksums);
       return new ArchiveBuilder().state(state.toByteArray()).sealed(sums).build();
     }
   }
@@ -169,8 +169,8 @@ public final class OpenableSnapshots {
       while (reader.nextUnder("")) {
         entries.put(reader.key(), reader.value());
       }
-      reader.archiveContent().readSums();
-      sealedSums = reader.archiveContent().readSealedSums();
+      reader.cursor().readSums();
+      sealedSums = reader.cursor().readSealedSums();
     }
     change.accept(entries);
     ArchiveBuilder archive = new ArchiveBuilder().state(SyntheticSnapshot.state(entries));

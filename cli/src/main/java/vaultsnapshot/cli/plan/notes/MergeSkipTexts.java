@@ -147,8 +147,8 @@ public final class MergeSkipTexts {
   }
 
   /** For each conflict of a skipped path, says how to revert it anyway, and how to exclude it. */
-  public static List<String> remedies(List<NoteRenderer> reasons) {
-    return remedies(reasons, OutputMode.FULL);
+  public static List<String> remedies(List<NoteRenderer> renderer) {
+    return remedies(renderer, OutputMode.FULL);
   }
 
   public static List<String> remedies(List<NoteRenderer> reasons, OutputMode outputMode) {

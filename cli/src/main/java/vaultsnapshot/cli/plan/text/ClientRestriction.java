@@ -22,7 +22,9 @@ enum ClientRestriction {
   }
 
   static Optional<ClientRestriction> ofPath(String path) {
-    return Stream.of(values()).filter(kind -> kind.pathPattern.matcher(path).matches()).findFirst();
+    return Stream.of(values())
+        .filter(restriction -> restriction.pathPattern.matcher(path).matches())
+        .findFirst();
   }
 
   /** Returns what an added item can cause, and what to do about it. */

@@ -113,7 +113,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
     List<Skip> otherSkips = new ArrayList<>();
     for (Skip skip : skips) {
       ClientRestriction.ofPath(skip.path().text())
-          .map(kind -> row(skip, () -> List.of(kind.advice(skip.path(), commands))))
+          .map(restriction -> row(skip, () -> List.of(restriction.advice(skip.path(), commands))))
           .ifPresentOrElse(restrictions::add, () -> otherSkips.add(skip));
     }
 
@@ -320,15 +320,15 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
 
   /** The {@code paths} are those of all items that share these notes, for suggested commands. */
   private List<String> notesOf(Skip skip, List<FullPath> paths) {
-    List<NoteRenderer> reasons =
+    List<NoteRenderer> renderer =
         skip.reasons().stream()
             // Omit these two reasons, because the section's heading already states them.
             .filter(note -> !note.is(OmissionReason.ADDED) && !note.is(OmissionReason.DIFFERS))
             .map(note ->
                 new NoteRenderer(report.operation(), report.suggester(), skip.path(), paths, note))
             .toList();
-    List<String> notes = new ArrayList<>(reasons.stream().map(NoteRenderer::rowText).toList());
-    notes.addAll(MergeSkipTexts.remedies(reasons, outputMode));
+    List<String> notes = new ArrayList<>(renderer.stream().map(NoteRenderer::rowText).toList());
+    notes.addAll(MergeSkipTexts.remedies(renderer, outputMode));
     // The user must first fix what blocks the mount, for example by registering a plugin or moving
     // another mount. Suggest repeating the command afterwards.
     if (skip.mountNeedsManualStep()) {

@@ -30,7 +30,7 @@ final class DiffSide implements Closeable {
     this.snapshot = snapshot;
     this.keyParser = new StorageKeyParser(snapshot);
     this.reader = new EntryReader(snapshot.archive().open());
-    this.takenAt = reader.archiveContent().takenAt();
+    this.takenAt = reader.cursor().takenAt();
   }
 
   void advance() throws IOException {

@@ -20,17 +20,17 @@ import vaultsnapshot.recovery.snapshot.items.ItemRecord;
  * empty if only its other records differ, and {@link #kind} is then meaningless.
  */
 final class DifferingItem {
-  private final ItemRecord fallbackPart;
+  private final ItemRecord fallbackRecord;
   Optional<ItemRecord> inFirst = Optional.empty();
   Optional<ItemRecord> inSecond = Optional.empty();
 
-  DifferingItem(ItemRecord fallbackPart) {
-    this.fallbackPart = fallbackPart;
+  DifferingItem(ItemRecord fallbackRecord) {
+    this.fallbackRecord = fallbackRecord;
   }
 
   /** Returns the part that gives the item its path and type: the first main part, if it has one. */
-  ItemRecord primaryPart() {
-    return inFirst.or(() -> inSecond).orElse(fallbackPart);
+  ItemRecord primaryRecord() {
+    return inFirst.or(() -> inSecond).orElse(fallbackRecord);
   }
 
   Stream<ItemRecord> mainParts() {
@@ -39,7 +39,7 @@ final class DifferingItem {
 
   /** Returns the main parts, or else a part of another record. The same part can appear twice. */
   Stream<ItemRecord> partsWithPaths() {
-    return Stream.concat(Stream.of(primaryPart()), inSecond.stream());
+    return Stream.concat(Stream.of(primaryRecord()), inSecond.stream());
   }
 
   Set<String> paths() {
@@ -50,7 +50,7 @@ final class DifferingItem {
   }
 
   Optional<ChangedItem.PolicyTexts> policyTexts() {
-    return primaryPart()
+    return primaryRecord()
         .type()
         .fieldRules()
         .policyTextField()
@@ -91,7 +91,7 @@ final class DifferingItem {
 
   /** Returns whether the item is a setting that has default values while it has no record. */
   private boolean hasDefaults() {
-    return primaryPart().type().format().isSettings();
+    return primaryRecord().type().format().isSettings();
   }
 
   /** Compares the item's fields. The first snapshot can be the newer one. */
@@ -107,7 +107,7 @@ final class DifferingItem {
     JsonObject oldFields = inFirst.map(ItemRecord::fields).orElse(Json.of());
     JsonObject newFields = inSecond.map(ItemRecord::fields).orElse(Json.of());
     return new ItemComparison(
-        primaryPart().type().fieldRules().changesBetween(oldFields, newFields),
+        primaryRecord().type().fieldRules().changesBetween(oldFields, newFields),
         /* isRecreated= */ false);
   }
 }

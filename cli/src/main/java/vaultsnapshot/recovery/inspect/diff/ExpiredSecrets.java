@@ -83,15 +83,15 @@ final class ExpiredSecrets {
     return expiredSecrets;
   }
 
-  private Optional<ChangedItem> toChangeIfInScope(ParsedStorageKey parsedKey, KvMetadata secret) {
-    String path = parsedKey.mountPath() + secret.name();
+  private Optional<ChangedItem> toChangeIfInScope(ParsedStorageKey parsedKey, KvMetadata metadata) {
+    String path = parsedKey.mountPath() + metadata.name();
     if (!scope.contains(path)
         && after.pathAfterMountMove(parsedKey, path).filter(scope::contains).isEmpty()) {
       return Optional.empty();
     }
     Change change =
         Change.of(Change.Kind.DELETED, scope.relativize(path), Change.Subject.EXPIRED_SECRET);
-    Set<String> ids = Set.of(parsedKey.mountStoragePrefix() + secret.name());
+    Set<String> ids = Set.of(parsedKey.mountStoragePrefix() + metadata.name());
     return Optional.of(new ChangedItem(change, parsedKey, ids, Set.of(path), Optional.empty()));
   }
 }

@@ -56,9 +56,9 @@ final class ItemChangeCollector {
   }
 
   /** Compares one storage record's item parts in the two snapshots, and keeps those that differ. */
-  void add(List<ItemRecord> old, List<ItemRecord> newParts) {
+  void add(List<ItemRecord> old, List<ItemRecord> newRecords) {
     Map<String, ItemRecord> unmatched = new LinkedHashMap<>();
-    newParts.forEach(record -> unmatched.put(record.id(), record));
+    newRecords.forEach(record -> unmatched.put(record.id(), record));
     boolean differs = false;
     for (ItemRecord record : old) {
       ItemRecord match = unmatched.get(record.id());
@@ -156,7 +156,7 @@ final class ItemChangeCollector {
       if (isInScope(scope, item, change.get())
           || isSelectedThroughMovedMount(scope, item, changedPaths)) {
         Set<String> ids = item.partsWithPaths().map(ItemRecord::id).collect(Collectors.toSet());
-        ParsedStorageKey key = item.primaryPart().parsedKey();
+        ParsedStorageKey key = item.primaryRecord().parsedKey();
         receiver.accept(new ChangedItem(change.get(), key, ids, item.paths(), item.policyTexts()));
       } else {
         outOfScopeCount++;
@@ -184,16 +184,16 @@ final class ItemChangeCollector {
   private void pairRecreated() {
     Map<String, DifferingItem> deletedByName = new HashMap<>();
     for (DifferingItem item : items.values()) {
-      if (item.inSecond.isEmpty() && item.primaryPart().type().format().isStoredById()) {
+      if (item.inSecond.isEmpty() && item.primaryRecord().type().format().isStoredById()) {
         item.inFirst.ifPresent(old -> deletedByName.put(old.qualifiedName(), item));
       }
     }
     for (DifferingItem added : List.copyOf(items.values())) {
-      if (added.inFirst.isEmpty() && added.primaryPart().type().format().isStoredById()) {
-        DifferingItem original = deletedByName.remove(added.primaryPart().qualifiedName());
+      if (added.inFirst.isEmpty() && added.primaryRecord().type().format().isStoredById()) {
+        DifferingItem original = deletedByName.remove(added.primaryRecord().qualifiedName());
         if (original != null) {
           original.inSecond = added.inSecond;
-          items.remove(added.primaryPart().id());
+          items.remove(added.primaryRecord().id());
         }
       }
     }
@@ -204,10 +204,10 @@ final class ItemChangeCollector {
     Set<String> reusedMountPaths = new HashSet<>();
     Set<String> paths = new HashSet<>();
     for (DifferingItem item : items.values()) {
-      boolean isMount = item.primaryPart().type().format() == RecordFormat.MOUNTS;
+      boolean isMount = item.primaryRecord().type().format() == RecordFormat.MOUNTS;
       boolean isInOneSnapshot = item.mainParts().count() == 1;
-      if (isMount && isInOneSnapshot && !paths.add(item.primaryPart().path())) {
-        reusedMountPaths.add(item.primaryPart().path());
+      if (isMount && isInOneSnapshot && !paths.add(item.primaryRecord().path())) {
+        reusedMountPaths.add(item.primaryRecord().path());
       }
     }
     return reusedMountPaths;
@@ -261,12 +261,12 @@ final class ItemChangeCollector {
     Set<String> prefixes = new TreeSet<>(secretIdCounts.rolePrefixesToSearch());
     Set<String> memberIds = new HashSet<>();
     for (DifferingItem item : items.values()) {
-      if (item.primaryPart().type().format() == RecordFormat.IDENTITIES) {
+      if (item.primaryRecord().type().format() == RecordFormat.IDENTITIES) {
         for (FieldChange field : item.compareFields(before, after).fieldChanges()) {
           if (ID_LIST_FIELDS.contains(field.name())) {
             memberIds.addAll(field.removed());
             memberIds.addAll(field.added());
-            prefixes.add(item.primaryPart().parsedKey().mountStoragePrefix() + "packer/");
+            prefixes.add(item.primaryRecord().parsedKey().mountStoragePrefix() + "packer/");
           }
         }
       }
@@ -322,7 +322,7 @@ final class ItemChangeCollector {
   }
 
   private static boolean isInScope(DiffScope scope, DifferingItem item, Change change) {
-    if (item.primaryPart().type().format() == RecordFormat.MOUNTS
+    if (item.primaryRecord().type().format() == RecordFormat.MOUNTS
         && change.kind() == Kind.CHANGED) {
       return item.mainParts().anyMatch(record -> scope.overlaps(record.path()));
     }

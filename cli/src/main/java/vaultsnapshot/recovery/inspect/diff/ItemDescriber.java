@@ -34,13 +34,14 @@ record ItemDescriber(
 
   /** Returns the item's change, or empty if it isn't worth listing. */
   Optional<Change> describe(DifferingItem item, DiffScope scope) {
-    ItemRecord record = item.primaryPart();
+    ItemRecord record = item.primaryRecord();
     String path = scope.relativize(record.path());
     if (!record.isMainRecord()) {
       // Only a secondary record of the item changed, such as the older versions of a transit key.
       FieldChange field =
           FieldChange.of(
-              record.parsedKey().relativeKey().replaceFirst("(?s)/.*", ""), /* credential= */ true);
+              record.parsedKey().relativeKey().replaceFirst("(?s)/.*", ""),
+              /* isCredential= */ true);
       return Optional.of(Change.of(Kind.CHANGED, path, Subject.ITEM, field));
     }
     Kind kind = item.kind();
@@ -95,7 +96,7 @@ record ItemDescriber(
   private List<FieldChange> listedFields(ItemRecord record, Kind kind, ItemComparison comparison) {
     if (isRevocation(record) && kind != Kind.CHANGED) {
       String label = kind == Kind.ADDED ? "revoked" : "no longer listed as revoked";
-      return List.of(FieldChange.of(label, /* credential= */ false));
+      return List.of(FieldChange.of(label, /* isCredential= */ false));
     }
     return comparison.fieldChanges().stream().map(this::withNames).toList();
   }
@@ -121,12 +122,12 @@ record ItemDescriber(
 
   private ItemComparison compare(DifferingItem item) {
     if (item.wasUpgradedToKvV2()) {
-      String upgradedHash = upgradedValueHashes.get(item.primaryPart().id());
+      String upgradedHash = upgradedValueHashes.get(item.primaryRecord().id());
       boolean isSame =
           item.mainParts()
               .flatMap(record -> Json.text(record.fields(), ItemRecord.CONTENT_HASH_FIELD).stream())
               .anyMatch(hash -> hash.equals(upgradedHash));
-      FieldChange value = FieldChange.of(ItemRecord.CONTENT_HASH_FIELD, /* credential= */ false);
+      FieldChange value = FieldChange.of(ItemRecord.CONTENT_HASH_FIELD, /* isCredential= */ false);
       return new ItemComparison(isSame ? List.of() : List.of(value), /* isRecreated= */ false);
     }
     return item.compareFields(before, after);

@@ -63,7 +63,7 @@ final class SnapshotComparer {
       int order = areIdentical ? 0 : before.compareKey(after);
       DiffSide side = order <= 0 ? before : after;
       if (areIdentical) {
-        before.reader.archiveContent().skipIdenticalEntries(after.reader.archiveContent());
+        before.reader.cursor().skipIdenticalEntries(after.reader.cursor());
       } else {
         Kind addedOrDeleted = order > 0 ? Kind.ADDED : Kind.DELETED;
         compare(side, order == 0 ? Kind.CHANGED : addedOrDeleted);
@@ -83,11 +83,11 @@ final class SnapshotComparer {
    */
   private void compare(DiffSide side, Kind kind) throws IOException {
     ParsedStorageKey parsedKey = side.parsedKey();
-    RecordFormat form = parsedKey.type().format();
+    RecordFormat format = parsedKey.type().format();
     boolean inBoth = kind == Kind.CHANGED;
     if (kind == Kind.ADDED) {
       newTokenCount += parsedKey.isToken() ? 1 : 0;
-      newSecretIdCount += form == RecordFormat.SECRET_ID ? 1 : 0;
+      newSecretIdCount += format == RecordFormat.SECRET_ID ? 1 : 0;
     }
     // sys/quotas/config sorts before the quotas, so a pause is detected before they are compared.
     if (parsedKey.storageKey().equals(QUOTAS_PREFIX + "config")) {
@@ -96,11 +96,11 @@ final class SnapshotComparer {
 
     if (wasPaused && parsedKey.storageKey().startsWith(QUOTAS_PREFIX)) {
       countRoutineChange("rate limit quotas");
-    } else if (form == RecordFormat.ROUTINE) {
+    } else if (format == RecordFormat.ROUTINE) {
       countRoutineChange(parsedKey.type().pathTemplate());
     } else if (kind != Kind.ADDED && isCaBundleRenamedToBak(parsedKey)) {
       countRoutineChange(ItemTable.BOOKKEEPING_CATEGORY);
-    } else if (form == RecordFormat.UNDECRYPTABLE
+    } else if (format == RecordFormat.UNDECRYPTABLE
         || (inBoth && after.parsedKey().type().format() == RecordFormat.UNDECRYPTABLE)) {
       lockedNamespaceCounts.merge(parsedKey.namespace(), 1L, Long::sum);
     } else if (isListedAsWholeMount(parsedKey, side)) {

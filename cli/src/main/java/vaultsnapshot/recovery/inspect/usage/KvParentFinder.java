@@ -106,17 +106,17 @@ final class KvParentFinder {
   }
 
   /** Returns a KV v2 secret's parent path, and remembers it for its versions, which come later. */
-  private Optional<KvParentPath> addSecret(Engine engine, KvMetadata secret) throws IOException {
-    Optional<KvParentPath> prefix = KvParentPath.ofSecret(engine.path(), secret.name());
+  private Optional<KvParentPath> addSecret(Engine engine, KvMetadata metadata) throws IOException {
+    Optional<KvParentPath> prefix = KvParentPath.ofSecret(engine.path(), metadata.name());
     if (prefix.isPresent()) {
       // Comparing with the last path is enough to avoid duplicates, because secrets with the same
       // parent path are adjacent in storage key order.
       if (parentPaths.isEmpty() || !parentPaths.getLast().equals(prefix.get())) {
         parentPaths.add(prefix.get());
       }
-      for (long version : secret.undestroyedVersions()) {
+      for (long version : metadata.undestroyedVersions()) {
         byte[] hash =
-            KvVersionReader.saltedVersionHash(sha256, engine.salt(), secret.name(), version);
+            KvVersionReader.saltedVersionHash(sha256, engine.salt(), metadata.name(), version);
         versionIndex.add(ByteBuffer.wrap(hash).getLong(), parentPaths.size() - 1);
       }
     }

@@ -18,7 +18,7 @@ public interface EngineItems {
    * MountContext#trackAndShouldRead} for every item that it finds, because that method also records
    * which paths exist in the snapshot.
    */
-  void forEachItem(IoConsumer<ApiItem> ioConsumer) throws IOException, InterruptedException;
+  void forEachItem(IoConsumer<ApiItem> receiver) throws IOException, InterruptedException;
 
   /** Returns true if items can depend on earlier ones, which rules out parallel writes. */
   default boolean mustBeWrittenInOrder() {

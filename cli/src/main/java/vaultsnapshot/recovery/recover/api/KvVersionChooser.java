@@ -35,28 +35,28 @@ final class KvVersionChooser implements KvSecretReader.SecretSelector {
 
   /** A deleted secret is recovered only if the user names it, as the deletion may be intended. */
   @Override
-  public Optional<Long> chooseVersion(KvMetadata secret, Instant takenAt) {
-    String name = secret.name();
+  public Optional<Long> chooseVersion(KvMetadata metadata, Instant takenAt) {
+    String name = metadata.name();
     if (!visitAndSelect(name)) {
       return Optional.empty();
     }
     Optional<Long> version = context.request.kvVersion();
     boolean needsValue = version.isPresent() || context.request.kvChoice().isLimitedToFields();
-    if (secret.currentVersion() == 0 && !needsValue) {
-      metadataOnlySecrets.put(name, secret.settings());
+    if (metadata.currentVersion() == 0 && !needsValue) {
+      metadataOnlySecrets.put(name, metadata.settings());
       return Optional.empty();
     }
-    if (!context.hasExactPath(name) && secret.isDeleted(takenAt)) {
+    if (!context.hasExactPath(name) && metadata.isDeleted(takenAt)) {
       deletedNames.add(name);
       return Optional.empty();
     }
     Optional<String> reason =
-        KvSecretReader.unreadableVersionMessage(context.displayPath(name), secret, version);
+        KvSecretReader.unreadableVersionMessage(context.displayPath(name), metadata, version);
     if (reason.isPresent()) {
       skip(name, ItemProblem.ERROR.note(reason.get()));
       return Optional.empty();
     }
-    return Optional.of(secret.resolveVersionNumber(version));
+    return Optional.of(metadata.resolveVersionNumber(version));
   }
 
   /** Records why a secret counts as absent, although the snapshot has it. */

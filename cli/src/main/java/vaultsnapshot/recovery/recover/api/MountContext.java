@@ -58,7 +58,7 @@ public final class MountContext {
     return oldMounts.namespaceReaderOf(oldMount);
   }
 
-  public ServerKinds products() throws IOException, InterruptedException {
+  public ServerKinds servers() throws IOException, InterruptedException {
     return new ServerKinds(oldNamespace().isOpenBao(), mountClient.api().isOpenBao());
   }
 

@@ -43,7 +43,7 @@ final class PkiIssuers {
 
   private final Map<String, JsonObject> records;
   private final MountClient mountClient;
-  private final ServerKinds products;
+  private final ServerKinds servers;
   private final Predicate<String> isSelected;
   private final FullPath oldMountPath;
   private final PkiKeys keys;
@@ -74,13 +74,13 @@ final class PkiIssuers {
   PkiIssuers(
       Map<String, JsonObject> records,
       MountClient mountClient,
-      ServerKinds products,
+      ServerKinds servers,
       Predicate<String> isSelected,
       FullPath oldMountPath)
       throws IOException, InterruptedException {
     this.records = records;
     this.mountClient = mountClient;
-    this.products = products;
+    this.servers = servers;
     this.isSelected = isSelected;
     this.oldMountPath = oldMountPath;
     this.keys = new PkiKeys(mountClient);
@@ -119,7 +119,7 @@ final class PkiIssuers {
                   _ -> compare(issuer),
                   () -> Difference.MISSING.withFlag(Difference.WriteFlag.GETS_NEW_ID))
               .plusOmissionNotes(
-                  () -> issuer.omissionNotes(recordOf(issuer), products.isTargetOpenBao()))
+                  () -> issuer.omissionNotes(recordOf(issuer), servers.isTargetOpenBao()))
               .plusOmissionNotes(() -> PkiKeys.unknownFieldNotes(keyOf(issuer).orElse(Json.of()))));
     }
     defaultIssuer
@@ -311,7 +311,7 @@ final class PkiIssuers {
     }
     changes.addAll(wrongDefaultIssuerDiffs(issuer));
     return issuer
-        .asJsonItem(recordOf(issuer), products.isTargetOpenBao())
+        .asJsonItem(recordOf(issuer), servers.isTargetOpenBao())
         .differenceFromLive(current, State.DIFFERENT)
         .withFieldDiffs(State.DIFFERENT, changes)
         .withAffectedPaths(List.of(PkiKeys.livePathOf(mountClient, "issuer", current)))
@@ -408,7 +408,7 @@ final class PkiIssuers {
   private JsonObject writeSettings(StoredIssuer issuer, String id)
       throws IOException, InterruptedException {
     // Send all settings, because this endpoint resets any that the request leaves out.
-    JsonObject settings = issuer.settings(recordOf(issuer), products.isTargetOpenBao());
+    JsonObject settings = issuer.settings(recordOf(issuer), servers.isTargetOpenBao());
     settings.asMap().putAll(Json.of("manual_chain", liveIssuers.wantedChainOf(issuer)).asMap());
     JsonObject written = mountClient.write("issuer/" + id, settings);
     liveIssuers.put(issuer, written);

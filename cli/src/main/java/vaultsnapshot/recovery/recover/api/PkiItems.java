@@ -48,7 +48,7 @@ public final class PkiItems implements EngineItems {
   PkiItems(
       Map<String, JsonObject> records,
       MountClient mountClient,
-      ServerKinds products,
+      ServerKinds servers,
       Predicate<String> trackAndTest,
       Predicate<String> isSelected,
       FullPath oldPath)
@@ -56,8 +56,8 @@ public final class PkiItems implements EngineItems {
     this.records = records;
     this.mountClient = mountClient;
     this.trackAndTest = trackAndTest;
-    this.issuers = new PkiIssuers(records, mountClient, products, isSelected, oldPath);
-    this.roles = new PkiRoles(mountClient, products, issuers);
+    this.issuers = new PkiIssuers(records, mountClient, servers, isSelected, oldPath);
+    this.roles = new PkiRoles(mountClient, servers, issuers);
   }
 
   public static PkiItems of(MountContext context) throws IOException, InterruptedException {
@@ -70,7 +70,7 @@ public final class PkiItems implements EngineItems {
     return new PkiItems(
         context.oldNamespace().readJsonRecords(context.oldMount.tableEntry(), RECORD_KEY_PATTERN),
         context.mountClient,
-        context.products(),
+        context.servers(),
         name -> context.trackAndShouldRead(name) && !isImpliedDefaultIssuer(name, context),
         context::isSelected,
         context.oldMount.path());
@@ -95,14 +95,14 @@ public final class PkiItems implements EngineItems {
   }
 
   @Override
-  public void forEachItem(IoConsumer<ApiItem> ioConsumer) throws IOException, InterruptedException {
+  public void forEachItem(IoConsumer<ApiItem> receiver) throws IOException, InterruptedException {
     // The issuers come first, because the roles' comparisons use the live issuers cached here.
     List<ApiItem> items = new ArrayList<>(issuers.readItems());
     recordsUnder(records, "role/").forEach((name, role) -> items.add(roles.item(name, role)));
     for (ApiItem item : items) {
       if (trackAndTest.test(item.name())) {
         issuers.requireImportable(item.name());
-        ioConsumer.accept(item);
+        receiver.accept(item);
       }
     }
   }

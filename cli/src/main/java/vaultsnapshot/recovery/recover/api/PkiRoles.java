@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.write.api.PkiComparer;
 import vaultsnapshot.recovery.write.api.ServerKinds;
 
 /** The roles of a PKI engine. Each refers to its issuer by name, by ID, or as {@code default}. */
-record PkiRoles(MountClient mountClient, ServerKinds products, PkiIssuers issuers) {
+record PkiRoles(MountClient mountClient, ServerKinds servers, PkiIssuers issuers) {
 
   ApiItem item(String name, JsonObject storedRole) {
     JsonObject role = PkiComparer.toApiRole(storedRole);
@@ -27,7 +27,7 @@ record PkiRoles(MountClient mountClient, ServerKinds products, PkiIssuers issuer
             "roles/" + name,
             path -> compare(path, role),
             () -> issuers.missingItemReferringTo(issuerRef))
-        .plusOmissionNotes(() -> products.lostFieldNotes(ProductDifferences.PKI_ROLE, storedRole))
+        .plusOmissionNotes(() -> servers.lostFieldNotes(ProductDifferences.PKI_ROLE, storedRole))
         .plusOmissionNotes(() -> issuers.issuerWarningsFor(issuerRef));
   }
 

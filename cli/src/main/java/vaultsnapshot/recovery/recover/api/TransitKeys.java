@@ -22,21 +22,21 @@ import vaultsnapshot.recovery.write.api.TransitComparer;
 /** Turns each key of a transit engine, with all its versions, into an item for the API. */
 final class TransitKeys implements EngineItems {
   private final MountContext context;
-  private final ServerKinds products;
+  private final ServerKinds servers;
 
   TransitKeys(MountContext context) throws IOException, InterruptedException {
     this.context = context;
-    this.products = context.products();
+    this.servers = context.servers();
   }
 
   @Override
-  public void forEachItem(IoConsumer<ApiItem> ioConsumer) throws IOException, InterruptedException {
+  public void forEachItem(IoConsumer<ApiItem> receiver) throws IOException, InterruptedException {
     new TransitBackups(context.oldNamespace(), context.oldMount.tableEntry())
         .forEachBackup(
-            products.isTargetOpenBao(),
+            servers.isTargetOpenBao(),
             (key, backup) -> {
               if (context.trackAndShouldRead("keys/" + key)) {
-                ioConsumer.accept(item("keys/" + key, backup));
+                receiver.accept(item("keys/" + key, backup));
               }
             });
   }
@@ -47,7 +47,7 @@ final class TransitKeys implements EngineItems {
             target -> compare(target, backup.read()),
             () -> TransitComparer.KEY_MISSING_DIFFERENCE)
         .plusOmissionNotes(() ->
-            products.lostFieldNotes(
+            servers.lostFieldNotes(
                 ProductDifferences.TRANSIT, TransitComparer.keyDataOf(backup.read())));
   }
 

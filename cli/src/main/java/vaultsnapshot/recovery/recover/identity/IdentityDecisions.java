@@ -39,7 +39,7 @@ final class IdentityDecisions {
 
   private final RecoveryRequest request;
   private final FullPath mountPath;
-  private final IdentityComparer differences;
+  private final IdentityComparer comparer;
   private final PlanDraft draft;
 
   /** The merge whose writes this run applies. */
@@ -68,13 +68,13 @@ final class IdentityDecisions {
   IdentityDecisions(
       RecoveryRequest request,
       FullPath mountPath,
-      IdentityComparer differences,
+      IdentityComparer comparer,
       PlanDraft draft,
       Outcome outcome,
       Outcome preview) {
     this.request = request;
     this.mountPath = mountPath;
-    this.differences = differences;
+    this.comparer = comparer;
     this.draft = draft;
     this.outcome = outcome;
     this.preview = preview;
@@ -166,14 +166,14 @@ final class IdentityDecisions {
         request.allowsOverwrite()
             && (findCurrent(original).isPresent() || outcome.replacesRecreated(original));
     State state = replacesCurrent ? State.WOULD_OVERWRITE : State.MISSING;
-    return new IdentityWriteDescriber(mountPath, differences, outcome)
+    return new IdentityWriteDescriber(mountPath, comparer, outcome)
         .describe(original, writes, state);
   }
 
   private Difference describeWhatOverwriteWouldDo(Identity original) {
     List<WantedWrite.EntityOrGroup> writes =
         overwriteWrites.getOrDefault(preview.merged().idAfterMerge(original), List.of());
-    return new IdentityWriteDescriber(mountPath, differences, preview)
+    return new IdentityWriteDescriber(mountPath, comparer, preview)
         .describe(original, writes, State.WOULD_OVERWRITE);
   }
 
@@ -194,12 +194,11 @@ final class IdentityDecisions {
     Map<String, Set<String>> idsByKey = new HashMap<>();
     for (List<WantedWrite.EntityOrGroup> writes : writesByIdentity) {
       WantedWrite.EntityOrGroup write = writes.getFirst();
-      if (differences.fieldChangesOf(write).stream()
-          .anyMatch(field -> !field.removed().isEmpty())) {
+      if (comparer.fieldChangesOf(write).stream().anyMatch(field -> !field.removed().isEmpty())) {
         String path = write.item().path().text();
         String key = requestedPaths.contains(path) ? path + PlanDraft.SHARED_PATH_SUFFIX : path;
         Difference difference =
-            differences.describe(write).withAffectedPaths(List.of(write.currentPath()));
+            comparer.describe(write).withAffectedPaths(List.of(write.currentPath()));
         Decision decision =
             Decision.of(difference, /* isNamed= */ false, request.allowsOverwrite());
         draft.add(key, decision, referencesOf(writes));

@@ -17,7 +17,7 @@ import vaultsnapshot.recovery.write.IdentityComparer;
 import vaultsnapshot.recovery.write.IdentityRouter;
 
 /** Describes what one merge changes in the running cluster to recover an entity or group. */
-record IdentityWriteDescriber(FullPath mountPath, IdentityComparer differences, Outcome outcome) {
+record IdentityWriteDescriber(FullPath mountPath, IdentityComparer comparer, Outcome outcome) {
   /**
    * Returns the difference for the plan entry of an entity or group in the snapshot.
    *
@@ -58,13 +58,13 @@ record IdentityWriteDescriber(FullPath mountPath, IdentityComparer differences, 
     if (write.current().isEmpty()) {
       difference = difference.withRemarks(state, List.of(SideEffect.ORIGINAL_ID.note()));
     }
-    Difference change = differences.describe(write);
+    Difference change = comparer.describe(write);
     return difference
         .withFieldDiffs(state, change.fieldDiffs())
         .withRemarks(state, change.remarks())
-        .withRemarks(state, differences.externalMemberNotes(write))
+        .withRemarks(state, comparer.externalMemberNotes(write))
         .withDiffFromReplacedItem(
-            differences.compareWithReplaced(write, outcome.merged().identitiesAfterMerge()))
+            comparer.compareWithReplaced(write, outcome.merged().identitiesAfterMerge()))
         .withLiveStateHash(change.liveValuesHash());
   }
 
@@ -74,7 +74,7 @@ record IdentityWriteDescriber(FullPath mountPath, IdentityComparer differences, 
     if (write.current().isEmpty()) {
       difference = difference.withRemarks(state, List.of(SideEffect.NEW_ID.note()));
     }
-    Difference change = differences.describe(write);
+    Difference change = comparer.describe(write);
     boolean isRemoval = write.wanted().isEmpty();
     List<Note> remarks =
         isRemoval

@@ -50,10 +50,10 @@ public record PlannedIdentities(
     }
     // Entities and groups refer to each other, so all their storage records are attached to the
     // first plan entry that writes something.
-    IdentityRouter records =
+    IdentityRouter router =
         new IdentityRouter(
             oldMounts, currentMounts.get(), List.copyOf(writes), /* pausesAnyway= */ true);
-    PauseContent content = PauseContent.join(writes.stream().map(records::pauseContentOf).toList());
+    PauseContent content = PauseContent.join(writes.stream().map(router::pauseContentOf).toList());
     for (String key : idsByKey.keySet().stream().filter(draft::willWrite).toList()) {
       draft.assignToPause(key, content, /* isWritableByApi= */ true);
       content = PauseContent.NOTHING;

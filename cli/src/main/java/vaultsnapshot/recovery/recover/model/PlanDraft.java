@@ -49,7 +49,7 @@ public final class PlanDraft {
   private final Map<String, Decision> decisions = new ConcurrentSkipListMap<>();
 
   /** The IDs and references that each item's write would add or remove, by key. */
-  private final Map<String, IdChanges> references = new ConcurrentHashMap<>();
+  private final Map<String, IdChanges> idChanges = new ConcurrentHashMap<>();
 
   private final AtomicInteger unchangedCount = new AtomicInteger();
 
@@ -76,7 +76,7 @@ public final class PlanDraft {
   public PlanDraft copy() {
     PlanDraft copy = new PlanDraft(request, dropped, onCompared, pathMatches);
     copy.decisions.putAll(decisions);
-    copy.references.putAll(references);
+    copy.idChanges.putAll(idChanges);
     copy.unchangedCount.set(unchangedCount.get());
     copy.pauseContentByKey.putAll(pauseContentByKey);
     copy.apiWritableKeys.addAll(apiWritableKeys);
@@ -105,7 +105,7 @@ public final class PlanDraft {
       putUnlessDropped(key, decision);
     }
     if (!change.isEmpty()) {
-      references.put(key, change);
+      idChanges.put(key, change);
     }
     onCompared.run();
   }
@@ -231,7 +231,7 @@ public final class PlanDraft {
    * write adds or removes, and only the dependencies of each item that isn't written.
    */
   public Map<String, IdChanges> referenceChanges() {
-    Map<String, IdChanges> changesByKey = new HashMap<>(references);
+    Map<String, IdChanges> changesByKey = new HashMap<>(idChanges);
     changesByKey.replaceAll((key, change) -> willWrite(key) ? change : change.dependenciesOnly());
     changesByKey.values().removeIf(IdChanges::isEmpty);
     return changesByKey;

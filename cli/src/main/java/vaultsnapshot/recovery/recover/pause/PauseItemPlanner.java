@@ -162,14 +162,14 @@ final class PauseItemPlanner {
     }
 
     PauseItem pauseItem = PauseItem.of(path, currentMount, item, comparison);
-    IdChanges references = comparison.referenceChange(mount);
+    IdChanges idChanges = comparison.referenceChange(mount);
     if (difference.state() == State.MISSING) {
-      references =
-          references.plusDependencies(
+      idChanges =
+          idChanges.plusDependencies(
               ItemDependencies.externalKeysDeletedWith(
                   item.parsedKey(), pausePlanner.oldMounts.snapshot()));
     }
-    draft.add(path, difference, selection.hasExactPath(path), references);
+    draft.add(path, difference, selection.hasExactPath(path), idChanges);
     boolean isWritableByApi = pausePlanner.isWritableByApi.test(mount, item.parsedKey());
     draft.assignToPause(path, PauseContent.of(pauseItem, relatedChanges), isWritableByApi);
   }

@@ -83,15 +83,15 @@ public record SecretIdChanges(
         appRoleMountsIn(snapshot),
         (key, content) -> {
           ParsedStorageKey parsedKey = keyParser.parse(key);
-          RecordFormat form = parsedKey.type().format();
-          if (form == RecordFormat.APP_ROLE) {
+          RecordFormat format = parsedKey.type().format();
+          if (format == RecordFormat.APP_ROLE) {
             ItemRecord role = RecordParser.parse(parsedKey, content.read(), now).getFirst();
             role.secretIdPrefix()
                 .ifPresent(prefix -> appRoles.rolesBySecretIdPrefix().put(prefix, role.path()));
             if (Json.wholeNumber(role.fields(), "secret_id_num_uses").orElse(0L) > 0) {
               appRoles.rolesWithUseLimit().add(role.path());
             }
-          } else if (form == RecordFormat.SECRET_ID
+          } else if (format == RecordFormat.SECRET_ID
               && !SecretId.hasExpired(
                   RecordParser.parse(parsedKey, content.read(), now).getFirst(), now)) {
             appRoles.validSecretIdKeys().add(key);

@@ -156,14 +156,14 @@ final class DamageClassifier {
     intactView.scan(
         List.of(kv.secretIndexPrefix()),
         (metadataKey, content) -> {
-          KvMetadata secret = KvMetadata.read(metadataKey, content.read());
-          for (long version : secret.undestroyedVersions()) {
-            String key = KvVersionReader.dataStorageKey(kv, salt, secret.name(), version);
+          KvMetadata metadata = KvMetadata.read(metadataKey, content.read());
+          for (long version : metadata.undestroyedVersions()) {
+            String key = KvVersionReader.dataStorageKey(kv, salt, metadata.name(), version);
             if (damagedKeys.contains(key)) {
               ParsedStorageKey record = keyParser.parse(key);
-              boolean isCurrent = version == secret.currentVersion();
+              boolean isCurrent = version == metadata.currentVersion();
               ReadEffect effect = isCurrent ? ReadEffect.ITEM_UNREADABLE : ReadEffect.NOT_NEEDED;
-              put(record, record.mountPath() + secret.name(), "version " + version, effect);
+              put(record, record.mountPath() + metadata.name(), "version " + version, effect);
             }
           }
         });

@@ -93,7 +93,7 @@ public record DecryptionScan(
         EntryReader intactReader = new EntryReader(intact.archive().open())) {
       while (reader.nextUnder("")) {
         if (advanceToIdentical(reader, intactReader)) {
-          reader.archiveContent().skipIdenticalEntries(intactReader.archiveContent());
+          reader.cursor().skipIdenticalEntries(intactReader.cursor());
         } else if (!decryptAndNoteDeletionTime(snapshot, reader)) {
           tally.check(reader);
         }

@@ -32,7 +32,7 @@ public final class AuditDevices {
    * salts, so that hashes in their logs stay comparable.
    */
   static void useTargetDevices(
-      UnsealedSnapshot snapshot, UnsealedSnapshot target, EntryEdits changes, RewriteReport report)
+      UnsealedSnapshot snapshot, UnsealedSnapshot target, EntryEdits edits, RewriteReport report)
       throws IOException {
     for (String table : TABLE_KEYS) {
       byte[] storedTable = snapshot.rawCoreEntries().getOrDefault(table, new byte[0]);
@@ -42,12 +42,12 @@ public final class AuditDevices {
         }
       }
     }
-    changes.copyFrom(target, TABLE_KEYS);
+    edits.copyFrom(target, TABLE_KEYS);
     describeAll(target).forEach(device -> report.addPrerequisite(MUST_BE_WRITABLE_MESSAGE, device));
-    changes.delete(SALT_PREFIX);
+    edits.delete(SALT_PREFIX);
     try (EntryReader reader = new EntryReader(target.archive().open())) {
       while (reader.nextUnder(SALT_PREFIX)) {
-        target.keyring().tryDecrypt(reader).ifPresent(salt -> changes.put(reader.key(), salt));
+        target.keyring().tryDecrypt(reader).ifPresent(salt -> edits.put(reader.key(), salt));
       }
     }
   }
@@ -60,10 +60,7 @@ public final class AuditDevices {
    * @param declared the audit devices in the target's configuration file
    */
   static void removeUnrestorable(
-      UnsealedSnapshot snapshot,
-      List<JsonObject> declared,
-      EntryEdits changes,
-      RewriteReport report)
+      UnsealedSnapshot snapshot, List<JsonObject> declared, EntryEdits edits, RewriteReport report)
       throws IOException {
     for (String table : TABLE_KEYS) {
       List<JsonObject> stored = devices(snapshot, table);
@@ -85,7 +82,7 @@ public final class AuditDevices {
         }
       }
       if (kept.size() < stored.size()) {
-        changes.put(table, Json.of("type", "audit", "entries", kept));
+        edits.put(table, Json.of("type", "audit", "entries", kept));
       }
     }
   }

@@ -24,11 +24,11 @@ final class BarrierKeys {
   /** Keeps the snapshot's keys, so that its clients' batch tokens stay valid. */
   static EntryEdits resealForMove(UnsealedSnapshot snapshot, UnsealedSnapshot target)
       throws IOException {
-    EntryEdits changes = new EntryEdits(snapshot);
-    changes.putAsStored(
+    EntryEdits edits = new EntryEdits(snapshot);
+    edits.putAsStored(
         SealedSnapshot.ROOT_KEY_ENTRY,
         Optional.of(target.sealKeys().encrypt(snapshot.keyMaterial().rootKeyJson())));
-    return changes;
+    return edits;
   }
 
   /** Replaces the snapshot's keys with {@link TestCopyKeys}, and re-encrypts every entry. */
@@ -43,15 +43,13 @@ final class BarrierKeys {
           keys.deriveKeyringEntry(
               Objects.requireNonNull(snapshot.rawCoreEntries().get(Keyring.STORAGE_KEY)),
               sourceRootKey);
-      EntryEdits changes =
-          new EntryEdits(snapshot, Optional.of(new Keyring(keyringEntry, rootKey)));
-      List.of(VAULT_ROOT_KEY_ENTRY, OPENBAO_ROOT_KEY_ENTRY, UPGRADE_PREFIX)
-          .forEach(changes::delete);
-      changes.putAsStored(Keyring.STORAGE_KEY, Optional.of(keyringEntry));
-      changes.putAsStored(
+      EntryEdits edits = new EntryEdits(snapshot, Optional.of(new Keyring(keyringEntry, rootKey)));
+      List.of(VAULT_ROOT_KEY_ENTRY, OPENBAO_ROOT_KEY_ENTRY, UPGRADE_PREFIX).forEach(edits::delete);
+      edits.putAsStored(Keyring.STORAGE_KEY, Optional.of(keyringEntry));
+      edits.putAsStored(
           SealedSnapshot.ROOT_KEY_ENTRY, Optional.of(target.sealKeys().encrypt(rootKeyJson)));
-      changes.put(rootKeyStorageKeyOf(target), TestCopyKeys.rootKeyRecord(rootKey));
-      return changes;
+      edits.put(rootKeyStorageKeyOf(target), TestCopyKeys.rootKeyRecord(rootKey));
+      return edits;
     } finally {
       List.of(sourceRootKey, rootKey, rootKeyJson).forEach(key -> Arrays.fill(key, (byte) 0));
     }

@@ -88,29 +88,29 @@ public final class ConfigFileDeclarations {
    */
   public ConflictRemoval adaptSnapshot(
       UnsealedSnapshot snapshot, Optional<UnsealedSnapshot> recoveryKeySource) throws IOException {
-    EntryEdits changes = new EntryEdits(snapshot);
+    EntryEdits edits = new EntryEdits(snapshot);
     RewriteReport report = new RewriteReport();
-    AuditDevices.removeUnrestorable(snapshot, auditDevices, changes, report);
-    removeConflictingPlugins(snapshot, changes, report);
+    AuditDevices.removeUnrestorable(snapshot, auditDevices, edits, report);
+    removeConflictingPlugins(snapshot, edits, report);
     if (recoveryKeySource.isPresent()) {
-      RecoveryKeys.copyFromCluster(recoveryKeySource.get(), snapshot, changes, report);
+      RecoveryKeys.copyFromCluster(recoveryKeySource.get(), snapshot, edits, report);
     }
     return new ConflictRemoval(
-        changes.isEmpty()
+        edits.isEmpty()
             ? Optional.empty()
-            : Optional.of(new RewrittenArchive(snapshot, snapshot, changes)),
+            : Optional.of(new RewrittenArchive(snapshot, snapshot, edits)),
         report);
   }
 
   /** Removes the plugins declared in either the source's file or this one, but not in both. */
-  void removeConflictingPlugins(UnsealedSnapshot snapshot, EntryEdits changes, RewriteReport report)
+  void removeConflictingPlugins(UnsealedSnapshot snapshot, EntryEdits edits, RewriteReport report)
       throws IOException {
     List<Plugin> sourcePlugins = readFrom(snapshot).plugins;
     for (Plugin plugin : Plugin.registeredIn(snapshot.rawCoreEntries().keySet())) {
       // Skip the registrations that the rewrite has already replaced with the target's own.
       if (plugins.contains(plugin) != sourcePlugins.contains(plugin)
-          && !changes.isSuperseded(plugin.registrationKey())) {
-        changes.delete(plugin.registrationKey());
+          && !edits.isSuperseded(plugin.registrationKey())) {
+        edits.delete(plugin.registrationKey());
         report.addSkipped(
             plugins.contains(plugin)
                 ? "Plugin registrations that this cluster's configuration file already declares"

@@ -44,15 +44,15 @@ public record MountTableSize(int bytes, boolean isBuiltByCli) {
     List<Mount> allMounts = new ArrayList<>(tables.mounts());
     allMounts.removeIf(mount -> paths.contains(mount.path()));
     allMounts.addAll(addedMounts);
-    EntryEdits changes = new EntryEdits(cluster);
-    new MountTableWriter(tables, changes).write(allMounts, tables.hasVaultFormat());
-    return afterChanges(cluster, changes);
+    EntryEdits edits = new EntryEdits(cluster);
+    new MountTableWriter(tables, edits).write(allMounts, tables.hasVaultFormat());
+    return afterChanges(cluster, edits);
   }
 
-  static MountTableSize afterChanges(UnsealedSnapshot snapshot, EntryEdits changes) {
+  static MountTableSize afterChanges(UnsealedSnapshot snapshot, EntryEdits edits) {
     MountTableSize largest = new MountTableSize(0, /* isBuiltByCli= */ false);
     for (String table : MountTables.TABLE_KEYS) {
-      Optional<Integer> newSize = changes.addedValueSize(table);
+      Optional<Integer> newSize = edits.addedValueSize(table);
       int bytes = newSize.orElse(snapshot.rawCoreEntries().getOrDefault(table, new byte[0]).length);
       if (bytes > largest.bytes()) {
         largest = new MountTableSize(bytes, newSize.isPresent());

@@ -15,7 +15,7 @@ import vaultsnapshot.recovery.snapshot.MountTables;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
 /** Rewrites the mount tables of a namespace. */
-record MountTableWriter(MountTables tables, EntryEdits changes) {
+record MountTableWriter(MountTables tables, EntryEdits edits) {
   /**
    * Updates the mount tables to list exactly these mounts. Vault stores a whole table in one
    * storage entry, while OpenBao can also store each mount in an entry of its own. A mount stays in
@@ -43,7 +43,7 @@ record MountTableWriter(MountTables tables, EntryEdits changes) {
             : previous.stream().filter(Set.copyOf(wantedMounts)::contains).toList();
     boolean isConverting = needsVaultFormat && !tables.hasVaultFormat();
     if (isConverting || !wholeTableMounts.equals(previous)) {
-      changes.put(tableKey, serializeWholeTable(table, wholeTableMounts, isConverting));
+      edits.put(tableKey, serializeWholeTable(table, wholeTableMounts, isConverting));
     }
     // Give each mount that isn't in the whole-table entry an entry of its own, which is OpenBao's
     // format. Keep the existing entries of wanted mounts, and remove all other per-mount entries.
@@ -53,10 +53,10 @@ record MountTableWriter(MountTables tables, EntryEdits changes) {
     entries.forEach((key, listedMounts) -> {
       boolean isWanted = separateMounts.removeAll(listedMounts);
       if (!isWanted) {
-        changes.delete(key);
+        edits.delete(key);
       }
     });
-    separateMounts.forEach(mount -> changes.put(tableKey + "/" + mount.uuid(), mount.json()));
+    separateMounts.forEach(mount -> edits.put(tableKey + "/" + mount.uuid(), mount.json()));
   }
 
   private static byte[] serializeWholeTable(String table, List<Mount> mounts, boolean isFromOpenBao)

@@ -17,16 +17,16 @@ final class OrphanedQuotasAndLeases {
   private static final String LEASE_PREFIX = "sys/expire/id/";
 
   private final UnsealedSnapshot snapshot;
-  private final EntryEdits changes;
+  private final EntryEdits edits;
   private final RewriteReport report;
   private final Set<String> leftOutPaths = new HashSet<>();
 
   private final Map<String, String> namespacesByPrefix;
 
-  OrphanedQuotasAndLeases(UnsealedSnapshot snapshot, EntryEdits changes, RewriteReport report)
+  OrphanedQuotasAndLeases(UnsealedSnapshot snapshot, EntryEdits edits, RewriteReport report)
       throws IOException {
     this.snapshot = snapshot;
-    this.changes = changes;
+    this.edits = edits;
     this.report = report;
     namespacesByPrefix =
         NamespaceReader.storagePrefixesByPath(snapshot).entrySet().stream()
@@ -46,7 +46,7 @@ final class OrphanedQuotasAndLeases {
       String path =
           Json.text(quota, "namespace_path").orElse("") + Json.text(quota, "mount_path").orElse("");
       if (isLeftOut(path)) {
-        changes.delete(key);
+        edits.delete(key);
         report.addSkipped("Rate limit quotas of mounts and namespaces that aren't restored", key);
       }
     }

@@ -8,13 +8,13 @@ import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 /**
  * Reports what the user must do so that the target cluster can run a plugin.
  *
- * @param changes the changes to the snapshot. They must already include those to its plugin
- *     catalog, because a pin or registration that isn't restored doesn't count
+ * @param edits the changes to the snapshot. They must already include those to its plugin catalog,
+ *     because a pin or registration that isn't restored doesn't count
  */
 record PluginRequirements(
     UnsealedSnapshot snapshot,
     Plugin.Catalog targetCatalog,
-    EntryEdits changes,
+    EntryEdits edits,
     RewriteReport report) {
 
   /** The path is that of the mount or database connection. The report appends it to a message. */
@@ -36,7 +36,7 @@ record PluginRequirements(
       return;
     }
     boolean isRegistrationRestored =
-        binaryName.isPresent() && !changes.isSuperseded(plugin.registrationKey());
+        binaryName.isPresent() && !edits.isSuperseded(plugin.registrationKey());
     if (isRegistrationRestored) {
       report.addManualStep(
           "Install the plugin %s on each node with the file name %s. It is used by"
@@ -52,7 +52,7 @@ record PluginRequirements(
 
   private Plugin withPinnedVersion(Plugin plugin) throws IOException {
     String pinKey = Plugin.PIN_PREFIX + plugin.catalogPath();
-    if (changes.isSuperseded(pinKey)) {
+    if (edits.isSuperseded(pinKey)) {
       return plugin;
     }
     return snapshot

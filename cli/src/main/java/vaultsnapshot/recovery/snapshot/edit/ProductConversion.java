@@ -48,7 +48,7 @@ final class ProductConversion {
   private static final Duration FALLBACK_ROTATION_PERIOD = Duration.ofDays(365);
 
   private final ServerVersion targetVersion;
-  private final EntryEdits changes;
+  private final EntryEdits edits;
   private final RewriteReport report;
 
   /** The CAs that have been read so far from the SSH engine being converted. */
@@ -69,11 +69,11 @@ final class ProductConversion {
     }
   }
 
-  ProductConversion(ServerVersion targetVersion, EntryEdits changes, RewriteReport report) {
+  ProductConversion(ServerVersion targetVersion, EntryEdits edits, RewriteReport report) {
     this.targetVersion = targetVersion;
-    this.changes = changes;
+    this.edits = edits;
     this.report = report;
-    PRODUCT_SPECIFIC_KEYS.forEach(changes::delete);
+    PRODUCT_SPECIFIC_KEYS.forEach(edits::delete);
   }
 
   /** Converts one storage entry of a mount. Entries must be passed in key order. */
@@ -92,7 +92,7 @@ final class ProductConversion {
       leaveOut(
           entry.storageKey(), entry.mountPath() + entry.relativeKey().replaceFirst("/.*", "/"));
     } else if (entry.hasTypeAndPrefix("database", "static-role/")
-        && !changes.isSuperseded(entry.storageKey())) {
+        && !edits.isSuperseded(entry.storageKey())) {
       ensureRotationPeriod(entry);
     }
   }
@@ -106,17 +106,17 @@ final class ProductConversion {
       String name = key.substring(SnapshotRewriter.PLUGIN_CATALOG_PREFIX.length());
       Integer typeNumber = PLUGIN_TYPE_NUMBERS.get(name.replaceFirst("/.*", ""));
       if (key.startsWith(Plugin.PIN_PREFIX)) {
-        changes.delete(key);
+        edits.delete(key);
         report.addSkipped(
             targetVersion
                 + " doesn't support pinned plugin versions, so each mount uses its own plugin_version. These pins are dropped",
             key.replace(Plugin.PIN_PREFIX, "sys/plugins/pins/"));
       } else if (typeNumber == null) {
         leaveOut(key, "sys/plugins/catalog/" + name);
-      } else if (!changes.isSuperseded(key)) {
+      } else if (!edits.isSuperseded(key)) {
         JsonObject registration = snapshot.readCoreJson(key).orElseThrow();
         registration.addProperty("type", typeNumber);
-        changes.put(key, registration);
+        edits.put(key, registration);
       }
     }
   }
@@ -182,7 +182,7 @@ final class ProductConversion {
     if (Json.wholeNumber(account, "rotation_period").orElse(0L) == 0) {
       account.keySet().removeAll(List.of("rotation_schedule", "rotation_window", "schedule"));
       account.addProperty("rotation_period", FALLBACK_ROTATION_PERIOD.toNanos());
-      changes.put(entry.storageKey(), role);
+      edits.put(entry.storageKey(), role);
       report.addManualStep(
           "OpenBao has no rotation_schedule, so these roles get a rotation_period of one"
               + " year. Set the period you need",
@@ -192,7 +192,7 @@ final class ProductConversion {
 
   void convertOutsideMounts(String key) {
     if (key.startsWith(LOCKED_USERS_PREFIX)) {
-      changes.delete(LOCKED_USERS_PREFIX);
+      edits.delete(LOCKED_USERS_PREFIX);
       report.addWidenedAccess(
           "User lockouts aren't restored, so locked-out users can log in again",
           "sys/locked-users");
@@ -206,12 +206,11 @@ final class ProductConversion {
     JsonObject originalKey = key.deepCopy();
     if (!TransitBackups.tryConvertKeyType(key, targetVersion.isOpenBao())) {
       leaveOut(entry.storageKey(), entry.toApiPath("keys/"));
-      changes.delete(
-          entry.storagePrefix() + entry.relativeKey().replaceFirst("policy/", "archive/"));
+      edits.delete(entry.storagePrefix() + entry.relativeKey().replaceFirst("policy/", "archive/"));
       return;
     }
     if (!key.equals(originalKey)) {
-      changes.put(entry.storageKey(), key);
+      edits.put(entry.storageKey(), key);
     }
   }
 
@@ -231,7 +230,7 @@ final class ProductConversion {
     // OpenBao needs to do the same.
     if (targetVersion.isOpenBao() && Json.bool(policy, "Templated").orElse(false)) {
       policy.addProperty(ALLOW_SLASHES_FIELD, true);
-      changes.put(entry.storageKey(), policy);
+      edits.put(entry.storageKey(), policy);
       report.addConversion(
           "No action needed. These templated policies get OpenBao's %s setting, so that they accept '/' in values as they did in Vault"
               .formatted(ALLOW_SLASHES_FIELD),
@@ -247,9 +246,9 @@ final class ProductConversion {
   private void convertSsh(MountStorageEntry entry) throws IOException {
     if (entry.relativeKey().startsWith("config/issuer/")) {
       sshIssuers.add(StoredJson.read(entry.storageKey(), entry.json(), SshIssuer.class));
-      changes.delete(entry.storageKey());
+      edits.delete(entry.storageKey());
     } else if (entry.relativeKey().matches("config/(issuers|migrationLog)")
-        && !changes.isSuperseded(entry.storageKey())) {
+        && !edits.isSuperseded(entry.storageKey())) {
       // config/issuers and config/migrationLog sort after the CAs, so all CAs have now been read.
       // Either record triggers the conversion, because config/issuers is missing if no CA was ever
       // the default.
@@ -268,7 +267,7 @@ final class ProductConversion {
   private void keepDefaultSshIssuer(MountStorageEntry configEntry) throws IOException {
     String prefix = configEntry.storagePrefix() + "config/";
     Stream.of("issuers", "migrationLog", "ca_public_key", "ca_private_key")
-        .forEach(name -> changes.delete(prefix + name));
+        .forEach(name -> edits.delete(prefix + name));
     defaultSshIssuerRefs = List.of();
     String defaultId = Json.text(configEntry.json(), "default").orElse("");
     for (SshIssuer issuer : sshIssuers) {
@@ -279,14 +278,14 @@ final class ProductConversion {
         continue;
       }
       defaultSshIssuerRefs = List.of(id, name);
-      changes.put(prefix + "ca_public_key", Json.of("key", issuer.publicKey()));
-      changes.put(prefix + "ca_private_key", Json.of("key", issuer.privateKey()));
+      edits.put(prefix + "ca_public_key", Json.of("key", issuer.publicKey()));
+      edits.put(prefix + "ca_private_key", Json.of("key", issuer.privateKey()));
     }
     sshIssuers.clear();
   }
 
   private void leaveOut(String key, String path) {
-    changes.delete(key);
+    edits.delete(key);
     report.addSkipped("Not supported by " + targetVersion, path);
   }
 }

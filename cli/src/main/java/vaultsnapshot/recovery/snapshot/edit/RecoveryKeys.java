@@ -22,7 +22,7 @@ final class RecoveryKeys {
   private RecoveryKeys() {}
 
   static void copyFromCluster(
-      UnsealedSnapshot current, UnsealedSnapshot snapshot, EntryEdits changes, RewriteReport report)
+      UnsealedSnapshot current, UnsealedSnapshot snapshot, EntryEdits edits, RewriteReport report)
       throws IOException {
     byte[] currentKey =
         decryptRecoveryKey(current)
@@ -34,7 +34,7 @@ final class RecoveryKeys {
     Arrays.fill(snapshotKey, (byte) 0);
     Arrays.fill(currentKey, (byte) 0);
     if (isReplaced) {
-      changes.copyFrom(current, STORAGE_KEYS);
+      edits.copyFrom(current, STORAGE_KEYS);
       report.addSkipped(
           "The snapshot's recovery keys. The cluster keeps its current ones. To get the snapshot's instead, see",
           "docs/recover/keys.md#recovery-keys-after-a-restore");

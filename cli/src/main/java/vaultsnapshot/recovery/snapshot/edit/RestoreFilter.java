@@ -39,7 +39,7 @@ record RestoreFilter(
     UnsealedSnapshot snapshot,
     Purpose purpose,
     Plugin.Catalog targetCatalog,
-    EntryEdits changes,
+    EntryEdits edits,
     RewriteReport report,
     OrphanedQuotasAndLeases orphans) {
   private static final Pattern MOUNT_PREFIX =
@@ -72,7 +72,7 @@ record RestoreFilter(
   }
 
   /**
-   * Adds the removals and conversions to {@code changes}. Each step needs the one before it: the
+   * Adds the removals and conversions to {@code edits}. Each step needs the one before it: the
    * plugin catalog decides what is reported for a mount, and the mounts decide which entries stay.
    *
    * @param target a snapshot of the target cluster
@@ -84,7 +84,7 @@ record RestoreFilter(
     Optional<ProductConversion> conversion =
         isSameProduct
             ? Optional.empty()
-            : Optional.of(new ProductConversion(targetVersion, changes, report));
+            : Optional.of(new ProductConversion(targetVersion, edits, report));
 
     if (isIsolated()) {
       removePluginCatalog();
@@ -113,8 +113,8 @@ record RestoreFilter(
   }
 
   private void removePluginCatalog() {
-    changes.delete(SnapshotRewriter.PLUGIN_CATALOG_PREFIX);
-    changes.delete("core/plugin-runtime-catalog/");
+    edits.delete(SnapshotRewriter.PLUGIN_CATALOG_PREFIX);
+    edits.delete("core/plugin-runtime-catalog/");
     if (!snapshot.coreKeysUnder(SnapshotRewriter.PLUGIN_CATALOG_PREFIX).isEmpty()) {
       report.addSkipped(CONTACTS_EXTERNAL_HEADING, "sys/plugins/");
     }
@@ -159,8 +159,8 @@ record RestoreFilter(
     for (String key : snapshot.rawCoreEntries().keySet()) {
       String prefix = "namespaces/" + key.substring(key.lastIndexOf('/') + 1) + "/";
       if (key.contains(NamespaceReader.CHILD_TABLE_PREFIX) && !keptPrefixes.contains(prefix)) {
-        changes.delete(key);
-        changes.delete(prefix);
+        edits.delete(key);
+        edits.delete(prefix);
       }
     }
   }
@@ -186,7 +186,7 @@ record RestoreFilter(
     }
 
     mounts.removeIf(mount -> !kept.containsKey(prefix + mount.storagePrefix()));
-    new MountTableWriter(tables, changes).write(mounts, scope.needsVaultFormat());
+    new MountTableWriter(tables, edits).write(mounts, scope.needsVaultFormat());
     return kept;
   }
 
@@ -206,14 +206,14 @@ record RestoreFilter(
   }
 
   private PluginRequirements pluginRequirements() {
-    return new PluginRequirements(snapshot, targetCatalog, changes, report);
+    return new PluginRequirements(snapshot, targetCatalog, edits, report);
   }
 
   private void removeMount(MountScope scope, Mount mount) {
     String path = scope.path() + mount.path();
-    changes.delete(scope.storagePrefix() + mount.storagePrefix());
+    edits.delete(scope.storagePrefix() + mount.storagePrefix());
     orphans.markNotRestored(path);
-    changes.delete(scope.storagePrefix() + "sys/" + LEASE_PREFIX + mount.path());
+    edits.delete(scope.storagePrefix() + "sys/" + LEASE_PREFIX + mount.path());
     if (mount.isUserMountedOrToken()) {
       String reason =
           isIsolated() ? CONTACTS_EXTERNAL_HEADING : "Mounts that this cluster has no plugin for";
@@ -227,10 +227,10 @@ record RestoreFilter(
    */
   private void removeTokens(String prefix, List<Mount> mounts) {
     List.of("id/", "accessor/", "parent/")
-        .forEach(index -> changes.delete(prefix + "sys/token/" + index));
+        .forEach(index -> edits.delete(prefix + "sys/token/" + index));
     mounts.stream()
         .filter(mount -> mount.baseType().equals("cubbyhole"))
-        .forEach(mount -> changes.delete(prefix + mount.storagePrefix()));
+        .forEach(mount -> edits.delete(prefix + mount.storagePrefix()));
     report.addSkipped(
         "The source cluster's tokens and their cubbyholes", "auth/token/, cubbyhole/");
   }
@@ -305,21 +305,21 @@ record RestoreFilter(
    */
   private void removeIfUnsafeInCopy(String namespace, MountStorageEntry entry) {
     if (entry.hasTypeAndPrefix("system", LEASE_PREFIX)) {
-      changes.delete(entry.storagePrefix() + "expire/");
+      edits.delete(entry.storagePrefix() + "expire/");
       // Report only the first segments of the lease's path, because the rest differs for each user
       // or role.
       String issuer =
           entry.relativeKey().replaceFirst(LEASE_PREFIX + "((auth/)?([^/]+/){1,2}).*", "$1");
       report.addSkipped("Leases and expiring tokens that were issued by", namespace + issuer);
     } else if (entry.mount().isStaticRoleOrWal(entry.relativeKey())) {
-      changes.delete(entry.storageKey());
+      edits.delete(entry.storageKey());
       if (entry.relativeKey().startsWith("static-role")) {
         report.addSkipped(
             "Static roles, which would rotate passwords that the source cluster uses",
             entry.mountPath() + "static-roles/");
       }
     } else if (isIsolated() && entry.hasTypeAndPrefix("system", "login-mfa/")) {
-      changes.delete(entry.storageKey());
+      edits.delete(entry.storageKey());
       report.addSkipped(CONTACTS_EXTERNAL_HEADING, namespace + "identity/mfa/");
     }
   }

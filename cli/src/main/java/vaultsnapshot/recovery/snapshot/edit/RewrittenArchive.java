@@ -122,7 +122,7 @@ public final class RewrittenArchive {
     }
     String metaJson;
     try (EntryReader reader = new EntryReader(original.archive().open())) {
-      JsonObject json = Json.parseObject(reader.archiveContent().metaJson()).orElseThrow();
+      JsonObject json = Json.parseObject(reader.cursor().metaJson()).orElseThrow();
       json.addProperty("Size", stateSize);
       metaJson = json.toString();
     }

@@ -49,9 +49,9 @@ public final class RootTokens {
   public record KeptTokens(List<Token> tokens, boolean sharesOperatorToken) {}
 
   /** For a move: keeps all of the target's root tokens. */
-  static KeptTokens keepAll(UnsealedSnapshot source, UnsealedSnapshot target, EntryEdits changes)
+  static KeptTokens keepAll(UnsealedSnapshot source, UnsealedSnapshot target, EntryEdits edits)
       throws IOException {
-    List<Token> tokens = addToSource(rootTokenRecordsIn(target).values(), source, target, changes);
+    List<Token> tokens = addToSource(rootTokenRecordsIn(target).values(), source, target, edits);
     return new KeptTokens(tokens, /* sharesOperatorToken= */ false);
   }
 
@@ -63,7 +63,7 @@ public final class RootTokens {
       UnsealedSnapshot source,
       UnsealedSnapshot target,
       Optional<String> operatorAccessor,
-      EntryEdits changes,
+      EntryEdits edits,
       RewriteReport report)
       throws IOException {
     byte[] salt = source.readCoreEntry(TOKEN_SALT_KEY).orElseThrow();
@@ -89,7 +89,7 @@ public final class RootTokens {
             token.accessor());
       }
     }
-    return new KeptTokens(addToSource(keptRecords, source, target, changes), sharesOperatorToken);
+    return new KeptTokens(addToSource(keptRecords, source, target, edits), sharesOperatorToken);
   }
 
   /** Copies the target's entries of these tokens, rehashed with the source's salt. */
@@ -97,7 +97,7 @@ public final class RootTokens {
       Collection<JsonObject> tokens,
       UnsealedSnapshot source,
       UnsealedSnapshot target,
-      EntryEdits changes)
+      EntryEdits edits)
       throws IOException {
     byte[] targetSalt = target.readCoreEntry(TOKEN_SALT_KEY).orElseThrow();
     byte[] sourceSalt = source.readCoreEntry(TOKEN_SALT_KEY).orElseThrow();
@@ -121,7 +121,7 @@ public final class RootTokens {
             }
           }
           // A lease's content repeats the token's hash, so replace it there too.
-          changes.put(replaceHashes(key, newHashes), utf8(replaceHashes(text, newHashes)));
+          edits.put(replaceHashes(key, newHashes), utf8(replaceHashes(text, newHashes)));
         });
     return tokens.stream().map(RootTokens::summarize).toList();
   }

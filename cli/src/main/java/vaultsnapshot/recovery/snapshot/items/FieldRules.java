@@ -186,11 +186,11 @@ public final class FieldRules {
   public List<String> emptiedPasswordFields(JsonObject earlier, JsonObject later) {
     Set<String> erasedFields = new LinkedHashSet<>();
     Set<String> unsafeToRevertFields = new HashSet<>();
-    for (CredentialGroup account : credentialGroups) {
-      List<String> changed = differingFields(account.passwordFields(), earlier, later);
+    for (CredentialGroup group : credentialGroups) {
+      List<String> changed = differingFields(group.passwordFields(), earlier, later);
       boolean isEmpty =
-          account.passwordFields().stream().noneMatch(name -> isNonZero(later.get(name)));
-      if (isEmpty && differingFields(account.boundFields(), earlier, later).isEmpty()) {
+          group.passwordFields().stream().noneMatch(name -> isNonZero(later.get(name)));
+      if (isEmpty && differingFields(group.boundFields(), earlier, later).isEmpty()) {
         erasedFields.addAll(changed);
       } else {
         unsafeToRevertFields.addAll(changed);

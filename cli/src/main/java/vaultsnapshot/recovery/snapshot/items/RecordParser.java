@@ -116,19 +116,19 @@ public final class RecordParser {
   }
 
   private ItemRecord kvSecret(Instant takenAt) {
-    KvMetadata secret = new KvMetadata(content);
+    KvMetadata metadata = new KvMetadata(content);
     JsonObject fields =
         Json.of(
-            "version", secret.currentVersion(),
-            "oldest_version", secret.rawOldestVersion(),
-            "created_time", secret.createdAt().map(Instant::toString),
-            "deleted_versions", secret.deletedVersions(takenAt),
-            "destroyed_versions", secret.destroyedVersions(),
-            "stored_versions", secret.undestroyedVersions());
-    fields.asMap().putAll(secret.settings().asMap());
-    ItemRecord record = withNameAppended(secret.name(), fields);
-    record.isSoftDeleted = secret.isDeleted(takenAt);
-    record.changedAt = secret.changedAt(takenAt);
+            "version", metadata.currentVersion(),
+            "oldest_version", metadata.rawOldestVersion(),
+            "created_time", metadata.createdAt().map(Instant::toString),
+            "deleted_versions", metadata.deletedVersions(takenAt),
+            "destroyed_versions", metadata.destroyedVersions(),
+            "stored_versions", metadata.undestroyedVersions());
+    fields.asMap().putAll(metadata.settings().asMap());
+    ItemRecord record = withNameAppended(metadata.name(), fields);
+    record.isSoftDeleted = metadata.isDeleted(takenAt);
+    record.changedAt = metadata.changedAt(takenAt);
     return record;
   }
 

@@ -234,8 +234,8 @@ public final class RecordType {
     return this;
   }
 
-  RecordType withDetector(RecreationDetector rule) {
-    recreationDetector = rule;
+  RecordType withDetector(RecreationDetector detector) {
+    recreationDetector = detector;
     return this;
   }
 

@@ -141,7 +141,7 @@ public record KvSecretReader(NamespaceReader namespace) {
     return new ListedSecret(
         mount.path() + metadata.name(),
         metadata.newestVersion(),
-        metadata.isDeleted(reader.archiveContent().takenAt()));
+        metadata.isDeleted(reader.cursor().takenAt()));
   }
 
   /** Returns the settings of a KV v2 engine, such as {@code max_versions}. */
@@ -175,7 +175,7 @@ public record KvSecretReader(NamespaceReader namespace) {
   public void read(
       Mount engine,
       Collection<String> names,
-      SecretSelector filter,
+      SecretSelector selector,
       LazyContent.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
     KvMount mount = requireKvMount(engine.path());
@@ -184,25 +184,25 @@ public record KvSecretReader(NamespaceReader namespace) {
       requireComplete(mount);
     }
     if (!mount.isVersioned()) {
-      readKvV1Secrets(mount, names, filter, receiver);
+      readKvV1Secrets(mount, names, selector, receiver);
     } else if (includesPrefix) {
-      new KvVersionReader(namespace, mount).read(filter, receiver);
+      new KvVersionReader(namespace, mount).read(selector, receiver);
     } else {
-      new KvVersionReader(namespace, mount).readNamed(names, filter, receiver);
+      new KvVersionReader(namespace, mount).readNamed(names, selector, receiver);
     }
   }
 
   private void readKvV1Secrets(
       KvMount mount,
       Collection<String> names,
-      SecretSelector filter,
+      SecretSelector selector,
       LazyContent.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
     try (EntryReader reader = namespace.openEntryReader()) {
       for (String prefix : EntryReader.inArchiveOrder(names)) {
         while (reader.nextUnder(mount.rootStoragePrefix() + prefix)) {
           String name = reader.key().substring(mount.rootStoragePrefix().length());
-          if (filter.visitAndSelect(name)) {
+          if (selector.visitAndSelect(name)) {
             receiver.accept(mount.path() + name, lazyKvV1Secret(mount.path() + name, reader));
           }
         }

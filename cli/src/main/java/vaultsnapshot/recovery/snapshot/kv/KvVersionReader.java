@@ -47,16 +47,16 @@ public final class KvVersionReader {
   /** Chooses which version of a secret to read, if any. */
   @FunctionalInterface
   public interface VersionChooser {
-    Optional<Long> chooseVersion(KvMetadata secret, Instant takenAt) throws IOException;
+    Optional<Long> chooseVersion(KvMetadata metadata, Instant takenAt) throws IOException;
   }
 
   /**
    * Reads, for each of the engine's secrets, the version that the filter selects. If a version's
    * data is missing from the snapshot, the receiver gets content that throws when it is read.
    */
-  void read(VersionChooser filter, LazyContent.Visitor<KvSecret> receiver)
+  void read(VersionChooser chooser, LazyContent.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
-    read(List.of(mount.secretIndexPrefix()), filter, receiver);
+    read(List.of(mount.secretIndexPrefix()), chooser, receiver);
   }
 
   /**
@@ -65,7 +65,7 @@ public final class KvVersionReader {
    * reject those that aren't named.
    */
   void readNamed(
-      Collection<String> names, VersionChooser filter, LazyContent.Visitor<KvSecret> receiver)
+      Collection<String> names, VersionChooser chooser, LazyContent.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
     Set<String> keys = new HashSet<>();
     KvPathCipher.of(namespace, mount)
@@ -73,24 +73,24 @@ public final class KvVersionReader {
     // If a computed storage key isn't in the snapshot, search all secrets, because the server may
     // encrypt names differently.
     boolean foundAllKeys = namespace.snapshot().readRecords(keys).size() == names.size();
-    read(foundAllKeys ? keys : List.of(mount.secretIndexPrefix()), filter, receiver);
+    read(foundAllKeys ? keys : List.of(mount.secretIndexPrefix()), chooser, receiver);
   }
 
   private void read(
-      Collection<String> prefixes, VersionChooser filter, LazyContent.Visitor<KvSecret> receiver)
+      Collection<String> prefixes, VersionChooser chooser, LazyContent.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
     List<Version> selected = new ArrayList<>();
     List<Version> missing;
     try (EntryReader reader = namespace.openEntryReader()) {
       for (String prefix : EntryReader.inArchiveOrder(prefixes)) {
         while (reader.nextUnder(prefix)) {
-          KvMetadata secret = KvMetadata.read(reader.key(), namespace.decrypt(reader));
-          filter
-              .chooseVersion(secret, reader.archiveContent().takenAt())
-              .ifPresent(number -> selected.add(new Version(secret, number)));
+          KvMetadata metadata = KvMetadata.read(reader.key(), namespace.decrypt(reader));
+          chooser
+              .chooseVersion(metadata, reader.cursor().takenAt())
+              .ifPresent(number -> selected.add(new Version(metadata, number)));
         }
       }
-      Instant takenAt = reader.archiveContent().takenAt();
+      Instant takenAt = reader.cursor().takenAt();
       missing =
           readData(
               reader,
@@ -121,7 +121,7 @@ public final class KvVersionReader {
       throws IOException, InterruptedException {
     KvVersionReader versions = new KvVersionReader(namespace, mount);
     List<Version> newestVersions =
-        secrets.stream().map(secret -> new Version(secret, secret.currentVersion())).toList();
+        secrets.stream().map(metadata -> new Version(metadata, metadata.currentVersion())).toList();
     List<Version> missing;
     try (EntryReader reader = namespace.openEntryReader()) {
       missing =

@@ -30,11 +30,11 @@ public final class ItemPaths {
         storagePrefixes,
         (key, content) -> {
           ParsedStorageKey parsedKey = keyParser.parse(key);
-          RecordType.RecordFormat form = parsedKey.type().format();
-          if (form.isStoredById() || form == RecordType.RecordFormat.KV_METADATA) {
+          RecordType.RecordFormat format = parsedKey.type().format();
+          if (format.isStoredById() || format == RecordType.RecordFormat.KV_METADATA) {
             RecordParser.parse(parsedKey, content.read(), takenAt)
                 .forEach(record -> visitor.accept(record.path(), record.id()));
-          } else if (form.isUserManaged()) {
+          } else if (format.isUserManaged()) {
             visitor.accept(parsedKey.path(), parsedKey.path());
           }
         });

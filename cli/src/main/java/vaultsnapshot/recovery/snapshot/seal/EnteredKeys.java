@@ -87,12 +87,12 @@ public final class EnteredKeys implements AutoCloseable {
   }
 
   /** Returns the first success, or throws {@link WrongKeyException} if no combination works. */
-  public <T> T open(KeyAttempt<T> opener) throws IOException {
+  public <T> T open(KeyAttempt<T> attempt) throws IOException {
     WrongKeyException failure = new WrongKeyException("Enter more keys.");
     for (int threshold : thresholds) {
       try {
         if (keysWithLengthFor(threshold).size() >= threshold) {
-          return tryCombinations(opener, List.of(), keysWithLengthFor(threshold), threshold);
+          return tryCombinations(attempt, List.of(), keysWithLengthFor(threshold), threshold);
         }
       } catch (WrongKeyException wrongKeys) {
         failure = wrongKeys;
@@ -103,15 +103,15 @@ public final class EnteredKeys implements AutoCloseable {
 
   /** Adds each combination of the remaining keys to those chosen, and throws the last failure. */
   private static <T> T tryCombinations(
-      KeyAttempt<T> opener, List<byte[]> chosenKeys, List<byte[]> remainingKeys, int missingCount)
+      KeyAttempt<T> attempt, List<byte[]> chosenKeys, List<byte[]> remainingKeys, int missingCount)
       throws IOException {
     if (missingCount == 0) {
-      return opener.open(chosenKeys);
+      return attempt.open(chosenKeys);
     }
     for (int i = 0; true; i++) {
       try {
         return tryCombinations(
-            opener,
+            attempt,
             Stream.concat(chosenKeys.stream(), Stream.of(remainingKeys.get(i))).toList(),
             remainingKeys.subList(i + 1, remainingKeys.size()),
             missingCount - 1);

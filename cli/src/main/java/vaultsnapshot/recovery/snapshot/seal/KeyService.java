@@ -67,6 +67,6 @@ interface KeyService {
    *     adds to the message which snapshot or cluster is affected
    */
   byte[] unwrap(
-      String keyId, byte[] wrappedKey, SealCredentials access, Consumer<String> announceKey)
+      String keyId, byte[] wrappedKey, SealCredentials credentials, Consumer<String> announceKey)
       throws IOException;
 }

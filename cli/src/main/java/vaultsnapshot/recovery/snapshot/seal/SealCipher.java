@@ -22,8 +22,8 @@ public interface SealCipher {
    * Decrypts a message with the key from {@link #unwrap}, or returns nothing if that is wrong. The
    * transit seal uses no AES key, so it overrides this method and {@link #encrypt}.
    */
-  default Optional<byte[]> decrypt(SealedBlob message, byte[] key) throws IOException {
-    return message.decrypt(key);
+  default Optional<byte[]> decrypt(SealedBlob blob, byte[] key) throws IOException {
+    return blob.decrypt(key);
   }
 
   /** Encrypts new content like the existing message {@code template}, with its unwrapped key. */
@@ -32,7 +32,7 @@ public interface SealCipher {
   }
 
   /** Only a transit seal overrides this: its messages don't name their key, so it tries each. */
-  default boolean haveDifferentKeys(SealedBlob message, SealedBlob other) throws IOException {
+  default boolean haveDifferentKeys(SealedBlob blob, SealedBlob other) throws IOException {
     return false;
   }
 

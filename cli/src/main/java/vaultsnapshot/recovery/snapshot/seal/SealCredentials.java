@@ -14,7 +14,7 @@ import vaultsnapshot.account.AwsSessions;
  */
 public record SealCredentials(
     Map<String, String> environment,
-    AwsSessions profileChoice,
+    AwsSessions sessions,
     Supplier<Optional<String>> stackProfile) {
   /** Omits the environment variables, which contain tokens. */
   @Override

@@ -69,25 +69,25 @@ public record SealedBlob(byte[] bytes) {
   }
 
   /** Returns the AES key that encrypts this message. The caller zeroes it after use. */
-  public byte[] unwrapKey(SealCipher unwrapper) throws IOException {
-    return unwrapper.unwrap(keyId(), wrappedKey());
+  public byte[] unwrapKey(SealCipher cipher) throws IOException {
+    return cipher.unwrap(keyId(), wrappedKey());
   }
 
   /** Returns the decrypted content, or nothing if the seal's key is wrong. */
-  public Optional<byte[]> decryptWithSeal(SealCipher unwrapper) throws IOException {
+  public Optional<byte[]> decryptWithSeal(SealCipher cipher) throws IOException {
     if (!isWellFormed()) {
       return Optional.empty();
     }
-    byte[] key = unwrapKey(unwrapper);
+    byte[] key = unwrapKey(cipher);
     try {
-      return unwrapper.decrypt(this, key);
+      return cipher.decrypt(this, key);
     } finally {
       Arrays.fill(key, (byte) 0);
     }
   }
 
-  public boolean canDecryptWith(SealCipher unwrapper) throws IOException {
-    Optional<byte[]> content = decryptWithSeal(unwrapper);
+  public boolean canDecryptWith(SealCipher cipher) throws IOException {
+    Optional<byte[]> content = decryptWithSeal(cipher);
     content.ifPresent(secret -> Arrays.fill(secret, (byte) 0));
     return content.isPresent();
   }

@@ -27,8 +27,8 @@ public record SealedChecksums(byte[] plainSums, SealedBlob sealedSums) {
   }
 
   /** Fails unless the seal decrypts the sealed checksums, and they match SHA256SUMS. */
-  public void requireSealedWith(SealCipher unwrapper) throws IOException {
-    if (!matchesPlainSums(sealedSums.decryptWithSeal(unwrapper))) {
+  public void requireSealedWith(SealCipher cipher) throws IOException {
+    if (!matchesPlainSums(sealedSums.decryptWithSeal(cipher))) {
       throw tamperedError();
     }
   }

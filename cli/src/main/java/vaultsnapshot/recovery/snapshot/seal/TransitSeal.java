@@ -63,8 +63,8 @@ record TransitSeal(Map<String, String> variables, Consumer<String> onKeyUse) imp
   }
 
   @Override
-  public Optional<byte[]> decrypt(SealedBlob message, byte[] unusedAesKey) throws IOException {
-    return decrypt(parseSettings(), message)
+  public Optional<byte[]> decrypt(SealedBlob blob, byte[] unusedAesKey) throws IOException {
+    return decrypt(parseSettings(), blob)
         .map(decryption -> Base64.getDecoder().decode(decryption.plaintextBase64()));
   }
 
@@ -85,25 +85,25 @@ record TransitSeal(Map<String, String> variables, Consumer<String> onKeyUse) imp
   }
 
   @Override
-  public boolean haveDifferentKeys(SealedBlob message, SealedBlob other) throws IOException {
+  public boolean haveDifferentKeys(SealedBlob blob, SealedBlob other) throws IOException {
     Settings settings = parseSettings();
-    return !decrypt(settings, message)
+    return !decrypt(settings, blob)
         .map(Decrypted::keyName)
         .equals(decrypt(settings, other).map(Decrypted::keyName));
   }
 
   /** Returns the name of the key that decrypts a message, if the user has configured several. */
-  Optional<String> findKeyIfSeveral(SealedBlob message) throws IOException {
+  Optional<String> findKeyIfSeveral(SealedBlob blob) throws IOException {
     Settings settings = parseSettings();
     return settings.keyNames().size() > 1
-        ? decrypt(settings, message).map(Decrypted::keyName)
+        ? decrypt(settings, blob).map(Decrypted::keyName)
         : Optional.empty();
   }
 
   /** Tries each configured key, because the snapshot and the target can use different ones. */
-  private Optional<Decrypted> decrypt(Settings settings, SealedBlob message) throws IOException {
-    Secret ciphertext = new Secret(new String(message.ciphertext(), StandardCharsets.UTF_8));
-    if (!message.isTransit()) {
+  private Optional<Decrypted> decrypt(Settings settings, SealedBlob blob) throws IOException {
+    Secret ciphertext = new Secret(new String(blob.ciphertext(), StandardCharsets.UTF_8));
+    if (!blob.isTransit()) {
       return Optional.empty();
     }
     for (String keyName : settings.keyNames()) {

@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.snapshot.storage.Protos.StorageEntryField;
 
 /** A forward-only cursor over a snapshot's storage entries, in key order. It doesn't decrypt. */
 public final class EntryReader implements Closeable {
-  private final ArchiveCursor archiveContent;
+  private final ArchiveCursor cursor;
   private byte[] entryBytes = {};
 
   /** Whether the cursor stopped beyond a prefix, at an entry that the next call must examine. */
@@ -36,12 +36,12 @@ public final class EntryReader implements Closeable {
   }
 
   /** Closing the reader closes {@code archive}. */
-  public EntryReader(ArchiveCursor archiveContent) {
-    this.archiveContent = archiveContent;
+  public EntryReader(ArchiveCursor cursor) {
+    this.cursor = cursor;
   }
 
-  public ArchiveCursor archiveContent() {
-    return archiveContent;
+  public ArchiveCursor cursor() {
+    return cursor;
   }
 
   /**
@@ -58,7 +58,7 @@ public final class EntryReader implements Closeable {
       if (comparison >= 0) {
         return comparison == 0;
       }
-      archiveContent.skipTowards(prefixBytes);
+      cursor.skipTowards(prefixBytes);
     }
     return false;
   }
@@ -79,11 +79,11 @@ public final class EntryReader implements Closeable {
   public void trySkipPrefix(String prefix) {
     byte[] keyAfterPrefix = prefix.getBytes(StandardCharsets.UTF_8);
     keyAfterPrefix[keyAfterPrefix.length - 1]++;
-    archiveContent.skipTowards(keyAfterPrefix);
+    cursor.skipTowards(keyAfterPrefix);
   }
 
   private boolean readNextEntry() throws IOException {
-    Optional<byte[]> nextEntry = archiveContent.readEntry();
+    Optional<byte[]> nextEntry = cursor.readEntry();
     if (nextEntry.isPresent()) {
       entryBytes = nextEntry.get();
       try {
@@ -131,6 +131,6 @@ public final class EntryReader implements Closeable {
 
   @Override
   public void close() throws IOException {
-    archiveContent.close();
+    cursor.close();
   }
 }

@@ -22,7 +22,7 @@ public final class ParallelScan {
   /** Gives each entry to exactly one call of {@code worker}, and closes the archive. */
   public static void run(ArchiveCursor archive, Worker worker) throws IOException {
     try (EntryReader firstReader = new EntryReader(archive)) {
-      Optional<ArchiveCursor> secondHalf = firstReader.archiveContent().splitOffHalf();
+      Optional<ArchiveCursor> secondHalf = firstReader.cursor().splitOffHalf();
       if (secondHalf.isEmpty()) {
         worker.read(firstReader);
         return;

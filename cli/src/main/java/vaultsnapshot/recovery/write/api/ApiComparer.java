@@ -22,7 +22,7 @@ import vaultsnapshot.recovery.snapshot.products.TransitBackups;
  * Compares single items from a snapshot with the running cluster that the snapshot was taken from.
  * Each comparison includes an action that writes the item through the API.
  */
-public record ApiComparer(MountClient mountClient, ServerKinds products) {
+public record ApiComparer(MountClient mountClient, ServerKinds servers) {
   private static final Map<String, Pattern> SUPPORTED_KEYS_BY_KIND =
       Map.of(
           "system", Pattern.compile("(?s)(password_)?policy/.+|workflows/.+|quotas/config"),
@@ -46,7 +46,7 @@ public record ApiComparer(MountClient mountClient, ServerKinds products) {
     }
     return mountClient.typeAndVersion().equals("pki")
         ? PkiComparer.compare(mountClient, name, stored)
-        : SystemComparer.compare(mountClient, products, name, stored);
+        : SystemComparer.compare(mountClient, servers, name, stored);
   }
 
   private JsonObject transitBackupOf(StoredItem key) throws IOException {
@@ -59,8 +59,8 @@ public record ApiComparer(MountClient mountClient, ServerKinds products) {
         key.path(),
         key.json(),
         archiveContent,
-        products.isSourceOpenBao(),
-        products.isTargetOpenBao());
+        servers.isSourceOpenBao(),
+        servers.isTargetOpenBao());
   }
 
   /** Compares the settings of a mount, a KV v2 engine or autopilot, in {@code diff}'s format. */

@@ -33,7 +33,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 import vaultsnapshot.recovery.tasks.IoConsumer;
 
 /** Compares and writes ACL policies. */
-public record Policies(MountClient systemMount, ServerKinds products) {
+public record Policies(MountClient systemMount, ServerKinds servers) {
   public static final String PREFIX_IN_SYS = "policies/acl/";
   private static final String EXPIRATION = "expiration";
 
@@ -95,19 +95,19 @@ public record Policies(MountClient systemMount, ServerKinds products) {
   }
 
   /** Converts the stored policies, keyed by name, except those that the server manages. */
-  public void forEachItem(Map<String, JsonObject> policies, IoConsumer<ApiItem> ioConsumer)
+  public void forEachItem(Map<String, JsonObject> policies, IoConsumer<ApiItem> receiver)
       throws IOException, InterruptedException {
     for (Map.Entry<String, JsonObject> policy : policies.entrySet()) {
-      if (!UpgradeRules.isServerManagedPolicy(policy.getKey(), products.isSourceOpenBao())) {
+      if (!UpgradeRules.isServerManagedPolicy(policy.getKey(), servers.isSourceOpenBao())) {
         String name = PREFIX_IN_SYS + policy.getKey();
         JsonObject stored = policy.getValue();
-        ioConsumer.accept(
+        receiver.accept(
             new ApiItem(name, targetPath -> compareStored(targetPath, stored))
                 .plusOmissionNotes(() ->
                     OmissionReason.UNSUPPORTED_FIELDS.noteIfAny(
                         StoredFields.findUnknownFields(KNOWN_FIELDS, stored)))
                 .plusOmissionNotes(
-                    () -> products.lostFieldNotes(ProductDifferences.POLICY, stored)));
+                    () -> servers.lostFieldNotes(ProductDifferences.POLICY, stored)));
       }
     }
   }
@@ -125,13 +125,13 @@ public record Policies(MountClient systemMount, ServerKinds products) {
           "This policy expired at %s, so it can't be recovered. To read it, run 'vault-snapshot open'."
               .formatted(expiration.get()));
     }
-    if (!products.isTargetOpenBao()) {
+    if (!servers.isTargetOpenBao()) {
       return Json.of("policy", policy.text());
     }
     // Vault always allows slashes in template values, so a templated policy from Vault needs this
     // option in OpenBao.
     boolean allowsSlashes =
-        products.isSourceOpenBao()
+        servers.isSourceOpenBao()
             ? policy.allowsSlashes().orElse(false)
             : policy.templated().orElse(false);
     return Json.of(
@@ -163,7 +163,7 @@ public record Policies(MountClient systemMount, ServerKinds products) {
       live.get().addProperty(EXPIRATION, expiration.map(Instant::toString).orElse(""));
     }
     JsonObject body = wanted.deepCopy();
-    if (products.isTargetOpenBao()) {
+    if (servers.isTargetOpenBao()) {
       // Use check-and-set, so that OpenBao refuses the write if the policy has changed since this
       // read. The value -1 requires that the policy doesn't exist.
       Optional<Long> version =

@@ -19,20 +19,20 @@ public final class SystemComparer {
 
   /** Compares a stored policy, password policy, workflow or quota, or the settings of quotas. */
   public static DifferenceAndWrite compare(
-      MountClient systemMount, ServerKinds products, String name, JsonObject stored)
+      MountClient systemMount, ServerKinds servers, String name, JsonObject stored)
       throws IOException, InterruptedException {
     if (name.startsWith(Policies.PREFIX_IN_SYS)) {
-      return new Policies(systemMount, products).compareStored(name, stored);
+      return new Policies(systemMount, servers).compareStored(name, stored);
     }
     if (name.startsWith(WorkflowComparer.API_PREFIX)) {
-      return new WorkflowComparer(systemMount, products).compare(name, stored);
+      return new WorkflowComparer(systemMount, servers).compare(name, stored);
     }
     if (name.startsWith(Quotas.PREFIX)) {
       return compareQuota(systemMount, name, stored, Quotas.targetPathOf(stored));
     }
     // What remains are password policies and the quota settings. Only HashiCorp Vault has
     // entropy_source: its absence from a response means unset there, but unsupported in OpenBao.
-    List<String> omittedFields = products.isTargetOpenBao() ? List.of() : List.of("entropy_source");
+    List<String> omittedFields = servers.isTargetOpenBao() ? List.of() : List.of("entropy_source");
     FieldRules rules = FieldRules.forApiJson().markPolicyText("policy");
     JsonComparer wanted = new JsonComparer(stored, rules).addOmittedWhenUnset(omittedFields);
     return compareItem(systemMount, name, wanted, systemMount.read(name));

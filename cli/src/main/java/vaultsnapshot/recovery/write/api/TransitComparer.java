@@ -75,15 +75,16 @@ public final class TransitComparer {
     // Compare only the settings that the running server has. Settings that exist in only one of
     // Vault and OpenBao are reported separately, by ServerKinds.
     wanted.keySet().retainAll(live.keySet());
-    JsonComparer item = new JsonComparer(wanted, FieldRules.forApiJson());
-    Difference difference = item.differenceFromLive(live, State.DIFFERENT).withProblems(problems);
+    JsonComparer comparer = new JsonComparer(wanted, FieldRules.forApiJson());
+    Difference difference =
+        comparer.differenceFromLive(live, State.DIFFERENT).withProblems(problems);
     if (numberOrZero(liveKey.get(), "latest_version") > numberOrZero(policy, "latest_version")) {
       difference =
           difference.withOmissions(
               List.of(MergeSkipReason.KEPT_CREDENTIALS.note("latest_version")));
     }
     return new DifferenceAndWrite(
-        difference, () -> configure(engine, keyPath, item.patchBodyFor(live)));
+        difference, () -> configure(engine, keyPath, comparer.patchBodyFor(live)));
   }
 
   private static JsonObject settingsOf(JsonObject key) {

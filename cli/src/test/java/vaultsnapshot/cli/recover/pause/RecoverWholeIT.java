@@ -408,8 +408,8 @@ final class RecoverWholeIT {
                   reader.key().getBytes(StandardCharsets.UTF_8), reader.value()));
         }
       }
-      reader.archiveContent().readSums();
-      sealedSums = reader.archiveContent().readSealedSums();
+      reader.cursor().readSums();
+      sealedSums = reader.cursor().readSealedSums();
     }
     byte[] archive = new ArchiveBuilder().state(state.toByteArray()).sealed(sealedSums).build();
     String changed = Files.write(folder.resolve("changed.snap"), archive).toString();

@@ -213,7 +213,7 @@ final class ApiStepsTest {
   }
 
   private RunResult run(RecoveryPlan plan) throws IOException, InterruptedException {
-    return new PlanRunner(plan.writePlan(), vault.polling(), progress::add).run(PauseWriter.NONE);
+    return new PlanRunner(plan.writePlan(), vault.poller(), progress::add).run(PauseWriter.NONE);
   }
 
   /** The names of some items say what goes wrong. */

@@ -25,7 +25,7 @@ import vaultsnapshot.support.fakes.SimulatedCluster;
 final class AutopilotTickGuardTest {
   @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1);
 
-  private final Poller polling = new Poller(cluster.polling().clock(), cluster::skip);
+  private final Poller poller = new Poller(cluster.poller().clock(), cluster::skip);
   private final Instant start = now();
   private final AtomicInteger warnings = new AtomicInteger();
   private NetworkSpeed network = NetworkSpeed.LOCAL;
@@ -100,7 +100,7 @@ final class AutopilotTickGuardTest {
 
   private AutopilotTickGuard observe() throws IOException, InterruptedException {
     return AutopilotTickGuard.observe(
-        cluster.session(), cluster.target(), network, warnings::incrementAndGet, polling);
+        cluster.session(), cluster.target(), network, warnings::incrementAndGet, poller);
   }
 
   private long millisFromTickToStop(Instant tick) {
@@ -114,6 +114,6 @@ final class AutopilotTickGuardTest {
   }
 
   private Instant now() {
-    return polling.clock().instant();
+    return poller.clock().instant();
   }
 }

@@ -39,7 +39,7 @@ final class RestoreTest {
   void archiveThatEndsEarlyChangesNothing() throws Exception {
     restore =
         new Restore(
-            cluster.session(), cluster.target(), NetworkSpeed.LOCAL, _ -> {}, cluster.polling());
+            cluster.session(), cluster.target(), NetworkSpeed.LOCAL, _ -> {}, cluster.poller());
     assertThatThrownBy(() ->
             restore.apply(
                 () -> new ByteArrayInputStream(new byte[5]), SNAPSHOT.length, false, () -> {}))
@@ -52,7 +52,7 @@ final class RestoreTest {
   @ValueSource(booleans = {true, false})
   void vaultThatWasKilledMayHaveDeadlocked(boolean isVault) {
     if (isVault) {
-      cluster.becomeVault(cluster.polling().clock().instant(), Duration.ofSeconds(2));
+      cluster.becomeVault(cluster.poller().clock().instant(), Duration.ofSeconds(2));
     }
     cluster.onRestore(() -> {
       cluster.stop(0);
@@ -128,7 +128,7 @@ final class RestoreTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void newLeaderShowsAtOnceWhetherTheDataIsBack(boolean replicated) {
-    Instant start = cluster.polling().clock().instant();
+    Instant start = cluster.poller().clock().instant();
     cluster.onRestore(() -> {
       cluster.stop(0);
       cluster.after(
@@ -147,7 +147,7 @@ final class RestoreTest {
         .isEqualTo(replicated ? RestoreEffect.APPLIED : RestoreEffect.UNCHANGED);
     assertThat(failure == null).isEqualTo(replicated);
     assertThat(restore.session().node().address()).isEqualTo(cluster.address(2));
-    assertThat(cluster.polling().clock().instant()).isBefore(start.plusSeconds(15));
+    assertThat(cluster.poller().clock().instant()).isBefore(start.plusSeconds(15));
   }
 
   @ParameterizedTest
@@ -167,11 +167,7 @@ final class RestoreTest {
     });
     restore =
         new Restore(
-            cluster.session(),
-            cluster.target(),
-            NetworkSpeed.LOCAL,
-            stages::add,
-            cluster.polling());
+            cluster.session(), cluster.target(), NetworkSpeed.LOCAL, stages::add, cluster.poller());
 
     restore.apply(() -> new ByteArrayInputStream(SNAPSHOT), SNAPSHOT.length, false, () -> {});
 
@@ -280,7 +276,7 @@ final class RestoreTest {
   private void apply() throws IOException, InterruptedException {
     restore =
         new Restore(
-            cluster.session(), cluster.target(), NetworkSpeed.LOCAL, _ -> {}, cluster.polling());
+            cluster.session(), cluster.target(), NetworkSpeed.LOCAL, _ -> {}, cluster.poller());
     restore.apply(() -> new ByteArrayInputStream(SNAPSHOT), SNAPSHOT.length, false, () -> {});
   }
 }

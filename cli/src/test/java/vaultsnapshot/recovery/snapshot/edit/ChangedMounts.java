@@ -24,7 +24,7 @@ public final class ChangedMounts {
   public static Path withPlugin(Path file, LocalCluster cluster, String name, String version)
       throws IOException {
     try (UnsealedSnapshot snapshot = open(file, cluster)) {
-      EntryEdits changes = new EntryEdits(snapshot);
+      EntryEdits edits = new EntryEdits(snapshot);
       List<String> folders =
           new ArrayList<>(NamespaceReader.storagePrefixesByPath(snapshot).values());
       folders.add("");
@@ -39,11 +39,11 @@ public final class ChangedMounts {
           }
           mounts.add(new Mount(mount.tableName(), description));
         }
-        new MountTableWriter(tables, changes).write(mounts, tables.hasVaultFormat());
+        new MountTableWriter(tables, edits).write(mounts, tables.hasVaultFormat());
       }
       Path copy = file.resolveSibling("with-plugin.snap");
       try (OutputStream out = Files.newOutputStream(copy)) {
-        new RewrittenArchive(snapshot, snapshot, changes).writeTo(out);
+        new RewrittenArchive(snapshot, snapshot, edits).writeTo(out);
       }
       return copy;
     }

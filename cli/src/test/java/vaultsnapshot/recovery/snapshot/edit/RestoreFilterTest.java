@@ -31,7 +31,7 @@ final class RestoreFilterTest {
   private final UnsealedSnapshot target = OpenableSnapshots.openBao();
   private final RewriteReport report = new RewriteReport();
   private final EntryEdits added = new EntryEdits(target);
-  private EntryEdits changes;
+  private EntryEdits edits;
 
   RestoreFilterTest() throws IOException {}
 
@@ -83,7 +83,7 @@ final class RestoreFilterTest {
   }
 
   private List<String> removed() {
-    return Stream.of(ROLE, LEASE, STATIC_ROLE, QUOTA).filter(changes::isSuperseded).toList();
+    return Stream.of(ROLE, LEASE, STATIC_ROLE, QUOTA).filter(edits::isSuperseded).toList();
   }
 
   private static Plugin.Catalog catalogWithAcmeVersions(Set<String> versions) {
@@ -111,14 +111,14 @@ final class RestoreFilterTest {
     new RewrittenArchive(target, target, added).writeTo(archive);
     UnsealedSnapshot snapshot =
         OpenableSnapshots.sealed(archive.toByteArray()).unsealWithKeysOf(target);
-    changes = new EntryEdits(snapshot);
+    edits = new EntryEdits(snapshot);
     new RestoreFilter(
             snapshot,
             purpose,
             targetPlugins,
-            changes,
+            edits,
             report,
-            new OrphanedQuotasAndLeases(snapshot, changes, report))
+            new OrphanedQuotasAndLeases(snapshot, edits, report))
         .addEditsFor(target);
   }
 }

@@ -185,9 +185,9 @@ final class SnapshotMergeTest {
     byte[] merged = merged(current);
     UnsealedSnapshot correct = open(merged);
     for (String key : List.of("sys/policy/default", keys(merged).getLast())) {
-      EntryEdits changes = new EntryEdits(correct);
-      changes.delete(key);
-      UnsealedSnapshot wrong = open(write(new RewrittenArchive(correct, correct, changes)));
+      EntryEdits edits = new EntryEdits(correct);
+      edits.delete(key);
+      UnsealedSnapshot wrong = open(write(new RewrittenArchive(correct, correct, edits)));
       assertThatThrownBy(() ->
               merge(current, "gone/")
                   .writeMerged(current, new ByteArrayOutputStream(), wrong.archive()))
@@ -260,9 +260,9 @@ final class SnapshotMergeTest {
   /** Returns the current snapshot with one more entry. */
   private static UnsealedSnapshot withEntry(UnsealedSnapshot current, String key, String content)
       throws IOException {
-    EntryEdits changes = new EntryEdits(current);
-    changes.put(key, content.getBytes(StandardCharsets.UTF_8));
-    return open(write(new RewrittenArchive(current, current, changes)));
+    EntryEdits edits = new EntryEdits(current);
+    edits.put(key, content.getBytes(StandardCharsets.UTF_8));
+    return open(write(new RewrittenArchive(current, current, edits)));
   }
 
   private static UnsealedSnapshot open(byte[] archive) throws IOException {

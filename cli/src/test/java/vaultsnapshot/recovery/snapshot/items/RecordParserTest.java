@@ -140,10 +140,10 @@ final class RecordParserTest {
           EntryReader reader = new EntryReader(snapshot.archive().open())) {
         while (reader.nextUnder("")) {
           ParsedStorageKey parsedKey = keyParser.parse(reader.key());
-          RecordFormat form = parsedKey.type().format();
+          RecordFormat format = parsedKey.type().format();
           if (Keyring.looksEncrypted(reader.value())
-              && form != RecordFormat.ROUTINE
-              && form != RecordFormat.UNDECRYPTABLE) {
+              && format != RecordFormat.ROUTINE
+              && format != RecordFormat.UNDECRYPTABLE) {
             check.accept(parsedKey, snapshot.keyring().decrypt(reader.key(), reader.value()));
           }
         }

@@ -133,15 +133,15 @@ final class SnapshotUnsealerTest {
     private boolean hasFormerKey = true;
 
     @Override
-    public <T> T ask(KeyRequest request, EnteredKeys.KeyAttempt<T> opener) throws IOException {
+    public <T> T ask(KeyRequest request, EnteredKeys.KeyAttempt<T> attempt) throws IOException {
       requests.add(request);
-      return opener.open(request.kind() == KeyRequest.Kind.STATIC ? STATIC_KEY : SHARES);
+      return attempt.open(request.kind() == KeyRequest.Kind.STATIC ? STATIC_KEY : SHARES);
     }
 
     @Override
-    public <T> Optional<T> askOrSkip(KeyRequest request, EnteredKeys.KeyAttempt<T> opener)
+    public <T> Optional<T> askOrSkip(KeyRequest request, EnteredKeys.KeyAttempt<T> attempt)
         throws IOException {
-      return hasFormerKey ? Optional.of(ask(request, opener)) : Optional.empty();
+      return hasFormerKey ? Optional.of(ask(request, attempt)) : Optional.empty();
     }
 
     @Override

@@ -126,8 +126,8 @@ final class IdentityOrderTest {
       if (plan.reviewPlan().isBlocked()) {
         return false;
       }
-      Poller polling = new Poller(() -> now, time -> now = now.plus(time));
-      RunResult result = new PlanRunner(plan, polling, _ -> {}).run(PauseWriter.NONE);
+      Poller poller = new Poller(() -> now, time -> now = now.plus(time));
+      RunResult result = new PlanRunner(plan, poller, _ -> {}).run(PauseWriter.NONE);
       boolean isComplete = result.status() == RunResult.Status.COMPLETE;
       Set<String> wanted = before.access();
       wanted.removeIf(
