@@ -194,8 +194,8 @@ final class ToStringTest {
       case "SequencedSet" -> new LinkedHashSet<>(Set.of(sample(arguments[0])));
       case "NavigableSet" -> new TreeSet<>(Set.of(sample(arguments[0])));
       case "LazyContent" -> (LazyContent<String>) () -> CANARY;
-      case "Task" -> (IoSupplier<String>) () -> CANARY;
-      case "Receiver" -> (IoConsumer<String>) _ -> {};
+      case "IoSupplier" -> (IoSupplier<String>) () -> CANARY;
+      case "IoConsumer" -> (IoConsumer<String>) _ -> {};
       case "Predicate" -> Predicate.isEqual(0);
       case "BiPredicate" -> (BiPredicate<String, String>) String::equals;
       case "Function", "UnaryOperator" -> UnaryOperator.identity();

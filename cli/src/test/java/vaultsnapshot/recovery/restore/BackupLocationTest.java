@@ -13,13 +13,13 @@ final class BackupLocationTest {
       useHeadersInDisplayName = true,
       textBlock =
           """
-          source,        new cluster, wanted, own folder, place
-          SAME_CLUSTER,  false,       true,   true,       S3_PREFIX
-          SAME_CLUSTER,  false,       true,   false,      LOCAL_FILE
-          SAME_CLUSTER,  false,       false,  true,       NONE
-          OTHER_NODES,   false,       true,   true,       LOCAL_FILE
-          OTHER_CLUSTER, false,       true,   true,       S3_PREFIX
-          OTHER_CLUSTER, true,        true,   true,       NONE
+          source,              new cluster, wanted, own folder, place
+          SAME_CLUSTER,        false,       true,   true,       S3_PREFIX
+          SAME_CLUSTER,        false,       true,   false,      LOCAL_FILE
+          SAME_CLUSTER,        false,       false,  true,       NONE
+          SAME_ID_OTHER_NODES, false,       true,   true,       LOCAL_FILE
+          OTHER_CLUSTER,       false,       true,   true,       S3_PREFIX
+          OTHER_CLUSTER,       true,        true,   true,       NONE
           """)
   void backupNeverGoesIntoAFolderThatMayBeAnotherClusters(
       ClusterComparison.SourceRelation source,

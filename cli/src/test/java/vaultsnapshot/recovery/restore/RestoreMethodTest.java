@@ -14,16 +14,16 @@ final class RestoreMethodTest {
       useHeadersInDisplayName = true,
       textBlock =
           """
-          source,        target seal  , new cluster, old cluster, may use KMS, method
-          SAME_CLUSTER,  awskms,        false,       UNKNOWN,     true,        PLAIN
-          SAME_CLUSTER,  static,        false,       UNKNOWN,     false,       REWRITTEN
-          SAME_CLUSTER,  awskms,        false,       STILL_RUNNING, false,       REWRITTEN
-          OTHER_NODES,   awskms,        false,       UNKNOWN,     true,        REWRITTEN
-          OTHER_CLUSTER, awskms,        false,       GONE,        true,        REWRITTEN
-          OTHER_CLUSTER, awskms,        false,       GONE,        false,       PLAIN
-          OTHER_CLUSTER, awskms,        false,       STILL_RUNNING, false,       REWRITTEN
-          OTHER_CLUSTER, static,        true,        UNKNOWN,     true,        PLAIN
-          OTHER_CLUSTER, static,        true,        STILL_RUNNING, true,        REWRITTEN
+          source,              target seal, new cluster, old cluster, may use KMS, method
+          SAME_CLUSTER,        awskms,      false,       UNKNOWN,     true,        SAME_SEAL
+          SAME_CLUSTER,        static,      false,       UNKNOWN,     false,       REWRITTEN
+          SAME_CLUSTER,        awskms,      false,       COPY,        false,       REWRITTEN
+          SAME_ID_OTHER_NODES, awskms,      false,       UNKNOWN,     true,        REWRITTEN
+          OTHER_CLUSTER,       awskms,      false,       MOVE,        true,        REWRITTEN
+          OTHER_CLUSTER,       awskms,      false,       MOVE,        false,       SAME_SEAL
+          OTHER_CLUSTER,       awskms,      false,       COPY,        false,       REWRITTEN
+          OTHER_CLUSTER,       static,      true,        UNKNOWN,     true,        SAME_SEAL
+          OTHER_CLUSTER,       static,      true,        COPY,        true,        REWRITTEN
           """)
   void methodDependsOnSourceSealAndAnswer(
       ClusterComparison.SourceRelation source,
