@@ -90,6 +90,7 @@ final class AwsLoginErrors {
           default -> Failures.message(rootCause);
         };
     String line = text.strip().replaceAll("\\s+", " ").replaceFirst("\\.$", "");
+    // Two dots are enough, because the callers add a period.
     return line.length() > MAX_CAUSE_LENGTH ? line.substring(0, MAX_CAUSE_LENGTH) + ".." : line;
   }
 

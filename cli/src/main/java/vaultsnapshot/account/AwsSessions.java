@@ -20,7 +20,8 @@ import vaultsnapshot.core.text.TerminalText;
 /**
  * Chooses the AWS profile and Region of a command's sessions in the same order as SAM: the options,
  * then samconfig.toml, then the shell. Otherwise, {@code setup} and {@code sam deploy} could use
- * different accounts. It reads no file until a command needs AWS.
+ * different accounts. It reads no file until a command needs AWS. The callers pass in
+ * samconfig.toml's profile, and use its Region before they ask this class for one.
  */
 public final class AwsSessions {
   private record SessionKey(Optional<String> profile, String region) {}

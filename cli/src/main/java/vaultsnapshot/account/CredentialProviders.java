@@ -47,14 +47,14 @@ final class CredentialProviders {
       return StaticCredentialsProvider.create(keys.get());
     }
     SdkProviders providers = new SdkProviders(variables, settings);
-    CredentialKind source = ProfileChain.of(settings.files(), settings.profile()).first().kind();
+    CredentialKind kind = ProfileChain.of(settings.files(), settings.profile()).first().kind();
     // As in SAM, a profile's role overrides a web identity in the environment, but the profile's
     // other credential sources don't.
-    if (hasWebIdentity() && source != CredentialKind.ROLE) {
+    if (hasWebIdentity() && kind != CredentialKind.ROLE) {
       return new LazyCredentialsProvider(providers::environmentWebIdentity)
           .withFailureExplanation(AwsLoginErrors::webIdentityError);
     }
-    return source == CredentialKind.NONE
+    return kind == CredentialKind.NONE
         ? new LazyCredentialsProvider(providers::machineRole)
         : forProfile(settings);
   }
@@ -65,11 +65,11 @@ final class CredentialProviders {
   }
 
   private LazyCredentialsProvider cachedProvider(ProfileChain chain, ClientSettings settings) {
-    Optional<AwsCredentialsProvider> source =
+    Optional<AwsCredentialsProvider> sourceProvider =
         chain.sourceChain().map(sourceChain -> cachedProvider(sourceChain, settings));
     SdkProviders providers = new SdkProviders(variables, settings);
     return byProfile.computeIfAbsent(
         chain.first(),
-        link -> new LazyCredentialsProvider(() -> providers.forProfile(link, source)));
+        link -> new LazyCredentialsProvider(() -> providers.forProfile(link, sourceProvider)));
   }
 }

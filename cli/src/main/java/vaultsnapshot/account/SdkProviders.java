@@ -95,6 +95,7 @@ record SdkProviders(AwsVariables variables, ClientSettings settings) {
             .roleSessionName(
                 profile.property(ProfileProperty.ROLE_SESSION_NAME).orElse(SESSION_NAME));
     profile.property(ProfileProperty.EXTERNAL_ID).ifPresent(request::externalId);
+    // Like the AWS CLI, ignore a malformed duration. STS then uses its default.
     profile
         .property(ProfileProperty.DURATION_SECONDS)
         .filter(seconds -> seconds.matches("\\d{1,6}"))

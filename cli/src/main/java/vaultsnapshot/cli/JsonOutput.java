@@ -20,10 +20,7 @@ final class JsonOutput {
   private final ByteArrayOutputStream document = new ByteArrayOutputStream();
   private Optional<String> failureMessage = Optional.empty();
 
-  /**
-   * Returns whether the arguments request JSON output. It scans the raw arguments, because a usage
-   * error leaves no parsed options.
-   */
+  /** Scans the raw arguments, because a usage error leaves no parsed options. */
   static boolean shouldBuffer(List<String> arguments, Supplier<CommandLine> rootParser) {
     if (arguments.stream()
         .takeWhile(word -> !word.equals("--"))

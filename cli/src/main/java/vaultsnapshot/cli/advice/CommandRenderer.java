@@ -51,6 +51,7 @@ public record CommandRenderer(
 
   /** A setting that a suggested command takes over from the running one. */
   public enum InheritedSetting {
+    /** The {@code bucketOptions}: {@code --cluster}, {@code --profile} and {@code --region}. */
     SHARED_OPTIONS,
     HISTORY,
     SPARE_KEY,
@@ -158,7 +159,6 @@ public record CommandRenderer(
     return command.words(namespace).map(this::onNewLine);
   }
 
-  /** Returns a command with these arguments, on a line of its own. */
   public String onNewLine(String... arguments) {
     return onNewLine(List.of(arguments));
   }

@@ -33,18 +33,17 @@ public final class BackupDecider {
     return tokenStatus.get();
   }
 
-  /**
-   * Returns whether the token has, or may have, a use limit. Callers then skip an optional request,
-   * because this lookup has cost one use.
-   */
+  /** If this is true, callers skip an optional request, because the lookup has cost one use. */
   public boolean tokenMayHaveUseLimit() throws IOException, InterruptedException {
     return readTokenStatus().hasUseLimit() || readTokenStatus().equals(TokenStatus.UNKNOWN);
   }
 
+  /** Returns nothing if the plan needs no backup. */
   Optional<BackupDecision> decideFor(Plan plan) throws IOException, InterruptedException {
     if (!plan.replacesData()) {
       return Optional.empty();
     }
+    // A pause always takes a backup, so a token that can't take one can't run the plan either.
     if (plan.changes().stream().anyMatch(PlannedChange::needsPause)) {
       return Optional.of(skipsBackup ? BackupDecision.ONLY_IN_PAUSE : BackupDecision.WILL_BE_TAKEN);
     }

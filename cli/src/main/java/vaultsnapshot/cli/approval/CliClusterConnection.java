@@ -101,6 +101,7 @@ public record CliClusterConnection(
   @Override
   public UnsealedSnapshot decrypt(SealedSnapshot.Archive archive)
       throws IOException, InterruptedException {
+    // Scripts pipe their answer to "Apply?" before these keys, so save it for that question.
     return input.runDeferringAnswer(() -> LiveSnapshots.decrypt(archive, gate));
   }
 
@@ -120,9 +121,8 @@ public record CliClusterConnection(
   }
 
   /**
-   * Takes and decrypts a snapshot of the running cluster, only to get its current keyring. The
-   * snapshot's file is already deleted on return, so its data can't be read. The caller closes the
-   * result.
+   * Takes and decrypts a snapshot of the running cluster, only for its keyring. Its file is already
+   * deleted on return, so its data can't be read. The caller closes the result.
    */
   public UnsealedSnapshot takeSnapshotForKeys() throws IOException, InterruptedException {
     try (TempFile file = TempFile.createIn(context.temporaryDirectory())) {

@@ -21,16 +21,13 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  */
 record NarrowedRun(ReviewableRun run, Set<FullPath> droppedPaths) {
 
-  /** Drops exactly these paths from the plan, without adding them to {@code --exclude}. */
+  /** Drops exactly these paths. They count as excluded, but aren't added to {@code --exclude}. */
   static NarrowedRun dropping(ReviewableRun original, Set<FullPath> paths)
       throws IOException, InterruptedException {
     return new NarrowedRun(original.replanWithout(DroppedPaths.ofExcluded(paths)), paths);
   }
 
-  /**
-   * Plans again as if the typed paths had been passed to {@code --exclude}. If one of them matches
-   * nothing, it warns and returns nothing.
-   */
+  /** Plans again without the typed paths. If one matches nothing, warns and returns nothing. */
   static Optional<NarrowedRun> excluding(
       CommandContext context, ReviewableRun original, List<FullPath> entered)
       throws IOException, InterruptedException {

@@ -61,7 +61,6 @@ public final class PathsFile {
    *
    * @param earlierRunPaths the paths that an earlier {@code recover} or {@code undo} wrote into the
    *     file, so that it can be reverted. They aren't typos if they match no change
-   * @param describesEarlierRun whether the file has no other paths
    * @param addedLineCount the number of lines that were skipped because they start with +
    */
   public record PathFileContent(
@@ -124,16 +123,14 @@ public final class PathsFile {
     for (RequestedPath line : lines) {
       if (!VaultPathConverter.trimSlashes(line.path()).isEmpty()) {
         String path = new VaultPathConverter().convert(line.path());
+        // onlyPlace means that a mount is moved back to the path, without recovering its items.
         paths.add(new RequestedPath(path, /* target= */ path, line.onlyPlace()));
       }
     }
     return paths;
   }
 
-  /**
-   * Parses the paths in a {@code --paths} file. Skips empty lines, comments, and the lines of
-   * {@code diff} for added items (+), because {@code recover} never deletes an item.
-   */
+  /** Skips empty lines, comments, and added items (+), because {@code recover} never deletes. */
   public static List<RequestedPath> parse(String text) throws InvalidInputException {
     Set<RequestedPath> paths = new LinkedHashSet<>();
     List<String> lines = linesOf(text);

@@ -39,10 +39,7 @@ public final class PauseOptions {
     }
   }
 
-  /**
-   * Fails if {@code --confirm} was given and doesn't match the cluster's host name. This is checked
-   * before any unseal key is entered, even if the run turns out not to need the confirmation.
-   */
+  /** Checks any {@code --confirm} before unseal keys are entered, even if the run won't need it. */
   void requireMatchingHost(CliClusterConnection connection)
       throws IOException, InterruptedException {
     if (confirmed.isEmpty()) {

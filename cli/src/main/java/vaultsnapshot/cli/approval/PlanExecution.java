@@ -192,8 +192,8 @@ public record PlanExecution(
   }
 
   /**
-   * Also adds {@code unresolvedFailures} to the result: the saved plan's failures that could be
-   * repaired now, but aren't, because the saved plan doesn't approve that change.
+   * Also adds {@code unresolved} to the result. These items had failed in the saved plan. They
+   * could be written now, but the saved plan doesn't approve that.
    */
   private ReviewOutcome reviewAndApply(ApprovalPrompt prompt, List<Skip> unresolved)
       throws IOException, InterruptedException {
@@ -255,8 +255,8 @@ public record PlanExecution(
 
   /**
    * Applies a plan that needs no decrypted snapshot, and that the user has approved on a terminal.
-   * Such a plan has no pause and no {@code --json}, so its JSON record is neither saved nor
-   * printed, and isn't started here.
+   * It doesn't record its start, because only a pause or {@code --json} outputs the run's record,
+   * and such a plan has neither.
    */
   public RunResult applyWithoutSource(WritePlan writes, PlanReport report)
       throws IOException, InterruptedException {
@@ -374,7 +374,6 @@ public record PlanExecution(
         && (options.hasJsonOption() || !context().layouts().areMerged());
   }
 
-  /** Records and prints how a plan ended, and returns that result. */
   public RunResult finish(PlanReport report, RunResult result) {
     runRecorder.finish(result);
     Layout.StreamLayouts layouts = context().layouts();

@@ -124,10 +124,7 @@ public final class PlanOptions {
     return all || context.layouts().out().isPlain();
   }
 
-  /**
-   * Reads the saved plan that {@code --plan} names, if any, and checks that the {@code --out} file
-   * can be written. Both happen before the user enters any unseal key.
-   */
+  /** Call this before the user enters any unseal key. Returns nothing without {@code --plan}. */
   public Optional<SavedPlan> readSavedPlan(Operation operation, ParseResult arguments)
       throws InvalidInputException {
     if (out.isPresent()) {

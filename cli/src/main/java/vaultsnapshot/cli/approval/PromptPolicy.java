@@ -5,6 +5,7 @@ package vaultsnapshot.cli.approval;
  * answers, so allowing a new question without a terminal would break them.
  *
  * @param isDryRun whether {@code --dry-run} or {@code --out} was given
+ * @param hasConfirmOption whether {@code --confirm HOST} was given, as in an unattended run
  * @param appliesSavedPlan whether {@code --plan} was given
  */
 public record PromptPolicy(
@@ -18,6 +19,7 @@ public record PromptPolicy(
 
   public enum Question {
     APPLY,
+    /** The cluster's host name, which the user types to confirm a risky plan. */
     HOST_NAME,
     EXCLUDE,
     /** Whether to replace a typed URL, API endpoint or glob with the path that it means. */
@@ -55,6 +57,7 @@ public record PromptPolicy(
       case OTHER_SEAL_KEY -> !isDryRun;
       case SEARCH_FOR_ABSENT -> !isDryRun && !needsSinglePlan();
       case PICK_INCIDENT -> isOnTerminal && !hasConfirmOption;
+      // With --out, nothing is asked: a person reviews the saved plan instead.
       case WIDER_PERIOD -> hasOutOption || (isOnTerminal && !hasConfirmOption);
     };
   }
@@ -63,10 +66,7 @@ public record PromptPolicy(
     return isOnTerminal && !isDryRun && !hasYesOption && !appliesSavedPlan;
   }
 
-  /**
-   * Returns whether the run must consist of one plan, because a single JSON document describes the
-   * run. Such a run can't search older snapshots, which would produce more plans.
-   */
+  /** A JSON document describes one plan, and a search of older snapshots would produce more. */
   public boolean needsSinglePlan() {
     return hasJsonOption || hasOutOption || appliesSavedPlan;
   }

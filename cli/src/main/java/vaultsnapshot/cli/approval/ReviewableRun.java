@@ -61,7 +61,7 @@ public interface ReviewableRun extends Replannable<ReviewableRun> {
 
   /**
    * Returns the file of the snapshot to recover from, or nothing if the data comes from the running
-   * cluster. The file owns the terminal's progress line, which also counts the writes.
+   * cluster. The caller reuses the file's progress line to count the writes.
    */
   Optional<UnpackedSnapshot> sourceSnapshotFile();
 

@@ -17,8 +17,8 @@ import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
- * Describes the command and paths that a saved plan was made from. The plan's changes alone don't
- * show the source of a copy ({@code --to}), or which KV version is recovered.
+ * Renders the arguments that a saved plan was made from. The plan's changes alone don't show the
+ * source of a copy ({@code --to}), or which KV version is recovered.
  */
 final class SavedCommandTexts {
   private final List<Line> lines = new ArrayList<>();
@@ -33,6 +33,7 @@ final class SavedCommandTexts {
   /** Returns no lines for the JSON record of a run, which doesn't store its command and paths. */
   static List<Line> render(PlanFile file, ListLimit listLimit) throws InvalidInputException {
     SavedCommandTexts texts = new SavedCommandTexts(file.report().cluster().namespace(), listLimit);
+    // An error about invalid arguments starts with the name of this command, "show".
     switch (file.report().operation()) {
       case RECOVER ->
           file.parseArguments(RecoverArguments.class, "show").ifPresent(texts::addRecover);
@@ -48,9 +49,10 @@ final class SavedCommandTexts {
         .kvChoice()
         .liveVersion()
         .ifPresent(version -> words.add("--live-version " + version.number()));
+    // The saved plan's "permissions" are options such as --overwrite.
     request.permissions().forEach(option -> words.add(optionText(option)));
     addLines("Command:", Stream.of(String.join(" ", words)));
-    // "Path" shows the paths from the command line, and "Listed" those from the --paths file.
+    // "Path" shows the paths typed on the command line, and "Listed" those from the --paths file.
     Set<RequestedPath> typedPaths = Set.copyOf(request.typed());
     addLines(
         "Copies:",
@@ -70,6 +72,7 @@ final class SavedCommandTexts {
   private void addUndo(UndoArguments request) {
     addLines("Command:", Stream.of(request.exact() ? "undo --exact" : "undo"));
     addLines("Path:", request.paths().stream().map(this::formatPath));
+    // The saved plan's "lines" are the paths from the --paths file.
     addLines("Listed:", request.lines().stream().map(this::formatPath));
     addLines("Excludes:", request.exclude().stream().map(this::formatPath));
     addLines("Old credentials:", request.oldCredentials().stream().map(this::formatPath));

@@ -22,7 +22,7 @@ public record SearchOlderChoice(
 
   /** Returns nothing if the history has no other snapshot. */
   public Optional<Choice> choice() throws IOException, InterruptedException {
-    Optional<SnapshotHistory.Entry> secondNewest = history.nthNewest(1);
+    Optional<SnapshotHistory.Entry> secondNewest = history.nthNewest(/* position= */ 1);
     return secondNewest.map(_ -> new Choice("[o]lder (or o 6h)", "o|older", this::choose));
   }
 
@@ -47,6 +47,7 @@ public record SearchOlderChoice(
     return chosen.map(snapshots -> new Answer.SearchOlder(snapshots, hasTime));
   }
 
+  /** A date without a time means the end of that day. */
   private Optional<Instant> parsePastTime(String time) {
     try {
       return TimeConverter.parseInclusiveEnd(

@@ -42,6 +42,7 @@ public final class ManualBackup {
     Environment environment = context.environmentWithToken();
     Settings settings = Settings.readForCli(environment);
     ClusterSecret secret = VaultVariables.read(environment);
+    // Reading the settings has already added the error for a missing bucket. This adds a hint.
     if (settings.storage().bucket().isEmpty()) {
       environment
           .problems()

@@ -166,10 +166,7 @@ final class StoredSnapshotVerifier {
     output.addResult(result, Optional.of(ObjectMetadata.takenAt(name, object)));
   }
 
-  /**
-   * Returns whether a snapshot has expired and is tagged for deletion. It is false if the AWS
-   * credentials may only read one object.
-   */
+  /** Returns false if the AWS credentials may only read one object. */
   private boolean isTaggedToExpire(SnapshotName name) throws IOException, InterruptedException {
     Optional<SnapshotExpiry> expiry = IoSupplier.emptyOnPermanentFailure(this::readSnapshotExpiry);
     return expiry.isPresent()
@@ -177,7 +174,7 @@ final class StoredSnapshotVerifier {
         && expiry.get().isTaggedToExpire(name);
   }
 
-  /** Each use needs a catalog with a fresh deadline, because the downloads can take hours. */
+  /** Isn't cached: downloads can take hours, and each {@code catalog()} starts a new deadline. */
   private SnapshotExpiry readSnapshotExpiry() throws IOException, InterruptedException {
     return new SnapshotExpiry(
         connection.catalog(), listing.get(), retentionDays.get().orElse(RetentionDays.FOREVER));

@@ -83,7 +83,7 @@ final class VerifyOutput {
     return report.passed() ? ExitCode.SUCCESS : ExitCode.PROBLEM_FOUND;
   }
 
-  /** Prints to standard error: scripts expect only the snapshots' results on standard output. */
+  /** Uses standard error, in red for errors. Scripts expect only the results on standard output. */
   private void printVerdict(VerificationReport report) {
     String total = Amounts.pluralize(results.size(), "snapshot");
     if (unreadableCount > 0) {

@@ -49,7 +49,6 @@ public final class RestoreStageTexts {
     };
   }
 
-  /** Says whether a failed restore has changed the cluster's data. */
   public static String describeEffect(RestoreEffect effect) {
     return switch (effect) {
       case UNCHANGED -> "The cluster was not changed.";
@@ -81,7 +80,7 @@ public final class RestoreStageTexts {
     };
   }
 
-  /** Suggests no change to the quota configuration, because {@code end-pause} still needs it. */
+  /** Never suggests deleting {@link RateLimits#CONFIG_PATH}, which {@code end-pause} needs. */
   private static String stuckPauseAdvice(List<String> paths, String binary) {
     String advice =
         "The pause hasn't fully ended, so clients may still get HTTP 429. The CLI couldn't reset %s. Don't edit %s, which may still hold your original settings. With an administrator's token, run: %s"

@@ -22,7 +22,7 @@ public final class RestoreWarningTexts {
     return describeRisk(warning) + "\n" + advice(warning);
   }
 
-  /** Describes the risk in one line, without advice, for the plan and the result. */
+  /** Describes the risk in one line, for the plan and the result. */
   public static String describeRisk(TargetWarning warning) {
     return switch (warning) {
       case TargetWarning.Downgrade(ServerVersion snapshot, ServerVersion server) ->

@@ -36,8 +36,7 @@ import vaultsnapshot.vault.VaultVariables;
 
 /**
  * What a command gets from its process: environment variables, streams, clock and shared options.
- * It also prints and prompts. The {@code withLayouts} methods return copies that share the mutable
- * parts.
+ * It also prints and prompts. The {@code with...} methods return copies that share mutable state.
  *
  * @param isInteractive whether a user can answer questions and watch the progress
  * @param workingDirectory the absolute path in which a restore or a pause saves its backup
@@ -201,7 +200,7 @@ public record CommandContext(
     }
   }
 
-  /** Prints to standard error. */
+  /** Prints to standard error, in yellow. */
   public void warn(String line) {
     flushPendingLines();
     layouts.err().println(err, line, Layout.Colour.YELLOW);
@@ -350,7 +349,7 @@ public record CommandContext(
 
   /**
    * Returns the environment variables, including the bucket and cluster that {@code --cluster}
-   * selects. Each call starts with an empty list of configuration problems.
+   * selects. The result collects the problems found while reading them, and starts with none.
    */
   public Environment environment() {
     return VaultVariables.withBaoVariables(stackSelection.withClusterOption(variables));

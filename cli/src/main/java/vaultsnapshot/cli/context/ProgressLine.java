@@ -16,8 +16,8 @@ import vaultsnapshot.core.stream.ProgressInputStream;
 import vaultsnapshot.core.text.Amounts;
 
 /**
- * Prints the progress of long steps to standard error. On a terminal it updates one line every
- * second. Otherwise it prints a new line every 30 seconds.
+ * Prints the progress of long steps to standard error. In an interactive run, it updates one line
+ * every second. Otherwise it prints a new line every 30 seconds.
  */
 public final class ProgressLine implements ProgressListener, AutoCloseable {
   private static final Duration TERMINAL_INTERVAL = Duration.ofSeconds(1);

@@ -58,11 +58,7 @@ public final class StackSelection {
     return option;
   }
 
-  /**
-   * Returns the {@code --cluster} value for a suggested command. If this command guessed its
-   * cluster by searching the Region, returns that cluster, because the suggested command might not
-   * be allowed to guess.
-   */
+  /** Includes a guessed cluster, because a suggested command might not be allowed to guess. */
   Optional<String> optionToSuggest() {
     return isStackGuessed ? stack.map(BackupStack::clusterName) : option;
   }
@@ -148,7 +144,7 @@ public final class StackSelection {
     // Picocli injects only this mixin's own CommandSpec, so reach the parsed command line through
     // the command that the --cluster option belongs to.
     return Optional.ofNullable(specification.findOption("--cluster"))
-        .map(cluster -> cluster.command().root().commandLine())
+        .map(optionSpec -> optionSpec.command().root().commandLine())
         .map(CommandLine::getParseResult)
         .map(ParseResult::subcommand)
         .filter(command -> Trait.MAY_DETECT_STACK.isDeclaredBy(command.commandSpec()))
@@ -171,10 +167,7 @@ public final class StackSelection {
     }
   }
 
-  /**
-   * Returns a copy of the environment variables, with SNAPSHOT_BUCKET and CLUSTER_NAME set from
-   * {@code --cluster} and from the stack that {@link #loadStack} found.
-   */
+  /** Returns a copy, with SNAPSHOT_BUCKET and CLUSTER_NAME from {@code --cluster} and the stack. */
   public Map<String, String> withStackVariables(Map<String, String> variables) {
     Map<String, String> merged = new HashMap<>(variables);
     option.ifPresent(name -> merged.put(CLUSTER_VARIABLE, name));
@@ -186,10 +179,8 @@ public final class StackSelection {
   }
 
   /**
-   * Adds the stack's bucket and cluster to the environment variables, but only if the user passed
-   * {@code --cluster}. VAULT_ADDR can point to any Vault, and staging's data must not become
-   * production's newest snapshot just because production's samconfig.toml is in the current
-   * directory.
+   * VAULT_ADDR can point to any Vault, and staging's data must not become production's newest
+   * snapshot just because production's samconfig.toml is in the current directory.
    */
   Map<String, String> withClusterOption(Map<String, String> variables) {
     return option.isPresent() ? withStackVariables(variables) : variables;

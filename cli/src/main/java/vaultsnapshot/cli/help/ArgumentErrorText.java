@@ -180,7 +180,7 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
     return table[typed.length()][name.length()];
   }
 
-  /** Leaves out the invalid value, because it could be a secret. */
+  /** Leaves out the invalid value, because it could be a secret, unless it is a time of day. */
   private String messageWithoutValue() {
     String message =
         Optional.ofNullable(failure.getMessage())

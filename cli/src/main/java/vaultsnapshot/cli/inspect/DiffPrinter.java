@@ -68,6 +68,8 @@ record DiffPrinter(
    * @param fromLocation the first snapshot's S3 URI or file path
    * @param toLocation the second snapshot's S3 URI or file path, or the address of the running
    *     cluster
+   * @param toTime in a history, the time that {@code list} shows for the second snapshot. It can
+   *     differ from {@code diff.to()}, which comes from the Vault server's clock
    * @param secretFields the changed fields of KV secrets, by path
    * @param gap the gap between the second snapshot and the later end time that the user asked for,
    *     if any. Changes in that gap aren't shown

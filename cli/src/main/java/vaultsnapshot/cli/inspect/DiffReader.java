@@ -40,7 +40,6 @@ import vaultsnapshot.recovery.undo.SecretFieldDiffs;
 record DiffReader(
     CommandContext context, SnapshotGate gate, PathFilter filter, boolean listsSecretFields) {
 
-  /** A decrypted state, and where it came from. */
   private record State(String location, UnsealedSnapshot data) {}
 
   /** Compares the snapshots that two arguments select. FROM may be the newer one. */
@@ -71,7 +70,6 @@ record DiffReader(
     }
   }
 
-  /** Warns about the snapshots' damaged records, and compares the rest. */
   private Comparison compareUndamaged(
       SelectedSnapshot from, CheckedSnapshot start, SelectedSnapshot to, CheckedSnapshot end)
       throws IOException, InterruptedException {

@@ -29,7 +29,7 @@ record HistoryDiff(CommandContext context, SnapshotHistory history, DiffReader r
   /**
    * The changes in a series.
    *
-   * @param comparisons one for each pair of neighbors, oldest first
+   * @param comparisons one for each pair of consecutive snapshots, oldest first
    * @param skippedEntries the unreadable snapshots, and then the damaged ones
    */
   record Result(List<Comparison> comparisons, List<Entry> skippedEntries, boolean foundDamage) {

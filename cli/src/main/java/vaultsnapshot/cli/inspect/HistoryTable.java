@@ -34,27 +34,27 @@ final class HistoryTable {
     if (comparisons.isEmpty()) {
       return "No two snapshots could be compared.";
     }
-    NavigableSet<Instant> skippedTimes = new TreeSet<>(unreadableTimes);
+    NavigableSet<Instant> unreadable = new TreeSet<>(unreadableTimes);
     Instant start = comparisons.getFirst().fromTime();
     Instant end = comparisons.getLast().toTime();
-    if (!skippedTimes.headSet(start).isEmpty()) {
-      IntervalSummary summary = IntervalSummary.ofUnreadable(skippedTimes.headSet(start).size());
-      history.addOrHide(skippedTimes.first(), start, summary, /* details= */ "");
+    if (!unreadable.headSet(start).isEmpty()) {
+      IntervalSummary summary = IntervalSummary.ofUnreadable(unreadable.headSet(start).size());
+      history.addOrHide(unreadable.first(), start, summary, /* details= */ "");
     }
     for (Comparison comparison : comparisons) {
-      long skippedCount =
-          skippedTimes.tailSet(comparison.fromTime()).stream()
+      long unreadableCount =
+          unreadable.tailSet(comparison.fromTime()).stream()
               .takeWhile(comparison.toTime()::isAfter)
               .count();
       history.addOrHide(
           comparison.fromTime(),
           comparison.toTime(),
-          IntervalSummary.of(comparison.diff(), (int) skippedCount),
+          IntervalSummary.of(comparison.diff(), (int) unreadableCount),
           details.apply(comparison.diff()));
     }
-    if (!skippedTimes.tailSet(end).isEmpty()) {
-      IntervalSummary summary = IntervalSummary.ofUnreadable(skippedTimes.tailSet(end).size());
-      history.addOrHide(end, skippedTimes.last(), summary, /* details= */ "");
+    if (!unreadable.tailSet(end).isEmpty()) {
+      IntervalSummary summary = IntervalSummary.ofUnreadable(unreadable.tailSet(end).size());
+      history.addOrHide(end, unreadable.last(), summary, /* details= */ "");
     }
     return history.text();
   }
