@@ -56,7 +56,7 @@ public record KvCommand(CommandContext context) {
       },
       description = "List secrets with their latest version and its timestamp.")
   int list(
-      @Mixin SnapshotReadOptions snapshot,
+      @Mixin SnapshotReadOptions options,
       @Parameters(
               paramLabel = "PATH",
               arity = "0..1",
@@ -65,35 +65,35 @@ public record KvCommand(CommandContext context) {
           String path,
       @Option(names = "--json", description = "Print JSON.") boolean json)
       throws IOException, InterruptedException {
-    snapshot.warnIfPathIsFile(context, List.of(path));
-    try (UnpackedSnapshot file = snapshot.fetch(context);
-        UnsealedSnapshot opened = snapshot.decrypt(context, file)) {
+    options.warnIfPathIsFile(context, List.of(path));
+    try (UnpackedSnapshot unpacked = options.fetch(context);
+        UnsealedSnapshot snapshot = options.decrypt(context, unpacked)) {
       String strippedPath = VaultPathConverter.trimSlashes(path);
-      String namespacePrefix = opened.namespacePrefixOf(context.namespace(), strippedPath + "/");
+      String namespacePrefix = snapshot.namespacePrefixOf(context.namespace(), strippedPath + "/");
       String relativePath =
           VaultPathConverter.trimSlashes((strippedPath + "/").substring(namespacePrefix.length()));
       boolean isEmpty =
           json
-              ? printJsonAndCheckEmpty(opened, namespacePrefix, relativePath)
-              : printTableAndCheckEmpty(opened, namespacePrefix, relativePath);
-      reportChildNamespaces(opened, namespacePrefix);
+              ? printJsonAndCheckEmpty(snapshot, namespacePrefix, relativePath)
+              : printTableAndCheckEmpty(snapshot, namespacePrefix, relativePath);
+      reportChildNamespaces(snapshot, namespacePrefix);
       if (isEmpty) {
         throw new ExplainedException(
             "The snapshot contains no secrets%s. To see all paths, run 'kv list' without a path, or choose another snapshot with --snapshot.%s"
                 .formatted(
                     strippedPath.isEmpty() ? "" : " at " + strippedPath,
-                    snapshot.foreignSnapshotsHint(context)));
+                    options.foreignSnapshotsHint(context)));
       }
     }
     return ExitCode.SUCCESS;
   }
 
   private boolean printTableAndCheckEmpty(
-      UnsealedSnapshot opened, String namespacePrefix, String relativePath)
+      UnsealedSnapshot snapshot, String namespacePrefix, String relativePath)
       throws IOException, InterruptedException {
     KvListing listing = new KvListing(context, namespacePrefix);
     try {
-      secrets(opened, namespacePrefix).list(relativePath, listing::add);
+      secrets(snapshot, namespacePrefix).list(relativePath, listing::add);
     } finally {
       listing.finish(); // Unlike JSON, the table is still printed after a failure.
     }
@@ -101,10 +101,10 @@ public record KvCommand(CommandContext context) {
   }
 
   private boolean printJsonAndCheckEmpty(
-      UnsealedSnapshot opened, String namespacePrefix, String relativePath)
+      UnsealedSnapshot snapshot, String namespacePrefix, String relativePath)
       throws IOException, InterruptedException {
     KvJsonListing listing = new KvJsonListing(context, namespacePrefix);
-    secrets(opened, namespacePrefix).list(relativePath, listing::add);
+    secrets(snapshot, namespacePrefix).list(relativePath, listing::add);
     listing.finish();
     return listing.isEmpty();
   }
@@ -145,7 +145,7 @@ public record KvCommand(CommandContext context) {
       },
       description = "Print a secret in the format of 'vault kv get'.")
   int get(
-      @Mixin SnapshotReadOptions snapshot,
+      @Mixin SnapshotReadOptions options,
       @Parameters(
               paramLabel = "PATH",
               converter = VaultPathConverter.class,
@@ -170,9 +170,9 @@ public record KvCommand(CommandContext context) {
           Format format,
       @Option(names = "--json", description = "The same as --format json.") boolean json)
       throws IOException, InterruptedException {
-    try (UnpackedSnapshot file = snapshot.fetch(context);
-        UnsealedSnapshot opened = snapshot.decrypt(context, file)) {
-      String namespacePrefix = opened.namespacePrefixOf(context.namespace(), path);
+    try (UnpackedSnapshot unpacked = options.fetch(context);
+        UnsealedSnapshot snapshot = options.decrypt(context, unpacked)) {
+      String namespacePrefix = snapshot.namespacePrefixOf(context.namespace(), path);
       if (path.equals(namespacePrefix)) {
         throw new ExplainedException(
             "%s is a namespace. To list its secrets, use 'kv list' instead of 'kv get'."
@@ -181,15 +181,15 @@ public record KvCommand(CommandContext context) {
       KvSecret secret;
       try {
         String relativePath = path.substring(namespacePrefix.length());
-        secret = read(secrets(opened, namespacePrefix), relativePath, version);
+        secret = read(secrets(snapshot, namespacePrefix), relativePath, version);
       } catch (MissingFromSnapshotException missing) {
         String message =
-            PathCorrections.correctionAdvice(opened, context.namespace(), path)
+            PathCorrections.correctionAdvice(snapshot, context.namespace(), path)
                 .map(advice ->
                     "%s isn't in this snapshot. %s"
                         .formatted(TerminalText.escapeLine(path), advice))
                 .orElse(missing.getMessage());
-        throw new ExplainedException(message + snapshot.foreignSnapshotsHint(context), missing);
+        throw new ExplainedException(message + options.foreignSnapshotsHint(context), missing);
       }
       if (secret.isDeleted()) {
         context.printStderr(
@@ -207,7 +207,7 @@ public record KvCommand(CommandContext context) {
     return ExitCode.SUCCESS;
   }
 
-  /** Reads the path as typed, or else without its surrounding whitespace. */
+  /** If a path with surrounding whitespace is missing, retries without that and extra slashes. */
   private static KvSecret read(KvSecretReader secrets, String path, Optional<Long> version)
       throws IOException, InterruptedException {
     try {

@@ -26,7 +26,7 @@ public final class ClusterLogin {
 
   private ClusterLogin() {}
 
-  /** Creates a client that retries what a rate limit quota rejects. The caller closes it. */
+  /** Creates a client that retries after rate limits, but not in a pause. The caller closes it. */
   public static VaultClient newRetryingClient(CommandContext context) throws InvalidInputException {
     return newRetryingClient(context, ParallelCalls.DEFAULT_THREADS);
   }
@@ -83,7 +83,6 @@ public final class ClusterLogin {
         awaitLeader(context, vault::requireActiveNode), new Login.Token(token(context)));
   }
 
-  /** Runs a search for the active node, and waits for an election if necessary. */
   public static <T> T awaitLeader(CommandContext context, IoSupplier<T> search)
       throws IOException, InterruptedException {
     return ElectionWait.REAL_TIME.searchFromCli(

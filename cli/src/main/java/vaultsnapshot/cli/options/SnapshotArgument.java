@@ -25,7 +25,7 @@ public final class SnapshotArgument {
     this.clock = clock;
   }
 
-  /** Returns the argument that selects the snapshot, or "newest" if there is none. */
+  /** Defaults to "newest". Resolves a relative time only once, so that every call agrees. */
   public String value() throws InvalidInputException {
     if (resolvedValue.isEmpty()) {
       resolvedValue = resolve(argument, option, clock);

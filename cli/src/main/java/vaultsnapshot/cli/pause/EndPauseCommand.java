@@ -60,9 +60,10 @@ public final class EndPauseCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Environment environment = context.environmentWithToken();
+    // Both calls only collect problems, so that one error reports them all.
     environment.textOrAddProblem(
         "VAULT_TOKEN", "an administrator's existing token. " + LOGIN_ADVICE);
-    VaultVariables.readSettings(environment); // Adds invalid settings to the problems.
+    VaultVariables.readSettings(environment);
     environment.problems().throwIfAny("Configuration error");
     try (VaultClient vault = ClusterLogin.newClient(context)) {
       try {

@@ -82,6 +82,7 @@ public final class PauseProgress implements PauseListener {
 
   @Override
   public void onCannotEndPauseYet(Optional<Exception> restoreFailure, IOException reason) {
+    // Only an IOException has a message for users. Other failures are interrupts or bugs.
     restoreFailure
         .filter(IOException.class::isInstance)
         .ifPresent(failure -> context.printStderr(Failures.message(failure)));

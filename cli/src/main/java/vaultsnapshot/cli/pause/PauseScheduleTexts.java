@@ -8,7 +8,7 @@ import vaultsnapshot.cli.plan.text.PlanRenderer;
 import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.pause.PauseSchedule;
 
-/** The warnings about the timing of a pause. */
+/** The warnings about the timing of a pause. "Counters" are those of Vault's sys/metrics. */
 public final class PauseScheduleTexts {
   private static final int MAX_LISTED_ROLES = 5;
 

@@ -35,7 +35,6 @@ public final class RunRecorder implements AutoCloseable {
   private final Operation operation;
   private final boolean printsJson;
 
-  /** The runners of all plans of this command. */
   private final List<PlanRunner> runners = new ArrayList<>();
 
   private Optional<PlanReport> report = Optional.empty();
@@ -70,7 +69,6 @@ public final class RunRecorder implements AutoCloseable {
     report = Optional.of(plan);
   }
 
-  /** Ends a dry run, whose record has no result. */
   public void endDryRun() {
     result = Optional.empty();
   }

@@ -22,8 +22,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * @param snapshots the snapshot to recover from, and for {@code undo} also the snapshot after the
  *     incident, unless that is the running cluster
  * @param incident the times of the incident, as the user gave them to {@code undo}
- * @param backupDecision whether the run backs up the cluster first; empty if it needs no backup, or
- *     for a saved plan
+ * @param backupDecision empty if the run needs no backup, and for a saved plan
  */
 public record PlanReport(
     Operation operation,
@@ -38,6 +37,7 @@ public record PlanReport(
     Optional<BackupDecision> backupDecision,
     List<Hint> hints) {
 
+  /** Tells the suggester if another cluster took the snapshot, which rules out some advice. */
   public PlanReport {
     if (plan.notices().stream().anyMatch(notice -> notice.is(SnapshotWarning.OTHER_CLUSTER))) {
       suggester = suggester.withOtherSourceCluster();
@@ -75,7 +75,6 @@ public record PlanReport(
     SKIPPED_BY_USER,
     /** The user passed {@code --no-backup}, but the pause always takes one. */
     ONLY_IN_PAUSE,
-    /** The token may not take a snapshot. */
     NO_PERMISSION,
     TOKEN_HAS_USE_LIMIT,
     TOKEN_LOOKUP_FAILED,
@@ -88,11 +87,7 @@ public record PlanReport(
     UNDO
   }
 
-  /**
-   * The cluster that the plan changes.
-   *
-   * @param namespace the user's {@code VAULT_NAMESPACE}, to which displayed paths are relative
-   */
+  /** The cluster to change. Paths are shown relative to the user's {@code VAULT_NAMESPACE}. */
   public record Cluster(String address, String id, String name, String namespace) {
     /** Returns the {@code CLUSTER_NAME} in the S3 key of a snapshot with this cluster's ID. */
     public Optional<String> storedNameOf(SnapshotWithFile stored) throws IOException {

@@ -43,7 +43,7 @@ public final class AccessTexts {
             .map(count ->
                 Amounts.pluralize(count.getValue(), TerminalText.escapeLine(count.getKey())))
             .collect(Collectors.joining(", "));
-    if (holderCounts.gap().isEmpty()) {
+    if (holderCounts.gap().isEmpty()) { // "gap" is the reason why the counts are incomplete.
       return "currently attached to "
           + (counts.isEmpty() ? "no role, user, entity or group" : counts);
     }

@@ -18,9 +18,9 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 
 /**
- * The wording for why a change isn't reverted, and for how to resolve a conflict. {@link
- * MergeSkipReason} documents each reason, and what its note's paths and values hold. "The run" is
- * the earlier run that an {@code undo} reverts.
+ * The wording for why a change isn't reverted, and for how to resolve a conflict. The codes are
+ * stored in plans, and {@link MergeSkipReason} explains each, with its note's paths and values.
+ * "The run" is the earlier run that an {@code undo} reverts.
  */
 public final class MergeSkipTexts {
   private static final String REVERT_ANYWAY_PREFIX = "To revert it anyway, ";
@@ -147,14 +147,14 @@ public final class MergeSkipTexts {
   }
 
   /** For each conflict of a skipped path, says how to revert it anyway, and how to exclude it. */
-  public static List<String> remedies(List<NoteRenderer> renderer) {
-    return remedies(renderer, OutputMode.FULL);
+  public static List<String> remedies(List<NoteRenderer> renderers) {
+    return remedies(renderers, OutputMode.FULL);
   }
 
-  public static List<String> remedies(List<NoteRenderer> reasons, OutputMode outputMode) {
+  public static List<String> remedies(List<NoteRenderer> renderers, OutputMode outputMode) {
     Set<String> revertRemedies = new LinkedHashSet<>();
     Set<String> excludeRemedies = new LinkedHashSet<>();
-    for (NoteRenderer renderer : reasons) {
+    for (NoteRenderer renderer : renderers) {
       if (renderer.note().code() instanceof MergeSkipReason reason
           && reason.kind() == MergeSkipReason.Kind.CONFLICT) {
         revertRemedies.add(revertAdvice(reason, renderer));

@@ -63,12 +63,13 @@ public record NoteRenderer(
     };
   }
 
-  /** Leaves out the command for kept credentials, because the plan prints one for all items. */
+  /** Returns the text for the item's entry in a plan, without what the plan shows elsewhere. */
   public String rowText() {
     if (note.is(SideEffect.ONLY_FIELDS)) {
       // The row already lists the fields that change.
       return "keeps all other fields and the metadata";
     }
+    // For kept credentials, the plan prints one command for all items.
     return note.saysCredentialsKept() ? "keeps its current " + unquotedValues() : text();
   }
 
@@ -140,7 +141,7 @@ public record NoteRenderer(
         note.paths().stream().map(suggester::quotedPath).toList(), ", ");
   }
 
-  /** Ends a sentence, with a command if one works. Vault renames identities only by their ID. */
+  /** Returns ":" and a command if one works, or else ".". Vault renames identities only by ID. */
   String renameIdentityAdvice() {
     Optional<IdentityPath> identityPath = IdentityPath.parseNamePath(itemPath.text());
     if (identityPath.isEmpty()

@@ -155,14 +155,12 @@ public final class NoticeTexts {
         });
   }
 
-  /** Returns the kind of text that a notice's {@link #briefMessage} version omits. */
   public static TextKind kindOfOmittedText(Note notice) {
     return notice.is(PlanNotice.WIDER_THAN_REQUESTED) || notice.is(PlanNotice.WHOLE_MOUNTS)
         ? TextKind.EXPLANATION
         : TextKind.ESSENTIAL;
   }
 
-  /** Returns whether {@link #summarizeKeptItems} covers a notice. */
   public static boolean isAboutKeptItems(Note notice) {
     return notice.is(PlanNotice.ADDED_SINCE) || notice.is(PlanNotice.ISSUED_SINCE);
   }
@@ -204,7 +202,7 @@ public final class NoticeTexts {
     return Optional.of(keptSummary + " After an attack, " + String.join(", and ", steps) + end);
   }
 
-  /** Returns the advice that a compact result leaves to the details of an undo's plan. */
+  /** Ends an undo's [d]etails view if the output is compact, because the result then omits it. */
   public static String afterAttackAdvice(Suggester suggester) {
     return "'undo' keeps newer items, secret IDs and tokens. After an attack, revoke those secret IDs and tokens, and "
         + reviewItemsAdvice(suggester);

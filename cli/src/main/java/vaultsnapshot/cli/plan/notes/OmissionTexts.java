@@ -34,7 +34,7 @@ final class OmissionTexts {
       case UNCHECKED_REFERENCE ->
           "refers to %s by ID or accessor; check that this reference still works, because your token can't read that path"
               .formatted(renderer.quotedPaths());
-      case ID_OF_COPY ->
+      case ID_OF_COPY -> // The "copy" is the recreated item.
           "was deleted and recreated, so its ID has changed. To recover the original ID, "
               + renderer.recoverAdvice(Flag.EXACT, Flag.OVERWRITE);
       case ID_IN_OTHER_CLUSTER ->

@@ -252,7 +252,7 @@ final class ProblemTexts {
   }
 
   private static String similarPathsMessage(NoteRenderer renderer) {
-    boolean listsAll = renderer.note().numberAt(0) == 0;
+    boolean listsAll = renderer.note().numberAt(0) == 0; // The only value counts unlisted paths.
     String others = listsAll ? "" : ", and " + renderer.quotedValues() + " more";
     String message = "The snapshot has: " + renderer.quotedPaths() + others;
     if (renderer.note().paths().stream()

@@ -60,7 +60,7 @@ final class SideEffectTexts {
       case UNDELETES_VERSIONS ->
           "cancels the deletion that delete_version_after set for version "
               + renderer.quotedValues();
-      case SHARED_PATH ->
+      case SHARED_PATH -> // Another item has the same path, and the write goes to that one.
           IdentityPath.parseNamePath(renderer.itemPath().text()).isPresent()
               ? "overwrites the existing entity or group with the same name"
               : "this is the engine's configuration endpoint, not a secret";

@@ -20,7 +20,7 @@ import vaultsnapshot.cli.terminal.Layout.Colour;
 import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.core.text.TerminalText;
 
-/** Compares two versions of a policy: rule by rule for text, and line by line for JSON. */
+/** Compares two versions of a policy: by rule for text output, and by line for JSON output. */
 public final class PolicyDiff {
   private static final int CONTEXT_LINES = 2;
 

@@ -53,7 +53,7 @@ final class PolicyFormatter {
     for (Matcher matcher = TOKEN.matcher(policy); matcher.find(); ) {
       String token = matcher.group();
       if (Set.of("\"", "<", "/").contains(token)) {
-        return Optional.empty();
+        return Optional.empty(); // An unterminated string, a heredoc or an unterminated comment.
       }
       if (token.startsWith("#") || token.startsWith("/")) {
         // Give each comment a line of its own. Inside a rule's line, it could be mistaken for part

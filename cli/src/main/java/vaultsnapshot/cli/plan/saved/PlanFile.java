@@ -92,7 +92,7 @@ public record PlanFile(
     }
     PlanReport report = parseReport(header, json);
 
-    // Only a saved plan has a request, and only a run's record has a result.
+    // Only a saved plan has arguments ("request"), and only a run's record has a result.
     Optional<JsonObject> result =
         json.has("request") ? Optional.empty() : Json.object(json, "result");
     boolean isRun = result.isPresent();
@@ -157,7 +157,7 @@ public record PlanFile(
               JsonMapper.read(request, RecoverArguments.class),
               header.snapshotLocation(),
               promptOnlyPaths);
-      case UNDO ->
+      case UNDO -> // SuggestedUndo.of adds the paths of --exclude from the arguments itself.
           SuggestedUndo.of(
               JsonMapper.read(request, UndoArguments.class),
               snapshots.getFirst(),

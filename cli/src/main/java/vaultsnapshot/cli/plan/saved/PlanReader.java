@@ -59,7 +59,7 @@ public final class PlanReader {
       List<SecretId> secretIds) {
     @Override
     public String toString() {
-      return path;
+      return path; // Omits the raw JSON of the fields, which could hold a secret.
     }
   }
 
@@ -72,7 +72,7 @@ public final class PlanReader {
       List<JsonObject> fields) {
     @Override
     public String toString() {
-      return path;
+      return path; // Omits the raw JSON of the fields, which could hold a secret.
     }
   }
 

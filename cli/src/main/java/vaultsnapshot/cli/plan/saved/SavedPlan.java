@@ -26,10 +26,8 @@ import vaultsnapshot.recovery.saved.PlanMacs;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
- * A plan that {@code --out} saved to a file, to be reviewed and later applied with {@code --plan}.
- *
- * @param arguments the original command's arguments as JSON, from which {@code --plan} recomputes
- *     the plan
+ * A plan that {@code --out} saved, to be reviewed and later applied with {@code --plan}, which
+ * recomputes it from the original command's {@code arguments}. The file calls those "request".
  */
 public record SavedPlan(
     PlanReport.Operation operation,
@@ -125,8 +123,8 @@ public record SavedPlan(
         new ApprovedPlan(
             report.plan(),
             macs,
-            Set.copyOf(report.excludedPaths()),
-            Json.textList(request, "exclude").stream()
+            Set.copyOf(report.excludedPaths()), // All exclusions, also those made at the prompt.
+            Json.textList(request, "exclude").stream() // Only those from --exclude.
                 .map(FullPath::new)
                 .collect(Collectors.toSet()),
             storedMacs.excludedMac()),

@@ -32,18 +32,14 @@ public sealed interface SuggestedCommand extends CliCommand
   /** Selects the snapshot to recover from, which for {@code undo} is FROM. */
   String snapshotArgument();
 
-  /** With no flags, returns the same command, if arguments alone can repeat the run. */
+  /** Adds any flags. Empty if they don't fit, or the run had --paths or exclusions at a prompt. */
   Optional<SuggestedCommand> repeatedWith(Flag... additions);
 
   Optional<SuggestedCommand> excluding(List<FullPath> additions);
 
-  /** Returns a {@code recover} command for only these paths, which are paths in the snapshot. */
   Optional<SuggestedCommand> asRecoverOfSources(List<FullPath> paths, Flag... flags);
 
-  /**
-   * Returns a {@code recover} command for only these items, given by the paths that the plan lists.
-   * Those can differ from their paths in the snapshot, for example after a mount has moved.
-   */
+  /** A plan's paths can differ from those in the snapshot, for example after a mount has moved. */
   default Optional<SuggestedCommand> asRecoverOfItems(List<FullPath> items, Flag... flags) {
     return asRecoverOfSources(items, flags);
   }
@@ -53,5 +49,6 @@ public sealed interface SuggestedCommand extends CliCommand
     return asRecoverOfSources(missingPaths);
   }
 
+  /** Recovers one item with {@code --to}. Its path must be the same in plan and snapshot. */
   Optional<SuggestedCommand> asRecoverTo(FullPath item, FullPath target);
 }

@@ -96,6 +96,7 @@ public record Suggester(
         .map(SuggestedRecover.class::cast);
   }
 
+  /** Returns whether the running command has {@code --field} or {@code --live-version}. */
   public boolean hasFieldsOrLiveVersion() {
     return asRecover().filter(command -> command.kvChoice().hasFieldsOrLiveVersion()).isPresent();
   }
@@ -128,7 +129,7 @@ public record Suggester(
                 + snapshotOption());
   }
 
-  /** For {@code recover}, even the fallback names the snapshot, as in {@link #retryAdvice}. */
+  /** Returns "add --FLAG" and the command. Without one, {@code recover} names its snapshot. */
   public String addOptionAdvice(Flag flag) {
     return "add "
         + flag.option()
@@ -137,7 +138,7 @@ public record Suggester(
             .orElse(asRecover().isPresent() ? " " + snapshotOption() : ".");
   }
 
-  /** Suggests the derived {@code recover}, or else names the {@code flags} that it needs. */
+  /** Suggests the adjusted {@code recover}, or else names the {@code flags} that it needs. */
   public String variantAdvice(
       Function<SuggestedCommand, Optional<SuggestedCommand>> derivation, Flag... flags) {
     if (needsSourceCluster(flags)) {

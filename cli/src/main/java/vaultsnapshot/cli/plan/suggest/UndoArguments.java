@@ -11,11 +11,10 @@ import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
- * The arguments of {@code undo}, as a saved plan stores them. Paths include their namespace.
+ * The arguments of {@code undo}, named as in a saved plan. Paths include their namespace.
  *
  * @param paths the paths given with {@code --path}
- * @param lines the paths listed in the {@code --paths} file
- * @param oldCredentials the paths given with {@code --old-credentials}
+ * @param lines the paths listed in the {@code --paths} file, one on each line
  * @param revertsRun true if the file lists only an earlier run's writes, to revert them. Otherwise
  *     absent, so that the MACs of older plans stay valid
  */

@@ -40,7 +40,7 @@ public record IntervalSummary(
       gaps.add(Amounts.pluralize(diff.unreadableItems().size(), "damaged item"));
     }
     List<Change> changes = diff.changes();
-    // Added items are only named if they can block clients, or there are no other changes, because
+    // Added items are only named if they may break clients, or there are no other changes, because
     // users look for what was lost.
     boolean hasOnlyAdded = changes.stream().allMatch(change -> change.kind() == Kind.ADDED);
     List<Change> sorted =
@@ -54,7 +54,7 @@ public record IntervalSummary(
         gaps);
   }
 
-  /** Keeps room for a few added items that can block clients, which may be the outage's cause. */
+  /** Keeps room for a few added items that may break clients, which may be the outage's cause. */
   private static List<Change> shorten(List<Change> sorted) {
     List<Change> added = sorted.stream().filter(change -> change.kind() == Kind.ADDED).toList();
     int room = MAX_LINES - Math.min(added.size(), LINES_KEPT_FOR_ADDED);
@@ -62,11 +62,12 @@ public record IntervalSummary(
     return Stream.concat(others.limit(room), added.stream()).limit(MAX_LINES).toList();
   }
 
+  /** True for every change or deletion, and for an added item that restricts clients. */
   private static boolean mayBreakClients(Change change) {
     return change.kind() != Kind.ADDED || ClientRestriction.ofPath(change.path()).isPresent();
   }
 
-  /** Counts the unreadable snapshots before the first readable one, or after the last. */
+  /** Returns a summary without changes, which only counts unreadable snapshots. */
   public static IntervalSummary ofUnreadable(int count) {
     List<String> gaps =
         count == 0 ? List.of() : List.of(Amounts.pluralize(count, "unreadable snapshot"));
@@ -90,7 +91,7 @@ public record IntervalSummary(
     return String.join(", ", parts(namedCount));
   }
 
-  /** Returns a line for each change that can break clients, followed by the other counts. */
+  /** Returns a line for each change that may break clients, followed by the other counts. */
   public List<String> lines(Layout layout, int indent) {
     int namedCount = (int) firstChanges.stream().filter(IntervalSummary::mayBreakClients).count();
     if (namedCount == 0) {
@@ -137,7 +138,6 @@ public record IntervalSummary(
         + TerminalText.shellQuote(change.path());
   }
 
-  /** Returns the line that counts the intervals that a table omits because they have no changes. */
   public static String describeHiddenIntervals(long count, boolean areOthersShown) {
     return "%s %s no changes."
         .formatted(

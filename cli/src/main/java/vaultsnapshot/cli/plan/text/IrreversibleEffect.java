@@ -48,7 +48,7 @@ enum IrreversibleEffect {
       case CREATED_ITEMS ->
           change.action() == PlannedChange.Action.CREATE && !change.hasNote(SideEffect.WHOLE_MOUNT);
       case RECOVERED_MOUNTS -> change.hasNote(SideEffect.WHOLE_MOUNT);
-      // If the run replaces a role, the revert puts the other one back, without these secret IDs.
+      // Reverting a replaced role removes its revived secret IDs. But a recovered mount is kept.
       case REVIVED_SECRET_IDS ->
           change.revivesSecretIds()
               && (change.action() != PlannedChange.Action.REPLACE

@@ -19,7 +19,6 @@ import vaultsnapshot.recovery.plan.SnapshotWarning;
 /**
  * The first lines of a plan: its cluster, its snapshots, and warnings about those snapshots.
  *
- * @param locatedSnapshots the snapshots whose locations the header shows
  * @param explanations the background that the command didn't print while it ran, to keep its output
  *     short
  * @param printedWarnings the warnings that the plan's reader has already seen
@@ -57,7 +56,6 @@ record PlanHeader(
         printedWarnings);
   }
 
-  /** Returns the snapshots whose location the user has neither typed nor been shown. */
   private static List<PlanReport.Snapshot> snapshotsWithUnseenLocation(
       PlanReport report, CommandContext context) {
     if (context.outputMode().shows(TextKind.CHOSEN_SNAPSHOT)) {

@@ -68,10 +68,11 @@ public final class PlanTimes {
     return formatRelativeTo(time, window.start().orElse(time)).replaceFirst(":00$", "");
   }
 
+  /** When a KV v2 secret was written or deleted. */
   record WriteTime(Instant time, String text) {}
 
   static List<WriteTime> formatWriteTimes(List<Instant> times, PlanReport report) {
-    // A date is omitted if the user has typed it, or else if the plan's header shows it.
+    // Omit the date that the user typed for the incident, or else the one in the plan's header.
     Optional<Instant> typedTime = report.incident().start().or(report.incident()::end);
     Instant referenceTime =
         typedTime

@@ -40,7 +40,7 @@ enum RiskSummary {
       case REPLACED_CREDENTIALS -> change.sideEffects().anyMatch(SideEffect::replacesCredentials);
       case REVIVED_SECRET_IDS -> change.revivesSecretIds();
       case DESTROYED_VALUES -> change.hasNote(SideEffect.FROM_DESTROYED_VERSION);
-      case EXPIRING_VALUES -> change.hasNote(SideEffect.DELETED_AFTER);
+      case EXPIRING_VALUES -> change.hasNote(SideEffect.DELETED_AFTER); // delete_version_after
     };
   }
 
@@ -55,7 +55,6 @@ enum RiskSummary {
         .anyMatch(risk -> risk.appliesTo(change, window));
   }
 
-  /** Returns a line for each risk of a plan, with the first paths that have it. */
   static Stream<String> describe(PlanReport report) {
     return Stream.of(values()).flatMap(risk -> risk.lineFor(report).stream());
   }

@@ -17,10 +17,8 @@ import vaultsnapshot.recovery.snapshot.items.ApiFields;
  * One path in a plan or a result, with its details.
  *
  * @param path the item's Vault path, relative to the user's namespace and without shell quoting
- * @param sourceVersionText the KV version that the write takes its value from, as a phrase, or an
- *     empty string
- * @param notesSupplier a supplier of the messages about the item, so that they are only built if
- *     the row's details are rendered
+ * @param sourceVersionText a phrase for the KV version that the write takes its value from, or ""
+ * @param notesSupplier builds the messages about the item, only if the row's details are rendered
  */
 record Row(
     Marker marker,
@@ -73,7 +71,7 @@ record Row(
 
   /** Returns the path and all details, on one line if they fit and no KV version is named. */
   List<Line> lines(Layout layout) {
-    // Losses then come first, because a replaced password is easy to miss after many added fields.
+    // If many fields are added, list losses first, or a replaced password would be easy to miss.
     boolean addsManyFields = describeSecretEdits(FieldDiff.Edit.ADD).length() > SCRIPT_WIDTH;
     List<String> details = details(addsManyFields ? LOSSES_FIRST : ADDITIONS_FIRST);
     int width = layout.isPlain() ? SCRIPT_WIDTH : layout.width();
@@ -104,7 +102,7 @@ record Row(
     }
     String start = marker.formatStart(ShellText.quote(path), needsPause);
     String details = String.join("; ", details(LOSSES_FIRST)).lines().findFirst().orElse("");
-    String padded = " " + details + " "; // The cut is at a space, so it can be at either end.
+    String padded = " " + details + " "; // Lets a cut at a space keep all words, or none.
     int room = layout.width() - start.length() - "  ...".length();
     int cut = Math.max(0, padded.lastIndexOf(' ', room));
     return new Line(start + " " + padded.substring(0, cut) + " ...", marker.colour);

@@ -13,8 +13,8 @@ import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.core.text.Amounts;
 
 /**
- * Rows with the same marker (such as + for create) that a shortened plan shows together, under
- * their common path prefix.
+ * Plan items (rows) with the same marker, such as + for create, that a shortened plan shows
+ * together under their common path prefix. Their "edits" are their changes to fields and policies.
  */
 final class RowGroup {
   /** The largest group that can be shown with a line for each row. No screen has room for more. */
@@ -23,7 +23,6 @@ final class RowGroup {
   private static final int MAX_NAMES = 1_000;
   private static final int MAX_EDIT_LINES = 3;
 
-  /** How much is shown of each row: only its name, one line, or all lines. */
   enum Detail {
     NAMES,
     ONE_LINE_EACH,
@@ -124,7 +123,7 @@ final class RowGroup {
     return Stream.concat(headingAndNames(size(), layout).stream(), diff.stream()).toList();
   }
 
-  /** Renders as much as fits in {@code height} screen rows, but at least one line. */
+  /** Renders as much as fits in {@code height} lines of the screen, but at least one line. */
   List<Line> renderTruncated(int height, Layout layout) {
     if (size() == 1) {
       return truncateRow(rows.getFirst(), height, layout);
@@ -159,7 +158,6 @@ final class RowGroup {
         .toList();
   }
 
-  /** Returns the group's heading, what its rows have in common, and the first item names. */
   private List<Line> headingAndNames(int nameCount, Layout layout) {
     String label = prefix.isEmpty() ? "(several mounts)" : ShellText.quote(prefix);
     boolean needsPause = rows.stream().anyMatch(Row::needsPause);
