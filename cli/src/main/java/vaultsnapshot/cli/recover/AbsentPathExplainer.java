@@ -42,11 +42,7 @@ final class AbsentPathExplainer {
             && context.namespace().isEmpty();
   }
 
-  /**
-   * Reports the paths that the snapshot lacks, before the user is asked to search older snapshots.
-   * The items were probably deleted, so on a terminal, hints about possible typos are held back for
-   * now.
-   */
+  /** The items were probably deleted, so on a terminal, typo hints wait until after the search. */
   void reportBeforeSearch(Collection<RequestedPath> paths) {
     if (!execution.promptPolicy().isOnTerminal()) {
       explainOnce(paths);

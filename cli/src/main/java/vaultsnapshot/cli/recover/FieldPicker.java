@@ -15,14 +15,12 @@ import vaultsnapshot.recovery.recover.NearestNames;
 
 /**
  * Lists the fields in which a KV secret differs from its recovered value, and asks which to
- * recover.
- *
- * @param allNamesReader reads the names in the recovered value, including those that don't differ
+ * recover. {@code allNamesReader} reads all field names of that value, even those that match.
  */
 record FieldPicker(
     CommandContext context, List<FieldDiff> diffs, IoSupplier<Set<String>> allNamesReader) {
 
-  /** Warns if none is missing, because someone has added them since the plan was made. */
+  /** Returns the missing fields. Warns if there are none, as the secret has changed since. */
   List<String> missingFieldsOrWarn() {
     List<String> missing = FieldDiff.Edit.ADD.sensitiveNamesIn(diffs);
     if (missing.isEmpty()) {

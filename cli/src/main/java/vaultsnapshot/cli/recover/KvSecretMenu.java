@@ -205,7 +205,7 @@ record KvSecretMenu(
         () -> kvSecret.readSourceValue(request).keySet());
   }
 
-  /** A failed read returns to the prompt, because starting over needs the unseal keys again. */
+  /** On a failed read it warns and asks again, because starting over needs the unseal keys. */
   private Choice warningOnFailure(String label, String pattern, Choice.Action action) {
     return new Choice(
         label,

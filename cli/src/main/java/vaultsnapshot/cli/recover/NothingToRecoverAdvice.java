@@ -33,6 +33,7 @@ final class NothingToRecoverAdvice {
       RecoverSession session, RequestedSecret secret, RecoveryRequest request)
       throws IOException, InterruptedException {
     try {
+      // A saved plan has a fixed source, and mere advice mustn't spend a token's limited uses.
       if (session.execution().savedPlan().isPresent()
           || session.execution().backupDecider().tokenMayHaveUseLimit()
           || secret.findInCluster().isEmpty()) {

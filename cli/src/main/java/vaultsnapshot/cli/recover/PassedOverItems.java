@@ -30,13 +30,9 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 final class PassedOverItems {
   private record Source(String location, Instant takenAt) {}
 
-  /** The newest skipped snapshot that has each item recorded by {@link #add}. */
   private final Map<FullPath, Source> sources = new TreeMap<>();
 
-  /**
-   * Records the items that the skipped plan would recreate, unless the next plan recreates them
-   * with the same value. Both plans' snapshots must still be open.
-   */
+  /** Omits items that {@code next} recreates with the same value. Both snapshots must be open. */
   void add(PlanFromSnapshot skipped, PlanFromSnapshot next)
       throws IOException, InterruptedException {
     Set<FullPath> items = pathsRecreatedBy(skipped.plannedRun().plan());
@@ -59,7 +55,6 @@ final class PassedOverItems {
         .collect(Collectors.toCollection(HashSet::new));
   }
 
-  /** Returns the items that the next plan is known to recreate with the skipped plan's value. */
   private static Set<FullPath> itemsWithSameValue(PlanFromSnapshot skipped, PlanFromSnapshot next)
       throws IOException, InterruptedException {
     List<RequestedPath> paths = next.plannedRun().recoveryPlan().selectedPaths();
@@ -97,6 +92,7 @@ final class PassedOverItems {
     Map<Note, List<FullPath>> pathsByNotice = new LinkedHashMap<>();
     sources.forEach((item, source) -> {
       boolean isRecreated = recreatedPaths.contains(item);
+      // With "o TIME", the user can also return to a newer snapshot than a skipped one.
       boolean hasNewerValue = isRecreated && source.takenAt().isBefore(takenAt);
       if (!hasNewerValue && !source.location().equals(location)) {
         PlanNotice code = isRecreated ? PlanNotice.OUTDATED_ITEMS : PlanNotice.ITEMS_LEFT_BEHIND;

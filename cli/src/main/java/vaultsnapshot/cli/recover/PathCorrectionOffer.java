@@ -138,8 +138,9 @@ record PathCorrectionOffer(
     if (correction.kind() == PathCorrection.Kind.KV_API_PATH) {
       return true;
     }
-    // The other corrections can change the last segment, from which --to may have derived its
-    // target, or select a whole prefix, which nobody would review with --yes or --confirm.
+    // The other corrections can select a whole prefix. Nobody reviews that with --yes or --confirm,
+    // and a version or field needs one secret. They can also change the last segment, from which
+    // --to may have derived its target.
     boolean isUnreviewed = promptPolicy.hasYesOption() || promptPolicy.hasConfirmOption();
     boolean hasTarget =
         request.argumentSelection().paths().stream().anyMatch(RequestedPath::isRedirected);

@@ -20,7 +20,7 @@ import vaultsnapshot.recovery.trust.CheckResult;
 import vaultsnapshot.recovery.trust.RecoverChecks;
 import vaultsnapshot.recovery.trust.TrustCheck;
 
-/** A decrypted snapshot, and the plan for recovering from it. */
+/** A decrypted snapshot, and the planner's output for it, whose {@code plan()} users review. */
 record PlanFromSnapshot(
     SnapshotWithFile opened,
     SearchContext snapshotChoice,
@@ -40,7 +40,7 @@ record PlanFromSnapshot(
     return opened.file().location();
   }
 
-  /** A moved mount that {@code --overwrite} would move back counts as something to do. */
+  /** Returns whether there is no change, failure, or mount for --overwrite to move back. */
   boolean isEmpty() {
     return plannedRun.plan().changes().isEmpty()
         && plannedRun.plan().failures().isEmpty()
@@ -58,7 +58,10 @@ record PlanFromSnapshot(
             != CheckResult.UNPROVEN_CLUSTER_ID;
   }
 
-  /** Returns whether the plan concerns whole existing items, at their own paths and cluster. */
+  /**
+   * Returns whether the plan reverts edits of existing items, so that an undo could replace it. It
+   * can't if the plan has {@code --to}, chosen fields or another cluster's snapshot.
+   */
   boolean canSuggestUndo() {
     Plan plan = plannedRun.plan();
     RecoveryPlan details = plannedRun.recoveryPlan();

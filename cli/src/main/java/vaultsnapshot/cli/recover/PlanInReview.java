@@ -12,10 +12,8 @@ import vaultsnapshot.recovery.recover.RequestedSecret;
  * The plan that a {@link SnapshotWalk} has reached, and what the walk knows about it.
  *
  * @param secret the KV secret, if the request names only one
- * @param timeHints when the change was made that the plan reverts, if a search has narrowed that
- *     down
- * @param hasNoOlderPlan whether {@code [o]lder} has searched all older snapshots without finding
- *     another plan
+ * @param timeHints hints that date the change to be reverted, if a search has narrowed that down
+ * @param hasNoOlderPlan whether {@code [o]lder} has searched all older snapshots in vain
  */
 record PlanInReview(
     PlanFromSnapshot plan,
@@ -25,7 +23,6 @@ record PlanInReview(
     boolean hasNoOlderPlan,
     Stage stage) {
 
-  /** How far the user has got with the plan. */
   sealed interface Stage {}
 
   record Unseen() implements Stage {}

@@ -20,9 +20,8 @@ import vaultsnapshot.recovery.trust.CheckedSnapshot;
 import vaultsnapshot.recovery.trust.SameClusterGuard;
 
 /**
- * Runs the recover command up to the plan from the snapshot that the user has selected, and then
- * hands over to a {@link SnapshotWalk}. Whatever needs no unseal keys comes before the prompt for
- * them.
+ * Runs {@code recover} up to the plan from the selected snapshot, and then hands over to a {@link
+ * SnapshotWalk}. Whatever needs no unseal keys comes before the prompt for them.
  */
 record RecoverFlow(
     RecoverSession session,
@@ -87,10 +86,10 @@ record RecoverFlow(
               .correctPaths(snapshot.snapshot());
       new StrayArgumentCheck(strayArguments, request, session)
           .requireSuspectsExist(snapshot, () -> history.findOlder(snapshot.file().location()));
-      SnapshotWithFile.Decryptor decryptor = unsealerFor(guard);
+      SnapshotWithFile.Decryptor guarded = unsealerFor(guard);
       PlanFromSnapshot firstPlan = plan(request, snapshot);
       try (SnapshotWalk walk =
-          new SnapshotWalk(session, history, decryptor, messages, exclusions, request, firstPlan)) {
+          new SnapshotWalk(session, history, guarded, messages, exclusions, request, firstPlan)) {
         return walk.run(needsKeys.olderSearch());
       }
     } finally {

@@ -46,14 +46,11 @@ import vaultsnapshot.recovery.trust.SnapshotGate;
 
 /**
  * Plans and recovers from one snapshot at a time. On a terminal, it assumes {@code --overwrite} and
- * offers {@code --exact} where the plan needs them.
- *
- * @param clusterReader the reader of the running cluster, which can reuse one snapshot of that
- *     cluster for several plans
+ * offers {@code --exact} where the plan needs them. Several plans can share the snapshot of the
+ * running cluster that {@code clusterReader} takes.
  */
 record RecoverSession(
     PlanExecution execution, PlanReport.Cluster targetCluster, CurrentClusterReader clusterReader) {
-  /** A plan that has ended, and its result. */
   record FinishedPlan(PlannedRecover run, PlanReport report, RunResult result) {
     /** Returns whether the plan was declined or blocked. No search is offered then. */
     boolean isStopped() {
@@ -62,7 +59,7 @@ record RecoverSession(
               .anyMatch(skip -> skip.category() == Skip.Category.BLOCKER);
     }
 
-    /** Paths that the snapshot lacks don't count. */
+    /** Computes the status again without the absent paths, which an older snapshot may have. */
     boolean isComplete() {
       List<Skip> skips =
           result.unresolved().stream()
@@ -72,7 +69,7 @@ record RecoverSession(
           && RunResult.of(List.of(), skips, result.notices()).status() == Status.COMPLETE;
     }
 
-    /** Omits the paths that the user has excluded. */
+    /** Returns the paths that the snapshot lacks. The result has no skip for excluded ones. */
     List<RequestedPath> absentPaths() {
       Set<FullPath> remainingPaths =
           result.unresolved().stream().map(Skip::path).collect(Collectors.toSet());
@@ -126,7 +123,7 @@ record RecoverSession(
                 ? request
                 : MovedExclusions.withSnapshotPaths(request, snapshot),
             dropped,
-            // The planner offers no pause for another cluster's snapshot.
+            // The planner adds these to the plan's notices, and offers no pause if there are any.
             checks.otherClusterWarnings());
     checkKeysIfRead(source);
     return new PlanFromSnapshot(source, search, checks, run);
@@ -156,7 +153,6 @@ record RecoverSession(
     return run.recoveryPlan().absentPaths().isEmpty() && !run.hasRefusedPrefix();
   }
 
-  /** Shows a plan, asks for approval, and applies it. */
   ReviewedPlan reviewAndApply(
       PlanFromSnapshot plan,
       Optional<Choice> olderChoice,
@@ -192,7 +188,7 @@ record RecoverSession(
     return new ReviewedPlan(reviewable, review);
   }
 
-  /** The prompt can still show the plan after a search has closed its snapshot. */
+  /** Builds the prompt now, so that it can show the plan after a search has closed its snapshot. */
   ApprovalPrompt promptForEmptyPlan(PlanFromSnapshot emptyPlan)
       throws IOException, InterruptedException {
     return execution.promptFor(
@@ -204,7 +200,6 @@ record RecoverSession(
             List.of()));
   }
 
-  /** Returns the text of a notice from a plan that isn't shown. */
   String textOf(Note notice, PlanFromSnapshot plan) {
     PlannedRecover run = plan.plannedRun();
     RecoverArguments arguments = RecoverArguments.of(run.request());

@@ -26,9 +26,8 @@ record RepeatedEditHints(
   static final RepeatedEditHints NONE = new RepeatedEditHints("", "", RepeatedEdits.NONE);
 
   /**
-   * Finds the items that are also in the plan from the next snapshot, and so were edited again.
-   *
-   * @param newerPlan a plan from any newer snapshot, which must be open
+   * Finds the items that are also in the plan from the next newer snapshot, and so were edited
+   * again. {@code newerPlan} can be from any newer snapshot, which must be open.
    */
   static RepeatedEditHints find(
       RecoverSession session,
@@ -36,21 +35,21 @@ record RepeatedEditHints(
       PlanFromSnapshot plan,
       PlanFromSnapshot newerPlan)
       throws IOException, InterruptedException {
-    Optional<Entry> next =
+    Optional<Entry> nextEntry =
         history.newerEntries(plan.location()).stream()
             .filter(entry -> !entry.isPreRestoreBackup())
             .findFirst();
-    if (next.isEmpty() || !plan.canSuggestUndo()) {
+    if (nextEntry.isEmpty() || !plan.canSuggestUndo()) {
       return NONE;
     }
     try {
-      if (newerPlan.location().equals(next.get().location())) {
+      if (newerPlan.location().equals(nextEntry.get().location())) {
         return between(plan, newerPlan);
       }
       // The newer snapshot's keyring opens this one without another prompt.
       try (SnapshotWithFile snapshot =
           SnapshotWithFile.decrypt(
-              UnpackedSnapshot.unpack(session.context(), history.snapshotOf(next.get())),
+              UnpackedSnapshot.unpack(session.context(), history.snapshotOf(nextEntry.get())),
               file -> session.gate().openUncheckedForAdvice(file, newerPlan.opened().snapshot()))) {
         PlannedRecover run = plan.plannedRun();
         return between(
@@ -62,12 +61,12 @@ record RepeatedEditHints(
     }
   }
 
-  private static RepeatedEditHints between(PlanFromSnapshot olderPlan, PlanFromSnapshot next)
+  private static RepeatedEditHints between(PlanFromSnapshot plan, PlanFromSnapshot nextPlan)
       throws IOException, InterruptedException {
     return new RepeatedEditHints(
-        olderPlan.location(),
-        next.location(),
-        RepeatedEdits.between(olderPlan.plannedRun(), next.plannedRun()));
+        plan.location(),
+        nextPlan.location(),
+        RepeatedEdits.between(plan.plannedRun(), nextPlan.plannedRun()));
   }
 
   List<Hint> hintsFor(Plan plan, String planLocation, CommandRenderer commands) {

@@ -36,8 +36,8 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.write.api.RetainedVersion;
 
 /**
- * Offers to roll one KV v2 secret back to a version that the running cluster still has. This needs
- * no unseal keys, because the snapshot isn't decrypted.
+ * Offers to roll one KV v2 secret back to a live version: one that the running cluster still has.
+ * This needs no unseal keys, because {@link RetainedVersion} picks it by the snapshot's time.
  */
 record RetainedVersionOffer(
     RecoverSession session, RecoveryRequest request, UnpackedSnapshot file, Instant takenAt) {
@@ -55,6 +55,7 @@ record RetainedVersionOffer(
     return new RetainedVersionOffer(session, newRequest, file, takenAt);
   }
 
+  /** Offers nothing unless {@link RetainedVersionFinder} accepts the request as one secret's. */
   Outcome offer(Optional<Choice> olderChoice) throws IOException, InterruptedException {
     NeedsKeys needsKeys = new NeedsKeys(request, Optional.empty());
     if (!session.execution().mayAsk(Question.RETAINED_VERSION)

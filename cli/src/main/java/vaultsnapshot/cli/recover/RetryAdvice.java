@@ -13,14 +13,13 @@ import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.Skip;
 
 /**
- * Ends an incomplete run with the command that retries it, if its snapshot came from a search of
- * older ones. Many errors say to run the command again, but as typed, it would start at a newer
- * snapshot, which can have the bad data.
+ * Reviews and applies a plan that a search of older snapshots has found. If the run is incomplete,
+ * it prints the command that retries it. Many errors say to run the command again, but as typed, it
+ * would start at a newer snapshot, which can have the bad data.
  */
 final class RetryAdvice {
   private RetryAdvice() {}
 
-  /** Reviews and applies a plan from a search, and advises a retry if that fails or is stopped. */
   static ReviewOutcome reviewAndApply(PlanExecution execution, ApprovalPrompt prompt)
       throws IOException, InterruptedException {
     boolean needsAdvice = true; // An exception needs the advice too.

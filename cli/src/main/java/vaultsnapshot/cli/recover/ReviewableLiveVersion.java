@@ -17,7 +17,7 @@ import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.recover.api.PlannedLiveVersion;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
-/** A plan of {@code recover --live-version} as the CLI shows and confirms it. */
+/** A plan to recover a live version: a KV version that the running cluster still has. */
 record ReviewableLiveVersion(RecoverSession session, PlannedLiveVersion planned)
     implements ReviewableRun {
   @Override

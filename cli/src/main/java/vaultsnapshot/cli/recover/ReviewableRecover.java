@@ -30,13 +30,7 @@ import vaultsnapshot.recovery.trust.PlanWarnings;
 /** A plan of {@code recover} as the CLI shows and confirms it. */
 record ReviewableRecover(Inputs inputs, PlannedRecover planned) implements ReviewableRun {
 
-  /**
-   * What a plan's report and confirmation need besides the plan itself.
-   *
-   * @param hasHistory whether the user is on a terminal and the S3 bucket has other snapshots, so
-   *     that advice can suggest picking an interval with {@code undo}
-   * @param hints advice about the plan's changes, which a plan without changes omits
-   */
+  /** The {@code hints} are about the plan's changes, so a plan without changes omits them. */
   record Inputs(
       CliClusterConnection connection,
       PlanReport.Cluster target,
@@ -59,6 +53,7 @@ record ReviewableRecover(Inputs inputs, PlannedRecover planned) implements Revie
     Set<String> exclusions = planned.request().selection().exclusions();
 
     CommandRenderer commands = inputs.connection().commandRenderer();
+    // Unlike the user's request, this one spells the paths as the snapshot does.
     RecoverArguments arguments = RecoverArguments.of(planned.recoveryPlan().request());
     SuggestedRecover command =
         SuggestedRecover.of(arguments, location, planned.droppedPaths().all());
@@ -84,14 +79,14 @@ record ReviewableRecover(Inputs inputs, PlannedRecover planned) implements Revie
   @Override
   public Confirmations confirmations(PauseOptions options)
       throws IOException, InterruptedException {
-    // Items that Vault's API could write need a "yes", even if this plan writes them during the
-    // pause. The questions then don't depend on how an item is written.
+    // API items need a "yes", and storage items need the cluster's host name (--confirm). An item
+    // counts as it is normally written, so that the questions don't depend on this plan's route.
     boolean needsYes = planned.recoveryPlan().hasApiItems() || planned.impliesOverwrite();
     if (planned.recoveryPlan().hasStorageItems()) {
       return new Confirmations(needsYes, Optional.of(planned.readTargetCluster()));
     }
-    // A plan with only follow-up repairs, such as those left by an interrupted pause, accepts
-    // --confirm in place of a "yes", because a script that repeats that run passes only --confirm.
+    // A plan with neither has only follow-up steps, such as those left by an interrupted pause. It
+    // needs a "yes" too, or else --confirm, which is all that a script repeating that run passes.
     if (!needsYes && options.confirmedHost().isPresent()) {
       TargetCluster cluster = TargetCluster.read(inputs.connection().logIn());
       return new Confirmations(/* needsYes= */ false, Optional.of(cluster));

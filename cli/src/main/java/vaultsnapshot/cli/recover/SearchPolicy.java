@@ -12,24 +12,20 @@ import vaultsnapshot.recovery.recover.model.RequestedPath;
 
 /**
  * Decides when {@code recover} moves on to an older snapshot. Backups continue after an incident,
- * so the chosen snapshot often has the damage too: it lacks a path, matches the running cluster, or
- * has another bad value.
+ * so the chosen snapshot often lacks a path, matches the running cluster, or has another bad value.
  *
  * <p>This is a state machine without side effects. {@link SnapshotWalk} performs each step that it
- * returns, and passes the outcome back as the next event. This class never sees snapshots, only the
- * number of the one at which a search starts: 1 is the newest in the history, and 0 means that none
- * is left.
+ * returns, and passes the outcome back as the next event. It knows snapshots only by number: 1 is
+ * the newest in the history, and 0 means that none is left.
  */
 final class SearchPolicy {
   /** Why an older snapshot is needed. */
   enum Reason {
-    /** The snapshot lacks some of the requested paths. */
     PATHS_ABSENT,
     /** At some paths, the snapshot has nothing to recover, usually because nothing differs. */
     PATHS_UNCHANGED,
     /** The plan has nothing to write. Its result is printed unless a search finds another plan. */
     EMPTY_PLAN,
-    /** The user chose {@code [o]lder} at the approval prompt. */
     OLDER_REQUESTED
   }
 
@@ -38,8 +34,6 @@ final class SearchPolicy {
   /**
    * The state that is carried from one event to the next.
    *
-   * @param pendingSearches the pending searches. {@link Step#ASK} and {@link Step#SEARCH} apply to
-   *     the first of them
    * @param pathsSeenUnchanged the paths at which an examined snapshot had nothing to recover. It
    *     isn't a failure if an older snapshot lacks such a path
    * @param hasAgreedToAbsentSearch whether the user has agreed to search older snapshots for
@@ -70,11 +64,8 @@ final class SearchPolicy {
   record OlderRequested(List<RequestedPath> paths, int startNumber) implements Event {}
 
   /**
-   * A plan was shown and then applied, declined or found to be empty.
-   *
-   * @param prefixesNeedingOverwrite the requested path prefixes under which items differ, but none
-   *     can be recovered without {@code --overwrite}
-   * @param nextOlderNumber the number of the next older snapshot that is left to search
+   * A plan was shown and then applied, declined or found to be empty. Under {@code
+   * prefixesNeedingOverwrite}, items differ, but none can be recovered without {@code --overwrite}.
    */
   record PlanEnded(
       Result result,
@@ -86,7 +77,6 @@ final class SearchPolicy {
 
   record Answered(boolean isYes) implements Event {}
 
-  /** A search found no suitable snapshot. */
   record NoPlanFound() implements Event {}
 
   /** A search skipped all of its snapshots, or its question got no valid answer. */
@@ -101,26 +91,24 @@ final class SearchPolicy {
     STOPPED,
     PARTIAL,
     COMPLETE,
-    /** The plan found nothing to recover. */
     NOTHING_TO_DO,
-    /**
-     * Missing items under the requested path prefixes were recreated, from a snapshot that was
-     * selected by time. Older snapshots may have more items that were deleted earlier.
-     */
+    /** Missing items under the requested prefixes were recreated. Older snapshots may have more. */
     PREFIXES_REFILLED
   }
 
   enum Step {
-    /** Show the plan, ask for approval, and apply it. */
+    /** Show the plan and apply it. Leads to PlanEnded, OlderRequested, or Planned if replanned. */
     REVIEW,
+    /** Ask whether to run the first pending search. Usually leads to Answered. */
     ASK,
+    /** Run the first pending search. Leads to Planned, NoPlanFound or SearchFailed. */
     SEARCH,
     /** Plan again from the snapshot that the user skipped, because no older one differs. */
     REPLAN_SKIPPED,
     FINISH
   }
 
-  /** What to tell the user before the next step. */
+  /** What to tell the user before the next step. The last two say how to find older deletions. */
   enum RemarkKind {
     EXPLAIN_ABSENT,
     NO_SEARCH_IN_DRY_RUN,

@@ -19,9 +19,8 @@ record SearchResult(OlderSnapshots candidates, List<SnapshotOutcome> outcomes) {
   record Found(PlanFromSnapshot plan) implements SnapshotOutcome {}
 
   /**
-   * The snapshot was compared, and doesn't meet the goal.
-   *
-   * @param kvUpgradeAdvice the text of each notice that a mount was upgraded from KV v1 since
+   * The snapshot was compared, and doesn't meet the goal. {@code kvUpgradeAdvice} has a text for
+   * each mount that is KV v1 in this snapshot, and KV v2 now.
    */
   record NoMatch(Entry entry, Map<Note, String> kvUpgradeAdvice) implements SnapshotOutcome {}
 
@@ -63,8 +62,8 @@ record SearchResult(OlderSnapshots candidates, List<SnapshotOutcome> outcomes) {
   }
 
   /**
-   * Returns advice about the mounts that are KV v1 in a rejected snapshot, unless the user has seen
-   * it. An upgrade changes no secret, so the search doesn't stop for it.
+   * Returns the advice of all {@link NoMatch} snapshots, unless the user has seen it. An upgrade
+   * from KV v1 changes no secret, so the search doesn't stop for it.
    */
   List<String> newKvUpgradeAdvice(PlanFromSnapshot shownPlan) {
     Map<Note, String> advice = new LinkedHashMap<>();

@@ -63,7 +63,7 @@ final class SearchableHistory implements AutoCloseable {
     return current.hasNoOlderPlan() ? Optional.empty() : findOlder(current.plan().location());
   }
 
-  /** Returns the number of the next snapshot that is left to search, or {@link #NO_SNAPSHOT}. */
+  /** Returns {@link #NO_SNAPSHOT} if none is left to search. */
   int readNextNumber(PlanInReview current) throws IOException, InterruptedException {
     return findOlder(current).map(SearchableHistory::firstNumberOf).orElse(NO_SNAPSHOT);
   }
@@ -84,7 +84,6 @@ final class SearchableHistory implements AutoCloseable {
         : Optional.empty();
   }
 
-  /** Returns the menu choice {@code [o]lder} for a plan's prompt. */
   Optional<Choice> olderChoice(PlanInReview current) throws IOException, InterruptedException {
     return offersOlderChoice()
         ? new SearchOlderChoice(context, openOnce(), findOlder(current)).choice()

@@ -27,9 +27,8 @@ import vaultsnapshot.recovery.write.api.MountClient;
 /**
  * Refuses a PATH argument that was meant as something else, such as the {@code 14:00} in {@code
  * --snapshot 2026-11-22 14:00}. A mount or a secret can have any name, so a word that {@link
- * StrayArguments} suspects is only refused if no such path exists.
- *
- * <p>Each {@code index} is that of a PATH in the typed line.
+ * StrayArguments} finds suspicious is only refused if no such path exists. Each {@code index}
+ * counts all words of the command line.
  */
 record StrayArgumentCheck(
     StrayArguments strayArguments, RecoveryRequest request, RecoverSession session) {
@@ -48,7 +47,7 @@ record StrayArgumentCheck(
     }
   }
 
-  /** Refuses the first doubtful word that is in neither the cluster nor any of these snapshots. */
+  /** Refuses the first suspicious word that is in neither the cluster nor these snapshots. */
   void requireSuspectsExist(SnapshotWithFile chosen, OlderSnapshotsSource older)
       throws IOException, InterruptedException {
     // If the only path is unknown, nothing is written, and the plan lists similar paths.
@@ -150,8 +149,8 @@ record StrayArgumentCheck(
   }
 
   /**
-   * Searches older snapshots without a question. The usual search asks only after the first plan is
-   * applied, and an earlier question would take a script's answer to that plan.
+   * Searches older snapshots without asking. Scripts pipe their answers in order, and the usual
+   * search asks only after the first plan, so a question here would consume the plan's answer.
    */
   private boolean olderMayHavePath(OlderSnapshots older, int index, UnsealedSnapshot chosen)
       throws IOException, InterruptedException {

@@ -21,10 +21,8 @@ import vaultsnapshot.recovery.recover.model.RequestedPath;
 /**
  * Judges by spelling and position which PATH arguments of {@code recover} were meant as something
  * else, and builds the error. The parser makes a PATH of every word that it doesn't understand, so
- * such a command could write what nobody asked for. {@link StrayArgumentCheck} looks up the suspect
- * words.
- *
- * <p>Each {@code index} is that of a PATH in the line.
+ * such a command could write what nobody asked for. {@link StrayArgumentCheck} then looks such a
+ * word up, and throws the error if it is no path. Each {@code index} counts all words of the line.
  */
 record StrayArguments(RawCommandLine line, CommandContext context) {
   private static final byte[] GZIP_MAGIC = {0x1f, (byte) 0x8b};
@@ -62,7 +60,7 @@ record StrayArguments(RawCommandLine line, CommandContext context) {
 
   private boolean isCoveredByOtherPath(int index, List<RequestedPath> filePaths) {
     RequestedPath path = pathAt(index);
-    // An entry of the --paths file that only moves a mount back selects none of its items.
+    // With onlyPlace, an entry only moves a mount back, and selects none of its items.
     return filePaths.stream().anyMatch(other -> !other.onlyPlace() && other.contains(path))
         || line.positionalIndexes().stream()
             .anyMatch(other -> other != index && pathAt(other).contains(path));

@@ -25,7 +25,7 @@ import vaultsnapshot.recovery.snapshot.names.IdentityPath;
  * rows among many similar ones.
  */
 final class RowGrouping {
-  /** Groups this small get a line for each row before larger groups get to list their names. */
+  /** A group this small counts as unusual, so it comes first and is the last to be shortened. */
   static final int MAX_TINY_GROUP_ROWS = 3;
 
   /** KV writes that are at most this far apart form a burst, whose rows are grouped together. */
@@ -95,8 +95,7 @@ final class RowGrouping {
 
   /**
    * Partitions rows by the value of {@code classifier}. The {@code MAX_COMMON_VALUES} most common
-   * values get a partition each. Values with at most {@code MAX_TINY_GROUP_ROWS} rows share one
-   * partition, and all remaining values share another.
+   * values get a partition each. Rare values share one, and all remaining values share another.
    */
   private static Collection<List<Row>> groupByCommonValues(
       List<Row> rows, Function<Row, Object> classifier) {

@@ -40,7 +40,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  */
 record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hint> hintsByPath) {
 
-  /** The limit in each category. Every section needs a heading, even in a shortened plan. */
+  /** The limit for each skip category, because even a shortened plan prints every heading. */
   private static final int MAX_REASON_SECTIONS = 3;
 
   /** The notes to omit if the row shows how the item differs from the one that it replaces. */
@@ -195,6 +195,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
   }
 
   private String title(Category category) {
+    // KEPT items differ, OMITTED parts are left out by design, and ADDED items are new.
     return switch (category) {
       case BLOCKER -> "Must be fixed before anything is written";
       case CONFLICT -> "Conflicts, skipped";
@@ -238,8 +239,9 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
         describeSourceVersion(change));
   }
 
-  /** A plan that chose a KV version by date has only one change, so its notice is about that. */
+  /** Returns a text such as "back to version 3 (TIME)" for a KV version from the cluster, or "". */
   private String describeSourceVersion(PlannedChange change) {
+    // A plan that chose a KV version by date has only one change, so its notice applies to it.
     return Stream.concat(
             change.notes().stream(),
             report.plan().changes().size() == 1 ? report.plan().notices().stream() : Stream.empty())
