@@ -26,7 +26,11 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.names.PathPrefixes;
 import vaultsnapshot.recovery.snapshot.names.PolicyName;
 
-/** Tells the user what happens between the plans of a {@link SnapshotWalk}, without repeats. */
+/**
+ * Chooses the questions and remarks to print while {@link SnapshotWalk} moves from the first
+ * snapshot to older ones. {@link SearchTexts} has most of their wording. Snapshots are numbered
+ * from 1, the newest.
+ */
 final class WalkMessages {
   private final RecoverSession session;
   private final CommandContext context;
@@ -34,9 +38,7 @@ final class WalkMessages {
   private final SearchTexts texts;
   private final Set<String> namespaces;
 
-  /**
-   * Set by {@link #keepFirstReport}, which precedes every question or remark about absent paths.
-   */
+  /** Set by {@link #keepFirstReport}, before any question or remark about absent paths. */
   private Optional<AbsentPathExplainer> absenceExplainer = Optional.empty();
 
   /** Whether a search has blamed an upgrade to KV v2, which makes other guesses misleading. */
@@ -45,7 +47,7 @@ final class WalkMessages {
   /** Whether some path had nothing to recover in any snapshot that was read. */
   private boolean hasFruitlessPath;
 
-  /** The {@code namespaces} are the prefixes of those in the first snapshot. */
+  /** {@code namespaces} has the path prefix of each namespace in the first snapshot. */
   WalkMessages(
       RecoverSession session,
       SearchableHistory history,
@@ -60,7 +62,6 @@ final class WalkMessages {
     this.namespaces = namespaces;
   }
 
-  /** Keeps the first report, from which later messages explain why paths are absent. */
   void keepFirstReport(PlanReport report) {
     if (absenceExplainer.isEmpty()) {
       absenceExplainer =
@@ -102,12 +103,13 @@ final class WalkMessages {
     return texts.shortQuestion(search, history.startingAt(search.startNumber()), snapshot);
   }
 
-  /** Names the paths that a shown plan has lacked, and returns the search question. */
+  /** Reports any paths that the snapshot lacks, and returns the search question. */
   String questionAfterPlan(Search search, PlanFromSnapshot plan)
       throws IOException, InterruptedException {
     if (search.reason() == Reason.PATHS_ABSENT) {
       absenceExplainer.orElseThrow().reportBeforeSearch(search.paths());
     }
+    // This only matters for an empty plan, where the paths that differ are passwords or keys.
     boolean keepsCredentials = !plan.plannedRun().differingPaths().isEmpty();
     return texts.question(search, history.startingAt(search.startNumber()), keepsCredentials);
   }
@@ -151,8 +153,8 @@ final class WalkMessages {
   }
 
   /**
-   * Returns a hint that says when the change was made that a found plan reverts. A search for a
-   * difference stops at the latest change, which can be a good edit that followed the incident.
+   * Returns a hint with the time of the change that {@code foundPlan} reverts. The search stops at
+   * the latest change, which can be a good edit that followed the incident.
    */
   List<Hint> changeTimeHints(Search search, SearchResult result, PlanFromSnapshot foundPlan)
       throws IOException, InterruptedException {

@@ -189,7 +189,6 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
         : "";
   }
 
-  /** Returns the heading and an indented line for each member, or "" without members. */
   String formatList(String heading, List<String> members) {
     return formatList(heading, members, listLimit);
   }

@@ -16,14 +16,14 @@ import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.text.TerminalText;
 
 /**
- * The next step that keeps a cluster's last snapshot from before a restore. The function can't tell
- * that a restore has happened, so that snapshot can expire like any other.
+ * Advises the user, after a restore, how to keep the cluster's last snapshot from before it. The
+ * backup function can't tell that a restore has happened, so that snapshot expires like any other.
  */
 final class KeepLastSnapshotAdvice {
   private KeepLastSnapshotAdvice() {}
 
   /**
-   * Returns the step, or nothing if the restored snapshot isn't one of the function's. Call this
+   * Returns the advice, or nothing if the restored snapshot isn't one of the function's. Call this
    * before the restore, because later backups have the same cluster ID.
    */
   static Optional<String> findAdvice(CommandContext context, SelectedSnapshot restored)

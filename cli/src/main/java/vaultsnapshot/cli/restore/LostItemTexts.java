@@ -48,7 +48,7 @@ record LostItemTexts(ItemChanges changes, List<Consequences.AccessEffect> access
     return (paths + "\n" + namespaceWarning).strip();
   }
 
-  /** The largest mounts come first. In a tie, access changes come last: they have their own row. */
+  /** Lists whole mounts first, by size. In a tie, access changes come last: they have a row. */
   private List<String> paths() {
     Set<String> accessPaths =
         accessChanges.stream().map(effect -> effect.path().text()).collect(Collectors.toSet());

@@ -23,7 +23,7 @@ import vaultsnapshot.recovery.restore.check.RestorePurpose;
 import vaultsnapshot.recovery.restore.consequences.Consequences;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
-/** Texts that {@code restore} prints after the user has confirmed. */
+/** What {@code restore} prints after the confirmation: the backup, result and next steps. */
 final class NextSteps {
   private static final String NEW_SPARE_KEY_STEP =
       "Create a new spare key after this cluster's first backup, so that you can decrypt its snapshots if its KMS key is lost. Your old spare key works only for the old cluster's snapshots:";
@@ -39,9 +39,8 @@ final class NextSteps {
       return "Backed up this new cluster's current data (only the default mounts and policies) to %s"
           .formatted(location);
     }
-    // Warn that the snapshot's root tokens can survive a rollback. The rollback re-encrypts the
-    // backup for this cluster, and such a restore keeps all root tokens that the cluster has at
-    // that time.
+    // The snapshot's root tokens can survive a rollback, which re-encrypts the backup for this
+    // cluster. Such a restore keeps all root tokens that the cluster has at that time.
     String rootTokenWarning =
         comparison.sourceRelation() == ClusterComparison.SourceRelation.SAME_CLUSTER
                 || plan.purpose() == RestorePurpose.COPY
@@ -142,6 +141,7 @@ final class NextSteps {
   private static List<String> clusterSteps(
       RestorePlan plan, RestoreResult result, CommandRenderer commands) {
     if (takesSnapshotSeal(plan)) {
+      // --new-cluster requires a cluster with a single node.
       return newClusterSteps(plan.comparison(), plan.nodes().getLast(), commands);
     }
     List<String> steps = new ArrayList<>();
@@ -177,7 +177,6 @@ final class NextSteps {
     return steps;
   }
 
-  /** Numbers the steps, and skips the empty ones. */
   static String formatSteps(List<String> steps) {
     StringBuilder text = new StringBuilder("Next steps:");
     int number = 1;

@@ -36,7 +36,7 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /**
  * The plan that {@code restore} prints before it changes a cluster, and the rows of warnings and
- * failed checks in its result.
+ * failed checks in its result. An empty text means "doesn't apply", and {@code row} omits it.
  */
 final class RestoreTexts {
   static final String FORGERY_WARNING =
@@ -133,6 +133,7 @@ final class RestoreTexts {
   private static String effectRows(
       RestorePlan plan, boolean hasBackup, boolean listAll, ListLimit listLimit) {
     RestoreImpact impact = plan.impact();
+    // Consequences need only the decrypted snapshot. Comparing also needs the current data.
     Optional<ConsequenceTexts> consequences =
         impact.consequences().map(known -> new ConsequenceTexts(known, listAll, listLimit));
     return consequences.map(ConsequenceTexts::accessRow).orElse("")
@@ -165,7 +166,6 @@ final class RestoreTexts {
             .collect(Collectors.joining("\n")));
   }
 
-  /** Returns the rows about mounts that fail requests after the restore, or couldn't be checked. */
   static String mountRows(MountCheck check, ListLimit listLimit) {
     List<String> lines = new ArrayList<>();
     check
@@ -197,7 +197,6 @@ final class RestoreTexts {
                 .formatted(namespaceSuffix));
   }
 
-  /** Returns the rows about policies that the server can't parse, or that couldn't be checked. */
   static String policyRows(PolicyCheck check, ListLimit listLimit) {
     List<String> errors = new ArrayList<>();
     check
@@ -275,7 +274,6 @@ final class RestoreTexts {
             + " in the snapshot.";
   }
 
-  /** These are for a plan that couldn't compare the snapshot with the current data. */
   private static String genericLossWarnings(RestorePlan plan) {
     return (plan.target().contents().hasNoEngines()
             ? ""
@@ -397,15 +395,14 @@ final class RestoreTexts {
             clusterName.map(" and CLUSTER_NAME (%s)"::formatted).orElse(""));
   }
 
-  /** Warns of another product's or cluster's risks, whose affected items the CLI can't list. */
+  /** Warns of at most one risk: unconverted data, a running source, or unchecked plugins. */
   private static String compatibilityWarning(ClusterComparison comparison, RestorePayload payload) {
     if (payload instanceof SameSealPayload) {
       if (comparison.changesProduct()) {
         return "--new-cluster doesn't convert Vault's data for OpenBao, so some engines, keys and policies may not work. Use --move instead.";
       }
-      // Warn that the source cluster must be stopped. The snapshot records that cluster's active
-      // node, so the target's standbys would contact it, be told that they aren't members, and
-      // leave the target cluster.
+      // The snapshot records the source cluster's active node. The target's standbys would contact
+      // it, be told that they aren't members, and leave the target cluster.
       return comparison.sourceRelation() != SourceRelation.SAME_CLUSTER
               && !comparison.target().isOpenBao()
               && comparison.target().addresses().size() > 1
@@ -444,7 +441,6 @@ final class RestoreTexts {
             .toArray(String[]::new));
   }
 
-  /** Returns an empty string if the nodes' seal configuration can stay as it is. */
   static String sealChangeAdvice(ClusterComparison comparison) {
     Seal currentSeal = comparison.target().seal();
     Seal snapshotSeal = comparison.snapshotOrigin().seal();

@@ -15,7 +15,7 @@ import vaultsnapshot.recovery.snapshot.leases.Lease;
 
 /** The next steps that revoke tokens that shouldn't be valid after a restore. */
 record RevocationTexts(TargetCluster target, CommandRenderer renderer) {
-  /** Not reduced to fit the screen, because no later run can list the tokens again. */
+  /** A small screen doesn't lower this limit, because no later run can list the tokens again. */
   private static final int MAX_COMMANDS = 10;
 
   /**
@@ -94,6 +94,7 @@ record RevocationTexts(TargetCluster target, CommandRenderer renderer) {
   }
 
   private String revokeRootTokenLines(RootTokens.Token token, String remark) {
+    // A rendered command starts with a line break and an indent, which strip() removes.
     return "\n  Created %s%s:\n    %s"
         .formatted(
             token.createdAt(),

@@ -59,7 +59,7 @@ final class PlannedPaths {
   }
 
   private static boolean selects(UndoSelection selection, FullPath path) {
-    // Selecting kv/ also selects sys/mounts/kv/tune. Any other path is its own alias.
+    // Selecting kv/ also selects sys/mounts/kv/tune, so match a tune path by its mount too.
     FullPath alias = new FullPath(TUNE_PATH_PATTERN.matcher(path.text()).replaceFirst("$1"));
     ItemRef item = new ItemRef(/* id= */ path.text(), path, List.of(alias));
 

@@ -49,7 +49,7 @@ public final class RevertRecorder {
   private final RunRecorder recorder;
   private final RunFiles files;
 
-  /** False with {@code --no-backup}, which also makes {@code report.backsUpFirst()} false. */
+  /** False with {@code --no-backup}. Otherwise true, even if the plan needs no backup. */
   private final boolean mayWriteFiles;
 
   private final Instant startedAt;
@@ -90,7 +90,6 @@ public final class RevertRecorder {
     }
   }
 
-  /** {@code sourceMounts} are those of the snapshot to recover from, if it was decrypted. */
   public RevertRecorder(
       CommandContext context,
       ClusterConnection cluster,
@@ -126,7 +125,6 @@ public final class RevertRecorder {
     this.startedAt = context.clock().instant().truncatedTo(ChronoUnit.MILLIS);
   }
 
-  /** Returns the snapshot from which {@code undo} can revert the run. */
   private Optional<Path> snapshotBeforeRun() {
     return switch (firstBackup) {
       case Backup.None _ -> Optional.empty();
@@ -173,7 +171,6 @@ public final class RevertRecorder {
     return saveBeforeWrites();
   }
 
-  /** Returns false, after a warning, if the backup failed. */
   private boolean takeFirstSnapshot() throws IOException, InterruptedException {
     try {
       firstBackup = new Backup.Taken(files.takeSnapshotBeforeRun());

@@ -37,9 +37,10 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
     return new Plan(changes, List.of(), List.of(), 0).replacesData();
   }
 
-  /** Returns the sentence before the command, with what the user must do by hand first. */
+  /** Returns "To revert this run", continued with what the user must do by hand first. */
   String undoIntroduction(boolean hasAfterSnapshot) {
-    // Undo keeps a recovered mount, issuer or key, which blocks the one whose path or name it took.
+    // Undo doesn't delete a recovered mount, issuer or key. If that took another one's path or
+    // name, the user must free it first.
     List<String> mounts = quotedPathsOf(UndoLimitations::movesMountAside);
     List<String> items = quotedPathsOf(UndoLimitations::takesPkiName);
     List<String> steps = new ArrayList<>();

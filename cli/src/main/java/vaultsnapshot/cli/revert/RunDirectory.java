@@ -23,7 +23,6 @@ record RunDirectory(Path path) {
   /** A snapshot must leave this much free, because the disk may also hold a Vault node's data. */
   private static final long RESERVE_BYTES = 100_000_000;
 
-  /** Creates a new run's directory in {@code parent}, which holds those of all runs. */
   static RunDirectory create(Path parent, Instant now) throws IOException {
     var ownerOnly =
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
@@ -86,6 +85,7 @@ record RunDirectory(Path path) {
     return limitSize(Files.newOutputStream(file), maxBytes);
   }
 
+  /** Counts only writes of arrays. Single bytes bypass the limit. */
   static OutputStream limitSize(OutputStream file, long maxBytes) {
     return new FilterOutputStream(file) {
       private long written;

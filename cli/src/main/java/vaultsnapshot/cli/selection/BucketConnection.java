@@ -91,7 +91,7 @@ public record BucketConnection(StorageSettings settings, S3Client s3) implements
             "CLUSTER_NAME", ""));
   }
 
-  /** Returns the S3 key in an S3 URI, if it names a snapshot that another tool stored. */
+  /** Returns the S3 key if the argument is the S3 URI of a snapshot that another tool stored. */
   public static Optional<String> otherToolKey(String address) {
     Matcher uri = S3_URI.matcher(address);
     return uri.matches() && clusterOf(uri.group("name")).isEmpty()
@@ -184,9 +184,8 @@ public record BucketConnection(StorageSettings settings, S3Client s3) implements
   }
 
   /**
-   * Describes what the bucket contains, for messages: the folders with other tools' snapshots, and
-   * the cluster names if {@code withClusters} is true. Returns an empty string if there is nothing
-   * to report, or the bucket can't be listed.
+   * Lists the folders with other tools' snapshots, and optionally the cluster names. Returns an
+   * empty string if there is nothing to report, or the bucket can't be listed.
    */
   public String describeBucket(CommandContext context, boolean withClusters)
       throws InterruptedException {

@@ -14,16 +14,12 @@ import vaultsnapshot.recovery.trust.CheckedSnapshot;
 public final class DamageFilter {
   private DamageFilter() {}
 
-  /** Warns about the snapshot's damaged records, and returns a view that hides them. */
   public static CheckedSnapshot warnAndFilter(
       CommandContext context, String location, CheckedSnapshot snapshot) throws IOException {
     return apply(context, location, snapshot, DamagedRecords.findInSnapshot(snapshot.decrypted()));
   }
 
-  /**
-   * Works like {@link #warnAndFilter}, but faster: it skips the records that are the same in {@code
-   * previous}, which is the view that an earlier check returned.
-   */
+  /** Skips checking the records that are the same in {@code previous}, an earlier check's view. */
   public static CheckedSnapshot warnAndFilterNext(
       CommandContext context, String location, CheckedSnapshot snapshot, UnsealedSnapshot previous)
       throws IOException {

@@ -27,9 +27,10 @@ import vaultsnapshot.stack.AwsClients;
 public final class ExternalHistoryHints {
   private static final int MAX_SUGGESTED_HISTORIES = 5;
 
-  /** A suggested command must ask before it writes from other snapshots, and can't name a stack. */
+  /** A suggested command reads other snapshots, so it must ask again before it writes. */
   private static final Set<String> DROPPED_FLAGS = Set.of("-y", "--yes");
 
+  /** {@code --confirm} also skips the question. The others select a stack, which isn't used. */
   private static final Set<String> DROPPED_WITH_VALUE =
       Set.of("--confirm", "--cluster", "--profile", "--region");
 
@@ -39,7 +40,6 @@ public final class ExternalHistoryHints {
     findHint(context).ifPresent(context::printStderrOnce);
   }
 
-  /** Returns the hint for a command that has found nothing in the cluster's snapshots. */
   public static Optional<String> findHint(CommandContext context) throws InterruptedException {
     if (context.historyOption().location().isPresent()) {
       return Optional.empty();

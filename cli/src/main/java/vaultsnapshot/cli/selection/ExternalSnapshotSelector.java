@@ -18,18 +18,18 @@ import vaultsnapshot.recovery.trust.HistoryNeighbors;
 
 /** Selects a snapshot by its time from the history that {@code --history} names. */
 record ExternalSnapshotSelector(CommandContext context, ExternalHistory history) {
-  /** Returns the newest snapshot that was taken at or before a time. */
   SelectedSnapshot selectNewestUpTo(
       Instant cutoff, SnapshotSelector.OnUnreadableFile onUnreadableFile)
       throws IOException, InterruptedException {
     int position = positionAt(cutoff);
     HistoryFile chosenFile = history.timeline().probeNthNewest(position).orElseThrow();
 
-    // The cluster check reads further files, and hintIfOneSnapshot depends on that.
+    // This also reads older files. Without them, hintIfOneSnapshot below would count too few.
     history.requireOneClusterAt(position);
     history.hints().describeSkippedFolders().ifPresent(context::printStderrOnce);
     SnapshotAtTime match = SnapshotAtTime.of(history.storedHistory(), chosenFile, cutoff);
     checkSkippedFiles(match, onUnreadableFile);
+    // Warn if a tier folder's snapshot shares no node with the last one outside the tier folders.
     NodeMismatch.find(history.storedHistory().tierFolders(), chosenFile)
         .map(nodes ->
             TrustCheckTexts.warningText(
@@ -81,7 +81,7 @@ record ExternalSnapshotSelector(CommandContext context, ExternalHistory history)
   private void checkSkippedFiles(
       SnapshotAtTime match, SnapshotSelector.OnUnreadableFile onUnreadableFile)
       throws ExplainedException {
-    // Of the skipped files, these may hold newer data, so the messages name them by preference.
+    // These skipped files may hold newer data. They can fail the command, and are named first.
     List<HistoryFile> blockingFiles = match.possiblyNewerFiles();
     if (onUnreadableFile == SnapshotSelector.OnUnreadableFile.FAIL && !blockingFiles.isEmpty()) {
       throw new ExplainedException(

@@ -29,6 +29,7 @@ public final class FutureTimeCheck {
     }
   }
 
+  /** A person can retype the time. A script goes on with the newest snapshot. */
   static void rejectOrWarnIfFuture(CommandContext context, String argument)
       throws InvalidInputException {
     if (context.isInteractive()) {

@@ -43,7 +43,8 @@ public final class SnapshotDownloads implements AutoCloseable {
 
   /**
    * Returns a verified local copy of a snapshot. The caller closes the copy. Its SHA-256 isn't
-   * computed, because only a plan needs that; see {@link UnpackedSnapshot#loadSha256}.
+   * computed, because only a plan needs that; see {@link UnpackedSnapshot#loadSha256}. Comparing it
+   * with its neighbors costs requests, so that waits until the caller asks the gate for it.
    */
   public UnpackedSnapshot fetch(Entry entry) throws IOException, InterruptedException {
     if (!prefetches.containsKey(entry)) {
@@ -73,6 +74,7 @@ public final class SnapshotDownloads implements AutoCloseable {
   }
 
   private void prefetchIfPossible(Entry nextEntry) throws IOException, InterruptedException {
+    // Searches skip pre-restore backups, and S3 can't serve an archived snapshot.
     if (nextEntry.isPreRestoreBackup()
         || nextEntry.isArchived()
         || context.temporaryDirectory().toFile().getUsableSpace()
@@ -96,7 +98,6 @@ public final class SnapshotDownloads implements AutoCloseable {
             executor, executor.submit(() -> UnpackedSnapshot.unpackSilently(context, selected))));
   }
 
-  /** Cancels the prefetch, and deletes its file. */
   public void cancelPrefetches() throws IOException {
     for (Download download : prefetches.values()) {
       download.executor().shutdownNow();

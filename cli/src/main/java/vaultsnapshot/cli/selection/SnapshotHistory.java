@@ -49,10 +49,9 @@ public interface SnapshotHistory extends AutoCloseable {
    */
   Optional<Instant> takenAt(Entry entry) throws IOException, InterruptedException;
 
-  /** Returns why a snapshot can't be read now, or nothing if it is readable. */
   Optional<String> whyNotReadable(Entry entry) throws IOException, InterruptedException;
 
-  /** Returns whether an entry is unreadable, and a search goes on as if it weren't there. */
+  /** Returns whether an entry is unreadable and in a folder such as daily/. Searches skip it. */
   default boolean isSkippedFile(Entry entry) {
     return false;
   }
@@ -72,12 +71,11 @@ public interface SnapshotHistory extends AutoCloseable {
   }
 
   /**
-   * Fails if the snapshots from a position (0 is the newest) on seem to alternate between clusters.
-   * This program's backups aren't checked here, because the backup audit does that.
+   * Fails if the snapshot at a position (0 is the newest) and those just before it seem to be from
+   * several clusters. This program's backups aren't checked here: the backup audit does that.
    */
   default void requireOneClusterAt(int position) throws IOException, InterruptedException {}
 
-  /** Returns the position of the newest entry that matches. */
   default OptionalInt positionOf(Predicate<Entry> isWanted)
       throws IOException, InterruptedException {
     for (int position = 0; nthNewest(position).isPresent(); position++) {
@@ -114,7 +112,6 @@ public interface SnapshotHistory extends AutoCloseable {
         .count();
   }
 
-  /** Returns at most {@code limit} entries, starting at a position. */
   default List<Entry> entriesFrom(int start, int limit) throws IOException, InterruptedException {
     List<Entry> entries = new ArrayList<>();
     while (entries.size() < limit && nthNewest(start + entries.size()).isPresent()) {
@@ -129,10 +126,7 @@ public interface SnapshotHistory extends AutoCloseable {
         0, positionOf(entry -> entry.time().isBefore(time)).orElse(Integer.MAX_VALUE));
   }
 
-  /**
-   * Returns the entries that follow the snapshot at a location, oldest first, without ignorable
-   * ones. There are none if the history lacks that snapshot.
-   */
+  /** Returns the entries after the one at a location, oldest first, or none if it isn't listed. */
   default List<Entry> newerEntries(String location) throws IOException, InterruptedException {
     return entriesFrom(0, positionOf(location).orElse(0)).reversed().stream()
         .filter(entry -> !isSkippedFile(entry))

@@ -32,7 +32,7 @@ public final class SnapshotSelector {
 
   private SnapshotSelector() {}
 
-  /** Fails if the selected file isn't a plain Raft snapshot. The caller closes the result. */
+  /** Fails if the selected file isn't a raw Raft snapshot. The caller closes the result. */
   public static SelectedSnapshot select(CommandContext context, String argument)
       throws IOException, InterruptedException {
     return select(context, argument, OnUnreadableFile.WARN);
@@ -56,6 +56,7 @@ public final class SnapshotSelector {
   private static void showLocalTimeIfAmbiguous(
       CommandContext context, String argument, SelectedSnapshot selected)
       throws InterruptedException {
+    // Parsing has expanded a bare time such as 09:30, so look it up in the raw command line.
     Optional<String> zonelessTime =
         TimeConverter.lacksZone(argument)
             ? Optional.of(argument)
@@ -74,7 +75,7 @@ public final class SnapshotSelector {
   }
 
   /**
-   * Fails if the selected file isn't a plain Raft snapshot, for example because another tool has
+   * Fails if the selected file isn't a raw Raft snapshot, for example because another tool has
    * compressed, encrypted or changed it. Snapshots that this program stored in S3 aren't examined.
    */
   public static void requireRaftArchive(CommandContext context, SelectedSnapshot selected)
@@ -97,7 +98,6 @@ public final class SnapshotSelector {
     }
   }
 
-  /** Unlike {@link #select}, this doesn't check that the file is a plain Raft snapshot. */
   public static SelectedSnapshot selectWithoutFormatCheck(CommandContext context, String argument)
       throws IOException, InterruptedException {
     return selectWithoutFormatCheck(context, argument, OnUnreadableFile.WARN);
@@ -143,7 +143,6 @@ public final class SnapshotSelector {
         .selectNewestUpTo(cutoff.get(), onUnreadable);
   }
 
-  /** Returns true for a time or "newest", and false for a file, S3 key or label. */
   public static boolean selectsByTime(String argument) {
     return SnapshotFile.findFile(argument).isEmpty() && parseAsOfTime(argument).isPresent();
   }

@@ -77,6 +77,7 @@ record SpareKeySearch(CommandContext context, Optional<SpareKey> givenKey)
       throws IOException, InterruptedException {
     try (BucketConnection connection = connectTask.get()) {
       SpareKeyStore keyStore = new SpareKeyStore(connection.catalog().bucket());
+      // The advice below is only shown if the list of keys is empty.
       String location = connection.settings().s3Url(keyStore.prefix());
       return new FoundSpareKeys(
           readAll(keyStore),

@@ -53,7 +53,7 @@ public record TrustCheckPrompts(CommandContext context, SnapshotPurpose purpose,
     }
   }
 
-  /** Returns the text, and records it as shown, so that the plan doesn't repeat it. */
+  /** Marks the text as printed, so the plan omits it. Unlike warnOnce, it keeps repeats. */
   private String recordAndFormat(Note warning) {
     String text = TrustCheckTexts.warningText(warning);
     context.outputState().markPrintedIfNew(text);
@@ -102,7 +102,7 @@ public record TrustCheckPrompts(CommandContext context, SnapshotPurpose purpose,
 
   @Override
   public void onSealKeyVerified(Seal seal) {
-    // A checked key is named only in the plan's details, and a read-only command has no plan.
+    // This demotes "Decrypting with KEY" to the plan's details. A read-only command has no plan.
     if (purpose != SnapshotPurpose.READ) {
       context.outputState().trustSealKey(seal.keyId());
     }

@@ -18,7 +18,6 @@ import vaultsnapshot.recovery.undo.Incident;
 public final class TrustCheckTexts {
   private TrustCheckTexts() {}
 
-  /** Returns the text of a {@link SnapshotWarning}. */
   public static String warningText(Note warning) {
     // The values come from a snapshot or a saved plan, either of which may be forged.
     Note note =
@@ -57,6 +56,7 @@ public final class TrustCheckTexts {
   public static String refusalMessage(String location, CheckResult result) {
     String overrideAdvice = " To use it anyway, add --snapshot " + ShellText.quote(location);
     return switch (result) {
+      // In a search, each snapshot is compared with the first one that was searched.
       case OTHER_KEYS_THAN_FIRST ->
           "It has other keys than the first snapshot, so it is from another cluster, or from before the keys were changed."
               + overrideAdvice;

@@ -64,7 +64,7 @@ public final class UnpackedSnapshot implements UntrustedSnapshot, AutoCloseable 
     return unpackAndOwn(selected, () -> unpack(context, selected));
   }
 
-  /** Runs {@code unpackTask}, and closes {@code selected} with its result, or if it fails. */
+  /** The result takes over closing {@code selected}. If the task fails, it is closed at once. */
   public static UnpackedSnapshot unpackAndOwn(
       SelectedSnapshot selected, IoSupplier<UnpackedSnapshot> unpackTask)
       throws IOException, InterruptedException {
@@ -83,7 +83,6 @@ public final class UnpackedSnapshot implements UntrustedSnapshot, AutoCloseable 
     return unpack(context, selected, /* isSilent= */ false, UnaryOperator.identity());
   }
 
-  /** Unpacks a snapshot, and computes the {@link #sha256} that a plan needs. */
   public static UnpackedSnapshot unpackAndHash(CommandContext context, SelectedSnapshot selected)
       throws IOException, InterruptedException {
     MessageDigest digest = Sha256.newDigest();
@@ -105,8 +104,8 @@ public final class UnpackedSnapshot implements UntrustedSnapshot, AutoCloseable 
       original.read(
           context,
           "Reading",
-          archive ->
-              archive.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest)));
+          stored ->
+              stored.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest)));
       sha256 = Optional.of(HexFormat.of().formatHex(digest.digest()));
     }
   }
@@ -178,7 +177,6 @@ public final class UnpackedSnapshot implements UntrustedSnapshot, AutoCloseable 
     }
   }
 
-  /** Returns the original's file path or S3 URI. */
   public String location() {
     return original.location();
   }
