@@ -37,6 +37,7 @@ public final class ArchiveReader implements ArchiveCursor {
   private byte @Nullable [] sums;
   private byte @Nullable [] sealedSums;
 
+  /** Long-lived data excludes tokens and leases. Its size lets a backup detect a mass deletion. */
   record Scan(long entryCount, LongLivedSize longLivedSize, SealLayoutCheck sealLayoutCheck) {}
 
   /** Opens an archive without verifying checksums. Never closes the stream. */
@@ -92,7 +93,7 @@ public final class ArchiveReader implements ArchiveCursor {
     return length == 0 ? Optional.empty() : Optional.of(state.read(length));
   }
 
-  /** Sets the hash of {@code state.bin}, which the caller closes. Call it before any entry. */
+  /** The caller closes the hasher. Call this before reading any entry. */
   void setStateHash(StreamHasher hasher) {
     state.hashWith(hasher);
   }

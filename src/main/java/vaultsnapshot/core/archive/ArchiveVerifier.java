@@ -47,7 +47,6 @@ public final class ArchiveVerifier {
         archive, Threading.PARALLEL, ENTRY_HEAD_BYTES, receiver, /* onSealedSums= */ _ -> {});
   }
 
-  /** Verifies an archive, and passes its seal's records to {@code sealCollector}. */
   public static VerifiedSnapshot verify(
       InputStream archive, Threading threading, SealFingerprint.Collector sealCollector)
       throws IOException {
@@ -121,6 +120,7 @@ public final class ArchiveVerifier {
     List<String> unknownContent = new ArrayList<>();
     sealLayoutCheck.unsupportedReason().ifPresent(unknownContent::add);
     unknownContent.addAll(tarReader.describeUnknownMembers());
+    // This throws if a hash differs, and returns only the lines that it doesn't understand.
     unknownContent.addAll(Sha256Sums.verify(sums, tarReader.sha256ByMember()));
     reader.finishGzip();
     if (reader.meta().version() != SnapshotMeta.KNOWN_VERSION) {

@@ -14,7 +14,6 @@ final class CompressedInput {
   private long bytesRead;
   private String errorLocation = "the gzip header";
 
-  /** Receives each chunk of compressed bytes as it is read from the stream. */
   @FunctionalInterface
   interface Receiver {
     void accept(byte[] buffer, int length) throws IOException;
@@ -34,7 +33,6 @@ final class CompressedInput {
     return errorLocation;
   }
 
-  /** Returns the next byte, or -1 at the end of the stream. */
   int read() throws IOException {
     return refillIfEmpty() ? buffer[position++] & 0xff : -1;
   }

@@ -3,7 +3,7 @@ package vaultsnapshot.core.archive;
 import java.util.OptionalLong;
 import vaultsnapshot.core.errors.ExplainedException;
 
-/** The snapshot archive is incomplete or damaged. The message never quotes its content. */
+/** The snapshot archive is incomplete, damaged or unsuitable. The message never quotes it. */
 public final class DamagedArchiveException extends ExplainedException {
   public static final String MESSAGE_PREFIX = "Snapshot is damaged: ";
 
@@ -46,9 +46,8 @@ public final class DamagedArchiveException extends ExplainedException {
   }
 
   /**
-   * Returns the exception for an archive that can't be trusted, such as one that was tampered with.
-   * It advises using another snapshot, but counts as retryable. {@code problem} has no final
-   * period.
+   * For an archive that may have been tampered with. It advises using another snapshot, but is
+   * retryable, because a new download might be intact. {@code problem} has no final period.
    */
   public static DamagedArchiveException unusable(String problem) {
     String message = MESSAGE_PREFIX + problem + ". Use another snapshot.";

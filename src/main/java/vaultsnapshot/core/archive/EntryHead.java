@@ -9,6 +9,7 @@ import java.util.Arrays;
  * damaged. One instance is reused for all entries of an archive, because there can be millions.
  */
 public final class EntryHead {
+  // A tag is the field's number, followed by three bits for the wire type. 2 means length-prefixed.
   private static final byte KEY_TAG = 1 << 3 | 2;
   private static final byte VALUE_TAG = 2 << 3 | 2;
 
@@ -79,10 +80,10 @@ public final class EntryHead {
 
   /** Works like {@link #enterField}, but the result can lie beyond the bytes that were read. */
   private long enterFieldUnclamped(int start) {
-    // Skip the tag byte, which contains the field's number and wire type.
+    // Skip the tag byte, and decode the length, which is a varint.
     position = Math.min(start + 1, limit);
     long length = 0;
-    byte nextByte = -1;
+    byte nextByte = -1; // A negative byte has its high bit set, which means that another follows.
     for (int shift = 0; nextByte < 0 && position < limit; shift += 7) {
       nextByte = bytes[position++];
       length |= (long) (nextByte & 0x7f) << shift;

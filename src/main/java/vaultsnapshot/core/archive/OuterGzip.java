@@ -43,9 +43,8 @@ public final class OuterGzip extends BulkReadInputStream {
   }
 
   /**
-   * Returns a file's content without its outer layer, or unchanged if it doesn't have two. Reading
-   * the result to its end reads all of {@code storedFile}, and closing it closes {@code
-   * storedFile}.
+   * Returns a file's content without its outer layer, if it has one. Reading the result to its end
+   * reads all of {@code storedFile}, and closing the result closes that too.
    */
   public static InputStream stripIfPresent(InputStream storedFile) throws IOException {
     try {
@@ -66,6 +65,7 @@ public final class OuterGzip extends BulkReadInputStream {
   public static VerifiedSnapshot verify(InputStream storedFile, Runnable onOuterLayer)
       throws IOException {
     InputStream archive = stripIfPresent(storedFile);
+    // The entries aren't needed, but the overload with a callback is the one that runs in parallel.
     if (!(archive instanceof OuterGzip outer)) {
       return ArchiveVerifier.verify(archive, (_, _) -> {});
     }
@@ -81,7 +81,6 @@ public final class OuterGzip extends BulkReadInputStream {
         inner.unknownContent());
   }
 
-  /** Returns whether the file with these first bytes is a gzip file that contains another one. */
   public static boolean isDoubleGzipped(byte[] firstBytes) {
     byte[] content = gunzipHead(firstBytes);
     return content.length >= 2 && content[0] == 0x1f && content[1] == (byte) 0x8b;

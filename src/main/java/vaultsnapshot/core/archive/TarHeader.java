@@ -19,7 +19,7 @@ public record TarHeader(String name, char type, long sizeBytes, Instant time) {
   private static final int CHECKSUM_OFFSET = 148;
   private static final int CHECKSUM_BYTES = 8;
 
-  /** Parses a header block. Error messages say that it comes before {@code location}. */
+  /** Parses a header block. Error messages say that it comes before {@code nextPart}. */
   public static TarHeader parse(byte[] block, String location) throws DamagedArchiveException {
     long expected = parseOctal(block, CHECKSUM_OFFSET, CHECKSUM_BYTES, location, "checksum");
     long actual = (long) CHECKSUM_BYTES * ' ';
@@ -31,7 +31,7 @@ public record TarHeader(String name, char type, long sizeBytes, Instant time) {
       throw new DamagedArchiveException(
           "the tar header before " + location + " has a wrong checksum");
     }
-    if (!parseText(block, 257, 5).equals("ustar")) {
+    if (!parseText(block, 257, 5).equals("ustar")) { // The magic field.
       throw new DamagedArchiveException(
           "its tar archive is corrupt or in an unsupported format (no ustar header before %s)"
               .formatted(location));
@@ -41,20 +41,20 @@ public record TarHeader(String name, char type, long sizeBytes, Instant time) {
     String time = parseText(block, 136, 12).strip();
     return new TarHeader(
         pathPrefix.isEmpty() ? name : pathPrefix + "/" + name,
-        (char) (block[156] & 0xff),
+        /* type= */ (char) (block[156] & 0xff),
         parseSize(block, location),
         Instant.ofEpochSecond(time.matches("[0-7]{1,11}") ? Long.parseLong(time, 8) : 0));
   }
 
   /** The size is octal, but from 8 GiB it can be base-256, which the field's high bit marks. */
   private static long parseSize(byte[] block, String location) throws DamagedArchiveException {
-    long binarySize = ByteBuffer.wrap(block).getLong(128);
+    long binarySize = ByteBuffer.wrap(block).getLong(128); // The last 8 of the 12 bytes at 124.
     return block[124] == (byte) 0x80 && binarySize >= 0
         ? binarySize
         : parseOctal(block, 124, 12, location, "size");
   }
 
-  /** Returns whether {@code block} contains only zeros, which marks the end of an archive. */
+  /** A block of zeros marks the end of an archive. */
   public static boolean isAllZeros(byte[] block) {
     return Arrays.equals(block, new byte[block.length]);
   }

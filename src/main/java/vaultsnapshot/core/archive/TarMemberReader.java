@@ -23,7 +23,7 @@ final class TarMemberReader {
     this.unbufferedBytes = sizeBytes;
   }
 
-  /** Sets the hash, which the caller closes. Call this before reading the first byte. */
+  /** The caller closes the hasher. Call this before reading the first byte. */
   void hashWith(StreamHasher newHash) {
     hasher = newHash;
   }

@@ -102,6 +102,7 @@ final class TarReader {
   /** Reads the rest of the archive, which ends with at least two blocks of zeros. */
   void finish() throws IOException {
     gzip.setErrorLocation(END_MARKER);
+    // This consumes the first zero block. All known members were read, so another is a duplicate.
     Optional<TarHeader> duplicate = readNextKnownHeader(END_MARKER);
     if (duplicate.isPresent()) {
       throw new DamagedArchiveException(
@@ -191,6 +192,7 @@ final class TarReader {
   }
 
   private void skipPadding(TarMemberReader member, String name) throws IOException {
+    // The mask gives the distance from the size to the next multiple of the block size.
     byte[] padding = new byte[(int) (-member.sizeBytes() & (BLOCK_BYTES - 1))];
     gzip.readFully(padding);
     if (!TarHeader.isAllZeros(padding)) {

@@ -23,8 +23,7 @@ import vaultsnapshot.core.vault.VaultClient;
 public final class Backup {
   /**
    * The time after which no backup of an event is still running: longer than three Lambda attempts
-   * of 30 minutes each. If a snapshot older than this has no receipt, no running backup will write
-   * one.
+   * of 30 minutes each. No running backup will write the receipt of an older snapshot.
    */
   public static final Duration MAX_EVENT_TIME = Duration.ofHours(2);
 

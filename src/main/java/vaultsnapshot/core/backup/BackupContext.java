@@ -28,8 +28,8 @@ public record BackupContext(
   }
 
   /**
-   * Returns the snapshot name for the event's original time, if the event is more than a day old.
-   * For such an event, {@link #snapshotName} has the current time instead.
+   * Returns the name for a stale event's time. An event is stale if it is more than a day old, and
+   * {@link #snapshotName} then has the current time instead.
    */
   Optional<SnapshotName> originalNameIfOld() {
     return request.staleEventTime().map(this::nameAt);

@@ -47,7 +47,7 @@ public record BackupServices(
     return secretSource instanceof SecretSource.FromEnvironment;
   }
 
-  /** Returns a Vault client for the cluster. The caller closes it. */
+  /** The caller closes the client. */
   public VaultClient connect(ClusterSecret secret, Instant deadline) {
     return new VaultClient(
             secret.toVaultSettings(settings.vaultAddresses(), settings.proxy()),
@@ -56,12 +56,10 @@ public record BackupServices(
         .withRateLimitWait(RateLimitWait.upTo(MAX_RATE_LIMIT_WAIT));
   }
 
-  /**
-   * Logs in to Vault. If the credentials are a token from Secrets Manager, records that origin, so
-   * that error messages tell the user to replace the token there.
-   */
+  /** Marks a token from Secrets Manager, so that errors tell the user to replace it there. */
   public VaultSession logIn(VaultClient vault, ActiveNode node, Login login)
       throws VaultException, InterruptedException {
+    // This is needed for a token too, because it rejects a response-wrapping token.
     VaultSession session = vault.login(node, login);
     return login instanceof Login.Token(Secret token) && !isInCli()
         ? new VaultSession(vault, node, new VaultToken(token, VaultToken.Kind.STORED))

@@ -9,7 +9,7 @@ import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.telemetry.Log;
 
-/** Logs the problems that don't stop a backup. In a terminal, explanations replace messages. */
+/** Logs problems that don't stop a backup, each with a log message and a text for terminals. */
 record BackupWarnings(Log log) {
   private static final String TAGGING_INCOMPLETE_MESSAGE =
       "Not all old snapshots could be tagged. They are kept until a later backup tags them.";

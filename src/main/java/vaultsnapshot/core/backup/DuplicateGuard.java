@@ -42,7 +42,7 @@ record DuplicateGuard(BackupContext context, BackupState state) {
     return new Lookup(/* receipt= */ Optional.empty(), existing);
   }
 
-  /** Stores the snapshot, unless another run already has ({@code existing}) or does meanwhile. */
+  /** Stores the snapshot, unless another run already has, or does meanwhile. */
   Receipt storeOnce(
       Optional<BucketObject> existing, VaultClient vault, IoSupplier<Receipt> storeSnapshot)
       throws IOException, InterruptedException {
@@ -57,9 +57,9 @@ record DuplicateGuard(BackupContext context, BackupState state) {
   }
 
   /**
-   * Returns whether an old event's snapshot exists without a receipt. The backup audit tells users
-   * to resend such an event. The run then writes only the receipt and doesn't contact Vault, so
-   * this works even if the cluster has been rebuilt since.
+   * Returns whether a snapshot lacks its receipt, although no backup can still be writing it. The
+   * backup audit tells users to resend such an event. The run then writes only the receipt and
+   * doesn't contact Vault, so this works even if the cluster has been rebuilt since.
    */
   private boolean isOldAndLacksReceipt(SnapshotName name) throws IOException, InterruptedException {
     return Duration.between(name.timestamp(), context.now()).compareTo(Backup.MAX_EVENT_TIME) > 0

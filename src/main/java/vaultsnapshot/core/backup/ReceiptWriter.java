@@ -17,9 +17,7 @@ import vaultsnapshot.core.vault.login.SessionEndResult;
 
 /** Writes the receipts of snapshots, and rebuilds lost ones. */
 record ReceiptWriter(BackupContext context, BackupState state, SnapshotName name) {
-  /** Another run may have stored the snapshot just now, and may still be writing its receipt. */
   private static final Duration RECEIPT_POLL_INTERVAL = Duration.ofSeconds(1);
-
   private static final int MAX_WAITS = 3;
 
   /** Writes the receipt of the snapshot that this run stored. */
@@ -55,6 +53,7 @@ record ReceiptWriter(BackupContext context, BackupState state, SnapshotName name
       if (waitCount == MAX_WAITS) {
         return rebuild();
       }
+      // Another run may have stored the snapshot just now, and may still be writing its receipt.
       context.services().sleeper().sleep(RECEIPT_POLL_INTERVAL);
     }
   }

@@ -31,10 +31,7 @@ public record DeletionFinder(SnapshotCatalog catalog) {
     return findEarlyAmong(object -> object.storedAt().isAfter(time), listing, () -> retention);
   }
 
-  /**
-   * Like {@link #findEarlyStoredAfter}, for the snapshots that were deleted after {@code time}. It
-   * runs {@code retention} only if there are any.
-   */
+  /** Returns S3 keys, oldest first. Runs {@code retention} only if a deletion follows the time. */
   public List<String> findEarlyDeletedAfter(
       Instant time, SnapshotListing listing, IoSupplier<RetentionDays> retention)
       throws IOException, InterruptedException {
@@ -83,11 +80,7 @@ public record DeletionFinder(SnapshotCatalog catalog) {
     return new ListedSnapshot(name, object.storedAt(), 0, "", /* hasReceipt= */ true);
   }
 
-  /**
-   * Returns the sorted S3 keys of the candidates that were deleted before they expired.
-   *
-   * @param candidates the candidates, each with the setting that applies to it
-   */
+  /** Returns sorted S3 keys. {@code candidates} has the setting that applies to each one. */
   public static List<String> selectDeletedEarly(
       Map<SnapshotName, DeletedObject> deleted,
       SnapshotListing listing,

@@ -13,8 +13,8 @@ import vaultsnapshot.core.text.JsonMapper;
  *
  * @param problems the messages about the problems found, each saying what is affected and how to
  *     fix it
- * @param copy the replication status; absent if the stack had no replica bucket, or if the audit
- *     function is an older version
+ * @param copy the replication status, under its name in stored records; absent if the stack had no
+ *     replica bucket, or if the audit function is an older version
  * @param toolVersion the audit function's version; absent in records that the earliest version
  *     wrote
  */
@@ -61,7 +61,7 @@ public record LastAudit(
     }
   }
 
-  /** Returns whether a defect still holds after a later read has failed. */
+  /** Returns whether only a complete read, not a failed one, can replace this recorded defect. */
   public static boolean outlastsFailedRead(String defect) {
     return isDamage(defect) || defect.startsWith(StoredSnapshotCheck.MOVED_MESSAGE_PREFIX);
   }

@@ -103,8 +103,8 @@ public record Receipt(
    * @param fresh whether the snapshot's Raft index is at least the index that the active node had
    *     applied before the download; absent if the node's index is unknown
    * @param entries the number of storage entries
-   * @param lasting the size of the long-lived data, without tokens and leases; absent in receipts
-   *     that earlier versions wrote
+   * @param lasting the size of the long-lived data, without tokens and leases, under its name in
+   *     stored receipts; absent in receipts that earlier versions wrote
    * @param unknownContent parts of the archive that this program doesn't know, for example after a
    *     Vault upgrade
    */
@@ -116,10 +116,7 @@ public record Receipt(
       Optional<LongLivedSize> lasting,
       List<String> unknownContent) {}
 
-  /**
-   * Creates the receipt for a stored snapshot. The facts about the cluster come from the S3
-   * object's metadata, so that a lost receipt can be rebuilt with the same content.
-   */
+  /** Takes the cluster's facts from the S3 metadata, so that a lost receipt can be rebuilt. */
   public static Receipt of(
       SnapshotName name,
       BucketObject stored,

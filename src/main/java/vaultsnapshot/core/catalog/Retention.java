@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.config.RetentionDays;
 
 /**
- * Calculates how long each snapshot is retained. The first scheduled snapshot of a day, week or
- * month is kept as that period's daily, weekly or monthly snapshot. If the period's first day has
- * no snapshot, the last snapshot before that day is kept for the period too, so a gap in the
+ * Calculates how long each snapshot is retained. The first scheduled snapshot of a calendar unit (a
+ * day, week or month) is kept as that unit's daily, weekly or monthly snapshot. If the unit's first
+ * day has no snapshot, the last snapshot before that day is kept for the unit too, so a gap in the
  * backups needs no special rule.
  */
 public final class Retention {

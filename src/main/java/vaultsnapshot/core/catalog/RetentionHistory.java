@@ -29,8 +29,8 @@ public final class RetentionHistory {
   private static final Duration DELAY = Duration.ofDays(DELAY_DAYS);
 
   /**
-   * The shortest periods that apply while a decrease is pending. Only the snapshots just before and
-   * after the change show when the delay began, so they must not expire until it is over.
+   * While a decrease is pending, the hourly period is at least the delay, and the others a day.
+   * Only the snapshots around the change show when the delay began, so they must outlast it.
    */
   private static final RetentionDays MIN_DURING_DELAY = new RetentionDays(DELAY_DAYS, 1, 1, 1);
 
@@ -48,7 +48,7 @@ public final class RetentionHistory {
     this.catalog = catalog;
     this.listing = listing;
     this.currentSetting = catalog.bucket().settings().retentionDays();
-    // Reverse after sorting, so that snapshots stored at the same time are oldest first too.
+    // The listing is newest first, so reverse after sorting to put ties oldest first too.
     this.oldestFirst =
         listing.snapshots().stream()
             .sorted(Comparator.comparing(ListedSnapshot::storedAt).reversed())
@@ -58,9 +58,7 @@ public final class RetentionHistory {
 
   /**
    * Returns the periods for a backup at this time: for each tier, the longest of the current
-   * setting and the recent ones.
-   *
-   * @return the periods, or empty if the current setting or that of a day earlier is unknown
+   * setting and the recent ones. Returns nothing if the current setting or yesterday's is unknown.
    */
   public Optional<RetentionDays> readEffectiveRetentionAt(Instant time)
       throws IOException, InterruptedException {
@@ -69,6 +67,7 @@ public final class RetentionHistory {
     }
 
     // Yesterday's setting always counts, so a decrease that the sampling misses still waits a day.
+    // It comes from the day-old snapshot itself, or else from the last scheduled one before that.
     Optional<ListedSnapshot> dayOld = lastStoredBy(time.minus(Duration.ofDays(1)));
     if (dayOld.isEmpty()) {
       return Optional.empty();
@@ -87,18 +86,18 @@ public final class RetentionHistory {
 
   /**
    * Returns the shortest periods that a backup may have applied between these times: for each tier,
-   * the minimum of the setting {@code days} and the recorded ones. The last day is skipped, because
+   * the minimum of {@code setting} and the recorded ones. The last day is skipped, because
    * no decrease applies that soon.
    */
-  public RetentionDays readShortestRetention(Instant start, Instant end, RetentionDays days)
+  public RetentionDays readShortestRetention(Instant start, Instant end, RetentionDays setting)
       throws IOException, InterruptedException {
     if (oldestFirst.isEmpty()) {
-      return days;
+      return setting;
     }
-    RetentionDays shortest = days;
+    RetentionDays shortest = setting;
     Duration day = Duration.ofDays(1);
     for (Instant time = start; !time.plus(day).isAfter(end); time = time.plus(day)) {
-      shortest = shortest.minPerTier(readSettingAsOf(sampleAt(time)).orElse(days));
+      shortest = shortest.minPerTier(readSettingAsOf(sampleAt(time)).orElse(setting));
     }
     return shortest;
   }
@@ -111,8 +110,8 @@ public final class RetentionHistory {
   }
 
   /**
-   * Returns the decreases to {@code newDays} whose delay isn't over at this time. It goes back one
-   * day at a time. A day whose setting has a longer period than all later days shows a decrease.
+   * Returns the decreases to {@code newSetting} whose delay isn't over at this time. It goes back
+   * day by day. A day whose setting has a longer period than all later days shows a decrease.
    */
   private List<RetentionDecrease> findPendingAt(Instant time, RetentionDays newDays)
       throws IOException, InterruptedException {
@@ -158,9 +157,8 @@ public final class RetentionHistory {
   }
 
   /**
-   * Returns whether a snapshot's setting has a shorter period than {@code oldDays}, in a tier that
-   * is shorter in {@code newDays} too. A period that was lowered and then raised again doesn't
-   * count.
+   * Returns whether a snapshot's setting is shorter than {@code oldSetting} in a tier that is
+   * shorter in {@code newSetting} too. A period that was lowered and raised again doesn't count.
    */
   private boolean showsDecrease(
       ListedSnapshot snapshot, RetentionDays oldDays, RetentionDays newDays)
@@ -173,7 +171,7 @@ public final class RetentionHistory {
     return !longerOfThenAndNow.isAtLeast(oldDays);
   }
 
-  /** {@code firstAfter} is the oldest remaining snapshot that has the new setting. */
+  /** {@code firstLowered} is the oldest remaining snapshot that has the new setting. */
   private boolean isDelayOver(ListedSnapshot firstAfter, Instant time, RetentionDays newDays)
       throws IOException, InterruptedException {
     if (isAtLeastDaysOld(firstAfter, DELAY_DAYS, time)) {
@@ -233,9 +231,9 @@ public final class RetentionHistory {
         newestFirst.stream().filter(each -> !each.name().isManual()).limit(1);
 
     for (ListedSnapshot each : Stream.concat(nearestSnapshots, lastScheduled).toList()) {
-      Optional<RetentionDays> days = findObject(each).flatMap(ObjectMetadata::retentionDays);
-      if (days.isPresent()) {
-        return days;
+      Optional<RetentionDays> setting = findObject(each).flatMap(ObjectMetadata::retentionDays);
+      if (setting.isPresent()) {
+        return setting;
       }
     }
     return Optional.empty();

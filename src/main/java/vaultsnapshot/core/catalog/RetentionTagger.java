@@ -29,8 +29,8 @@ public final class RetentionTagger {
   private static final int MAX_EXAMINED = 1_000;
 
   /**
-   * Each hour since the previous backup lets the tagger pass this many more unchanged snapshots in
-   * a row before it skips the rest of a list. Rare backups thus get as far as hourly ones.
+   * The tagger gives up on a list after this many snapshots in a row that it doesn't tag, times the
+   * hours since the previous backup. Rare backups thus get as far as hourly ones.
    */
   private static final int MAX_UNCHANGED_PER_HOUR = 5;
 
@@ -40,7 +40,7 @@ public final class RetentionTagger {
   private final List<BucketException> failures = new ArrayList<>();
   private int taggedCount;
 
-  /** Creates a tagger, which is used for one backup only. */
+  /** Use each tagger for one backup only. */
   public RetentionTagger(SnapshotCatalog catalog) {
     this.catalog = catalog;
   }
@@ -123,7 +123,7 @@ public final class RetentionTagger {
       try {
         Optional<String> tag = catalog.readRetentionTag(period.snapshotName());
         boolean isTagged = period.isDeletionTag(tag);
-        // Check the expiry again, because a tag or a change of the cluster can extend the period.
+        // A tag, a change of the cluster or an unreadable neighbor can extend the period.
         if (!isTagged && !expiry.readTaggingTimeOrMax(period, tag).isAfter(now)) {
           catalog.putRetentionTag(period.snapshotName(), period.deletionTag());
           taggedCount++;

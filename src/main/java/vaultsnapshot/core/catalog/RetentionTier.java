@@ -24,12 +24,11 @@ public enum RetentionTier {
 
   private static final int MANUAL_DAYS = 90;
 
-  /** Returns this tier's name as a value of the retention tag, such as {@code hourly}. */
   public String tagValue() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** A retention tag with the name of any tier marks the object for expiration. */
+  /** Any tier's name marks an object for expiration, since users and older releases set others. */
   public static boolean isTierTagValue(String value) {
     return Stream.of(values()).anyMatch(tier -> tier.tagValue().equals(value));
   }

@@ -140,7 +140,7 @@ public final class SizeDrop {
     try {
       return catalog.head(name).flatMap(ObjectMetadata::isFromFunction).orElse(!name.isManual());
     } catch (IOException unreadable) {
-      // Only a local run gives a scheduled name to a snapshot without metrics, and that is rare.
+      // Scheduled names come from the function, except in a local run, which is rare.
       return !name.isManual();
     }
   }

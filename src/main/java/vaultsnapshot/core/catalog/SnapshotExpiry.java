@@ -19,9 +19,10 @@ import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.tasks.IoSupplier;
 
 /**
- * Finds the snapshots whose retention period has expired. Most of them get a tag that lets S3
- * delete them at the next midnight. A snapshot is kept longer if its existing tag says so, or if it
- * is next to a change of the cluster, such as a rebuild.
+ * Calculates when snapshots expire. {@link RetentionTagger} then sets their retention tag to the
+ * <em>deletion tag</em>, the value that lets S3 delete them at the next midnight. A snapshot
+ * expires at the end of its retention period, or later if its existing tag says so, or if it is
+ * next to a change of the cluster, such as a rebuild.
  */
 public final class SnapshotExpiry {
   /**
@@ -144,7 +145,6 @@ public final class SnapshotExpiry {
     return Optional.of(oldestFirst);
   }
 
-  /** Returns whether the cluster changed, as in a rebuild, just before or after the snapshot. */
   private static boolean hasClusterChange(List<BucketObject> oldestFirst) {
     // A mark means that the cluster changed before the marked snapshot. So only the last two count:
     // the older neighbor's mark is about an earlier change.

@@ -18,6 +18,7 @@ public final class SecretLookalikes {
   private static final Pattern FREE_FORM_SECRET =
       Pattern.compile("\\R|-----|\\{\\s*\"|:[^/]*@|\\?.*=|^\\p{XDigit}{8}-[\\p{XDigit}-]{27}$");
 
+  /** Also matches the older prefixes s., b. and r., but only before 24 or more characters. */
   private static final Pattern TOKEN =
       Pattern.compile("(?<!\\w)(?:hv)?[sbr]\\.[\\w.-]{24,}+|hv[sbr]\\.[\\w.-]{20,}+");
 
@@ -41,9 +42,8 @@ public final class SecretLookalikes {
           "(?![A-Z][a-z]{3})((?<=[a-z])[A-Z\\d]|(?<=[A-Z])(\\d|[A-Z](?=[a-z]))|(?<=\\d)[A-Za-z])");
 
   /**
-   * The most irregularities (switches between lowercase, uppercase and digits) that 43 characters
-   * may have and still count as part of a path. Each slash allows one more. A random Base64 key of
-   * that length has about 19.
+   * The most irregularities that 43 characters may have and still count as part of a path. Each
+   * slash allows one more. A random Base64 key of that length has about 19.
    */
   private static final int MAX_IRREGULARITIES = 4;
 
@@ -51,7 +51,6 @@ public final class SecretLookalikes {
 
   private SecretLookalikes() {}
 
-  /** Returns a setting's value in quotes, or a placeholder if it may be a secret. */
   public static String quoteOrHide(String value) {
     return mayBeSecret(value) ? "(hidden: looks like a secret)" : "'" + value + "'";
   }
@@ -60,7 +59,7 @@ public final class SecretLookalikes {
     return FREE_FORM_SECRET.matcher(value).find() || !findTokensAndKeys(value).isEmpty();
   }
 
-  /** Returns whether a text that could also be a host name is a Vault token. */
+  /** Stricter than {@link #TOKEN}, which can match a host name, because it allows dots. */
   static boolean isToken(String text) {
     return text.matches("hv[sbr]\\.[\\w-]{20,}");
   }

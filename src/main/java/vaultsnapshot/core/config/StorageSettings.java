@@ -103,10 +103,7 @@ public record StorageSettings(
     return "s3://" + bucket + "/" + fullKey(key);
   }
 
-  /**
-   * Returns the complete S3 key, which starts with {@code parentPrefix} if that is set. Only
-   * requests to S3 and printed commands need complete keys.
-   */
+  /** Prepends {@code parentPrefix}, which only requests to S3 and printed commands need. */
   public String fullKey(String key) {
     return parentPrefix.orElse("") + key;
   }

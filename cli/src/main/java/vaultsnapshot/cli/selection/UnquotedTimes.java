@@ -51,7 +51,6 @@ public final class UnquotedTimes {
     return joinAt(line, index).isPresent();
   }
 
-  /** Returns the line with each time in one word. */
   public static RawCommandLine joinTimes(RawCommandLine line) {
     OptionalInt secondHalf = findSecondHalf(line);
     if (secondHalf.isEmpty()) {
@@ -104,6 +103,7 @@ public final class UnquotedTimes {
     if (!isZone(zone)) {
       return Optional.empty();
     }
+    // A time without a zone is parsed as UTC, so converting it back gives the typed local time.
     return TimeConverter.parseDateTime(localTime)
         .map(time -> LocalDateTime.ofInstant(time, ZoneOffset.UTC))
         .map(time -> time.atZone(ZoneId.of(zone)).getOffset().getId());

@@ -56,6 +56,7 @@ public final class BackupCommand implements Callable<Integer> {
     return ExitCode.SUCCESS;
   }
 
+  /** Without a stack option, CLUSTER_NAME decides, not the default environment of SAM. */
   private BackupStack findStack() throws IOException {
     return stackOptions.hasStackOption()
         ? stackOptions.find(context).stack()

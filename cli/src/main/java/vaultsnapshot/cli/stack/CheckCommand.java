@@ -108,6 +108,7 @@ public final class CheckCommand implements Callable<Integer> {
     }
   }
 
+  /** Only counts the passed checks, except the email check, which shows where alerts go. */
   private static String findingsTable(Report report) {
     TextTable table = new TextTable();
     int otherPassedCount = 0;

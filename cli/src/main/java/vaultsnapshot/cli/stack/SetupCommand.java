@@ -113,7 +113,7 @@ public final class SetupCommand implements Callable<Integer> {
     SetupPlan plan = askAboutHeaders(askAboutNodeAddresses(draft), settings.headers());
     texts.printWarnings(context, plan);
     if (plan.changesNothing()) {
-      // An unverified address needs another CA certificate in the secret, which the user must add.
+      // If the secret's CAs don't trust Vault's address, the user must add a CA certificate.
       context.print(
           plan.untrustedAddress().isPresent()
               ? "Nothing was changed, because setup never replaces a secret."

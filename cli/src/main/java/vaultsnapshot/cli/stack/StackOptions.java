@@ -42,7 +42,7 @@ final class StackOptions {
 
   /**
    * Returns the stack of {@code --cluster} or {@code --stack-name}, or else the one that {@code sam
-   * deploy} would use. Without a samconfig.toml that is in use, it searches the Region.
+   * deploy} would use. If samconfig.toml is missing or an unused example, it searches the Region.
    */
   ChosenStack find(CommandContext context) throws IOException {
     Optional<String> cluster = context.stackSelection().clusterOption();

@@ -82,6 +82,7 @@ public final class StatusCommand implements Callable<Integer> {
     return StorageSettings.readWithOptionalCluster(context.environment()).usesPathStyle();
   }
 
+  /** Returns whether all clusters are healthy. */
   private boolean showStatus() throws IOException, InterruptedException {
     FoundStacks search = searchStacks();
     List<BackupStatus> statuses = new ArrayList<>();
@@ -103,8 +104,8 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   /**
-   * Returns the stacks with which this one may share its metrics. With {@code --cluster}, the
-   * search may have found only the stack that samconfig.toml names.
+   * Returns the stacks to check for this one's cluster name, which would make them share metrics.
+   * With {@code --cluster}, the search may have found only the stack that samconfig.toml names.
    */
   private List<BackupStack> findPeerStacks(BackupStack stack, FoundStacks search) {
     try {
@@ -112,10 +113,11 @@ public final class StatusCommand implements Callable<Integer> {
           ? BackupStack.findAll(stack.aws())
           : search.stacks();
     } catch (ExplainedException ignored) {
-      return List.of();
+      return List.of(); // The other stacks are only needed for a note.
     }
   }
 
+  /** Returns whether every cluster has a history without gaps. */
   private boolean showHistory(LocalDate firstDay) throws IOException {
     FoundStacks search = searchStacks();
     List<BackupStatus> unknownClusters = new ArrayList<>(search.missingStacks());

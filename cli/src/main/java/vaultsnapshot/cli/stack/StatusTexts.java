@@ -57,7 +57,6 @@ final class StatusTexts {
     return String.join("\n", lines);
   }
 
-  /** Returns a line for each function whose log has an error. */
   static List<String> errorLines(BackupStatus status) {
     return Stream.concat(
             status.lastBackup().error().map(error -> describe("backup", error)).stream(),

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * How the text of one output stream is formatted. A terminal gets wrapped lines and colours. Pipes,
  * files and terminals with {@code NO_COLOR} get plain text.
  *
- * @param width the number of columns to wrap at, or 0 for plain text
+ * @param width the number of columns to wrap at, or 0 for plain text: no wrapping and no colours
  * @param terminal the terminal's size, which determines how much fits on a screen even for plain
  *     text
  */
@@ -26,7 +26,7 @@ public record Layout(int width, TerminalSize terminal) {
     /** For a terminal that reports no size. It is so wide that lines aren't wrapped. */
     static final TerminalSize UNKNOWN = new TerminalSize(40, 10_000);
 
-    /** Shortens a status line, because only the cursor's row can be erased. */
+    /** Fits a status line and the cursor into one row, because only that row can be erased. */
     public String truncate(String line) {
       String text = line;
       while (countRows(text + " ") > 1) {

@@ -27,6 +27,7 @@ final class LineWrapper {
   private static final String COMMAND_REGEX =
       "(?:(?:(?:\\S*/)?vault-snapshot|vault|bao|aws|sam|ssh|export) |source <|VAULT_ADDR=|AWS_MAX_ATTEMPTS=|BAO_[A-Z]+=).*";
 
+  /** Matches a command, a phrase in single quotes (perhaps in parentheses), or else one word. */
   private static final Pattern UNBREAKABLE =
       Pattern.compile(COMMAND_REGEX + "|\\(?'[^']*+'\\S*+|\\S++");
 

@@ -4,11 +4,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/**
- * How far the lists in a plan or result are shortened, so that the text fits on one screen.
- *
- * @param maxEntries the most entries that each list shows. A shortened list says how many it omits
- */
+/** How many entries each list in a plan or result shows, so that the text fits on one screen. */
 public record ListLimit(int maxEntries) {
   /** Shows every entry. Used for pipes, and for {@code --all}. */
   public static final ListLimit UNLIMITED = new ListLimit(Integer.MAX_VALUE);
@@ -26,7 +22,7 @@ public record ListLimit(int maxEntries) {
 
   private static final int CHARACTERS_PER_ENTRY = 80;
 
-  /** Returns the highest limit at which the text still fits in {@code maxLines}. */
+  /** Lowers the limit, in big steps at first, until the text fits in {@code maxLines}. */
   public static ListLimit toFit(Layout layout, int maxLines, Function<ListLimit, String> text) {
     if (layout.isPlain()) {
       return UNLIMITED;
@@ -60,6 +56,7 @@ public record ListLimit(int maxEntries) {
 
   /** Shortens a line of names, such as a group's members, and says how many words it omits. */
   public String shortenLine(String text) {
+    // Allow two extra rows, so that even a limit of 0 shows some names.
     long maxLength = (maxEntries + 2L) * CHARACTERS_PER_ENTRY;
     int end = text.length() <= maxLength ? -1 : text.lastIndexOf(' ', (int) maxLength);
     return end < 0

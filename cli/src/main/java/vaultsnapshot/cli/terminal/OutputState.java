@@ -7,7 +7,7 @@ import java.util.Set;
 
 /**
  * What a command remembers in order to keep its output short: its {@link OutputMode}, what the user
- * already knows and needn't read again, and the lines held back for a plan's header or details.
+ * already knows and needn't read again, and the lines deferred for a plan's header or details.
  */
 public final class OutputState {
   private OutputMode outputMode = OutputMode.FULL;
@@ -17,7 +17,7 @@ public final class OutputState {
   private final Set<String> trustedKeyIds = new HashSet<>();
   private final Set<String> printedWarnings = new HashSet<>();
 
-  // The lines that are held back
+  // The lines that are deferred
   private final List<String> headerLines = new ArrayList<>();
   private final List<String> heldDetails = new ArrayList<>();
 
@@ -59,18 +59,18 @@ public final class OutputState {
     return Set.copyOf(printedWarnings);
   }
 
+  /** Defers a line that names a snapshot. A plan's header replaces it, if one follows in time. */
   public synchronized void addHeaderLine(String line) {
     headerLines.add(line);
   }
 
-  /** Removes and returns the lines about snapshots that no header has named yet. */
   public synchronized List<String> drainHeaderLines() {
     List<String> drainedLines = List.copyOf(headerLines);
     headerLines.clear();
     return drainedLines;
   }
 
-  /** Holds a line back until the user asks for {@code [d]etails} at the prompt. */
+  /** Defers a line until the user asks for {@code [d]etails} at the prompt. */
   public synchronized void addDetail(String line) {
     heldDetails.add(line);
   }

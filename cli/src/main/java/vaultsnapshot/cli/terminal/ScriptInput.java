@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import vaultsnapshot.core.tasks.IoSupplier;
 
 /**
- * Standard input that can hold back a piped yes/no answer, so that the unseal keys after it are
+ * Standard input that can defer a piped yes/no answer, so that the unseal keys after it are
  * read first. Existing scripts send their confirmation before the cluster's keys, but the CLI needs
  * those keys to build the plan that it asks them to confirm.
  */
@@ -28,7 +28,7 @@ public final class ScriptInput extends InputStream {
     this.in = new PushbackInputStream(in, 2 * MAX_ANSWER_BYTES);
   }
 
-  /** Runs a task that may read keys. A yes or no before the keys is held back until it ends. */
+  /** Runs a task that may read keys. A yes or no before the keys is deferred until it ends. */
   public <T> T runDeferringAnswer(IoSupplier<T> supplier) throws IOException, InterruptedException {
     expectsKeys = true;
     try {
@@ -52,7 +52,7 @@ public final class ScriptInput extends InputStream {
     return nextByte;
   }
 
-  /** Holds no answer back, so keys must be read byte by byte. */
+  /** Never defers an answer. Callers must therefore read keys with {@link #read()} instead. */
   @Override
   public int read(byte[] buffer, int offset, int length) throws IOException {
     return in.read(buffer, offset, length);

@@ -45,8 +45,7 @@ final class IntermediateSnapshots {
 
   /**
    * Maps the path of each deleted mount or transit key to the location of the last snapshot that
-   * still contains it. Only the first call searches. Later calls, made after the user has narrowed
-   * the plan, reuse its result.
+   * contains it. Later calls, made after the user has narrowed the plan, reuse the first result.
    */
   Map<String, String> findLastSnapshots(List<DeletedMountOrKey> deletedItems)
       throws IOException, InterruptedException {
@@ -93,7 +92,7 @@ final class IntermediateSnapshots {
       context.printStderr(
           "Can't read %s, so the search continues with older snapshots only: %s"
               .formatted(entry.name(), unreadable.getMessage()));
-      return List.of();
+      return List.of(); // The binary search takes this to mean that the items were already deleted.
     }
   }
 }

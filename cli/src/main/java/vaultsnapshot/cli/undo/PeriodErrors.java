@@ -19,9 +19,9 @@ import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
- * Builds the errors of an unattended {@code undo} whose snapshots span a longer <em>period</em>
- * than the <em>window</em> between the typed times. Each suggests commands, which {@link
- * CommandRenderer} renders on a line of their own.
+ * Builds the errors of an unattended {@code undo} whose snapshots span a wider <em>period</em>
+ * than the <em>window</em> between the typed times. Each suggests commands on separate lines. An
+ * empty TO means the running cluster.
  *
  * @param keptOptions the typed options that a {@link SuggestedUndo} lacks, such as --confirm
  */
@@ -147,7 +147,7 @@ record PeriodErrors(UndoRange range, CommandRenderer commandRenderer, List<Strin
 
   private static Optional<String> endLocation(ReviewableUndo undo) {
     return undo.inputs().snapshots().stream()
-        .skip(1)
+        .skip(1) // The first is the FROM snapshot.
         .map(PlanReport.Snapshot::location)
         .findFirst();
   }

@@ -44,8 +44,8 @@ import vaultsnapshot.recovery.undo.UndoPathCheck;
  * Decrypts the snapshots of an undo, builds its plan, and hands the plan to {@link PlanExecution}.
  *
  * <p>An undo reverts the period between two snapshots: its <em>start</em>, which FROM selects, and
- * its <em>end</em>, which can be the running cluster. The typed times rarely match snapshots, so
- * the period can be wider than requested. Such a plan is refused unless a person reviews it.
+ * its <em>end</em>, which can be the running cluster. The <em>window</em> between the typed times
+ * rarely matches snapshots, so the period can be wider. That is refused unless a person reviews it.
  *
  * @param optionalPaths the lines of {@code --paths} that don't have to match a change
  */
@@ -57,7 +57,6 @@ record UndoFlow(
     Set<String> optionalPaths,
     PeriodErrors errors) {
 
-  /** The decrypted snapshot at the start of the period, and how a plan describes it. */
   private record StartSnapshot(
       SnapshotWithFile snapshotWithFile, PlanReport.Snapshot description) {}
 
@@ -109,9 +108,9 @@ record UndoFlow(
   }
 
   /**
-   * Reads the state at the end of the period to revert. If the end time lies between two snapshots,
-   * uses the later snapshot, because the earlier one may lack part of the incident. Without a later
-   * snapshot, uses the running cluster.
+   * Reads the state at the end of the period. If the end time lies between two snapshots, {@code
+   * toSnapshot} is the earlier one and may lack part of the incident, so this uses the later one.
+   * Without a later snapshot, it uses the running cluster.
    */
   private CheckedPeriod readPeriod(StartSnapshot start, UnsealedSnapshot runningCluster)
       throws IOException, InterruptedException {
@@ -227,7 +226,7 @@ record UndoFlow(
         UnsealedSnapshot end = open(file, freshSnapshot(reader)).decrypted()) {
       return Optional.of(plan(periodOf(start, end, Optional.of(file)), reader));
     } catch (ExplainedException failure) {
-      // For example, a --path has no change in the shorter period.
+      // For example, a --path has no change in the narrower period.
       return Optional.empty();
     }
   }

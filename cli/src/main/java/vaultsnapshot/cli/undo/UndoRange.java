@@ -16,7 +16,8 @@ import vaultsnapshot.core.text.TerminalText;
  *
  * @param toSnapshot the snapshot that TO selects; empty for the running cluster
  * @param endTimeGap the gap between that snapshot and the typed end time, if the end time is later.
- *     The snapshot then may not show the incident
+ *     The snapshot then may not show the incident, so {@link UndoFlow} ends the period at the
+ *     gap's next snapshot, or at the running cluster
  */
 record UndoRange(
     String fromText,
