@@ -66,9 +66,8 @@ public record BucketConfiguration(Bucket bucket) {
   }
 
   /**
-   * Returns the values for the encryption headers: SSE-KMS with the stack's KMS key if that is
-   * configured, and otherwise the bucket's default encryption. Returns empty if the default can't
-   * be read.
+   * Returns the encryption headers' values for retrying a denied upload: SSE-KMS with the stack's
+   * KMS key if there is one, or else the bucket's default. Returns empty if that can't be read.
    */
   Optional<ServerSideEncryptionByDefault> resolveEncryption() throws InterruptedException {
     if (bucket.settings().kmsKeyArn().isPresent()) {

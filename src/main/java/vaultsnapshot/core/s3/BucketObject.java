@@ -18,8 +18,7 @@ import vaultsnapshot.core.text.TerminalText;
  *     reads the same bytes that were verified
  * @param crc32c the checksum of the complete object in base64, if it was requested and S3 has one
  * @param metadata the user-defined metadata, with names in lower case
- * @param storageClass the S3 storage class. For an object that was just uploaded, it is assumed to
- *     be STANDARD
+ * @param storageClass assumed to be STANDARD if the object was just uploaded
  * @param replicationStatus S3's replication status: PENDING, COMPLETED or FAILED for a source
  *     object, and REPLICA for a copy. It is empty if the object isn't replicated, or was just
  *     uploaded
@@ -52,8 +51,8 @@ public record BucketObject(
   public static final String CLUSTER_ID_KEY = "cluster-id";
 
   /**
-   * Whether an object can be read now, or must first be retrieved from an archive storage class. S3
-   * takes between minutes and two days for that.
+   * Whether an object can be read now, or must first be retrieved from an archive storage class.
+   * That takes from minutes to 12 hours, or two days with S3's bulk retrieval.
    */
   public enum Availability {
     READABLE,
@@ -110,10 +109,7 @@ public record BucketObject(
         || storageClass.equals(INTELLIGENT_TIERING);
   }
 
-  /**
-   * Returns why the object can't be read now and what to do, or empty if it is readable. The text
-   * can end with a shell command.
-   */
+  /** Returns why the object can't be read now, if so, and advice that can end with a command. */
   public Optional<String> archivedMessage(StorageSettings settings) {
     return switch (availability) {
       case READABLE -> Optional.empty();

@@ -17,15 +17,14 @@ import software.amazon.awssdk.services.s3.model.NoncurrentVersionExpiration;
  * @param prefix the S3 key prefix to which the rule is limited; empty for all keys
  * @param tags the tags that an object must all have for the rule to apply
  * @param expirationDays the age in days at which current versions expire
- * @param expiresCurrentVersions whether the rule expires current versions, after some days or at a
- *     date
+ * @param expiresCurrentVersions whether it expires current versions, by age or at a date
  * @param expiresAnyVersions whether it expires current or noncurrent versions
  * @param archivesObjects whether the rule moves objects to an archive storage class, in which they
  *     can't be read directly
  * @param abortUploadDays the age in days at which incomplete multipart uploads are aborted
  * @param noncurrentDays how many days noncurrent versions are kept; empty if the rule doesn't
  *     expire them, or always keeps the newest of them
- * @param filtersBySize whether the rule applies only to objects above or below some size
+ * @param filtersBySize whether it has a size limit, apart from the trivial ones of 0 and 1 byte
  */
 public record LifecycleRule(
     String id,

@@ -40,6 +40,7 @@ public record MultipartUploads(Bucket bucket) {
             .checksumAlgorithm(ChecksumAlgorithm.CRC32_C)
             .checksumType(ChecksumType.FULL_OBJECT)
             .build();
+    // If S3 denies the request, the bucket retries it with its encryption settings as headers.
     return bucket.sendCreateRequest(
         request,
         encryption ->

@@ -42,7 +42,7 @@ public record S3ErrorMapper(
   }
 
   InterruptedException toInterrupted(SdkException cause) {
-    Thread.interrupted();
+    Thread.interrupted(); // Clear the flag, because the exception now reports the interrupt.
     InterruptedException interrupted =
         new InterruptedException(describeRequest() + " was interrupted");
     interrupted.initCause(cause);

@@ -18,8 +18,8 @@ import vaultsnapshot.core.errors.InputProblems;
  * docs/reference/secret.md} explains the fields.
  *
  * @param caCertificates the cluster's private CAs; empty if public CAs signed its certificates
- * @param unknownKeys the names of the secret's JSON keys that weren't used, in a form that is safe
- *     to log
+ * @param ignoredSettings connection settings that this client can't use, such as an unparsable CA
+ * @param unknownKeys the secret's unrecognized JSON keys, in a form that is safe to log
  */
 public record ClusterSecret(
     Login login,

@@ -58,6 +58,7 @@ final class ClusterSecretReader {
   /** The normalized keys whose values are null or blank. */
   private final Set<String> blankKeys = new HashSet<>();
 
+  /** Names a key in errors. The CLI shows its variable instead, such as VAULT_CACERT. */
   private final UnaryOperator<String> displayNameOf;
   private final InputProblems problems;
 
@@ -66,7 +67,6 @@ final class ClusterSecretReader {
     this.problems = problems;
   }
 
-  /** Parses the secret's JSON. Use the result only if {@code problems} is empty. */
   static ClusterSecret read(
       String text, UnaryOperator<String> displayNameOf, InputProblems problems) {
     ClusterSecretReader reader = new ClusterSecretReader(displayNameOf, problems);
@@ -291,10 +291,7 @@ final class ClusterSecretReader {
     return AuthMethod.inferenceKeys().filter(key -> blankKeys.contains(normalize(key))).toList();
   }
 
-  /**
-   * Returns the password with its leading and trailing spaces, which may be part of it. Removes
-   * trailing line breaks, which come from files and command output.
-   */
+  /** Keeps spaces, which may be part of it, but not the line breaks that end files and output. */
   private Secret consumePassword(String method) {
     consumeRequired("password", method);
     return new Secret(Json.text(json, "password").orElse("").replaceFirst("[\\r\\n]+$", ""));

@@ -24,10 +24,8 @@ public sealed interface Login {
   /** An AppRole login. A role with {@code bind_secret_id=false} needs no secret id. */
   record AppRole(String mount, String roleId, Optional<Secret> secretId) implements Login {}
 
-  /** A login with a user name and password that Vault stores. */
   record Userpass(String mount, String username, Secret password) implements Login {}
 
-  /** A login with a user name and password of an LDAP directory. */
   record Ldap(String mount, String username, Secret password) implements Login {}
 
   /** A login with the client certificate of the TLS connection. */
@@ -41,7 +39,7 @@ public sealed interface Login {
    * @param stsRegion the Region of the STS endpoint; empty for the global endpoint, whose requests
    *     are signed for us-east-1
    * @param blankLoginFields the secret's blank keys that would have selected another auth method if
-   *     they had a value
+   *     they had a value. A failed login's error names them
    */
   record Aws(
       String mount,

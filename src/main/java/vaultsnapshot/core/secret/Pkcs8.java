@@ -56,6 +56,7 @@ final class Pkcs8 {
   private static byte[] readElement(int tag, ByteBuffer der) {
     int actualTag = Byte.toUnsignedInt(der.get());
     int length = Byte.toUnsignedInt(der.get());
+    // A length below 0x80 takes one byte. 0x80 + n means that the next n bytes hold the length.
     if (actualTag != tag || length == 0x80 || length > 0x81) {
       throw new IllegalArgumentException("Not an EC key");
     }

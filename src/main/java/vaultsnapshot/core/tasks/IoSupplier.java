@@ -13,9 +13,8 @@ public interface IoSupplier<T> {
   T get() throws IOException, InterruptedException;
 
   /**
-   * Runs a task and returns its result, or empty if the task fails with an {@code
-   * ExplainedException} that a retry can't fix, such as a missing permission. All other failures
-   * are rethrown.
+   * Returns empty if the supplier throws an {@code ExplainedException} that a retry can't fix, such
+   * as a missing permission. All other failures are rethrown.
    */
   static <T> Optional<T> emptyOnPermanentFailure(IoSupplier<T> supplier)
       throws IOException, InterruptedException {
@@ -44,7 +43,7 @@ public interface IoSupplier<T> {
     }
   }
 
-  /** Caches the first successful result. Concurrent first calls may each run {@code task}. */
+  /** Caches the first successful result. Concurrent first calls may each run the supplier. */
   static <T> IoSupplier<T> memoize(IoSupplier<T> supplier) {
     CompletableFuture<T> result = new CompletableFuture<>();
     return () -> {

@@ -37,12 +37,10 @@ public record Log(
     return new Log(out, clock, List.of(), /* isPlainText= */ false);
   }
 
-  /** Returns a log for a terminal, which writes only warnings and errors, as plain sentences. */
   public static Log toTerminal(PrintStream out, InstantSource clock) {
     return new Log(out, clock, List.of(), /* isPlainText= */ true);
   }
 
-  /** Returns a log that adds these fields to every line. */
   public Log withFields(LogField... fields) {
     return new Log(
         out, clock, Stream.concat(context.stream(), Stream.of(fields)).toList(), isPlainText);
@@ -116,6 +114,10 @@ public record Log(
     out.flush();
   }
 
+  /**
+   * Formats a warning or an error for a terminal. An explanation replaces the message, and is
+   * followed by the fields in which callers give details.
+   */
   private static String toWarningSentence(JsonObject line) {
     return Stream.of(
             line.has(LogField.EXPLANATION) ? LogField.EXPLANATION : "message",

@@ -61,6 +61,7 @@ public final class Json {
 
   private Json() {}
 
+  /** Only for JSON that this program wrote, because it is lenient, and its errors may quote it. */
   public static Map<String, Object> parseMap(String json) {
     return LENIENT_GSON.fromJson(json, new TypeToken<Map<String, Object>>() {});
   }

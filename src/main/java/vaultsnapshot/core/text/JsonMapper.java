@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts Java records to JSON and back. Times are in ISO 8601, durations in milliseconds, and
- * enum constants in lower case. The JSON omits an empty Optional.
+ * enum constants in kebab-case. The JSON omits an empty Optional.
  */
 public final class JsonMapper {
   private static final Gson GSON =
@@ -56,7 +56,6 @@ public final class JsonMapper {
     return reader;
   }
 
-  /** Converts a Java record or a map to a JSON object. */
   public static JsonObject toObject(Object value) {
     return GSON.toJsonTree(value).getAsJsonObject();
   }

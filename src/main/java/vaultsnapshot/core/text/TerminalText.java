@@ -68,6 +68,7 @@ public final class TerminalText {
     return "$'" + QUOTE_OR_CONTROL.matcher(escaped).replaceAll(TerminalText::toHexEscapes) + "'";
   }
 
+  /** The backslash is doubled here and in {@link #escape}, because replaceAll removes one. */
   private static String toHexEscapes(MatchResult match) {
     byte[] bytes = match.group().getBytes(StandardCharsets.UTF_8);
     return HexFormat.of().withPrefix("\\\\x").formatHex(bytes);

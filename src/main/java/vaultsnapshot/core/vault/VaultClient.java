@@ -53,12 +53,12 @@ public final class VaultClient implements AutoCloseable {
   private final RequestSender sender;
   private final Function<Login.Aws, JsonObject> awsSigner;
 
-  /** Creates a client that supports every auth method except {@code aws}. */
+  /** Supports every auth method except {@code aws}. */
   public VaultClient(VaultSettings settings, Instant deadline) {
     this(settings, DEFAULT_PARALLELISM, deadline);
   }
 
-  /** Supports every auth method except {@code aws}. */
+  /** Has no signer for the {@code aws} auth method, so such a login is sent unsigned and fails. */
   public VaultClient(VaultSettings settings, int parallelism, Instant deadline) {
     this(newSender(settings, parallelism, deadline), _ -> new JsonObject());
   }
@@ -135,9 +135,8 @@ public final class VaultClient implements AutoCloseable {
   }
 
   /**
-   * Finds the active node, for a caller that reports a failure to the user. A failure takes longer
-   * than with {@link #findActiveNode()}, but distinguishes a cluster without a leader from an
-   * unreachable leader.
+   * Like {@link #findActiveNode()}, for a caller that reports a failure to the user. Failing takes
+   * longer, but tells a cluster without a leader from an unreachable leader.
    */
   public ActiveNode requireActiveNode() throws VaultException, InterruptedException {
     sender.transport().closeIdleConnections();
@@ -188,15 +187,13 @@ public final class VaultClient implements AutoCloseable {
     }
   }
 
-  /** Returns whether the address {@code node} is trusted to receive tokens and passwords. */
-  public boolean isTrusted(URI node) {
-    return sender.trustedHosts().isTrusted(node);
+  public boolean isTrusted(URI address) {
+    return sender.trustedHosts().isTrusted(address);
   }
 
   /**
-   * Returns the address at which to reach a node that advertises the address {@code
-   * reportedAddress}. The two differ only if the node advertises a configured gateway without its
-   * path prefix. The result is then the gateway's first configured address.
+   * Returns the address at which to reach a node. That is the reported one, unless the node reports
+   * a configured gateway without its path prefix: then it is the gateway's first address.
    */
   public URI reachableAddressOf(URI reportedAddress) {
     return sender.trustedHosts().routesTo(reportedAddress).getFirst();

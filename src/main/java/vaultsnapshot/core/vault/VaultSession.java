@@ -87,6 +87,7 @@ public record VaultSession(VaultClient client, ActiveNode node, VaultToken token
     }
   }
 
+  /** Skips a use-limited token, as renewing costs a use. The texts are for the function's token. */
   private SessionEndResult renewIfNeeded() throws InterruptedException {
     try {
       TokenStatus status = lookUpToken();

@@ -58,10 +58,7 @@ public final class Audit {
   private final Optional<String> replicaArn;
   private final ProblemList problems;
 
-  /**
-   * Creates an audit, to be run once, which ends by the catalog's deadline. {@code replicaArn} is
-   * the bucket to which S3 should replicate the snapshots, if any.
-   */
+  /** Runs once, until the catalog's deadline. {@code replicaArn} is the replica bucket, if any. */
   public Audit(SnapshotCatalog catalog, Optional<String> replicaArn, Log log, InstantSource clock) {
     this.replicaArn = replicaArn;
     this.catalog = catalog;
@@ -72,8 +69,7 @@ public final class Audit {
   }
 
   /**
-   * Returns the age of the newest scheduled snapshot. Manual snapshots count only if there are no
-   * others, because they don't show that the schedule works.
+   * Manual snapshots count only if there are no others: they don't show that the schedule works.
    */
   public SnapshotAge readAge() throws IOException, InterruptedException {
     List<ListedSnapshot> snapshots = catalog.readListing().scheduledOrAllIfNone();
@@ -212,8 +208,9 @@ public final class Audit {
   }
 
   /**
-   * The previous audit's opinion counts too, because an expired snapshot seems to be retained again
-   * if it replaces a deleted weekly or monthly one before S3 removes it.
+   * Returns whether the snapshot has its expiry tag. The last audit's entry counts too, because if
+   * a weekly or monthly snapshot is deleted, an already tagged one can take its tier and no longer
+   * look expired.
    */
   private static boolean isExpiring(TrackedSnapshot snapshot, SnapshotExpiry expiry)
       throws InterruptedException {
@@ -255,6 +252,7 @@ public final class Audit {
     }
     String arn = replicaArn.get();
     // S3 doesn't say when replication was turned on, so use the first audit that saw this replica.
+    // The record stores the replication status as "copy".
     Optional<ReplicationStatus> known =
         previous.flatMap(AuditRecord::copy).filter(status -> status.replica().equals(arn));
     Instant since = known.map(ReplicationStatus::expectedSince).orElse(now());

@@ -21,7 +21,7 @@ import vaultsnapshot.core.text.JsonMapper;
  * as {@link LastAudit}.
  *
  * @param snapshots all snapshots that were in the bucket
- * @param losses the premature deletions that S3 can still undo
+ * @param losses the early deletions, of snapshots or the whole prefix, that S3 can still undo
  * @param problems the texts of the reported problems, which the CLI shows. Releases up to 0.10 also
  *     tell by them which problems are new
  * @param codedProblems the same problems without wording, by which the next audit tells which are
@@ -66,13 +66,11 @@ record AuditRecord(
    * A snapshot that an audit has seen.
    *
    * @param storedAt when S3 stored the object. A different time shows that the object was replaced
-   * @param verifiedAt when an audit last read the snapshot; absent if none has
-   * @param tag what {@link TagCheck} expects of the snapshot: an expiry tag such as {@code hourly}
-   *     if S3 may delete it before the next audit, one such as {@code until-2028-01-31} if it must
-   *     be kept longer, and absent within its retention period. Releases up to 0.10 also stored the
-   *     names of the other tiers
-   * @param tagReadAt when an audit last read the tag. {@link TagReadStatus} stores a problem as
-   *     1970
+   * @param verifiedAt when an audit last tried to verify the snapshot; absent if none has
+   * @param tag {@link TagCheck}'s prediction, not the tag in S3. An expiry tag means that S3 may
+   *     delete the snapshot before the next audit, and {@code until-DATE} that it must be kept
+   *     longer. Absent within the retention period. Releases up to 0.10 also stored other tiers
+   * @param tagReadAt when an audit last read the tag in S3; 1970 if it had a problem
    * @param defect the problem that the last verification found; absent if the snapshot was good
    */
   record AuditEntry(
@@ -110,7 +108,7 @@ record AuditRecord(
           name, storedAt, /* sizeBytes= */ 0, /* storageClass= */ "", /* hasReceipt= */ true);
     }
 
-    /** The expiry tag of every scheduled snapshot is {@code hourly}, whatever its tier. */
+    /** Scheduled snapshots of all tiers share the expiry tag {@code hourly} and its rule in S3. */
     boolean isExpiring() {
       return tag.equals(Optional.of(RetentionTier.HOURLY.tagValue()));
     }

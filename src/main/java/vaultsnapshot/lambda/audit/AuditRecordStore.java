@@ -34,7 +34,6 @@ record AuditRecordStore(SnapshotCatalog catalog, SnapshotListing listing) {
   record EarlierAudits(
       Optional<AuditRecord> previousRecord, boolean wasPrefixDeleted, boolean mayStoreRecord) {}
 
-  /** Reads the state that earlier audits saved in S3, and reports a problem if that fails. */
   EarlierAudits read(Instant now, ProblemList problems) throws InterruptedException {
     try {
       return new EarlierAudits(readNewest(), wasPrefixDeleted(), /* mayStoreRecord= */ true);
@@ -75,15 +74,14 @@ record AuditRecordStore(SnapshotCatalog catalog, SnapshotListing listing) {
     return objectKeys().isEmpty() && catalog.bucket().hasDeleteMarker(sentinelKey());
   }
 
-  /** Returns whether an audit has run before, but its record no longer exists. */
   boolean areRecordsGone() {
     return objectKeys().equals(List.of(sentinelKey()));
   }
 
   /**
-   * Returns whether the newest audit record was stored before {@code cutoff}. If no record exists,
-   * the oldest snapshot's time is used: records that were deleted with the cluster's whole S3
-   * prefix were older than every snapshot that exists now.
+   * Without any records, the read failed while looking for the sentinel's delete marker. If the
+   * whole prefix was deleted, its records were older than every snapshot that exists now, so one
+   * old snapshot proves that they were old too.
    */
   private boolean isNewestRecordOlderThan(Instant cutoff) {
     return objectKeys().isEmpty()
@@ -110,8 +108,7 @@ record AuditRecordStore(SnapshotCatalog catalog, SnapshotListing listing) {
   }
 
   /**
-   * Returns the S3 key of a sentinel object that is stored among the audit records and never
-   * expires. If it has been deleted, someone has deleted the records.
+   * The sentinel is an object among the records that never expires, so only a person deletes it.
    */
   private String sentinelKey() {
     return catalog.auditRecordKey(Instant.EPOCH);

@@ -15,7 +15,7 @@ import vaultsnapshot.lambda.audit.ReadBackCheck.TrackedSnapshot;
  */
 final class KmsProbingLookup implements SharedPrefixCheck.Lookup {
   private final SnapshotCatalog catalog;
-  private final List<TrackedSnapshot> snapshots;
+  private final List<TrackedSnapshot> snapshots; // Newest first.
   private final ProblemList problems;
   private boolean hasReported;
 
@@ -50,7 +50,7 @@ final class KmsProbingLookup implements SharedPrefixCheck.Lookup {
     }
   }
 
-  /** {@link ReadBackCheck} tests the newest and the oldest, and known defects are reported. */
+  /** {@link ReadBackCheck} tests the newest and the oldest. A known defect is reported anyway. */
   private boolean needsNoProbe(SnapshotName name) {
     return name.equals(snapshots.getFirst().listed().name())
         || name.equals(snapshots.getLast().listed().name())

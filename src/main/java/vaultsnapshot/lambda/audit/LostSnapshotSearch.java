@@ -62,7 +62,7 @@ record LostSnapshotSearch(
     List<ListedSnapshot> allSnapshots = new ArrayList<>(listing.snapshots());
     missingByName.forEach((name, entry) -> allSnapshots.add(entry.toListed(name)));
     // A snapshot may have expired just before RetentionDays was raised. Unlike in
-    // shortestDaysSince, an unknown earlier setting counts as unchanged.
+    // minPossibleDays, an unknown earlier setting counts as unchanged.
     RetentionDays knownDays =
         previousRecord
             .flatMap(LostSnapshotSearch::retentionDaysOf)
@@ -107,7 +107,8 @@ record LostSnapshotSearch(
 
   /**
    * Returns whether a lifecycle rule, rather than a person, may have deleted a missing snapshot.
-   * {@link AuditEntry#tag} explains the recorded tag.
+   * The last audit recorded the expiry tag if it expected that, no tag if the retention period was
+   * still running, or until-DATE if the snapshot was kept longer. Old releases recorded its tier.
    */
   private boolean mayHaveExpired(RetentionPeriod period, Optional<String> recordedTag) {
     if (isTooYoungForLifecycleRule(period)) {
@@ -175,7 +176,9 @@ record LostSnapshotSearch(
             .toList();
   }
 
-  /** Returns the shortest periods that may have applied since that audit. */
+  /**
+   * Returns the shortest periods that may have applied since that audit: a day if it is unknown.
+   */
   private RetentionDays shortestDaysSince(AuditRecord lastRecord) {
     return retentionDaysOf(lastRecord).orElse(MIN_RETENTION_DAYS).minPerTier(retentionDays);
   }

@@ -46,8 +46,8 @@ final class ProblemList {
   }
 
   /**
-   * Adds a problem. One of the {@link CodedProblem#facts} that the last audit didn't record makes
-   * it new, so facts must contain no wording, and nothing that changes by itself.
+   * Adds a problem. Its facts, such as a storage class, identify it across audits: an added fact
+   * makes it new. So facts must contain no wording, and nothing that changes by itself.
    */
   void add(ProblemCode code, String subject, List<String> facts, String message) {
     // Ignore the request ID in S3's messages, which differs in every audit.

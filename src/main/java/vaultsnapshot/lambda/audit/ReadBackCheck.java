@@ -111,10 +111,7 @@ final class ReadBackCheck {
         : ProblemCode.RECEIPT_UNREADABLE;
   }
 
-  /**
-   * Verifies those of the snapshots, given newest first, that {@link ReadOrder} chooses. The
-   * backlog is what the last audit had no time for.
-   */
+  /** Takes the snapshots newest first. The backlog is what the last audit had no time for. */
   Result run(List<TrackedSnapshot> snapshots, Optional<Postponed> backlog)
       throws InterruptedException {
     Map<String, AuditEntry> entries = new LinkedHashMap<>();

@@ -19,8 +19,8 @@ final class ReadOrder {
   private static final Duration VERIFICATION_INTERVAL = Duration.ofDays(30);
 
   /**
-   * How many older snapshots of each kind one audit verifies. With the default settings, daily
-   * audits get through all snapshots older than 30 days within a week.
+   * The limit for each of the two queues: defective snapshots to retry, and routine reads. With the
+   * default settings, daily audits get through all snapshots older than 30 days within a week.
    */
   private static final int MAX_PER_KIND = 3;
 
@@ -53,7 +53,7 @@ final class ReadOrder {
 
   /**
    * Returns the snapshots that haven't been read for 30 days, and those with a defect. One retry
-   * goes first and the others last, so that neither kind can use up all reads.
+   * goes first and the others last, so that neither queue can use up all reads.
    */
   private static Stream<TrackedSnapshot> dueForRead(List<TrackedSnapshot> older, Instant now) {
     List<TrackedSnapshot> longestUnreadFirst =

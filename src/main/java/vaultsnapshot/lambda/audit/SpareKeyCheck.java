@@ -132,10 +132,7 @@ final class SpareKeyCheck {
     return TerminalText.shellQuote(store.bucket().settings().fullKey(key));
   }
 
-  /**
-   * Reports a problem if no spare key matches the newest snapshot's KMS key, root key and recovery
-   * keys. Call it after {@link #checkStoredKeys}, which finds the intact spare keys.
-   */
+  /** Call it after {@link #checkStoredKeys}, which finds the intact spare keys. */
   void checkMatchesNewestSnapshot(SealFingerprint newestSeal) {
     // Skip the check if there is no intact spare key to compare, or if the cluster no longer uses
     // the AWS KMS seal and so needs none.

@@ -26,9 +26,10 @@ import vaultsnapshot.lambda.audit.AuditRecord.AuditEntry;
 import vaultsnapshot.lambda.audit.ReadBackCheck.TrackedSnapshot;
 
 /**
- * Reads the tags of the snapshots whose retention period ends before the next audit. It records
- * which of them are being kept, so that their deletion won't pass for an expiry, and reports those
- * that backups have failed to tag.
+ * Reads the S3 tags of two queues of snapshots, each represented by its {@link RetentionPeriod}:
+ * those that expire before the next audit, and those whose retention was extended. It records which
+ * are being kept, so that their deletion won't pass for an expiry, and reports those that backups
+ * have failed to tag.
  *
  * <p>The tag that it records predicts the snapshot's fate, and needn't be the tag in S3. It is the
  * expiry tag if S3 may delete the snapshot before the next audit, and one such as {@code
@@ -41,7 +42,7 @@ final class TagCheck {
   /** The reads per queue with hourly backups. More frequent ones raise it in proportion. */
   private static final int READS_PER_QUEUE = 100;
 
-  /** The limit that backups every five minutes reach. */
+  /** The most reads per queue, which is enough for a backup every five minutes. */
   private static final int MAX_READS = 12 * READS_PER_QUEUE;
 
   /** Each failure is reported separately, so after this many, the rest is postponed. */
@@ -64,7 +65,6 @@ final class TagCheck {
   /** The S3 keys of the overdue snapshots that lack the expiry tag. */
   private final List<String> untaggedKeys = new ArrayList<>();
 
-  /** The number of failed checks in both queues, for {@link #MAX_FAILURES}. */
   private int failureCount;
 
   TagCheck(
@@ -87,7 +87,7 @@ final class TagCheck {
   List<TrackedSnapshot> run(List<TrackedSnapshot> snapshots) throws InterruptedException {
     snapshots.forEach(snapshot -> entries.put(snapshot.entry().key(), snapshot.entry()));
 
-    // Predict the tags first, because the reads correct them. A period identifies its snapshot.
+    // Predict the tags first, because the reads correct them.
     List<RetentionPeriod> expiringPeriods = expiry.periodsEndedBy(nextAuditTime());
     expiringPeriods.forEach(this::assumeExpiryTagUntilRead);
     List<RetentionPeriod> queue = expiringPeriods.stream().sorted(this::compareReadOrder).toList();
@@ -164,16 +164,16 @@ final class TagCheck {
   }
 
   private void checkExpiring(RetentionPeriod period) throws IOException, InterruptedException {
-    Optional<String> tag = catalog.readRetentionTag(period.snapshotName());
-    if (period.isDeletionTag(tag)) {
-      markAsRead(period, tag);
+    Optional<String> s3Tag = catalog.readRetentionTag(period.snapshotName());
+    if (period.isDeletionTag(s3Tag)) {
+      markAsRead(period, s3Tag);
       return;
     }
-    Optional<Instant> expiryTime = expiry.readTaggingTime(period, tag);
+    Optional<Instant> expiryTime = expiry.readTaggingTime(period, s3Tag);
     if (expiryTime.isEmpty()) {
       // The snapshot or an adjacent one can't be read, perhaps because S3 has just expired it. That
       // is no reason to record this snapshot as kept, so use its current or last known tag.
-      markAsRead(period, tag.or(entryFor(period)::tag));
+      markAsRead(period, s3Tag.or(entryFor(period)::tag));
       return;
     }
 
@@ -205,8 +205,8 @@ final class TagCheck {
 
   /**
    * Collects an overdue snapshot for {@link #reportUntagged}, unless its receipt has the tag {@code
-   * retention=kept}. That can last for months, so it is reported separately: only a new problem
-   * sends an alert, and a lasting one for all snapshots would hide a later denial of all tagging.
+   * retention=kept}. That can last for months, so it is reported separately. Otherwise the shared
+   * problem would already be known, and send no alert, if S3 later denied all tagging.
    */
   private void handleOverdue(RetentionPeriod period) throws IOException, InterruptedException {
     if (RetentionTag.KEEP_FOREVER_VALUE.equals(
@@ -269,8 +269,8 @@ final class TagCheck {
     }
   }
 
-  private void markAsRead(RetentionPeriod period, Optional<String> tag) {
-    putEntry(entryFor(period).withTag(tag, Optional.of(now)));
+  private void markAsRead(RetentionPeriod period, Optional<String> predictedTag) {
+    putEntry(entryFor(period).withTag(predictedTag, Optional.of(now)));
   }
 
   /** Call it after {@link #markAsRead}, which would overwrite the status. */

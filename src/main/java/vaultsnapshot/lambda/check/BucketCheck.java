@@ -37,10 +37,8 @@ public record BucketCheck(Bucket bucket) {
   private static final int MIN_NONCURRENT_DAYS = 7;
 
   /**
-   * The result of one check.
-   *
-   * @param faultIds each fault that the check found, without wording. The backup audit stores them
-   *     to recognize known faults, so don't change them
+   * The result of one check. Each fact is the ID of one fault. The backup audit stores the facts to
+   * recognize known faults, so don't change them.
    */
   public record BucketFinding(SetupReport.Check check, List<String> faultIds) {}
 

@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 
 /**
- * The statements of a bucket policy that deny something to everyone but named exceptions. A
- * statement with a condition that this class can't evaluate doesn't count, because the denial may
- * apply only to some requests.
+ * The statements of a bucket policy that deny something to everyone but named exceptions. By
+ * default, one with a condition that this class can't evaluate doesn't count, because the denial
+ * may apply only to some requests.
  *
  * <p>A resource is an ARN without partition, such as {@code s3:::bucket/key}.
  */
@@ -92,7 +92,6 @@ final class BucketPolicy {
     }
   }
 
-  /** Returns the most that the policy could deny: each unknown condition is assumed to hold. */
   BucketPolicy assumingUnknownConditionsHold() {
     return new BucketPolicy(denials, /* unknownConditionsHold= */ true);
   }
@@ -113,6 +112,9 @@ final class BucketPolicy {
     return denialConditions(action, resource, TLS_REQUEST_CONTEXT).findAny().isPresent();
   }
 
+  /**
+   * The statement must test for TLS. Any other denial would also block HTTPS, or exempt someone.
+   */
   boolean deniesPlainHttp(String action, String resource) {
     Map<String, String> httpContext =
         Map.of(SECURE_TRANSPORT_KEY, "false", IS_AWS_SERVICE_KEY, "false");
@@ -123,7 +125,10 @@ final class BucketPolicy {
         .anyMatch(condition -> !condition.operator().equals("Null"));
   }
 
-  /** Returns whether a statement denies uploads that could replace {@code resource}. */
+  /**
+   * Returns whether a statement denies uploads because they lack If-None-Match. Such a statement
+   * can also test OBJECT_CREATION_KEY, to exempt the parts of a multipart upload.
+   */
   boolean deniesOverwriting(String resource) {
     Map<String, String> uploadContext =
         Map.of(
@@ -133,6 +138,7 @@ final class BucketPolicy {
         .anyMatch(condition -> condition.key().equals(IF_NONE_MATCH_KEY));
   }
 
+  /** Returns each statement that denies the request, as its possibly empty list of conditions. */
   private Stream<List<Condition>> denialConditions(
       String action, String resource, Map<String, String> requestContext) {
     return denials.stream()

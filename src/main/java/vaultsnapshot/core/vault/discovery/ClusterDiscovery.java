@@ -43,10 +43,7 @@ public final class ClusterDiscovery {
     this.statusReader = new NodeStatusReader(sender);
   }
 
-  /**
-   * Finds the active node by asking the configured addresses, and then the leaders that standbys
-   * report. Throws if there is none, or if the addresses belong to several clusters.
-   */
+  /** Throws if there is no active node, or if the addresses belong to several clusters. */
   public ActiveNode findActiveNode() throws VaultException, InterruptedException {
     return searchForLeader().requireActiveNode();
   }
@@ -68,9 +65,10 @@ public final class ClusterDiscovery {
   }
 
   /**
-   * Chooses a configured address for data requests: the active node, or else a standby that reaches
-   * it. The leader's own address doesn't have to be reachable from here. Throws {@link
-   * VaultException.NoLeader} if the cluster seems to have no leader.
+   * Chooses a configured address for data requests: the first one if it is usable but hides its
+   * role, or else the active node, or else a standby that reaches it. The leader's address needn't
+   * be reachable from here. Throws {@link VaultException.NoLeader} if the cluster seems to have no
+   * leader.
    */
   public ServingAddress chooseAddress() throws VaultException, InterruptedException {
     NodeSurvey survey = new NodeSurvey();
@@ -97,8 +95,7 @@ public final class ClusterDiscovery {
    * Returns an address whose server is unsealed, but didn't reveal its role. Data requests still
    * work if the storage isn't Raft, or a gateway or rate limit rejects the status requests.
    *
-   * <p>The first configured address is preferred, even to a known leader. The others are chosen
-   * only if no node has revealed its role.
+   * <p>If another node has revealed its role, only the first configured address is considered.
    */
   private Optional<ServingAddress> findUnsealedAddress(NodeSurvey survey)
       throws InterruptedException {
@@ -119,6 +116,7 @@ public final class ClusterDiscovery {
     return Optional.empty();
   }
 
+  /** False after a timeout, a node that is out of service, or a load balancer without nodes. */
   private static boolean mayServeDespiteFailure(URI address, NodeSurvey survey) {
     VaultException failure = survey.failures().get(address);
     return failure != null
@@ -195,10 +193,8 @@ public final class ClusterDiscovery {
   }
 
   /**
-   * Asks the targets, except for addresses that a node advertised, and that were tried before but
-   * never responded. Waiting for their timeouts would prolong the downtime of a pause.
-   *
-   * @return the targets that weren't asked
+   * Asks the targets, and returns those that it skipped because they seem unreachable. Waiting for
+   * their timeouts would prolong the downtime of a pause.
    */
   private Set<URI> askUnlessUnreachable(Collection<URI> targets, NodeSurvey survey)
       throws InterruptedException {
@@ -264,10 +260,7 @@ public final class ClusterDiscovery {
     return failure != null && failure.getCause() != null;
   }
 
-  /**
-   * Returns the leaders that standbys report, apart from the configured addresses. Adds a failure
-   * to the survey for a standby that reports an untrusted one.
-   */
+  /** Returns the reported leaders that aren't configured. Records a failure for untrusted ones. */
   private Set<URI> collectTrustedLeaders(NodeSurvey survey) {
     Set<URI> leaders = new LinkedHashSet<>();
     for (NodeStatus node : survey.nodes()) {

@@ -81,6 +81,7 @@ public record NodeStatusReader(RequestSender sender) {
   private SealStatus requireUnsealedRaft(URI address) throws VaultException, InterruptedException {
     SealStatus seal = readSealStatus(address);
     if (seal.sealed()) {
+      // Retryable, because this address has just passed the health check.
       throw new VaultException.CannotServe(
           VaultOperation.SEAL_STATUS.errorPrefix(address) + "the node is sealed. Unseal it",
           /* canRetry= */ true);
@@ -148,6 +149,7 @@ public record NodeStatusReader(RequestSender sender) {
     }
   }
 
+  /** With a pin, throws unless the pinned node responds. An unset pin takes the first leader. */
   public LeaderStatus readLeaderStatus(URI address) throws VaultException, InterruptedException {
     JsonObject leader = sender.sendForJson(address, VaultRequest.of(VaultOperation.LEADER));
     if (sender.pin().isPresent() && !sender.pin().get().pinOrMatch(leader)) {

@@ -57,9 +57,8 @@ public final class ActiveNodePin {
   }
 
   /**
-   * Verifies a connection with the {@code sys/leader} response that arrived on it, and remembers
-   * the result. Returns true if the response comes from the pinned node and the connection stays
-   * open, so that it may carry pinned requests.
+   * Returns and remembers whether a connection may carry pinned requests: its {@code sys/leader}
+   * response must come from the pinned node, and it must remain open.
    */
   synchronized boolean verifyConnection(
       HttpClientConnection connection, JsonObject leaderJson, boolean staysOpen) {

@@ -65,6 +65,7 @@ public record ConnectionErrorMapper(
     }
     VaultException connectionFailure =
         VaultException.connectionFailed(message, failure).setMessageWithoutAdvice(observation);
+    // A TCP load balancer without nodes closes the connection, so an election may be running.
     return failure instanceof TlsSockets.ClosedSilently
         ? new VaultException.NoTarget(connectionFailure)
         : connectionFailure;

@@ -163,7 +163,7 @@ public final class HttpTransport implements Closeable {
     }
   }
 
-  /** Reconnects until a pinned request finds a connection to its node. Others need one try. */
+  /** A pinned request is sent only once a connection leads to its node. Others need one try. */
   private OpenResponse sendWithPin(
       VaultRequest request, Exchange exchange, Optional<ActiveNodePin> pin)
       throws IOException, InterruptedException {
@@ -267,6 +267,7 @@ public final class HttpTransport implements Closeable {
     return Timeout.ofMilliseconds(Math.max(1, duration.toMillis()));
   }
 
+  /** Overrides the builder to use {@link BufferedSocket}, for faster reads and SOCKS proxies. */
   private final class PoolBuilder extends PoolingHttpClientConnectionManagerBuilder {
     @Override
     protected HttpClientConnectionOperator createConnectionOperator(

@@ -35,7 +35,7 @@ final class RedirectChain {
     return target;
   }
 
-  /** Vault never sends a 308, so the advice about leaders and api_addr doesn't apply. */
+  /** A 308 comes from a gateway, so this replaces the errors that give advice about api_addr. */
   private URI permanentTarget(OpenResponse redirect) throws VaultException {
     URI target;
     try {

@@ -10,8 +10,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import vaultsnapshot.core.errors.Failures;
 
 /**
- * Leaves all verification to the JVM, and attaches the server's chain to a socket's failure. The
- * JVM's own errors don't say which certificate they mean.
+ * Leaves all verification to the JVM, and attaches the server's chain to a failure, because the
+ * JVM's errors don't say which certificate they mean. This client uses only the Socket overload.
  */
 final class ReportingTrustManager extends X509ExtendedTrustManager {
   private final X509ExtendedTrustManager delegate;
@@ -71,7 +71,6 @@ final class ReportingTrustManager extends X509ExtendedTrustManager {
     return delegate.getAcceptedIssuers();
   }
 
-  /** The JVM's rejection of a server's certificate chain, with that chain. */
   private static final class Rejected extends CertificateException {
     private final transient List<X509Certificate> chain;
 

@@ -25,18 +25,15 @@ import vaultsnapshot.core.config.VaultSettings;
  */
 public record TrustedHosts(VaultSettings settings) {
 
-  /**
-   * Returns the {@link #routesTo} of the leader's {@code address} that {@code node} reports. Throws
-   * if that address is invalid or its host isn't trusted.
-   */
-  public List<URI> requireTrustedRoutes(String prefix, URI node, String address)
+  /** Returns the {@link #routesTo} of the leader, or throws if it is invalid or untrusted. */
+  public List<URI> requireTrustedRoutes(String prefix, URI node, String leaderText)
       throws VaultException {
     URI leader;
     try {
-      leader = VaultAddressParser.parse(address);
+      leader = VaultAddressParser.parse(leaderText);
     } catch (VaultAddressParser.UnusableAddressException unusableAddress) {
       // Don't quote an address with an @, because it can contain a password.
-      String quoted = address.contains("@") ? "" : address + " ";
+      String quoted = leaderText.contains("@") ? "" : leaderText + " ";
       throw new VaultException(
           "%sthe leader's address %s%s. Correct api_addr in the leader's configuration"
               .formatted(prefix, quoted, unusableAddress.getMessage()));
@@ -79,7 +76,7 @@ public record TrustedHosts(VaultSettings settings) {
     }
   }
 
-  /** Returns whether {@code target} may receive tokens and passwords. */
+  /** Without TLS, an address needs loopback or a configured path, and no remote proxy. */
   public boolean isTrusted(URI target) {
     URI address = normalized(target);
     if (settings.proxy().sendsPlaintextOffHost(address)) {

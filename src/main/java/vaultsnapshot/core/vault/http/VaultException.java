@@ -47,12 +47,10 @@ public sealed class VaultException extends ExplainedException {
     return new VaultException(message, true, retryAfter, null);
   }
 
-  /** Returns a transient failure caused by a connection that failed or broke. */
   public static VaultException connectionFailed(String message, Throwable cause) {
     return new VaultException(message, true, Duration.ZERO, cause);
   }
 
-  /** Returns the request's outcome, which is unknown unless there is proof. */
   public Outcome outcome() {
     return outcome;
   }
@@ -92,14 +90,14 @@ public sealed class VaultException extends ExplainedException {
     return Optional.ofNullable(messageWithoutAdvice);
   }
 
-  /** No node reaches a leader, or a load balancer has no node. An election may still fix that. */
+  /** The verdict of a whole search: the cluster has no leader. An election may still fix that. */
   public static final class NoLeader extends VaultException {
     public NoLeader(String message) {
       super(message, true, Duration.ZERO, null);
     }
   }
 
-  /** A load balancer has no node to which it could send the request. */
+  /** One request's failure: a load balancer has no node to which it could send the request. */
   public static final class NoTarget extends VaultException {
     public NoTarget(VaultException failure) {
       super(failure.getMessage(), true, failure.retryAfter, failure.getCause());
@@ -123,7 +121,7 @@ public sealed class VaultException extends ExplainedException {
     }
   }
 
-  /** A rate limit has rejected the request, so no node has processed it. */
+  /** A 429. {@link VaultResponse} sets the outcome to REFUSED if it comes from Vault itself. */
   public static final class RateLimited extends VaultException {
     RateLimited(String message, Duration retryAfter) {
       super(message, true, retryAfter, null);
@@ -146,7 +144,7 @@ public sealed class VaultException extends ExplainedException {
     }
   }
 
-  /** Vault has returned 403, so it hasn't processed the request. */
+  /** A 403. {@link VaultResponse} sets the outcome to REFUSED if it comes from Vault itself. */
   public static final class PermissionDenied extends VaultException {
     PermissionDenied(String message) {
       super(message);

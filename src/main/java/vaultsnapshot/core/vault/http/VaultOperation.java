@@ -8,7 +8,7 @@ import vaultsnapshot.core.errors.ConnectionHelp;
 /** The requests to Vault, each with its path and the capabilities that the token needs. */
 public enum VaultOperation {
   HEALTH("health", "sys/health", "read"),
-  PRODUCT("product", "sys/health", "read"), // Reads the server's version.
+  PRODUCT("product", "sys/health", "read"),
   SEAL_STATUS("seal status", "sys/seal-status", "read"),
   INITIALIZE("initialization", "sys/init", "update"),
   LEADER("leader status", "sys/leader", "read"),
@@ -27,7 +27,7 @@ public enum VaultOperation {
   RESTORE("restore", "sys/storage/raft/snapshot", "update"),
   FORCE_RESTORE("force restore", "sys/storage/raft/snapshot-force", "update"),
   BOOTSTRAP("raft bootstrap", "sys/storage/raft/bootstrap", "update"),
-  READ_SECRET("reading data", "", "read"), // Any path, which the caller supplies.
+  READ_SECRET("reading data", "", "read"), // These three take any path, not only a secret's.
   WRITE_SECRET("writing data", "", "update"),
   DELETE("deleting", "", "delete"),
   MARK("marking the current data", "cubbyhole/vault-snapshot", "create", "update"),
@@ -103,7 +103,6 @@ public enum VaultOperation {
     return "path \"" + path + "\" { capabilities = [\"" + joinedCapabilities + "\"] }";
   }
 
-  /** {@code hasVaultResponded} says whether Vault has responded at this address before. */
   VaultException notFromVaultError(URI address, String description, boolean hasVaultResponded) {
     return new VaultException(
         "%sthe response (%s) doesn't come from Vault%s. %s"

@@ -18,8 +18,8 @@ import vaultsnapshot.core.vault.http.VaultErrorHints;
  * @param ttl the token's remaining lifetime; zero if it never expires, which is only possible for
  *     root tokens
  * @param isPeriodic whether renewals can keep the token valid forever
- * @param tokenRole the token role whose period, if it has one, keeps the token valid. The lookup
- *     omits a role's period
+ * @param tokenRole the token's role, whose period may keep it valid; empty if the token isn't
+ *     renewable or has an explicit max TTL. The lookup omits a role's period
  * @param namespace the path of the token's namespace, without a trailing slash
  * @param creationPath the endpoint that issued the token, relative to its namespace
  * @param entityId the ID of the token's entity; empty if it has none
@@ -40,7 +40,7 @@ public record TokenStatus(
     String entityId,
     List<String> policies,
     List<String> identityPolicies) {
-  /** The placeholder if a token may not look itself up. It seems to have a parent and no expiry. */
+  /** The placeholder if a token may not look itself up. All values are empty, zero or false. */
   public static final TokenStatus UNKNOWN = fromJson(Json.of());
 
   private static final String PERIODIC_TOKEN_ADVICE =
