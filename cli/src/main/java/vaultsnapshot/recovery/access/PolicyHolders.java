@@ -22,11 +22,13 @@ import vaultsnapshot.recovery.snapshot.mounts.AuthMethodKind;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.PolicyName;
 
-/** Counts the users, roles, entities and groups that have each policy of a namespace. */
+/**
+ * Counts the users, roles, entities and groups that have each policy of a namespace. It is
+ * thread-safe, because {@code LivePolicyHolders} fills it from parallel API reads.
+ */
 public final class PolicyHolders {
   private static final List<String> POLICY_FIELDS = AuthMethodKind.allPolicyFields();
 
-  /** For each policy, how many users, roles, entities and so on have it, by kind. */
   private final Map<PolicyName, Map<String, Integer>> countsByPolicy = new HashMap<>();
 
   private Optional<AccessChange.IncompleteReason> incompleteReason = Optional.empty();

@@ -26,7 +26,6 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 final class PathOutcomes {
   private final IntConsumer progress;
 
-  /** For each unfinished path, the number of its steps that still have to succeed. */
   private final Map<FullPath, Integer> remainingStepCounts = new HashMap<>();
 
   private final List<FullPath> completedPaths = new ArrayList<>();
@@ -34,10 +33,8 @@ final class PathOutcomes {
   private final Map<FullPath, ItemProblem> explanations = new HashMap<>();
   private final Map<FullPath, Advice> adviceByPath = new HashMap<>();
 
-  /** The paths at which a write is known to have had an effect. */
   private final Set<FullPath> changedPaths = new HashSet<>();
 
-  /** For each path, the number of sent requests whose effect hasn't been confirmed by a read. */
   private final Map<FullPath, Integer> unsettledCounts = new HashMap<>();
 
   private final List<Skip> skips = new ArrayList<>();
@@ -146,7 +143,7 @@ final class PathOutcomes {
     Optional<Note> advice =
         Optional.ofNullable(adviceByPath.get(path))
             .filter(pathAdvice -> pathAdvice.appliesIfUntouched() || state != ItemProblem.UNTOUCHED)
-            // The advice overwrites or deletes the item, which would lose the other version.
+            // The advice overwrites or deletes the item, which would lose another client's write.
             .filter(_ -> !explanation.equals(Optional.of(ItemProblem.WRITTEN_MEANWHILE)))
             .map(Advice::note);
     return Stream.of(

@@ -49,13 +49,16 @@ public enum Phase {
   OPERATOR_ATTACH,
   /** Writes the text of the policies that {@link #OPERATOR_ATTACH} has detached. */
   DETACHED_TEXTS,
-  /** Runs the checks and data writes that were denied at first, if any of them changes access. */
+  /**
+   * Runs the checks and data writes that were denied at first, if any of them affects access, and
+   * so must precede the grants below. As in the phases that they come from, they aren't blocked.
+   */
   DEFERRED_ACCESS,
-  /** Writes the policy texts that were denied at first, or must follow the previous phase. */
+  /** Writes the policy texts that were denied at first, or wait for those access changes. */
   DEFERRED_TEXTS,
   /**
-   * Adds the operator to groups early, unless {@code IDENTITIES} has yet to create one of those
-   * groups or to remove a policy from it.
+   * Adds the operator to groups early, for the later phases. A group that {@code IDENTITIES} has
+   * yet to create, or to remove a policy from, waits for {@link #MEMBERSHIPS}.
    */
   OPERATOR_MEMBERSHIPS,
   /** Creates entities and groups, and writes their names, metadata and final policies. */
@@ -68,10 +71,7 @@ public enum Phase {
   ENABLE_LOGINS,
   /** Runs the data writes that were denied at first, if none of them changes access. */
   DEFERRED_DATA,
-  /**
-   * Runs the writes that could take permissions from the operator's own token, and on which no
-   * other write depends. See {@link WriteOrder}.
-   */
+  /** Runs the writes that could lock the operator out, and on which no other write depends. */
   OPERATOR_ACCESS_LOSS;
 
   Phase previous() {

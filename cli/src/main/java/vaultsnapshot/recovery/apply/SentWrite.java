@@ -15,17 +15,14 @@ import vaultsnapshot.vault.WriteTracker;
  */
 record SentWrite(Optional<ExplainedException> error, WriteTracker tracker) {
 
-  /** Returns whether Vault accepted the whole write, or a request before the one that failed. */
   boolean wasAnyRequestAccepted() {
     return error.isEmpty() || tracker.hasAcceptedWrite();
   }
 
-  /** Returns whether a request may take effect although it failed, as after a timeout. */
   boolean mayWorkDespiteError() {
     return tracker.hasUnknownOutcome() || error.filter(ExplainedException::canRetry).isPresent();
   }
 
-  /** Returns whether the item's state settles what this write did to it. */
   boolean isEffectKnown(WriteProbe.ItemState stateAfter) {
     return switch (stateAfter) {
       case WriteProbe.AsWanted _ -> true;

@@ -54,7 +54,7 @@ public final class StepWriter {
 
   /**
    * Writes one item, unless it has changed since the plan was made. Returns whether it has the
-   * wanted state afterwards.
+   * planned state afterwards.
    *
    * @throws IOException if Vault no longer responds. This ends the run, so that thousands of writes
    *     don't each have to time out
@@ -105,13 +105,14 @@ public final class StepWriter {
    * Sends a write, and lets the item's state afterwards decide whether it succeeded. A write that
    * returned an error can have worked, and one that Vault accepted can have been overwritten.
    *
-   * @throws ExplainedException unless the item has the wanted state
+   * @throws ExplainedException unless the item has the planned state
    */
   private void writeAndReadBack(List<FullPath> itemPaths, IoRunnable write, WriteProbe probe)
       throws IOException, InterruptedException {
     SentWrite sent = send(itemPaths, write);
     WriteProbe.ItemState stateAfter = readBack(sent, probe);
 
+    // Without this mark, a failed item is reported as being in an unknown state.
     if (sent.isEffectKnown(stateAfter)) {
       boolean hasLeftOldState = !(stateAfter instanceof WriteProbe.AsBefore);
       outcomes.markSettled(itemPaths, hasLeftOldState);
@@ -149,7 +150,7 @@ public final class StepWriter {
     boolean waitsAfterError = outcomes.failureCount() < MAX_FAILURES_TO_WAIT_FOR;
     try {
       if (sent.error().isEmpty() || (waitsAfterError && sent.mayWorkDespiteError())) {
-        // The whole write may have worked, so wait for the wanted state.
+        // The whole write may have worked, so wait for the planned state.
         if (poller.pollUntil(MAX_STANDBY_LAG, () -> probe.read() instanceof WriteProbe.AsWanted)) {
           return WriteProbe.AS_WANTED;
         }
@@ -180,12 +181,11 @@ public final class StepWriter {
             : "Vault accepted the write, but the item still differs from the snapshot. A standby may be lagging, or another client may have changed the item back. Run the command again.");
   }
 
-  /** A step that was split should write only some of its original paths. */
+  /** Returns false for a path that {@link WriteStep#withOnlyChanges} left to another step. */
   public boolean isInStep(FullPath path) {
     return allowedPaths.contains(path);
   }
 
-  /** Returns whether the prerequisite has failed, and if so fails the step's remaining items. */
   public boolean failRestIfFailed(FullPath prerequisite) {
     boolean hasFailed = outcomes.hasFailed(prerequisite);
     if (hasFailed) {

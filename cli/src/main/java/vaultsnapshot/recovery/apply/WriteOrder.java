@@ -65,6 +65,8 @@ final class WriteOrder {
     if (!step.isDeniedAtStart()) {
       return step.phase();
     }
+    // A precheck counts as changing access if the change that it checks does. The denied data
+    // writes all move to one phase, because they can depend on each other.
     return switch (step.phase()) {
       case PRECHECK -> step.changesAccess() ? Phase.DEFERRED_ACCESS : Phase.PRECHECK;
       case DATA, SYS_SETTINGS -> hasDeniedAccess ? Phase.DEFERRED_ACCESS : Phase.DEFERRED_DATA;
@@ -87,6 +89,7 @@ final class WriteOrder {
     if (policyStep.isDeniedAtStart() || (hasDeniedAccess && !policyStep.couldRegainAccess())) {
       return Phase.DEFERRED_TEXTS;
     }
+    // An attach step can also detach this policy, and then its text must wait for that.
     return attachSteps.stream().anyMatch(policyStep::mustFollow)
         ? Phase.DETACHED_TEXTS
         : Phase.POLICY_TEXTS;

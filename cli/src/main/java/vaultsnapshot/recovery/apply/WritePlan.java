@@ -78,6 +78,8 @@ public final class WritePlan {
       return this;
     }
     TokenPolicies policies = mayLoseAccess ? rights.readPolicySources() : TokenPolicies.UNKNOWN;
+    // Deferring a denied step only helps if another step may give the token the permission. Sort
+    // the planner's steps, because the first sort has changed the phases of some.
     List<WriteStep> orderedSteps =
         WriteOrder.sort(
             mayGainAccess ? rights.markDeniedSteps(unorderedSteps) : unorderedSteps, policies);
@@ -104,7 +106,7 @@ public final class WritePlan {
         unorderedSteps);
   }
 
-  /** Returns the changes of all steps. A change that several steps share is listed once. */
+  /** A change that several steps share is listed once. */
   private static List<PlannedChange> changesOf(List<WriteStep> steps) {
     Set<PlannedChange> seenChanges = Collections.newSetFromMap(new IdentityHashMap<>());
     return steps.stream()

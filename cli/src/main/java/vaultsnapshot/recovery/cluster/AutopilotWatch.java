@@ -33,8 +33,7 @@ public final class AutopilotWatch {
   private final Poller poller;
 
   public AutopilotWatch(VaultSession session, Poller poller) {
-    // Don't wait and retry when a rate limit quota rejects a poll, because a delayed response says
-    // nothing about the time of a tick.
+    // Don't retry a rate-limited poll, because a delayed response says nothing about a tick's time.
     this.api =
         LogicalApi.of(session.withRateLimitWait(RateLimitWait.none()), "")
             .withTimeout(RESPONSE_TIMEOUT);
@@ -70,8 +69,8 @@ public final class AutopilotWatch {
   }
 
   /**
-   * Waits until no rate limit quota blocks this client. The fast polling can trigger a quota's
-   * {@code block_interval}, which would otherwise fail the caller's next request.
+   * Lets a retried read outlast any rate limit. The fast polling can trigger a quota's {@code
+   * block_interval}, which would otherwise fail the caller's next request.
    */
   private void awaitRateLimitEnd() throws InterruptedException {
     try {
@@ -81,7 +80,7 @@ public final class AutopilotWatch {
     }
   }
 
-  /** Avoids waiting for a tick that won't come, if the token may read the configuration. */
+  /** Returns whether ticks are known not to be 2 s apart, which saves waiting for them. */
   private boolean probeCustomInterval() throws IOException, InterruptedException {
     return Json.object(api.readOrEmpty("sys/config/state/sanitized"), "storage")
         .flatMap(storage -> Json.object(storage, "raft"))

@@ -21,8 +21,8 @@ import vaultsnapshot.core.text.Json;
  * A response of {@code sys/metrics}: a node's counters for its last completed interval. Nodes
  * collect them even without a {@code telemetry} block.
  *
- * @param counts the count of each metric, by its name without the configurable prefix, such as
- *     {@code token.create}
+ * @param counts the count of each metric that can show a write, by its name without the
+ *     configurable prefix, such as {@code token.create}
  */
 public record MetricsInterval(Instant start, Map<String, Long> counts) {
   /** Intervals begin at multiples of their length, by the server's clock. */
@@ -31,7 +31,6 @@ public record MetricsInterval(Instant start, Map<String, Long> counts) {
   private static final DateTimeFormatter GO_TIME_FORMAT =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss '+0000 UTC'", Locale.ROOT);
 
-  /** Matches the metrics that can show a write, whatever their configurable prefix is. */
   private static final Pattern WRITE_METRIC_NAME =
       Pattern.compile("(?s)(?:^|[.])(route[.].+|(?:token|expire|database)[.][^.]+)$");
 

@@ -98,6 +98,7 @@ public record MountCheck(Map<String, String> errorsByMount, List<String> uncheck
       throws VaultException, InterruptedException {
     List<String> paths = new ArrayList<>(api.read("sys/mounts").orElse(Json.of()).keySet());
     api.read("sys/auth").orElse(Json.of()).keySet().forEach(path -> paths.add("auth/" + path));
+    // These mounts are built in, so their plugins can't be missing.
     paths.removeAll(List.of("sys/", "identity/", "cubbyhole/", "agent-registry/", "auth/token/"));
     return paths;
   }

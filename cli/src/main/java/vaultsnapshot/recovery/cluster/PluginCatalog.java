@@ -34,7 +34,7 @@ public final class PluginCatalog implements Plugin.Catalog {
     return catalog.isEmpty() || versions(plugin.catalogPath()).contains(plugin.version());
   }
 
-  /** The name has the form TYPE/NAME. */
+  /** The name is TYPE/NAME. "" means unversioned, and is assumed if the catalog is unreadable. */
   @Override
   public Set<String> versions(String name) {
     if (catalog.isEmpty()) {

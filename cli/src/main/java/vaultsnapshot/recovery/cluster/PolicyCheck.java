@@ -66,7 +66,8 @@ public record PolicyCheck(Map<String, String> errorsByPolicy, boolean isComplete
       LogicalApi api, String path, Map<String, String> errorsByPolicy, AtomicBoolean isComplete)
       throws InterruptedException {
     try {
-      // Vault parses a policy when it is read, so reading an invalid one fails.
+      // Vault parses a policy when it is read, so any failure counts as an invalid policy, except a
+      // 403, for which tryRead() returns false.
       if (!api.tryRead(path)) {
         isComplete.set(false);
       }

@@ -57,9 +57,8 @@ public enum RequiredCapabilities {
           """);
 
   /**
-   * The rules for restoring a snapshot, which a pause does too. {@code sys/quotas/rate-limit} has
-   * an exact rule, because for a list request Vault would prefer {@code sys/*} to the glob below
-   * it.
+   * The rules for restoring a snapshot, which a pause does too. The list request has an exact rule,
+   * because Vault would prefer a user's rule for {@code sys/*} to {@code sys/quotas/rate-limit/*}.
    */
   private static final String SNAPSHOT_RULES =
       """
@@ -74,6 +73,7 @@ public enum RequiredCapabilities {
       sys/quotas/rate-limit/*: create read update delete list
       """;
 
+  /** Must match each path in this table that exists only in the root namespace. */
   private static final Pattern CLUSTER_WIDE_PATH =
       Pattern.compile("sys/(storage|ha-status|config|plugins|quotas|in-flight-req|metrics|audit)");
 
@@ -111,7 +111,6 @@ public enum RequiredCapabilities {
     return new LinkedHashSet<>(List.of("create", "read", "update", "list"));
   }
 
-  /** Returns rules as HCL, one on each line. */
   public static String formatPolicy(Map<String, Set<String>> rules) {
     return rules.entrySet().stream()
         .map(rule ->

@@ -30,8 +30,8 @@ public record StandbyCheck(VaultSession session, TargetCluster target, Poller po
    * A standby that needs the user's attention.
    *
    * @param label the node's ID and address
-   * @param isResponding true if the node responds, but is still paused or has stale data; false if
-   *     it is sealed or can't be reached
+   * @param isResponding true if the node is still paused or has outdated data; false if it can't be
+   *     checked, because it is sealed or unreachable, or its address is shared or untrusted
    */
   public record StandbyProblem(String label, boolean isResponding) {}
 
@@ -47,12 +47,11 @@ public record StandbyCheck(VaultSession session, TargetCluster target, Poller po
     }
   }
 
-  /** Returns the standbys that are unreachable or sealed. */
   public List<StandbyProblem> findUnavailable() throws IOException, InterruptedException {
     return findProblems(List.of());
   }
 
-  /** Returns the standbys that are unavailable, still paused, or lack the expected values. */
+  /** Returns the standbys that can't be checked, are still paused, or lack the expected values. */
   public List<StandbyProblem> findProblems(List<ExpectedValue> expected)
       throws IOException, InterruptedException {
     List<StandbyProblem> problems = new ArrayList<>();

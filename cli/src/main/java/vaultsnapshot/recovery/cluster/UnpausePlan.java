@@ -19,8 +19,9 @@ import vaultsnapshot.vault.LogicalApi;
  * The writes that end a pause. They are derived from the current quotas, so changes that others
  * made during the pause are kept.
  *
- * @param steps the writes in execution order. The exempt paths and the quotas that keep the quota
- *     API reachable are reverted last, because the other writes need them
+ * @param steps the writes in execution order. The exempt paths and the <i>unpause quotas</i> come
+ *     last, because the other writes need them. Those are the high-rate quotas, added or raised by
+ *     the pause, that keep the endpoints for ending it reachable
  */
 public record UnpausePlan(List<Step> steps) {
   public enum Action {
@@ -70,8 +71,7 @@ public record UnpausePlan(List<Step> steps) {
         .map(body ->
             new Step(RateLimits.CONFIG_PATH, Action.REVERT, body, /* changesActiveNode= */ true))
         .ifPresent(steps::add);
-    // Revert the high-rate quota on sys/quotas/ last, because it keeps the quota API reachable for
-    // all other writes.
+    // Revert the quota on sys/quotas/ last, because all other writes need that API.
     unpauseQuotas.stream()
         .sorted(
             Comparator.comparing(path ->
@@ -106,8 +106,8 @@ public record UnpausePlan(List<Step> steps) {
   }
 
   /**
-   * Sends the writes. If a quota can't be reverted, the exempt paths and the added quotas that keep
-   * the quota API reachable are left in place, so that ending the pause can be retried.
+   * Sends the writes. If a quota can't be reverted, the exempt paths and the added unpause quotas
+   * are left in place, so that ending the pause can be retried.
    *
    * @param onDenial the receiver of each 403 that leaves a quota or the configuration unreverted
    */

@@ -60,7 +60,6 @@ public final class WriteDetector implements AutoCloseable {
   public enum UnusableReason {
     /** The token may not read {@code sys/metrics}, or the listener doesn't serve it. */
     UNREADABLE,
-    /** The token may not make the test writes to its cubbyhole. */
     TEST_WRITE_DENIED,
     /** The counters don't show the test requests, or one of the intervals is missing. */
     INCOMPLETE
@@ -75,7 +74,7 @@ public final class WriteDetector implements AutoCloseable {
     }
   }
 
-  /** {@code poller} must be the active node's clock, from {@link ServerClock}. */
+  /** {@code serverTime} must follow the active node's clock. Get it from {@link ServerClock}. */
   public WriteDetector(VaultSession session, Poller poller) {
     this.session = session;
     this.poller = poller;

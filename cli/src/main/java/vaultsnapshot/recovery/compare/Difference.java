@@ -23,8 +23,8 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * How an item in a snapshot differs from the running cluster, and what writing it back would do.
- * Contains no secrets. The {@code with} methods add to the lists. Those for hashes, paths and
- * history do nothing while the state is {@code SAME}, so add field diffs and remarks first.
+ * Contains no secrets. The methods for hashes, paths and history do nothing while the state is
+ * {@code SAME}, so add field diffs and remarks first.
  *
  * @param liveValuesHash a hash of the item's current values, which shows a change after planning
  * @param remarks the side effects of the write; for {@link State#WONT_WRITE}, the reasons
@@ -44,7 +44,10 @@ public record Difference(
   public static final Difference MISSING = of(State.MISSING, List.of());
   public static final Difference SAME = of(State.SAME, List.of());
 
-  /** See {@link PlannedChange}. Empty {@code writtenPaths} stand for the change's own path. */
+  /**
+   * What is only passed on to {@link PlannedChange}: the KV version that stays readable, the paths
+   * to write (if empty, the change's path), and the diff from a replaced entity or group.
+   */
   record PlanDetails(
       Optional<KeptKvVersion> formerVersion,
       List<FullPath> writtenPaths,
@@ -68,7 +71,6 @@ public record Difference(
     WONT_WRITE
   }
 
-  /** Flags that affect how {@code recover} and {@code undo} plan the item's write. */
   public enum WriteFlag {
     /** The cluster has a different item of this name, usually one that somebody recreated. */
     RECREATED,
@@ -162,7 +164,6 @@ public record Difference(
         state, liveValuesHash, fieldDiffs, remarks, omissions, problems, newFlags, details);
   }
 
-  /** Marks what the write does to the versions of an existing KV v2 secret. */
   public Difference withHistoryKept(boolean keepsHistory) {
     return state == State.SAME
         ? this
@@ -170,9 +171,8 @@ public record Difference(
   }
 
   /**
-   * Returns this difference, marked to say that the running cluster has a different item under the
-   * same name. That also becomes the first remark, unless the state is {@code SAME}. In that case,
-   * the caller must report it in {@link #omissions} instead.
+   * Sets {@link WriteFlag#RECREATED}, and makes that the first remark too. If the state is {@code
+   * SAME}, there is no remark, and the caller must report it in {@link #omissions} instead.
    */
   public Difference asRecreated() {
     if (state == State.SAME) {

@@ -12,10 +12,8 @@ import vaultsnapshot.recovery.snapshot.items.ItemRecord;
 public final class IdChanges {
   public static final IdChanges NONE = between(Set.of(), Set.of());
 
-  /** The IDs that the item refers to only after the write. */
   final Set<String> gainedReferences;
 
-  /** The IDs that the item refers to now, but not afterwards. */
   final Set<String> droppedReferences;
 
   /** The IDs that the write creates, such as that of a recovered entity. */
@@ -24,7 +22,10 @@ public final class IdChanges {
   /** The IDs that the write removes from the cluster, such as that of a replaced entity. */
   final Set<String> removedIds;
 
-  /** The {@link ItemRecord#id} of each item in the running cluster that the write replaces. */
+  /**
+   * The {@link ItemRecord#id} of each current item that the write replaces, even if the ID stays. A
+   * renamed item's {@link #droppedReferences} are found by it.
+   */
   final Set<String> overwrittenIds;
 
   /** The IDs of the {@link ItemDependencies} that the written item needs in order to work. */
@@ -45,18 +46,11 @@ public final class IdChanges {
     this.dependencyIds = dependencyIds;
   }
 
-  /** Compares the IDs that an item refers to before and after the write. */
-  public static IdChanges between(Set<String> idsBefore, Set<String> idsAfter) {
+  public static IdChanges between(Set<String> before, Set<String> after) {
     return new IdChanges(
-        minus(idsAfter, idsBefore),
-        minus(idsBefore, idsAfter),
-        Set.of(),
-        Set.of(),
-        Set.of(),
-        Set.of());
+        minus(after, before), minus(before, after), Set.of(), Set.of(), Set.of(), Set.of());
   }
 
-  /** Sets the created and removed IDs, given the item's own IDs before and after the write. */
   public IdChanges withIdsBeforeAndAfter(Set<String> idsBefore, Set<String> idsAfter) {
     return new IdChanges(
         gainedReferences,
@@ -84,7 +78,7 @@ public final class IdChanges {
     return NONE.plusDependencies(dependencyIds);
   }
 
-  /** Ignores {@link #overwrittenIds}, which only say whose references are dropped. */
+  /** Ignores {@link #overwrittenIds}, which only identify the item and are no change. */
   public boolean isEmpty() {
     return gainedReferences.isEmpty()
         && droppedReferences.isEmpty()

@@ -24,7 +24,10 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 public final class ItemDependencies {
   private static final String KEY_CONFIGS_PREFIX = "sys/external-keys/configs/";
 
-  /** Matches the storage keys, relative to their mount, of items that others can depend on. */
+  /**
+   * Matches the storage keys, relative to their mount, of items that others can depend on. It must
+   * cover every API path in {@link #idsNeededBy}, such as {@code oidc/key/} for the named keys.
+   */
   private static final Pattern DEPENDENCY_STORAGE_KEY =
       Pattern.compile(
           "(oidc_tokens/named_keys|oidc_provider/(assignment|scope)|config|external-keys)/.+");
@@ -46,7 +49,6 @@ public final class ItemDependencies {
     return (mount.tableEntry().isBuiltIn() ? mount.fullPathText() : mount.uuid() + "/") + name;
   }
 
-  /** Returns the dependency IDs of the items that the given item doesn't work without. */
   public static Set<String> idsNeededBy(ItemRecord item, NamespacedMount mount) {
     JsonObject fields = item.fields();
     if (item.type().holdsKeyMaterial()) {

@@ -73,7 +73,6 @@ final class ItemOverwrite {
         : write;
   }
 
-  /** Returns the names of the old credentials that the current item no longer has. */
   private List<String> lostCredentials() {
     List<String> lostNames = oldItem.credentialsLostIn(currentItem);
     if (lostNames.isEmpty() && revertsCredentials && haveCredentialsRotated()) {
@@ -139,7 +138,8 @@ final class ItemOverwrite {
     }
     List<String> unrecoveredCredentials =
         lostCredentials.stream().filter(name -> !refilledPasswords.contains(name)).toList();
-    // Without a write, no remark says that the item was recreated, so an omission has to.
+    // If the item was recreated and lost credentials, the plan must say so. Remarks only describe a
+    // write, and there is none, so report it among the omissions: the parts that aren't recovered.
     if (difference.state() == State.SAME
         && comparison.isRecreated()
         && !unrecoveredCredentials.isEmpty()) {
@@ -223,7 +223,6 @@ final class ItemOverwrite {
     return remarks;
   }
 
-  /** Returns the old record, with the current credentials, bound fields and server-set fields. */
   private JsonObject recordWithCurrentCredentials(List<String> boundFields) {
     FieldRules rules = oldItem.fieldRules();
     JsonObject fields = oldItem.fields().deepCopy();

@@ -61,7 +61,6 @@ public final class RecordComparison {
    *     and so had their defaults
    * @param currentItem what the running cluster has in its place: the same item, one that was
    *     created again under its name, or the records that its deletion left behind
-   * @param wantsOldCredentials whether the item's credentials are reverted too
    */
   public RecordComparison(
       Optional<StoredItem> oldItem, Optional<StoredItem> currentItem, boolean wantsOldCredentials)
@@ -141,30 +140,34 @@ public final class RecordComparison {
   }
 
   /** Renames the current item instead of overwriting it, so it stays next to the recovered one. */
-  public RecordComparison withCurrentKeyRenamed(String name, FullPath newPath) throws IOException {
+  public RecordComparison withCurrentKeyRenamed(String newName, FullPath newPath)
+      throws IOException {
     StoredItem current = currentItem.orElseThrow();
-    String oldName = current.path().substring(current.path().lastIndexOf('/') + 1);
+    String name = current.path().substring(current.path().lastIndexOf('/') + 1);
     Map<String, byte[]> records = new TreeMap<>(write.records());
     for (Map.Entry<String, byte[]> record : current.records().entrySet()) {
-      String key = record.getKey();
+      String storageKey = record.getKey();
       byte[] content = record.getValue();
-      if (key.equals(current.parsedKey().storageKey()) && current.json().has("name")) {
+      if (storageKey.equals(current.parsedKey().storageKey()) && current.json().has("name")) {
         // Change the name inside the record too. Vault saves a transit key under that name, so the
         // renamed key would otherwise overwrite the recovered one.
         JsonObject json = current.json();
-        json.addProperty("name", name);
+        json.addProperty("name", newName);
         content = toBytes(json);
       }
-      boolean hasNameInKey = !current.parsedKey().type().format().isStoredById();
+      boolean isStoredByName = !current.parsedKey().type().format().isStoredById();
       records.put(
-          hasNameInKey ? key.substring(0, key.length() - oldName.length()) + name : key, content);
+          isStoredByName
+              ? storageKey.substring(0, storageKey.length() - name.length()) + newName
+              : storageKey,
+          content);
     }
 
     // A rename has the state of an overwrite, because another key takes over the path.
     Difference rename =
         Difference.of(State.WOULD_OVERWRITE, List.of(SideEffect.RENAMES_KEY.noteAbout(newPath)));
-    // Both cases get the mark, but only a key that really was recreated gets the printed remark. A
-    // key that was only rotated is renamed too, if its old versions are requested.
+    // A key that was only rotated is renamed too, if its old versions are requested. The planner
+    // needs the RECREATED flag for it as well, but the user must not be told that it was recreated.
     boolean wasRecreated = write.difference().hasRemark(SideEffect.RECREATED);
     Difference difference =
         wasRecreated ? rename.asRecreated() : rename.withFlag(Difference.WriteFlag.RECREATED);
@@ -173,21 +176,22 @@ public final class RecordComparison {
 
   /** A deleted item's leftovers are always rewritten: the server can delete them at any time. */
   public List<RecordChange> recordChanges(String path, String mountId) {
-    Map<String, byte[]> own = currentItem.map(StoredItem::records).orElse(Map.of());
+    Map<String, byte[]> now = currentItem.map(StoredItem::records).orElse(Map.of());
     Set<String> keys = new TreeSet<>(write.records().keySet());
-    keys.addAll(own.keySet());
+    keys.addAll(now.keySet());
     return keys.stream()
-        .filter(key -> !existsInCluster() || !Arrays.equals(own.get(key), write.records().get(key)))
+        .filter(key -> !existsInCluster() || !Arrays.equals(now.get(key), write.records().get(key)))
         .map(key ->
             new RecordChange(
                 path,
                 mountId,
                 key,
-                Optional.ofNullable(own.get(key)),
+                Optional.ofNullable(now.get(key)),
                 Optional.ofNullable(write.records().get(key))))
         .toList();
   }
 
+  /** Returns how the write changes the item's ID, and the IDs that it refers to or depends on. */
   public IdChanges referenceChange(NamespacedMount mount) {
     Optional<ItemRecord> current = currentItem.flatMap(StoredItem::mainRecord);
     Optional<ItemRecord> written = oldItem.flatMap(StoredItem::mainRecord);
@@ -223,9 +227,9 @@ public final class RecordComparison {
    * @param current the running cluster's records at this item's storage keys
    */
   public boolean overwritesAnotherItemsRecord(Map<String, byte[]> current) {
-    Set<String> own = currentItem.map(item -> item.records().keySet()).orElse(Set.of());
+    Set<String> itemKeys = currentItem.map(item -> item.records().keySet()).orElse(Set.of());
     return write.records().keySet().stream()
-        .filter(key -> current.containsKey(key) && !own.contains(key))
+        .filter(key -> current.containsKey(key) && !itemKeys.contains(key))
         .anyMatch(key -> !Arrays.equals(current.get(key), write.records().get(key)));
   }
 

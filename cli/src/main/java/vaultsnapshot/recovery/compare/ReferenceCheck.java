@@ -99,8 +99,7 @@ public final class ReferenceCheck {
       throws IOException, InterruptedException {
     Map<FullPath, IdentifiedItem> missing = new TreeMap<>();
     for (String id : change.gainedReferences) {
-      // Skip a reference that has no target in the older snapshot, because it was already broken
-      // then. Also skip one whose target this plan creates.
+      // Skip a reference that was already broken in the older snapshot, or whose target is created.
       Optional<IdentifiedItem> owner = findOldOwner.apply(id);
       if (owner.isEmpty() || createdIds.contains(id)) {
         continue;
@@ -123,6 +122,7 @@ public final class ReferenceCheck {
         addNote(dangling, path, ItemProblem.DEAD_REFERENCE.noteAbout(target, owner.kind())));
   }
 
+  /** Needs no look at the removed IDs: a dependency's ID is its name, which an overwrite keeps. */
   private void checkDependencies(String path, IdChanges change)
       throws IOException, InterruptedException {
     for (String id : new TreeSet<>(change.dependencyIds)) {

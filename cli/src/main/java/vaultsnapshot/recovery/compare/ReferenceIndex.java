@@ -39,6 +39,7 @@ public final class ReferenceIndex implements ItemIdLookup {
 
   public ReferenceIndex(SnapshotMounts mounts) throws IOException {
     Map<String, NamespacedMount> mountsByPrefix = new HashMap<>();
+    // OpenBao stores its workflows outside all mounts, but the parser assigns them to sys/.
     List<String> prefixes = new ArrayList<>(mounts.workflowPrefixes());
     for (NamespacedMount mount : mounts.all()) {
       String prefix = mounts.storagePrefixOf(mount);
@@ -91,9 +92,7 @@ public final class ReferenceIndex implements ItemIdLookup {
     vaultIdOf(item, mount).ifPresent(id -> ownersById.put(id, toOwner(id, item, mount)));
   }
 
-  /**
-   * Returns the ID by which Vault refers to an item, which can differ from {@link ItemRecord#id}.
-   */
+  /** Returns the ID by which Vault refers to an item. It can differ from {@link ItemRecord#id}. */
   public static Optional<String> vaultIdOf(ItemRecord item, NamespacedMount mount) {
     String name = item.parsedKey().relativeKey();
     return switch (item.type().format()) {
@@ -129,12 +128,12 @@ public final class ReferenceIndex implements ItemIdLookup {
   /** Returns the IDs of a mount and of all its items. */
   public Set<String> idsIn(NamespacedMount mount) {
     return ownersById.entrySet().stream()
-        .filter(owner -> owner.getValue().mount().uuid().equals(mount.uuid()))
+        .filter(entry -> entry.getValue().mount().uuid().equals(mount.uuid()))
         .map(Map.Entry::getKey)
         .collect(Collectors.toSet());
   }
 
-  /** Always knows the answer, and needs no owner, because the index has all IDs. */
+  /** Never returns empty, and ignores the old item, because the index has all IDs. */
   @Override
   public Optional<Boolean> checkExists(String id, Optional<IdentifiedItem> owner) {
     return Optional.of(ownersById.containsKey(id));

@@ -141,7 +141,6 @@ enum FileFormat {
    * member with the highest category is reported.
    */
   enum Kind {
-    /** The file couldn't be unpacked. */
     UNPACK_FAILED,
     /** The file has nothing to do with a snapshot. */
     UNRELATED,
@@ -228,7 +227,6 @@ enum FileFormat {
     };
   }
 
-  /** Returns the number of bytes at the start of a file that match this format's signature. */
   int matchLengthIn(byte[] firstBytes) {
     Matcher match = matcher(firstBytes);
     return match.lookingAt() ? match.end() : 0;

@@ -54,7 +54,7 @@ record FormatDiagnosis(
         : new FormatDiagnosis(layers, kind, Optional.empty(), "Unpack the archive.");
   }
 
-  /** Adds the name that the diagnosed file has inside an archive. */
+  /** Appends a detail in parentheses to the outermost description, such as a member's name. */
   FormatDiagnosis withDetail(String detail) {
     List<String> newLayers = new ArrayList<>(layers);
     newLayers.set(0, "%s (%s)".formatted(layers.getFirst(), TerminalText.escapeLine(detail)));

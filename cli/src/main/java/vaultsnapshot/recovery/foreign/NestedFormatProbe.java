@@ -32,10 +32,11 @@ record NestedFormatProbe(String newDirectory) {
   private static final int MAX_DEPTH = 8;
 
   /**
-   * Identifies a file's format, and how to extract a snapshot from it. Returns empty for a snapshot
-   * that is plain or gzipped twice, even if it is damaged.
+   * Identifies a file's format, and how to extract a snapshot from it. Returns empty for a
+   * snapshot, even one that is damaged or gzipped twice, and for a broken gzip file that may be
+   * one.
    *
-   * @param in the whole file, including those bytes
+   * @param in the whole file, including {@code firstBytes}
    */
   Optional<FormatDiagnosis> diagnoseIfUnusable(byte[] firstBytes, InputStream in)
       throws IOException {
@@ -45,7 +46,7 @@ record NestedFormatProbe(String newDirectory) {
     }
     FormatDiagnosis diagnosis = examineAs(format, firstBytes, in, 0);
     // A snapshot with a damaged beginning looks like a broken gzip file. So treat such a file as a
-    // plain snapshot, unless it visibly wraps another archive.
+    // snapshot, unless it visibly wraps another archive.
     return format == FileFormat.GZIP
             && diagnosis.kind() == Kind.UNPACK_FAILED
             && !FileFormat.isCommonWrapper(firstBytes)
@@ -142,7 +143,8 @@ record NestedFormatProbe(String newDirectory) {
         name = tar.nextFile()) {
       finder.examineMember(name.get(), tar);
     }
-    return finder.diagnoseBestMember("tar -xOf -", "tar -xf - -C", newDirectory);
+    return finder.diagnoseBestMember(
+        /* printCommand= */ "tar -xOf -", /* unpackCommand= */ "tar -xf - -C", newDirectory);
   }
 
   private FormatDiagnosis examineZip(InputStream in, int depth) throws IOException {
@@ -161,7 +163,7 @@ record NestedFormatProbe(String newDirectory) {
   }
 
   /** Drops the "=" padding, so that text after it is still decoded, as {@code base64 -d} does. */
-  private static boolean isBase64Char(int value, int next) {
+  private static boolean isBase64Char(int value, int unusedNext) {
     return value == '+' || value == '/' || (value < 128 && Character.isLetterOrDigit(value));
   }
 

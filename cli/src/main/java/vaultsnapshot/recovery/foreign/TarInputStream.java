@@ -28,6 +28,7 @@ final class TarInputStream extends BulkReadInputStream {
   Optional<String> nextFile() throws IOException {
     Optional<String> longName = Optional.empty();
     while (true) {
+      // Skip the rest of the previous entry.
       transferTo(OutputStream.nullOutputStream());
       readRawBytes((int) paddingBytes);
       byte[] block = readRawBytes(TarHeader.BLOCK_BYTES);
@@ -40,6 +41,7 @@ final class TarInputStream extends BulkReadInputStream {
       if (header.type() == TarHeader.TYPE_REGULAR_FILE) {
         return Optional.of(longName.orElse(header.name()));
       }
+      // A GNU or PAX header can hold the next file's long name. Other entries have no PAX path.
       String text = new String(readNBytes(MAX_NAME_BYTES), StandardCharsets.UTF_8);
       longName =
           header.type() == GNU_LONG_NAME

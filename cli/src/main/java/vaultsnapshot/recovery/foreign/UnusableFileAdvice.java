@@ -14,7 +14,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.foreign.FileFormat.Kind;
 
-/** Explains what a file is if it isn't a plain snapshot, and how to extract the snapshot. */
+/** Explains what a file is if it isn't usable as a snapshot, and how to extract the snapshot. */
 public final class UnusableFileAdvice {
   private final String location;
   private final String awsOptions;
@@ -44,7 +44,7 @@ public final class UnusableFileAdvice {
     InputStream in = NestedFormatProbe.bufferWithoutClosing(file);
     byte[] firstBytes = NestedFormatProbe.peekFirstBytes(in);
     UnusableFileAdvice adviser = new UnusableFileAdvice(location, awsOptions, directory);
-    // The exception's type decides the exit code, which differs for a repacked file.
+    // Scripts rely on exit code 3 (failed) for a common wrapper, and 1 (problem found) otherwise.
     return new NestedFormatProbe(adviser.outputBaseName)
         .diagnoseIfUnusable(firstBytes, in)
         .map(adviser::unusableFileMessage)

@@ -49,9 +49,8 @@ public record HistoryLocation(String folder, String fileNamePrefix) {
   }
 
   /**
-   * Returns the address of the history that an S3 object belongs to. It goes up past date folders
-   * and tier folders, so that the history includes the snapshots of other dates. For {@code
-   * s3://b/prod/2027/01/a.snap}, it is {@code s3://b/prod/}.
+   * Goes up from an S3 object past date and tier folders, so that the history includes other dates.
+   * For {@code s3://b/prod/2027/01/a.snap}, the location is {@code s3://b/prod/}.
    */
   public static HistoryLocation ofHistoryContaining(String uri) {
     int bucketEnd = uri.indexOf('/', S3_SCHEME.length());
@@ -75,12 +74,10 @@ public record HistoryLocation(String folder, String fileNamePrefix) {
     return folder.substring(S3_SCHEME.length(), folder.indexOf('/', S3_SCHEME.length()));
   }
 
-  /** Returns an S3 history's prefix, which is empty for a whole bucket. */
   public String s3Prefix() {
     return folder.substring(S3_SCHEME.length() + bucket().length() + 1);
   }
 
-  /** Returns whether the file with this name, relative to the folder, is part of the history. */
   boolean includesFile(String name) {
     String fileName = name.substring(name.lastIndexOf('/') + 1);
     return !fileName.isEmpty()
