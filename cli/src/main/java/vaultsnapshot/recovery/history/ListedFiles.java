@@ -19,15 +19,14 @@ import vaultsnapshot.recovery.history.SnapshotFolder.ListingEntry;
  */
 record ListedFiles(List<ListingEntry> files, List<String> skippedFolders) {
   /**
-   * Matches the names that are never snapshots: this program's receipts and subfolders, the file
-   * system's {@code lost+found}, and the {@code ._NAME} files in which macOS keeps attributes on a
-   * file share.
+   * Matches this program's receipts and subfolders, the file system's {@code lost+found}, and the
+   * {@code ._NAME} files in which macOS keeps attributes on a file share.
    */
   private static final Pattern NON_SNAPSHOT_NAME =
       Pattern.compile(
           "\\d{8}T\\d{6}Z(-[a-z0-9-]+)?\\.json|audit/|spare-keys/|(.*/)?lost\\+found/|(.*/)?\\._[^/]*");
 
-  /** Lists a history. If it has too many files, tries again without its tier folders. */
+  /** Lists a history. If it is too large, skips tier folders, but not those like {@code 2027/}. */
   static ListedFiles list(HistoryLocation folderLocation, SnapshotFolder folder)
       throws IOException, InterruptedException {
     List<ListingEntry> entries = folder.list(SubfolderFilter.DATES_OR_TIERS_ONLY);
@@ -56,7 +55,6 @@ record ListedFiles(List<ListingEntry> files, List<String> skippedFolders) {
             .toList());
   }
 
-  /** Returns these contents without the files in tier folders, which become skipped folders. */
   ListedFiles withoutTierFolders() {
     List<ListingEntry> outside = new ArrayList<>();
     Set<String> skipped = new TreeSet<>(skippedFolders);

@@ -39,7 +39,7 @@ public record SnapshotAtTime(
     history.tierFolders().findChoiceOutsideTiers(chosen).ifPresent(runnersUp::add);
 
     // Any higher number in a name is enough for a warning. Stopping a command needs more evidence:
-    // that the numbers rise with time, and don't rotate.
+    // that the numbers rise with time, and aren't reused.
     List<NumberedSeries> allSeries = duplicates.stream().map(NumberedSeries::new).toList();
     List<NumberedSeries> risingSeries =
         allSeries.stream().filter(series -> series.risesWithTime(files)).toList();
@@ -75,10 +75,9 @@ public record SnapshotAtTime(
    * <p>For 03:00, b.snap may match better. It was stored before the chosen file, so only the
    * runner-up shows that.
    *
-   * @param runnersUp the snapshots that the chosen one was preferred to
-   * @param continuesSeries whether a name follows that of the chosen file or a copy. After a bulk
-   *     copy, or if the chosen file is a repeated {@code latest.snap}, only a higher number shows a
-   *     newer backup
+   * @param runnersUp the chosen file's smaller copies, and the best match outside the tier folders
+   * @param continuesSeries whether a name has a higher number than the chosen file or a copy, as in
+   *     8.snap after 7.snap. Storage times mislead if files were copied in bulk or to latest.snap
    */
   private static boolean mayMatchBetter(
       HistoryFile file,
@@ -89,8 +88,7 @@ public record SnapshotAtTime(
     if (file.state() == HistoryFile.State.MISDATED) {
       return true; // Its real time is unknown, so it could be any.
     }
-    // Nothing matches better if the user asked for the snapshot's own time, as 'diff --since'
-    // prints it.
+    // Nothing matches better than the snapshot's exact time, which 'diff --since' prints.
     if (chosen.takenAt().truncatedTo(ChronoUnit.SECONDS).equals(cutoff)) {
       return false;
     }

@@ -12,8 +12,8 @@ import vaultsnapshot.recovery.history.SnapshotFolder.ListingEntry;
 
 /**
  * Evidence that a history's tier folders (such as {@code daily/}) hold another cluster's snapshots
- * than the rest of the history. One cluster's Raft index never decreases, but it drops more often
- * with the tier folders' snapshots than without them.
+ * than the rest of the history. One cluster's Raft index never decreases, so it is evidence if
+ * including the tier folders' snapshots adds drops of the index.
  *
  * <p>Reading a Raft index costs a request, so only a sample of each folder is compared. The sample
  * spans the folder's whole period, because the answer must not depend on the time that a command
@@ -28,7 +28,6 @@ public record TierClusterMismatch(List<HistoryFile> sample) {
   /** How far a backup job's last snapshot may lag behind the newest, if the job still runs. */
   private static final Duration MAX_LAG_OF_RUNNING_JOB = Duration.ofDays(1);
 
-  /** Reads a sample of a history's files, and returns the conflict if there is one. */
   static Optional<TierClusterMismatch> find(ListedFiles listed, FileClassifier classifier)
       throws IOException, InterruptedException {
     Map<Boolean, List<ListingEntry>> filesByIsInTierFolder =
@@ -55,7 +54,7 @@ public record TierClusterMismatch(List<HistoryFile> sample) {
     return tierFoldersAddDrops ? Optional.of(new TierClusterMismatch(sample)) : Optional.empty();
   }
 
-  /** True if a job still stores snapshots outside the tiers. An old manual one isn't enough. */
+  /** Tiers aren't needed if a job still stores snapshots elsewhere. An old manual one won't do. */
   boolean shouldSkipTierFolders() {
     HistoryFile newest = sample.getFirst();
     return sample.stream()
@@ -63,7 +62,7 @@ public record TierClusterMismatch(List<HistoryFile> sample) {
         .anyMatch(file -> !file.takenAt().plus(MAX_LAG_OF_RUNNING_JOB).isBefore(newest.takenAt()));
   }
 
-  /** Returns the newest drop of the Raft index in the sample. A conflict always has one. */
+  /** Returns the newest drop of the Raft index in the sample. A mismatch always has one. */
   public RaftIndexDrop newestDrop() {
     return RaftIndexDrop.findAll(sample).getFirst();
   }

@@ -5,9 +5,8 @@ import java.util.Optional;
 import vaultsnapshot.recovery.history.SnapshotFolder.ListingEntry;
 
 /**
- * Chooses the snapshots that a selected one is checked against, to detect that it may be from
- * another cluster. Tier folders such as {@code daily/} must neither stop nor slow down a run that
- * needs nothing from them. Sends no request.
+ * Supplies what the checks for a snapshot from another cluster compare it with. Sends no request,
+ * because tier folders must neither stop nor slow down a run that needs nothing from them.
  */
 public final class TierFolders {
   private final List<ListingEntry> listing;
@@ -32,21 +31,20 @@ public final class TierFolders {
   }
 
   /**
-   * Returns the timeline in which to look for a file's neighbors. For a file outside the tier
-   * folders, it leaves those out, so its positions differ from the whole history's.
+   * Returns the timeline in which to look for a file's neighbors. A file outside the tier folders
+   * gets a timeline without them, whose positions differ from the whole history's.
    */
   public Timeline neighborTimelineOf(HistoryFile file) {
     List<ListingEntry> outside =
         listing.stream().filter(each -> !SubfolderFilter.isInTierFolder(each.name())).toList();
     return file.isInTierFolder() || outside.size() == listing.size()
         ? timeline
-        : new Timeline(outside, classifier, (_, _) -> {});
+        : new Timeline(outside, classifier, /* progress= */ (_, _) -> {});
   }
 
   /**
-   * For a snapshot in a tier folder, returns the one that would be selected if there were no tier
-   * folders. It considers only the files that have been read so far, which always include {@link
-   * TierClusterMismatch}'s sample.
+   * For a snapshot in a tier folder, returns the one that would be selected without tier folders.
+   * Considers only the files read so far. Listing a history already reads a sample of each folder.
    */
   Optional<HistoryFile> findChoiceOutsideTiers(HistoryFile chosen) {
     if (!chosen.isInTierFolder()) {

@@ -18,7 +18,7 @@ import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
 
 /**
- * Finds {@link DeletionFinder} for the CLI, which doesn't know the stack's retention settings.
+ * Finds snapshots that were deleted before they expired, without knowing the stack's settings.
  *
  * <p>An attacker can set tags, and can upload snapshots with any metadata, even to the replica
  * bucket. But nobody can change the metadata of a stored object version. So tags are ignored, and
@@ -39,7 +39,10 @@ public record EarlyDeletionSearch(SnapshotCatalog catalog) {
     return DeletionFinder.selectDeletedEarly(deleted, listing, readRetentions(deleted, listing));
   }
 
-  /** Like {@link #find}, but only for wanted snapshots that are still missing and not misdated. */
+  /**
+   * Like {@link #find}, but only for matching snapshots that are still missing. Leaves out misdated
+   * ones, whose names have a future time, because the audit tells users to delete those.
+   */
   public List<String> findStillMissing(Predicate<SnapshotName> isWanted)
       throws IOException, InterruptedException {
     Map<SnapshotName, DeletedObject> deleted =

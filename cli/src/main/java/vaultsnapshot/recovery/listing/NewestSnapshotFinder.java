@@ -23,9 +23,8 @@ import vaultsnapshot.core.text.Amounts;
 /**
  * Finds the snapshot with the newest data up to a given time.
  *
- * @param noteSink receives a message if the snapshots have several cluster IDs. After a rebuild,
- *     users may want the old cluster's data. Also receives one about the snapshots that can't be
- *     read
+ * @param noteSink is told of snapshots that can't be read, and of different cluster IDs, because
+ *     after a rebuild, users may want the old cluster's data
  */
 public record NewestSnapshotFinder(SnapshotCatalog catalog, Consumer<String> noteSink) {
   /** The most snapshots whose metadata a search reads. Each costs one S3 request. */

@@ -96,7 +96,7 @@ public record SnapshotPageReader(
         .toList();
   }
 
-  /** The value of RetentionDays that the snapshots record, and what rows show without an expiry. */
+  /** The snapshots' RetentionDays, and the retention to show for one that has no expiry time. */
   private record RetentionSetting(Optional<RetentionDays> days, String labelIfNoExpiry) {
     static final RetentionSetting NONE = of(Optional.empty());
     static final RetentionSetting UNREADABLE =
@@ -157,8 +157,8 @@ public record SnapshotPageReader(
   }
 
   /**
-   * Gives the cause and the fix once for each kind of failure, as one KMS key can affect many rows.
-   * The page itself reports the newest snapshot's failure.
+   * Gives the cause and the fix once for each kind of failure, as one KMS key can affect many
+   * snapshots. The page itself reports the newest snapshot's failure.
    */
   private void warnOfOtherFailures(
       Collection<ExplainedException> failures, Optional<ExplainedException> newest) {

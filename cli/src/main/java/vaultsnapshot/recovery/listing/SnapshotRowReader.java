@@ -25,8 +25,7 @@ import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.tasks.IoSupplier;
 
 /**
- * Reads a row of a {@link SnapshotPage}: call {@link #lookUp}, and pass its result to {@link
- * #readEntry}.
+ * Reads an entry of a {@link SnapshotPage}: pass {@link #lookUp}'s result to {@link #readEntry}.
  *
  * @param lastAudit the last backup audit's result, if it could be read
  * @param labelIfNoExpiry the retention to show if no expiry can be calculated
@@ -64,12 +63,11 @@ record SnapshotRowReader(
     }
   }
 
-  /** A row's retention columns: the tag or tier, and the expiry time if there is one. */
   private record ShownRetention(Optional<String> label, Optional<Instant> keptUntil) {}
 
   static String failureLabel(ExplainedException failure) {
     if (!(failure instanceof BucketException refusal) || refusal.status() == 404) {
-      // Besides S3's errors, only the one that lookUp creates for a 404 gets here.
+      // Besides S3's errors, only the one that readFacts creates for a 404 gets here.
       return "listed, but not found";
     }
     if (refusal.hasUnusableKmsKey()) {
@@ -156,8 +154,7 @@ record SnapshotRowReader(
     Optional<Optional<String>> tagUnlessRefused =
         IoSupplier.emptyOnPermanentFailure(() -> catalog.readRetentionTag(period.snapshotName()));
     if (tagUnlessRefused.isEmpty()) {
-      // Some S3-compatible stores don't support tags, and read-only credentials often can't read
-      // them.
+      // Some S3-compatible stores have no tags, and read-only credentials often can't read them.
       return new ShownRetention(Optional.of(UNKNOWN_RETENTION), Optional.empty());
     }
 
@@ -175,7 +172,7 @@ record SnapshotRowReader(
       Optional<String> tier = period.tier().map(RetentionTier::tagValue);
       return new ShownRetention(tag.or(() -> tier), Optional.of(expiryTime));
     }
-    // The newest snapshots have no tier, and show no label.
+    // The newest snapshots have no tier, and show none.
     Optional<String> label = period.tier().map(_ -> labelIfNoExpiry);
     return new ShownRetention(tag.or(() -> label), Optional.empty());
   }

@@ -22,12 +22,12 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
  * same name and auth method: the server would merge the two at startup, and either one could lose
  * its ID.
  *
- * <p>{@code old} is an alias before the incident, {@code after} right after it, and {@code current}
- * now. The merge first decides which aliases to revert or remove, and only then changes the draft.
+ * <p>{@code old} is an alias before the incident, {@code after} right after it, and {@code now} its
+ * current state. The merge decides on all aliases before it changes the draft.
  *
- * <p>A plain {@code recover} runs without {@link IdentityMergeOptions#overwritesExisting}, and its
- * incident is everything since the snapshot. It only recovers deleted aliases, which can displace
- * an entity that a login created.
+ * <p>By default, {@code recover} runs without {@link IdentityMergeOptions#overwritesExisting}, and
+ * its incident is everything since the snapshot. It only recovers deleted aliases, which can
+ * displace an entity that a login created.
  */
 final class AliasMerge {
   private final IdentityDraft draft;
@@ -70,9 +70,7 @@ final class AliasMerge {
     }
   }
 
-  /** The current aliases that the merge leaves where they are. */
   private record RemainingAliases(Map<String, OwnedAlias> byName, Map<String, OwnedAlias> byOwner) {
-    /** Returns those that can't exist beside this alias, because they have its login or slot. */
     List<OwnedAlias> conflictsWith(OwnedAlias alias) {
       return Stream.of(byName.get(alias.nameKey()), byOwner.get(alias.perOwnerKey()))
           .filter(Objects::nonNull)
@@ -112,7 +110,6 @@ final class AliasMerge {
     }
   }
 
-  /** Fills {@link #idsToRemove} and {@link #aliasesToRevert}, or reports why an alias stays. */
   private void decide() {
     for (OwnedAlias after : afterById.values()) {
       if (draft.options.overwritesExisting() && !beforeById.containsKey(after.id())) {
@@ -126,7 +123,6 @@ final class AliasMerge {
     }
   }
 
-  /** Marks an alias that the incident added for removal, unless its owner is new too. */
   private void decideOnAddition(OwnedAlias added) {
     OwnedAlias current = nowById.get(added.id());
     if (current == null
@@ -152,7 +148,6 @@ final class AliasMerge {
         .anyMatch(old -> !willHaveAuthMethod(new OwnedAlias(owner, old)));
   }
 
-  /** Returns whether the incident changed an alias, the user selected it, and nobody fixed it. */
   private boolean needsRevert(OwnedAlias old) {
     OwnedAlias after = afterById.get(old.id());
     if (old.isSame(after) || old.isSame(nowById.get(old.id())) || !isChangeSelected(old, after)) {
@@ -193,7 +188,6 @@ final class AliasMerge {
     return nowById.containsKey(old.id()) || wasReplacementDeleted(old);
   }
 
-  /** Reverts an alias that still exists, if the merge may change its current owner. */
   private void revertExistingOrReport(OwnedAlias old, OwnedAlias current) {
     String currentOwner = current.owner().id();
     if (!draft.options.overwritesExisting()) {
@@ -309,8 +303,8 @@ final class AliasMerge {
   }
 
   /**
-   * Removes the aliases that are in the way of reverted ones. {@link #dropBlockedReverts} has left
-   * only rivals that may be displaced. An entity that a login created for the rival goes with it.
+   * Removes the aliases that conflict with reverted ones. {@link #dropBlockedReverts} has left only
+   * those that may be removed. An entity that a login created for such an alias goes with it.
    */
   private void removeConflicting() {
     RemainingAliases remaining = findRemainingAliases();
@@ -332,9 +326,8 @@ final class AliasMerge {
       }
       OwnedAlias old = aliasesToRevert.get(current.id());
       if (old != null) {
-        // The alias returns to its original entity, so take that entity off the current owner's
-        // list of merged entities. Otherwise the server would treat it as part of the current
-        // owner.
+        // The alias returns to its original entity. The server would treat that as part of the
+        // current owner, as long as it is on the owner's list of merged entities.
         List<String> mergedIds = new ArrayList<>(current.owner().mergedEntityIds());
         if (mergedIds.remove(old.owner().id())) {
           draft.updateIfPresent(

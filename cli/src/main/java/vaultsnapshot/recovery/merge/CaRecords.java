@@ -83,27 +83,26 @@ public final class CaRecords {
     return needed;
   }
 
-  private void addSettingsIfDefaultLost(String settings, String id, List<StoredItem> needed) {
-    if (!id.isEmpty()
-        && defaultIdIn(oldItems, settings).equals(id)
-        && defaultIdIn(laterItems, settings).isEmpty()) {
-      needed.add(oldItems.get(settings));
+  private void addSettingsIfDefaultLost(String configKey, String uuid, List<StoredItem> needed) {
+    if (!uuid.isEmpty()
+        && defaultIdIn(oldItems, configKey).equals(uuid)
+        && defaultIdIn(laterItems, configKey).isEmpty()) {
+      needed.add(oldItems.get(configKey));
     }
   }
 
-  private static String defaultIdIn(Map<String, StoredItem> items, String settings) {
-    StoredItem item = items.get(settings);
+  private static String defaultIdIn(Map<String, StoredItem> items, String configKey) {
+    StoredItem item = items.get(configKey);
     return item == null ? "" : Json.text(item.fields(), "default").orElse("");
   }
 
-  /** Returns empty unless the item is {@code config/issuers} or {@code config/keys}. */
   public static Optional<String> defaultIssuerOrKeyId(StoredItem settings) {
     if (!settings.parsedKey().relativeKey().matches("config/(issuers|keys)")) {
       return Optional.empty();
     }
-    // The default of config/issuers is stored at config/issuer/ID, and likewise for keys.
+    // The default of config/issuers is stored at config/issuer/UUID, and likewise for keys.
     return Json.text(settings.fields(), "default")
-        .map(id -> settings.parsedKey().storageKey().replaceFirst("s$", "/") + id);
+        .map(uuid -> settings.parsedKey().storageKey().replaceFirst("s$", "/") + uuid);
   }
 
   /** Writing the old record of an issuer that has since been revoked would lift the revocation. */
@@ -131,8 +130,8 @@ public final class CaRecords {
           && isIssuer(other)
           && other.parsedKey().mountStoragePrefix().equals(issuer.parsedKey().mountStoragePrefix())
           && Json.textList(other.fields(), "ca_chain").contains(certificate)) {
-        JsonObject record = current.json();
-        record.add("ca_chain", other.fields().get("ca_chain"));
+        JsonObject copy = current.json();
+        copy.add("ca_chain", other.fields().get("ca_chain"));
         String key = current.parsedKey().storageKey();
         changes.add(
             new RecordChange(
@@ -140,7 +139,7 @@ public final class CaRecords {
                 mountUuid,
                 key,
                 Optional.ofNullable(current.records().get(key)),
-                Optional.of(record.toString().getBytes(UTF_8))));
+                Optional.of(copy.toString().getBytes(UTF_8))));
       }
     }
     return changes;

@@ -17,9 +17,9 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
  */
 record CredentialRules(UndoMode mode, UndoSelection selection) {
   /**
-   * Returns the names of the credentials that a later state lacks. A run never rotates an OIDC key,
-   * so there any difference in its field {@code keys} is a loss. That doesn't hold for other items:
-   * a run does rotate a static role, whose old password no longer works.
+   * Returns the names of the credentials that a later state lacks. When reverting a run, any change
+   * to an OIDC key's signing keys is a loss, because a run never rotates them. That doesn't hold
+   * for other items: a run does rotate a static role, whose old password no longer works.
    */
   List<String> lostBetween(StoredItem old, StoredItem later) {
     return mode.revertsEarlierRun()
@@ -34,7 +34,7 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
     return lostBetween(old, now).stream().filter(lostBetween(old, after)::contains).toList();
   }
 
-  /** Returns whether reverting an edit also reverts the item's credentials. */
+  /** Applies only if the edit lost credentials, or changed their account's username or URL. */
   boolean alsoRevertsCredentials(ItemRef item, StoredItem old, StoredItem after, StoredItem now) {
     boolean wasAccountEdited =
         old.fieldRules().credentialGroups().stream()
@@ -55,7 +55,7 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
     return after.withoutSecretIds(destroyedKeys);
   }
 
-  /** Returns whether an item gets its old credentials instead of its current ones. */
+  /** Returns whether the user asked for the old credentials, and the mode allows them. */
   boolean revertsCredentials(ItemRef item, StoredItem after, StoredItem now) {
     return selection.wantsOldCredentials(item)
         && mode.mayReplaceCredentials(wouldLoseNewerCredentials(after, now));
@@ -66,8 +66,8 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
     if (!mode.revertsEarlierRun() || lostBetween(old, now).isEmpty()) {
       return true;
     }
-    // A key needs no --old-credentials, because the undo command that a run prints has none for a
-    // key that it only renamed.
+    // Key material needs no --old-credentials. A run renames the key that it replaces to
+    // NAME-replaced, so the undo command that it prints lacks that option.
     return old.parsedKey().type().holdsKeyMaterial()
         ? mode.mayReplaceCredentials(/* wouldLoseNewer= */ false)
         : revertsCredentials(item, successor, now);
@@ -97,7 +97,7 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
         : MergeSkipReason.KEPT_SIGNING_KEYS;
   }
 
-  /** Returns whether credentials changed after the incident. A key is renamed instead of lost. */
+  /** True if credentials changed after the incident. Replaced key material is renamed, not lost. */
   private static boolean wouldLoseNewerCredentials(StoredItem after, StoredItem now) {
     Set<String> fields = new HashSet<>(after.fieldRules().credentialFields());
     after.fieldRules().credentialGroups().forEach(group -> fields.addAll(group.boundFields()));

@@ -32,7 +32,7 @@ final class DeletedItemMerge {
     Optional<StoredItem> successor = afterFinder.findSelfOrSuccessor(old);
     Optional<StoredItem> now = currentFinder.findSelfOrSuccessor(old);
     if (now.isEmpty()) {
-      // If somebody has deleted the successor too, the item is no longer wanted.
+      // If somebody has deleted the successor too, the item is no longer needed.
       return successor.isPresent()
           ? MergeResult.ofUnreverted(item, MergeSkipReason.DELETED_LATER)
           : wholeItemWrite(item, mount, now, old);
@@ -47,7 +47,6 @@ final class DeletedItemMerge {
     return MergeResult.ofUnreverted(item, MergeSkipReason.CREATED_AGAIN);
   }
 
-  /** Replaces the successor, unless that would lose later work, a revocation or credentials. */
   private MergeResult mergeWithSuccessor(
       ItemRef item, NamespacedMount mount, StoredItem old, StoredItem successor, StoredItem now) {
     if (!isSameExceptCredentials(successor, now)) {
@@ -62,7 +61,7 @@ final class DeletedItemMerge {
     return wholeItemWrite(item, mount, Optional.of(now), old);
   }
 
-  /** Keeps the successor's settings too: the old ones could grant its credentials more access. */
+  /** Keeps its settings too, as the old ones could give its password or key more access. */
   private MergeResult keepSuccessor(ItemRef item, StoredItem old, StoredItem now) {
     List<String> settings =
         new ArrayList<>(old.fieldRules().differingFields(old.fields(), now.fields()));
@@ -92,6 +91,7 @@ final class DeletedItemMerge {
       return MergeResult.ofUnreverted(item, MergeSkipReason.CREATED_AGAIN);
     }
     List<String> lostCredentials = credentialRules.lostBetween(old, now);
+    // The item reappeared after the incident, so its credentials are always newer than that.
     boolean mayRevertCredentials =
         selection.wantsOldCredentials(item)
             && inputs.mode.mayReplaceCredentials(/* wouldLoseNewer= */ true);

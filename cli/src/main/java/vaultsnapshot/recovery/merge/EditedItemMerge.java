@@ -30,7 +30,7 @@ final class EditedItemMerge {
     this.inputs = inputs;
     this.selection = selection;
     this.credentialRules = new CredentialRules(inputs.mode, selection);
-    // Only the revert of an earlier run needs the current deny rules.
+    // Only the revert of an earlier run needs the deny rules, as they are now, before any write.
     this.denyPolicies =
         inputs.mode.revertsEarlierRun()
             ? DenyPolicies.afterWrites(MergeResult.NOTHING, inputs.now)
@@ -50,9 +50,9 @@ final class EditedItemMerge {
 
   /** Secret IDs that disappeared after the incident were revoked on purpose or used up. */
   private StoredItem withoutLaterRevokedIds(StoredItem old, StoredItem after) {
-    Set<String> lostCredentials = new HashSet<>(CredentialRules.allSecretIdKeys(after));
-    inputs.now.item(old.id()).ifPresent(now -> lostCredentials.removeAll(now.records().keySet()));
-    return old.withoutSecretIds(lostCredentials);
+    Set<String> revokedKeys = new HashSet<>(CredentialRules.allSecretIdKeys(after));
+    inputs.now.item(old.id()).ifPresent(now -> revokedKeys.removeAll(now.records().keySet()));
+    return old.withoutSecretIds(revokedKeys);
   }
 
   /** Trimmed versions aren't recovered: nothing proves that they belong to the current key. */
@@ -72,9 +72,8 @@ final class EditedItemMerge {
           .withUnrevertedDetails(
               item, MergeSkipReason.TRIMMED, List.of(Long.toString(oldestVersion)));
     }
-    // Raising min_decryption_version takes versions out of the key's storage record, but lowering
-    // it puts them back. So they aren't lost, and only a manual rotation is reported as kept
-    // credentials.
+    // Raising min_decryption_version takes versions out of the key's record, but lowering it puts
+    // them back. So they aren't lost, and only a manual rotation is reported as kept credentials.
     MergeResult mergeResult = revertEdit(item, mount, old, after);
     return TransitVersions.wasRotatedByHand(old, after)
         ? mergeResult
@@ -89,7 +88,6 @@ final class EditedItemMerge {
             .toList());
   }
 
-  /** Merges an item that the incident has edited, unless it is gone, unknown or revoked. */
   private MergeResult revertEdit(
       ItemRef item, NamespacedMount mount, StoredItem old, StoredItem after) {
     Optional<StoredItem> now = inputs.now.item(old.id());
@@ -142,7 +140,6 @@ final class EditedItemMerge {
     return planWrite(item, mount, old, now, merged, revertsCredentials, lostCredentials);
   }
 
-  /** Writes the merged fields, and either recovers the lost credentials or reports them. */
   private MergeResult planWrite(
       ItemRef item,
       NamespacedMount mount,
@@ -158,8 +155,7 @@ final class EditedItemMerge {
     Supplier<WantedWrite> write = () -> writeOf.apply(withFields(old, merged.fields()));
     if (revertsCredentials && !lostCredentials.isEmpty()) {
       if (old.parsedKey().type().holdsKeyMaterial()) {
-        // Revert the whole key, because its current settings can refer to versions that the old
-        // key lacks.
+        // Revert the whole key: its current settings can refer to versions that the old key lacks.
         return MergeResult.ofWrite(writeOf.apply(old));
       }
       // Secret IDs have records of their own, so they need a write even if no field changes.

@@ -35,7 +35,7 @@ import vaultsnapshot.recovery.snapshot.names.PolicyName;
  * list of bound CIDRs and a later {@code bind_secret_id=false} lets anybody in.
  */
 public final class FieldMerge {
-  /** The name of the synthetic field that holds the hash of a KV secret's data. */
+  /** The synthetic field that holds the hash of a KV secret's data. */
   static final String VALUE_HASH_FIELD = "value";
 
   private static final Pattern INDEPENDENT_FIELD =
@@ -180,7 +180,10 @@ public final class FieldMerge {
     return this;
   }
 
-  /** Merges credentials and the fields tied to them, and returns the fields that this settles. */
+  /**
+   * Returns the fields that need no further merge. A credential group is one account: its password
+   * fields, and the other fields that are bound to them, such as a username or URL.
+   */
   private Set<String> mergeCredentials(boolean revertsCredentials) {
     Set<String> settledFields = new HashSet<>(rules.credentialFields());
     Set<String> fieldsToRevert =
@@ -278,9 +281,8 @@ public final class FieldMerge {
   }
 
   /**
-   * Keeps the item's current policies if some of its other settings can't be reverted, because the
-   * mixture could grant unintended access. No policy is removed either, because a policy can deny
-   * access.
+   * Keeps the current policies if other settings can't be reverted, because the mixture could grant
+   * unintended access. No policy is removed either, because a policy can deny access.
    */
   private void skipUnsafePolicyRevert() {
     List<String> changedPolicyFields = rules.differingFields(POLICY_FIELDS, merged, now);
@@ -299,6 +301,7 @@ public final class FieldMerge {
   private void skipTtlsAboveMax() {
     MAX_TTL_FIELDS.forEach((ttlField, maxTtlField) -> {
       List<String> ttlAndMax = List.of(ttlField, maxTtlField);
+      // A pair that was already invalid before the incident is still reverted.
       long limit = Json.wholeNumber(merged, maxTtlField).orElse(0L);
       if (limit > 0
           && Json.wholeNumber(merged, ttlField).orElse(0L) > limit

@@ -26,7 +26,7 @@ final class IdentityDraft {
   final IdentityStore now;
   final IdentityMergeOptions options;
 
-  /** The exact copies that were created since, and that the merge accepts for deleted originals. */
+  /** Maps each deleted entity or group to an exact copy that the merge accepts in its place. */
   private final Map<String, String> recreatedIdByOriginalId;
 
   private final Set<String> recreatedIds;
@@ -38,16 +38,15 @@ final class IdentityDraft {
 
   private final Map<String, String> originalIdByRemovedId = new HashMap<>();
 
-  /** The stale IDs of the members and parents that each group regains, by the group's ID. */
+  /** By group ID, the deleted members and parents that it regains, and may still list. */
   private final Map<String, Set<String>> staleIdsByGroup = new HashMap<>();
 
   private final Set<String> idsToRevertMfa = new HashSet<>();
   private final Set<UnrevertedChange> unrevertedChanges = new LinkedHashSet<>();
 
   /**
-   * Creates a draft without changes. Where a deleted entity or group has a recreated copy, the
-   * copy's ID replaces the original's in the two past states, so that the merge rules only need to
-   * compare IDs.
+   * Where a deleted entity or group has a recreated copy, the copy's ID replaces the original's in
+   * the two past states, so that the merge rules only need to compare IDs.
    */
   IdentityDraft(
       MergeInputs inputs,
@@ -63,7 +62,7 @@ final class IdentityDraft {
     this.now = inputs.now.identitiesIn(identityMount.storagePrefix());
   }
 
-  /** Skips IDs that the store lacks: a group that still lists one has no link to the new copy. */
+  /** An ID that the store lacks isn't mapped: it is a leftover in a group, and no membership. */
   private IdentityStore withRecreatedIds(IdentityStore store) {
     UnaryOperator<String> ids =
         id -> store.get(id).isPresent() ? recreatedIdByOriginalId.getOrDefault(id, id) : id;
@@ -87,7 +86,6 @@ final class IdentityDraft {
     return changedIdentities.getOrDefault(id, now.get(id));
   }
 
-  /** Returns all entities and groups as they will be after the merge. */
   List<Identity> all() {
     return Stream.concat(now.all().stream().map(Identity::id), changedIdentities.keySet().stream())
         .distinct()
@@ -104,8 +102,8 @@ final class IdentityDraft {
   }
 
   /**
-   * Makes sure that a recovered membership is written, if the API recreates its member or parent
-   * with a new ID. Vault can leave the deleted ID in the group, which would then seem to need no
+   * Forces a write of a recovered membership, if the API recreates its member or parent with a new
+   * ID. Vault can leave the deleted, <i>stale</i> ID in the group, which would then seem to need no
    * write. So {@link #result} compares with the group as if it lacked that ID.
    */
   void markLinkIfStale(Membership membership) {
@@ -126,9 +124,9 @@ final class IdentityDraft {
             .withParentIds(group.parentIds().stream().filter(id -> !ids.contains(id)).toList());
   }
 
-  void removeReplacedBy(String id, String originalId) {
-    changedIdentities.put(id, Optional.empty());
-    originalIdByRemovedId.put(id, originalId);
+  void removeReplacedBy(String successorId, String originalId) {
+    changedIdentities.put(successorId, Optional.empty());
+    originalIdByRemovedId.put(successorId, originalId);
   }
 
   /** Gives up recovering a deleted entity or group. What was reported about it stays. */

@@ -20,7 +20,7 @@ import vaultsnapshot.recovery.snapshot.names.PolicyName;
 /**
  * Merges the entities and groups of a namespace. They are matched by ID, so a different entity or
  * group with the same name inherits nothing from the original, unless it is an exact {@link
- * RecreatedIdentities copy}.
+ * RecreatedIdentities copy}, which counts as <i>recreated</i>. Any other is a <i>successor</i>.
  *
  * <p>This class decides which entities and groups exist, and their names, policies and metadata. It
  * then runs {@link MembershipMerge} and {@link AliasMerge} for their memberships and aliases.
@@ -213,14 +213,14 @@ public final class IdentityMerge {
     }
     if (replacement.isPresent()
         && selection.mustNotWrite(draft.itemRefOf(replacement.get().id()))) {
-      return; // The same-named identity is excluded, or the plan can't remove it.
+      return; // The successor is excluded, or the plan can't remove it.
     }
     replacement.ifPresent(other -> draft.removeReplacedBy(other.id(), old.id()));
     draft.put(old.withoutAliasesAndMemberships());
-    draft.markMfaReverted(old.id());
+    draft.markMfaReverted(old.id()); // A deleted entity has no current MFA secrets to keep.
   }
 
-  /** A same-named identity is replaced only if the incident created it, and it is unedited. */
+  /** A successor is replaced only if the incident created it, and it is unedited. */
   private Optional<MergeSkipReason> findConflictReason(
       Optional<Identity> incidentReplacement, Optional<Identity> replacement) {
     if (replacement.isEmpty()) {
@@ -241,7 +241,6 @@ public final class IdentityMerge {
     return draft.before.get(identity.id()).isEmpty();
   }
 
-  /** Compares the settings, aliases, MFA secrets and memberships after the incident and now. */
   static boolean isEditedLater(IdentityDraft draft, String id) {
     Identity after = draft.after.get(id).orElseThrow();
     Identity now = draft.now.get(id).orElseThrow();
@@ -265,9 +264,8 @@ public final class IdentityMerge {
   }
 
   /**
-   * Gives up reverting each entity's or group's name if another one still has that name. This
-   * repeats until no names collide, because an entity or group that keeps its current name can
-   * block another's old name.
+   * Gives up reverting a name that another entity or group still has. This repeats until no names
+   * collide, because one that keeps its current name can block another's old name.
    */
   private void keepNamesUnique() {
     for (boolean hasChanged = true; hasChanged; ) {

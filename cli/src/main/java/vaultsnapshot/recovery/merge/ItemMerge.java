@@ -56,6 +56,7 @@ final class ItemMerge {
     return withoutDanglingDefaults(withUniqueNames(result));
   }
 
+  /** Takes an item from before the incident, or settings that got their first record in it. */
   private MergeResult merge(StoredItem stored) {
     Optional<MountState> oldMount =
         inputs.oldMountAtPrefix(stored.parsedKey().mountStoragePrefix());
@@ -112,6 +113,7 @@ final class ItemMerge {
     // that it lacks as empty.
     JsonObject fields = rules.defaults();
     fields.asMap().putAll(result.fields().asMap());
+    // If all fields are reverted, write the old record, or reset to the defaults if it had none.
     Optional<StoredItem> wanted =
         rules.differingFields(fields, fieldsOf(before)).isEmpty()
             ? before
@@ -122,10 +124,7 @@ final class ItemMerge {
         () -> new WantedWrite.Item(item, mount, now, wanted, /* revertsCredentials= */ false));
   }
 
-  /**
-   * Skips reverting an item that Vault stores by ID, such as a PKI issuer, if another item would
-   * still have the same name after the merge.
-   */
+  /** Skips an item stored by ID, such as a PKI issuer, if its name would still be taken. */
   private MergeResult withUniqueNames(MergeResult result) {
     Map<String, StoredItem> remainingItems = new HashMap<>(inputs.now.items());
     itemWritesOf(result)

@@ -30,7 +30,6 @@ public record DiffScope(String namespace, List<String> paths) {
     return paths.stream().anyMatch(path -> covers(namespace + path, fullPath));
   }
 
-  /** Returns those of the scope's paths that match at least one of the changed items. */
   public List<String> pathsMatching(List<ChangedItem> items) {
     List<String> matchingPaths = new ArrayList<>();
     for (String path : paths) {
@@ -42,6 +41,7 @@ public record DiffScope(String namespace, List<String> paths) {
     return matchingPaths;
   }
 
+  /** Tests the path that is shown, and the item's paths in both snapshots, as it may have moved. */
   private boolean overlapsItem(ChangedItem item) {
     return overlaps(namespace + item.change().path())
         || item.fullPaths().stream().anyMatch(this::overlaps);

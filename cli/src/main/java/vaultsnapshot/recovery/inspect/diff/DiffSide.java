@@ -52,13 +52,13 @@ final class DiffSide implements Closeable {
     return keyParser.parse(reader.key());
   }
 
-  /** Returns the path that the other snapshot's item has here, where its mount may have moved. */
-  Optional<String> pathAfterMountMove(ParsedStorageKey parsedKey, String path) {
-    return keyParser.isUserMountPrefix(parsedKey.mountStoragePrefix())
-            && path.startsWith(parsedKey.mountPath())
+  /** Maps a path from the other snapshot to this one. Empty unless its user mount exists here. */
+  Optional<String> pathAfterMountMove(ParsedStorageKey otherKey, String path) {
+    return keyParser.isUserMountPrefix(otherKey.mountStoragePrefix())
+            && path.startsWith(otherKey.mountPath())
         ? Optional.of(
-            keyParser.parse(parsedKey.storageKey()).mountPath()
-                + path.substring(parsedKey.mountPath().length()))
+            keyParser.parse(otherKey.storageKey()).mountPath()
+                + path.substring(otherKey.mountPath().length()))
         : Optional.empty();
   }
 

@@ -15,9 +15,9 @@ import vaultsnapshot.recovery.snapshot.items.ItemComparison;
 import vaultsnapshot.recovery.snapshot.items.ItemRecord;
 
 /**
- * An item that differs between two snapshots. {@link ItemChangeCollector} sets what its main
- * storage record holds in the first ({@code inFirst}) and the second ({@code inSecond}). Both are
- * empty if only its other records differ, and {@link #kind} is then meaningless.
+ * An item that differs between two snapshots. {@link #inFirst} and {@link #inSecond} hold its
+ * <i>main record</i>, without which it doesn't exist. If only secondary records differ, both are
+ * empty, and {@link #kind} is meaningless.
  */
 final class DifferingItem {
   private final ItemRecord fallbackRecord;
@@ -28,7 +28,7 @@ final class DifferingItem {
     this.fallbackRecord = fallbackRecord;
   }
 
-  /** Returns the part that gives the item its path and type: the first main part, if it has one. */
+  /** Returns the record that gives the item its path and type: a main one, if there is any. */
   ItemRecord primaryRecord() {
     return inFirst.or(() -> inSecond).orElse(fallbackRecord);
   }
@@ -37,7 +37,7 @@ final class DifferingItem {
     return Stream.concat(inFirst.stream(), inSecond.stream());
   }
 
-  /** Returns the main parts, or else a part of another record. The same part can appear twice. */
+  /** Returns the main records, or else a secondary one. Callers collect sets, so one may repeat. */
   Stream<ItemRecord> partsWithPaths() {
     return Stream.concat(Stream.of(primaryRecord()), inSecond.stream());
   }

@@ -44,8 +44,8 @@ final class ExpiredSecrets {
   }
 
   /**
-   * Returns the first snapshot's metadata of the secrets that were due to expire, by storage key.
-   * If there may be any, that requires decrypting all KV metadata.
+   * Returns the first snapshot's metadata of the secrets that expire by the cutoff, by storage key.
+   * This decrypts all KV metadata, unless the known deletion times rule out any expiry.
    */
   private Map<String, byte[]> readExpiringBy(Instant cutoff) throws IOException {
     if (!before.snapshot.kvDeletionTimes().mayHaveAnyBetween(before.takenAt, cutoff)) {
@@ -65,8 +65,8 @@ final class ExpiredSecrets {
   }
 
   /**
-   * Returns the KV secrets that were due to expire and whose metadata is the same in both
-   * snapshots. Secrets whose metadata has changed are reported by {@code SnapshotComparer} instead.
+   * Returns the secrets that expired by the cutoff, which is the second snapshot's time. Leaves out
+   * those whose metadata has changed, because {@code SnapshotComparer} reports them.
    */
   List<ChangedItem> findExpiredBy(Instant cutoff) throws IOException {
     Map<String, byte[]> expiringMetadata = readExpiringBy(cutoff);

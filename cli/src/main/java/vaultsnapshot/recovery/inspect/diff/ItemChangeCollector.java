@@ -23,15 +23,14 @@ import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 
 /**
- * Collects the item parts that differ between two snapshots, and combines them into one change per
- * item. An item part is the portion of an item that one storage record holds.
+ * Collects the records that differ between two snapshots, and combines them into one change per
+ * item. An {@link ItemRecord} is what one storage record holds of one item.
  */
 final class ItemChangeCollector {
   static final String SAME_VALUE_CATEGORY = "rewrites";
 
   private static final Set<String> ID_LIST_FIELDS = Set.of("members", "parent_groups");
 
-  /** The number of items in each added or deleted mount, by the mount's storage prefix. */
   private final Map<String, Long> entryCountsByMount = new HashMap<>();
 
   private final DiffSide before;
@@ -55,7 +54,7 @@ final class ItemChangeCollector {
     this.secretIdCounts = secretIdCounts;
   }
 
-  /** Compares one storage record's item parts in the two snapshots, and keeps those that differ. */
+  /** Compares the items in one storage record of both snapshots, and keeps those that differ. */
   void add(List<ItemRecord> old, List<ItemRecord> newRecords) {
     Map<String, ItemRecord> unmatched = new LinkedHashMap<>();
     newRecords.forEach(record -> unmatched.put(record.id(), record));
@@ -114,7 +113,7 @@ final class ItemChangeCollector {
    * this once, after all records were added.
    */
   long emitAndCountRest(DiffScope scope, Consumer<ChangedItem> receiver) throws IOException {
-    // Complete the items first. Finding a recreated group's member names needs its parts paired.
+    // Complete the items first. A recreated group must be paired before its members are named.
     Map<String, String> salts = readSalts();
     pairRecreated();
     Set<String> reusedMountPaths = findReusedMountPaths();

@@ -19,7 +19,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
  *
  * @param upgradedValueHashes for each KV secret whose engine was upgraded to v2 between the
  *     snapshots, the hash of its v2 value, by item ID
- * @param entryCountsByMount the number of entries in each added or deleted mount, by storage prefix
+ * @param entryCountsByMount the number of items in each added or deleted mount, by storage prefix
  * @param reusedMountPaths the paths at which a mount was disabled, and another one enabled
  */
 record ItemDescriber(
@@ -37,7 +37,8 @@ record ItemDescriber(
     ItemRecord record = item.primaryRecord();
     String path = scope.relativize(record.path());
     if (!record.isMainRecord()) {
-      // Only a secondary record of the item changed, such as the older versions of a transit key.
+      // Only a secondary record changed. Those mostly hold keys or IDs, such as a role ID or a
+      // transit key's older versions, so the change counts as one of credentials.
       FieldChange field =
           FieldChange.of(
               record.parsedKey().relativeKey().replaceFirst("(?s)/.*", ""),
@@ -82,7 +83,7 @@ record ItemDescriber(
             item.changedAt()));
   }
 
-  /** Returns the category of routine work, if the server added or deleted the item by itself. */
+  /** Returns a category if the server added or deleted the item by itself. */
   private Optional<String> routineCategoryOf(ItemRecord record, Kind kind) {
     boolean isDeletedMount = isMount(record) && kind == Kind.DELETED;
     if (record.isAutoCreated() && (kind == Kind.ADDED || isDeletedMount)) {
@@ -106,8 +107,8 @@ record ItemDescriber(
   }
 
   private static boolean isRevocation(ItemRecord record) {
-    // Only a certificate's revocation record has this flag. The records of issued certificates are
-    // ignored as routine, so a change at a certificate's path is always about its revocation.
+    // Only revocation records are recovered by exact path alone. Issued certificates are ignored as
+    // routine, so a change at a certificate's path is always about its revocation.
     return record.type().isRecoveredOnlyByExactPath();
   }
 

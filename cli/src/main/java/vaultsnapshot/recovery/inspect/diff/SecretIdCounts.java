@@ -12,8 +12,8 @@ import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 
 /**
  * Counts the AppRole secret IDs that differ between two snapshots. A secret ID's record doesn't
- * name its role, so a role is identified by the storage prefix of its secret IDs. The results are
- * complete only after the comparison has passed all records.
+ * name its role, so the storage prefix of its secret IDs serves as a <i>role key</i>. The results
+ * are complete only after the comparison has passed all records.
  */
 final class SecretIdCounts {
   private final DiffSide before;
@@ -40,7 +40,7 @@ final class SecretIdCounts {
     return before.readItemParts(deletedKey).getFirst().isSecretIdSurelyValidAt(latestTime);
   }
 
-  /** Counts an added or deleted secret ID. Its role sorts first, so a change to that is known. */
+  /** Counts an added or deleted secret ID. Roles are stored, and so compared, before secret IDs. */
   void count(ParsedStorageKey parsedKey, boolean wasDestroyed) {
     String prefix = parsedKey.secretIdPrefix();
     boolean hasRoleChanged = differingRoles.contains(prefix);
@@ -55,19 +55,19 @@ final class SecretIdCounts {
     }
   }
 
-  /** Returns the prefixes of the destroyed secret IDs whose roles aren't among the changed ones. */
+  /** Returns the role keys of the destroyed secret IDs, except those of changed roles. */
   Set<String> unchangedRoles() {
     Set<String> prefixes = new HashSet<>(destroyedCounts.keySet());
     prefixes.removeAll(differingRoles);
     return prefixes;
   }
 
-  /** Returns where the caller must look for the unchanged roles of {@link #unchangedRoles}. */
+  /** Returns the storage prefixes under which the unchanged roles are stored. */
   Set<String> rolePrefixesToSearch() {
     return rolePrefixesToSearch;
   }
 
-  /** Counts the secret IDs added or deleted with a role, or destroyed in a role that stays. */
+  /** Counts the secret IDs added or deleted with a role, or destroyed in a remaining role. */
   Optional<Long> countFor(DifferingItem role) {
     Map<String, Long> counts = role.kind() == Kind.CHANGED ? destroyedCounts : countsWithRole;
     return role.mainParts()

@@ -97,7 +97,7 @@ final class SnapshotComparer {
     if (wasPaused && parsedKey.storageKey().startsWith(QUOTAS_PREFIX)) {
       countRoutineChange("rate limit quotas");
     } else if (format == RecordFormat.ROUTINE) {
-      countRoutineChange(parsedKey.type().pathTemplate());
+      countRoutineChange(parsedKey.type().pathTemplate()); // A routine type has its category there.
     } else if (kind != Kind.ADDED && isCaBundleRenamedToBak(parsedKey)) {
       countRoutineChange(ItemTable.BOOKKEEPING_CATEGORY);
     } else if (format == RecordFormat.UNDECRYPTABLE
@@ -121,9 +121,8 @@ final class SnapshotComparer {
   }
 
   /**
-   * Returns whether the record is a PKI engine's CA bundle from before Vault 1.11 that tidy has
-   * renamed to {@code ca_bundle.bak}. That storage key sorts right after the old one, so it is the
-   * second snapshot's current record.
+   * Detects that tidy has renamed a PKI engine's CA bundle from before Vault 1.11. The new key
+   * sorts right after the old one, so it is the second snapshot's current record.
    */
   private boolean isCaBundleRenamedToBak(ParsedStorageKey parsedKey) {
     return parsedKey.relativeKey().equals("config/ca_bundle")
@@ -181,8 +180,8 @@ final class SnapshotComparer {
         : 0;
   }
 
-  private void countRoutineChange(String kind) {
-    routineChangeCounts.merge(kind, 1L, Long::sum);
+  private void countRoutineChange(String category) {
+    routineChangeCounts.merge(category, 1L, Long::sum);
   }
 
   SnapshotDiff buildDiff(List<ChangedItem> expiredSecrets) throws IOException {
@@ -236,7 +235,8 @@ final class SnapshotComparer {
   /** Damaged records are hidden from the comparison, so their items would look added or deleted. */
   private void removeUnreadable(List<ChangedItem> changes, DamagedItems damagedItems)
       throws IOException {
-    // An item that is damaged in one snapshot gets its path from the other.
+    // A mount may have moved, so match damaged items by their paths in both snapshots. A mount and
+    // its tuning are in the mount table, so damage under its path doesn't affect them.
     DamagedRecords damageBefore = DamagedRecords.ofView(before.snapshot);
     DamagedItems unreadableByLaterPaths = new DamagedItems(after.snapshot, List.of(damageBefore));
     changes.removeIf(item ->

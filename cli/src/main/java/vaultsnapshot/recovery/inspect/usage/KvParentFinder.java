@@ -25,7 +25,6 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
  * resolved through the metadata that sorts before it.
  */
 final class KvParentFinder {
-  /** The KV engines, by storage prefix. */
   private final Map<String, Engine> engines = new HashMap<>();
 
   /** The parent paths in the current KV v2 engine. {@link #versionIndex} holds their indexes. */
@@ -37,7 +36,6 @@ final class KvParentFinder {
 
   private final MessageDigest sha256 = Sha256.newDigest();
 
-  /** A KV engine, with the storage prefixes of its secrets' names and of its KV v2 versions. */
   private record Engine(
       NamespaceReader namespace,
       KvMount mount,
@@ -51,8 +49,9 @@ final class KvParentFinder {
     versionIndex = new KvVersionIndex(scratchFile);
   }
 
-  /** {@code prefix} is the namespace's path with a trailing slash, or empty for the root. */
-  void addIfKvEngine(NamespaceReader namespace, Mount mount, String prefix) throws IOException {
+  /** {@code namespacePath} has a trailing slash, or is empty for the root. */
+  void addIfKvEngine(NamespaceReader namespace, Mount mount, String namespacePath)
+      throws IOException {
     Optional<KvMount> kvMount = KvMount.of(mount, namespace);
     if (kvMount.isPresent() && !mount.isAuthMethod()) {
       KvMount kv = kvMount.get();
@@ -62,7 +61,7 @@ final class KvParentFinder {
           new Engine(
               namespace,
               kv,
-              prefix + mount.path(),
+              namespacePath + mount.path(),
               kv.secretIndexPrefix(),
               kv.rootStoragePrefix() + "versions/",
               salt));
@@ -107,12 +106,11 @@ final class KvParentFinder {
 
   /** Returns a KV v2 secret's parent path, and remembers it for its versions, which come later. */
   private Optional<KvParentPath> addSecret(Engine engine, KvMetadata metadata) throws IOException {
-    Optional<KvParentPath> prefix = KvParentPath.ofSecret(engine.path(), metadata.name());
-    if (prefix.isPresent()) {
-      // Comparing with the last path is enough to avoid duplicates, because secrets with the same
-      // parent path are adjacent in storage key order.
-      if (parentPaths.isEmpty() || !parentPaths.getLast().equals(prefix.get())) {
-        parentPaths.add(prefix.get());
+    Optional<KvParentPath> parent = KvParentPath.ofSecret(engine.path(), metadata.name());
+    if (parent.isPresent()) {
+      // Secrets with the same parent are adjacent, so only the last path can be a duplicate.
+      if (parentPaths.isEmpty() || !parentPaths.getLast().equals(parent.get())) {
+        parentPaths.add(parent.get());
       }
       for (long version : metadata.undestroyedVersions()) {
         byte[] hash =
@@ -120,7 +118,7 @@ final class KvParentFinder {
         versionIndex.add(ByteBuffer.wrap(hash).getLong(), parentPaths.size() - 1);
       }
     }
-    return prefix;
+    return parent;
   }
 
   /** Looks up the first 16 hex digits of the hash in the key, which has a slash after the third. */
