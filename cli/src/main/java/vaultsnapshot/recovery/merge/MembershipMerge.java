@@ -23,9 +23,9 @@ import vaultsnapshot.recovery.snapshot.names.PolicyName;
  * Merges which entities and groups belong to which groups, one membership at a time. A membership
  * isn't reverted if its group or its member is excluded, or won't exist after the merge.
  *
- * <p>Vault stores each membership on one side only. That side is the <i>storing group</i>, and the
- * other is the <i>referenced</i> one. For "ann is in dev", dev stores a reference to ann. For the
- * subgroup in "dev is in staff", dev stores a reference to staff.
+ * <p>A membership has two <i>sides</i>: its group and its member. Vault stores it in only one, the
+ * <i>storing group</i>, which refers to the other. For "ann is in dev", dev stores a reference to
+ * ann. For the subgroup in "dev is in staff", dev stores a reference to staff.
  */
 final class MembershipMerge {
   private final IdentityDraft draft;
@@ -103,13 +103,13 @@ final class MembershipMerge {
     if (staysWithAddedGroup(membership) || draft.willBeRemoved(storingId)) {
       return;
     }
-    // A subgroup's membership is also selected through its parent, unless the incident added that.
-    // A reference to an entity or group that the merge removes goes even without being selected.
-    boolean isSelected =
+    // The user can select the storing group or, for a subgroup, a parent that existed before the
+    // incident. A reference to a removed entity or group is reverted even if neither is selected.
+    boolean shouldRevert =
         isSelected(storingId)
             || (existedBefore(membership.groupId()) && isSelected(membership.groupId()))
             || draft.willBeRemoved(referencedId);
-    if (!isSelected || selection.mustNotWrite(draft.itemRefOf(storingId))) {
+    if (!shouldRevert || selection.mustNotWrite(draft.itemRefOf(storingId))) {
       return;
     }
 
@@ -128,10 +128,7 @@ final class MembershipMerge {
         && !refersToRemovedSide(membership);
   }
 
-  /**
-   * Returns whether an added group loses a membership, because the merge removes the referenced
-   * side. That happens only if the incident is an earlier {@code recover} or {@code undo}.
-   */
+  /** An added group loses a membership only when reverting a {@code recover} or {@code undo}. */
   private boolean refersToRemovedSide(Membership membership) {
     if (!mode.revertsEarlierRun() || !draft.willBeRemoved(membership.referencedId())) {
       return false;
@@ -139,13 +136,11 @@ final class MembershipMerge {
     if (!membership.isMemberAGroup()) {
       return true;
     }
-    // A subgroup never leaves a parent with a denying policy. The plan then refuses to remove the
-    // parent.
+    // A subgroup never leaves a denying parent. The plan then refuses to remove the parent.
     List<Identity> parent = draft.now.get(membership.groupId()).stream().toList();
     return draft.now.policiesOfGroups(parent).stream().noneMatch(isDenyingPolicy);
   }
 
-  /** Returns whether the merge removes a current membership, but keeps its new member or group. */
   private boolean isTakenFromAddedSide(Membership membership) {
     return !remaining.contains(membership)
         && !draft.willBeRemoved(membership.referencedId())
@@ -265,7 +260,7 @@ final class MembershipMerge {
 
   /**
    * Returns whether the user's selection of this entity or group includes its old memberships. It
-   * does if the incident deleted it. When overwriting, it also does for a recreated copy, which an
+   * does if the incident deleted it. When overwriting, it also does for a recreated one, which an
    * interrupted run may have left without its memberships.
    */
   private boolean selectsOldMemberships(String id) {
@@ -328,7 +323,6 @@ final class MembershipMerge {
     return visitedIds;
   }
 
-  /** Returns the mutable set of parent or member IDs in the group that stores this membership. */
   private Set<String> editableIdsFor(Membership membership) {
     Function<Identity, List<String>> storedIdsOf =
         membership.isMemberAGroup() ? Identity::parentIds : Identity::internalMemberIds;

@@ -7,7 +7,7 @@ import java.util.function.Function;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
-/** The inputs of the merge: the states before the incident ("old"), after it, and now. */
+/** The states before the incident, after it, and now. Anything "old" is from {@code before}. */
 public final class MergeInputs {
   public final ClusterState before;
   public final ClusterState after;

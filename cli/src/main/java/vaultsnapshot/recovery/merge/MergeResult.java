@@ -56,7 +56,10 @@ public record MergeResult(
     return join(results.stream()).withoutItemsOfGoneNamespaces();
   }
 
-  /** Reports a deleted namespace once, by dropping the entries for the items in it. */
+  /**
+   * Reports a deleted namespace once, by dropping the entries for the items in it. Its own entry
+   * has the namespace's path as its detail, and survives because it is listed under {@code sys/}.
+   */
   private MergeResult withoutItemsOfGoneNamespaces() {
     Set<FullPath> namespaces =
         unrevertedChanges.stream()
@@ -120,7 +123,6 @@ public record MergeResult(
         List.of(), List.of(new UnrevertedChange(item, reason, List.of(details))));
   }
 
-  /** Returns the write and the conflicts that follow from the merge of an item's fields. */
   static MergeResult ofFieldMerge(
       ItemRef item, FieldMerge.Result result, Supplier<WantedWrite> write) {
     return (result.needsWrite() ? ofWrite(write.get()) : NOTHING)
@@ -137,7 +139,6 @@ public record MergeResult(
     return fields.stream().map(FieldRules::displayName).toList();
   }
 
-  /** Adds an unreverted change, unless its details are empty. */
   MergeResult withUnrevertedDetails(ItemRef item, MergeSkipReason reason, List<String> details) {
     return details.isEmpty()
         ? this

@@ -12,8 +12,8 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
- * Decides which deleted mounts are recovered, and which remounts are reverted. Mounts are matched
- * by UUID.
+ * Decides which deleted mounts are recovered, and which remounts are reverted. It matches mounts by
+ * UUID across the states before the incident ("old"), after it, and now.
  */
 public final class MountMerge {
   private final MergeInputs inputs;
@@ -184,7 +184,7 @@ public final class MountMerge {
     return Set.of("kv", "generic").contains(state.mount().tableEntry().type());
   }
 
-  /** Returns the path of a mount or namespace that stays, and overlaps the original's path. */
+  /** Finds a mount or namespace that isn't leaving, and overlaps the original's path. */
   private Optional<FullPath> findBlockingPath(NamespacedMount original, Set<String> leavingUuids) {
     Stream<FullPath> mounts =
         mountsOverlapping(original.path())

@@ -21,8 +21,8 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 final class QuotaMerge {
   /**
    * A synthetic field with the UUID of the quota's mount. It replaces the stored mount path in
-   * comparisons, so that moving the mount doesn't count as editing the quota. A conflict shows the
-   * field's name to the user, who knows the mount by its path.
+   * comparisons, so that moving the mount doesn't count as editing the quota. It is called "path"
+   * only because a conflict shows this name to the user, who knows mounts by their paths.
    */
   private static final String MOUNT_UUID_FIELD = "path";
 
@@ -78,9 +78,10 @@ final class QuotaMerge {
   }
 
   /**
-   * Reports a quota whose old mount is gone. That is a conflict ({@code ENGINE_DISABLED}) if the
-   * mount was disabled after the incident and the quota still exists, because the quota then keeps
-   * limiting whatever the incident pointed it at. Otherwise the note is only informational.
+   * Reports a quota whose old mount is gone. That is a conflict if the mount was disabled after the
+   * incident and the quota still exists, because the quota then keeps limiting whatever the
+   * incident pointed it at. Otherwise a note only says that the quota's reference to its mount is
+   * left out.
    */
   private MergeResult missingMountResult(ItemRef item, StoredItem old, MountState oldMount) {
     boolean limitsAnotherMount =

@@ -16,7 +16,7 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
  *
  * <p>An exact copy has the original's name, policies, metadata, aliases and disabled flag, and no
  * membership that the original didn't have. Anything else with that name is a different entity or
- * group. The exception is a snapshot from another cluster, for which the name is enough.
+ * group. With {@code matchesByName}, set for another cluster's snapshot, the name is enough.
  */
 final class RecreatedIdentities {
   private RecreatedIdentities() {}

@@ -120,8 +120,8 @@ final class SecretMerge {
       ItemRef item, NamespacedMount engine, SecretState old, SecretState after, SecretState now) {
     FieldMerge.Result result = mergeEditedFields(old, after, now);
     if (hadNoValueBeforeRun(old) && !result.conflicts().isEmpty()) {
-      // The advice for an ordinary conflict is another undo. That wouldn't help here, because undo
-      // counts a revived secret as added, and keeps it.
+      // The run revived the secret, so only its metadata can conflict. That has a separate reason:
+      // the usual advice, another undo, would count the revived secret as added, and keep it.
       MergeResult merged =
           result.needsWrite()
               ? MergeResult.ofWrite(wantedWrite(item, engine, old, now, result))

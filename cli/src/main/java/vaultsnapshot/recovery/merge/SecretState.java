@@ -19,7 +19,7 @@ import vaultsnapshot.recovery.snapshot.items.FieldRules;
  *
  * @param name the secret's path below the engine
  * @param valueHash the hash of the newest version's value, or empty if that version is deleted or
- *     there is none
+ *     there is none; {@link #UNREAD_HASH} if the value wasn't read
  * @param fieldHashes a hash for each key in the value, only used to show which keys differ
  * @param settings the secret's metadata settings, such as its version limit, in the API's format;
  *     empty for KV v1
@@ -40,7 +40,7 @@ public record SecretState(
     List<String> destroyedVersions,
     int versionCount) {
 
-  /** A placeholder for a value that wasn't read, because there is no other to compare it with. */
+  /** Stands in for the hash of a value that exists, but that no comparison needs to read. */
   public static final Optional<String> UNREAD_HASH = Optional.of("unread");
 
   public static final FieldRules FIELD_RULES =

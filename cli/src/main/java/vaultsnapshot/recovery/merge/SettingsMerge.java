@@ -34,7 +34,8 @@ final class SettingsMerge {
   }
 
   MergeResult run() {
-    // Include the items that only exist after the incident: new settings count as an edit.
+    // These are KV v2 configurations, autopilot's settings, audit devices, namespaces and internal
+    // records. Include those that only exist after the incident: new settings count as an edit.
     Map<String, ItemRecord> specialItems = new TreeMap<>(inputs.after.customFormatItems());
     specialItems.putAll(inputs.before.customFormatItems());
     return MergeResult.join(
@@ -77,7 +78,10 @@ final class SettingsMerge {
         Stream.of(result, MergeResult.ofUnreverted(item, MergeSkipReason.KV_UPGRADED)));
   }
 
-  /** Vault 2.0 allows the Location header in identity/, which mustn't count as an edit. */
+  /**
+   * Returns the mount's tune settings as flat fields. It adds the defaults that an upgrade brings,
+   * such as Vault 2.0's Location header in identity/, so that they don't count as an edit.
+   */
   private static JsonObject tuningOf(NamespacedMount mount) {
     return ItemTable.TUNING
         .fieldRules()
@@ -145,6 +149,7 @@ final class SettingsMerge {
         item, result, () -> new WantedWrite.Settings(item, type, mount, now, result.fields()));
   }
 
+  /** Settings without a record have their defaults, so only other items can be missing. */
   private static boolean isSame(
       RecordType type, Optional<ItemRecord> one, Optional<ItemRecord> other) {
     return (type.format().isSettings() || one.isPresent() == other.isPresent())

@@ -12,9 +12,11 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
- * One write that the merge has decided on. A write holds the state that it expects the item to
- * have, and isn't made if the item has changed by then. An empty expected or wanted state means
- * that the item doesn't exist. A component named {@code mount} is the running cluster's mount.
+ * One write that the merge has decided on. It isn't made unless the item still has the state {@code
+ * current}. An empty current or wanted state means that the item doesn't exist. In each record,
+ * {@code item} only identifies what is written, and {@code mount} is the running cluster's mount.
+ *
+ * <p>The records that hold raw settings override {@code toString}, to keep those out of logs.
  */
 public sealed interface WantedWrite {
   ItemRef item();
@@ -43,7 +45,6 @@ public sealed interface WantedWrite {
       ItemRef item, NamespacedMount original, Optional<MountState> occupant, boolean waitsForMove)
       implements WantedWrite {}
 
-  /** Moves a mount back to the path that it had before the incident. */
   record MountMove(ItemRef item, NamespacedMount current, NamespacedMount original)
       implements WantedWrite {}
 
@@ -92,6 +93,7 @@ public sealed interface WantedWrite {
    *
    * @param revertsValue whether the write restores the secret's value from before the incident, and
    *     not only its metadata settings
+   * @param settings the metadata settings that the secret has after the write
    */
   record KvSecret(
       ItemRef item,
@@ -155,7 +157,6 @@ public sealed interface WantedWrite {
    */
   record CheckIn(ItemRef item, NamespacedMount mount, String libraryName) implements Repair {}
 
-  /** Rebuilds the CRL of a recovered CA. */
   record RebuildCrl(ItemRef item, NamespacedMount mount) implements Repair {}
 
   /** Rotates a recovered static role, so that the external system accepts its password. */

@@ -54,6 +54,7 @@ public final class CurrentClusterReader implements IoSupplier<ClusterWithSnapsho
       return cluster.get();
     }
     VaultSession session = connection.logIn();
+    // This only chooses which rules a denial suggests. Those for undo include those for a pause.
     RequiredCapabilities required =
         checksPausePermission ? RequiredCapabilities.PAUSE : RequiredCapabilities.UNDO;
     PermissionCheck check = new PermissionCheck(session, required);
@@ -93,7 +94,6 @@ public final class CurrentClusterReader implements IoSupplier<ClusterWithSnapsho
     }
   }
 
-  /** Discards the cluster's snapshot if the cluster has written anything since it was taken. */
   public void discardSnapshotIfOutdated() throws IOException, InterruptedException {
     VaultSession session = cluster.orElseThrow().session();
     if (session.client().recheckActiveNode(session.node()).highestRaftIndex() != raftIndex) {

@@ -76,7 +76,7 @@ public final class ItemReadBack {
         (item, response) -> {
           Optional<String> problem = findProblemMessage(item.apiPath(), response);
           problem.ifPresent(text -> problems.put(item, text));
-          // Status 405 means that the endpoint is write-only, so the item isn't reported as unread.
+          // Status 405 means that the endpoint is write-only, so the item isn't unverified.
           if (problem.isPresent() || Set.of(200, 204, 405).contains(response.status())) {
             unreadPaths.remove(item.apiPath());
           }
@@ -129,7 +129,7 @@ public final class ItemReadBack {
         }
       });
     } catch (VaultException noResponse) {
-      // Stop here. The result lists the remaining items as unread.
+      // Stop here. The result lists the remaining items as unverified.
     }
   }
 }

@@ -32,15 +32,15 @@ public record ItemToVerify(String reportedPath, String apiPath, boolean wasMissi
 
   /** Returns the items that an API read can verify, with only samples of each whole mount. */
   static List<ItemToVerify> allOf(
-      PauseContent content, UnsealedSnapshot older, SnapshotMounts currentMounts)
+      PauseContent content, UnsealedSnapshot oldSnapshot, SnapshotMounts currentMounts)
       throws IOException {
     List<ItemToVerify> items = new ArrayList<>();
     StorageKeyParser keyParser = new StorageKeyParser(currentMounts.snapshot());
     for (PauseItem item : content.items()) {
       for (RecordChange record : item.recordChanges()) {
         ParsedStorageKey parsedKey = keyParser.parse(record.key());
-        // Settings never count as missing, because the API can return their defaults without a
-        // storage record. It never does that for named items, such as roles.
+        // Only named items, such as roles, count as missing. For a mount's single configuration,
+        // the API can return defaults without a storage record.
         boolean wasMissing = record.before().isEmpty() && parsedKey.type().hasUserNamedItems();
         record
             .after()
@@ -55,7 +55,7 @@ public record ItemToVerify(String reportedPath, String apiPath, boolean wasMissi
             .ifPresent(items::add);
       }
     }
-    SnapshotMounts oldMounts = new SnapshotMounts(older);
+    SnapshotMounts oldMounts = new SnapshotMounts(oldSnapshot);
     for (NamespacedMount mount : content.mounts()) {
       for (String path : sampleApiPaths(oldMounts, mount, content.omittedStorageKeys())) {
         items.add(new ItemToVerify(mount.fullPathText(), path, /* wasMissing= */ false));
@@ -108,10 +108,10 @@ public record ItemToVerify(String reportedPath, String apiPath, boolean wasMissi
   }
 
   /**
-   * Returns whether an API read can verify this type of record. It can't for settings, which always
-   * return a value, or for a revoked certificate, which is read from another record. Reading an
-   * unknown record's path could issue credentials, and a read that calls an external system can
-   * fail for unrelated reasons.
+   * Settings aren't user-managed items, and reading them always returns a value. Reading an unknown
+   * record's path could issue credentials. The type that needs an exact path is a revoked
+   * certificate, which is read from another record. An external call can fail for unrelated
+   * reasons.
    */
   private static boolean isVerifiableByApi(RecordType type) {
     return type.format().isUserManaged()

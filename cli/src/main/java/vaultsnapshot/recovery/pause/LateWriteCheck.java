@@ -27,8 +27,8 @@ final class LateWriteCheck implements AutoCloseable {
   private static final int MAX_COUNTER_READS = 3;
 
   /**
-   * How far ahead a password rotation counts as due. The server keeps rotating passwords until the
-   * restore begins, and its clock isn't known exactly.
+   * A rotation this far ahead counts as possibly done. The server keeps rotating passwords until
+   * the restore begins, and its clock isn't known exactly.
    */
   private static final Duration ROTATION_MARGIN = Duration.ofSeconds(2);
 

@@ -96,9 +96,9 @@ public record LdapLibraries(PauseContent pauseContent, SnapshotMounts clusterMou
     return stored.isEmpty() ? List.of() : accountsOf(StoredJson.parse(item.path(), stored.get()));
   }
 
-  private static List<String> accountsOf(JsonObject owner) {
-    return Json.text(Json.objectOrEmpty(owner, "static_account"), "username")
+  private static List<String> accountsOf(JsonObject libraryOrRole) {
+    return Json.text(Json.objectOrEmpty(libraryOrRole, "static_account"), "username")
         .map(List::of)
-        .orElseGet(() -> Json.textList(owner, "service_account_names"));
+        .orElseGet(() -> Json.textList(libraryOrRole, "service_account_names"));
   }
 }

@@ -59,7 +59,6 @@ public final class LeaseExpiries {
     }
   }
 
-  /** Returns whether all leases could be read. */
   public boolean isComplete() {
     return isComplete;
   }

@@ -16,7 +16,7 @@ import vaultsnapshot.recovery.snapshot.items.StalePasswords;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.vault.LogicalApi;
 
-/** Makes recovered mounts and items usable after the restore, and checks that they work. */
+/** Gets recovered mounts working: checks plugins before the pause, and does the rest after it. */
 public final class MountRepair {
 
   private MountRepair() {}
@@ -78,7 +78,6 @@ public final class MountRepair {
     return names;
   }
 
-  /** Makes OpenBao standbys load a mount, and checks that it responds. */
   static List<String> loadOnStandbysAndCheck(LogicalApi api, Mount mount)
       throws InterruptedException {
     try {

@@ -90,6 +90,7 @@ public record PauseContent(
 
   SnapshotMerge.Changes toMergeChanges(SnapshotMounts clusterMounts) throws IOException {
     List<RecordChange> allChanges = new ArrayList<>(recordChanges());
+    // A recovered LDAP library can't lend an account that has no check-out record.
     allChanges.addAll(new LdapLibraries(this, clusterMounts).planCheckOuts());
     return new SnapshotMerge.Changes(
         mounts, omittedStorageKeys, movedAsidePaths, allChanges, identityChanges());
@@ -113,7 +114,6 @@ public record PauseContent(
     return "content of a pause";
   }
 
-  /** Returns the AppRole secret IDs that this pause recovers from the given snapshot. */
   public List<SecretId> revivedSecretIds(SnapshotMounts older) throws IOException {
     Set<String> writtenKeys =
         recordChanges().stream()

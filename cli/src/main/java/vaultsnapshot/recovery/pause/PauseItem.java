@@ -39,7 +39,10 @@ public record PauseItem(
     List<RecordChange> recordChanges,
     List<IdentityChange> identityChanges) {
 
-  /** A static role that gets its old password is marked as needing a rotation. */
+  /**
+   * Marks a static role's record if it gets its old password. {@link #finishRecovery} then rotates
+   * the password, which clears the mark, so a mark that remains shows a missed rotation.
+   */
   public static PauseItem of(
       String path, NamespacedMount mount, StoredItem item, RecordComparison comparison) {
     List<RecordChange> changes = comparison.recordChanges(path, mount.uuid());

@@ -114,6 +114,7 @@ public final class PauseRunner implements PauseWriter {
    * this too, but by then clients are already blocked.
    */
   private void requireAsPlanned(VaultSession session) throws IOException, InterruptedException {
+    // The plan's session still has the Raft index from the time of planning.
     if (session.node().highestRaftIndex() == plan.cluster().session().node().highestRaftIndex()) {
       return;
     }
@@ -139,6 +140,7 @@ public final class PauseRunner implements PauseWriter {
     if (result.hasLostWrites()) {
       notices.add(PlanNotice.LOST_WRITES.note());
     }
+    // Only a standby that still responds can give clients stale data or the pause's errors.
     if (result.pauseState().mayBePaused()
         || check.standbyProblems().stream().anyMatch(StandbyCheck.StandbyProblem::isResponding)) {
       notices.add(PlanNotice.CLUSTER_NEEDS_ATTENTION.note());

@@ -48,15 +48,11 @@ public record PauseSchedule(
 
   private static final int REQUESTS_TO_BEGIN_PER_QUOTA = 4;
 
-  /**
-   * The estimated number of round trips for one restore attempt, and also for ending the pause.
-   * Both need further round trips for each rate limit quota.
-   */
+  /** The estimated round trips of one attempt, and of ending the pause, besides those per quota. */
   private static final int REQUESTS_PER_STAGE = 20;
 
   private static final int MAX_ATTEMPTS = 3;
 
-  /** The minimum time for a restore, which even a node with little data needs. */
   private static final Duration MIN_RESTORE_TIME = Duration.ofSeconds(5);
 
   /**
@@ -66,7 +62,6 @@ public record PauseSchedule(
    */
   private static final int DOWNLOAD_FACTOR = 2;
 
-  /** The time that a user is assumed to need to review the plan. */
   private static final Duration PLAN_REVIEW_TIME = Duration.ofMinutes(1);
 
   /** The limit on waiting for a gap in expiries and rotations, besides the gap's own length. */
@@ -123,7 +118,6 @@ public record PauseSchedule(
         && findGapStart(expiries.busyTimes(), quietTime(), plannedAt).isEmpty();
   }
 
-  /** Returns whether static roles rotate so often that no pause fits between them. */
   public boolean cannotAvoidRotation() {
     Instant confirmedAt = plannedAt.plus(PLAN_REVIEW_TIME);
     return findGapStart(rotationTimes(confirmedAt), rotationFreeTime(), confirmedAt).isEmpty();
@@ -163,7 +157,11 @@ public record PauseSchedule(
         .orElse(now);
   }
 
-  /** Estimates how long the clients will get errors if the first attempt succeeds. */
+  /**
+   * Estimates how long the clients will get errors if the first attempt succeeds. It adds up the
+   * restore, the attempt, ending the pause (two more round trips for each quota), and beginning it.
+   * Without counters, the beginning counts as only one round trip for each quota.
+   */
   public Duration expectedDowntime() {
     Duration length =
         MIN_RESTORE_TIME
@@ -174,10 +172,7 @@ public record PauseSchedule(
         : length.plus(network.timeForRoundTrips(quotaCount));
   }
 
-  /**
-   * Returns how long the first attempt may hold back the last bytes of the snapshot upload, while
-   * it waits for the current metrics interval to end.
-   */
+  /** How long the first attempt may delay its last bytes, until a metrics interval ends. */
   Duration metricsWaitTime() {
     return plansToUseCounters() ? MetricsInterval.LENGTH : Duration.ZERO;
   }
@@ -215,7 +210,7 @@ public record PauseSchedule(
         .plus(network.timeForRoundTrips(REQUESTS_PER_STAGE + quotaCount));
   }
 
-  /** Estimates the time from the start of the pause to the restore, in which a write is lost. */
+  /** The time from the start of the pause to the restore, plus a margin. A write in it is lost. */
   private Duration quietTime() {
     return transferTime().plusSeconds(2);
   }

@@ -55,7 +55,7 @@ import vaultsnapshot.vault.SnapshotApi;
  * {@link LateWriteCheck}.
  */
 public final class PausedRestore {
-  /** How long a node may take to begin a restore after it has received the whole snapshot. */
+  /** How long a node may take to begin an uploaded restore. It also limits the leader search. */
   private static final Duration MAX_RESTORE_START_DELAY = Duration.ofSeconds(5);
 
   /** The upload, the check for late writes and the polling of metrics run at the same time. */
@@ -136,7 +136,6 @@ public final class PausedRestore {
     String owner = "%s (token '%s')".formatted(options.user(), tokenName);
     ClientPause pause = ClientPause.of(plan.cluster().rateLimits(), owner, pausedAt);
     Runnable reportProgress = () -> listener.onStillPaused(Duration.between(pausedAt, localNow()));
-    // This is the server's clock, except that each wait also reports progress.
     Poller pauseClock =
         new Poller(
             poller.clock(),
@@ -215,8 +214,9 @@ public final class PausedRestore {
       recheckCluster(pinnedSession);
     }
     if (plan.schedule().usesCounters(/* attempt= */ 1, start)) {
-      // Requests can only be counted from the start of a metrics interval. Wait until just before
-      // the next one now, while clients aren't blocked yet.
+      // The counters of sys/metrics tell lease expiries from other writes, but only for whole
+      // intervals. Wait until just before the next interval now, while clients aren't blocked yet.
+      // That needs a more exact clock than the estimate, which can be half a second off.
       poller = ServerClock.measure(pinnedSession, localClock);
       Instant blockedAt = poller.clock().instant().plus(plan.schedule().setupTime());
       localClock.sleeper().sleep(MetricsInterval.timeUntilNextInterval(blockedAt));

@@ -89,6 +89,7 @@ public record PostPauseCheck(
       }
     }
     if (plan.standbysServeReads()) {
+      // Refresh the entities before the groups that refer to them.
       Predicate<Identity> isEntity = Identity::isEntity;
       expected.addAll(refreshIdentitiesOnStandbys(session, plan.items(), isEntity));
       expected.addAll(refreshIdentitiesOnStandbys(session, plan.items(), isEntity.negate()));
@@ -125,9 +126,9 @@ public record PostPauseCheck(
   }
 
   /**
-   * Writes a recovered policy again through the API, and returns the text that the standbys should
-   * show afterwards. OpenBao standbys enforce the previous text until such a write, which also puts
-   * the policy into Vault's audit log.
+   * Writes a recovered policy again, and returns the text that the standbys should show afterwards.
+   * OpenBao standbys enforce the previous text until such a write. It is also sent without such
+   * standbys, because it puts the policy into Vault's audit log.
    */
   private static Optional<ExpectedValue> refreshPolicyOnStandbys(LogicalApi api, PauseItem item)
       throws IOException, InterruptedException {
@@ -152,8 +153,7 @@ public record PostPauseCheck(
     try {
       write.run();
     } catch (VaultException failure) {
-      // Ignore the failure. The later check of the standbys reports each one that has missed the
-      // change.
+      // The later check of the standbys reports each one that has missed the change.
     }
   }
 }

@@ -85,7 +85,7 @@ public record Rotation(
   }
 
   /**
-   * Returns the periods in which this rotation and the following ones can run. Each period is
+   * Returns the time windows in which this rotation and the following ones can run. Each window is
    * longer than the one before, because a late rotation delays all later ones.
    */
   Stream<BusyTime> busyTimesUntil(Instant end) {

@@ -49,7 +49,10 @@ public final class FieldDiffs {
       Pattern.compile(
           "(token_|secret_id_)?bound_(?!claims_type).+|allowed_.+|allow_any_name|audience|cidr_list|required_extensions");
 
-  /** These durations are text in JSON and saved plans. Other durations are numbers there. */
+  /**
+   * The numeric fields that are formatted as durations. JSON and saved plans have these as text and
+   * all others as numbers, so extending the pattern changes both formats.
+   */
   private static final Pattern DURATION_FIELD =
       Pattern.compile(".*(ttl|period|duration|leeway|interval)");
 
@@ -78,13 +81,13 @@ public final class FieldDiffs {
         .toList();
   }
 
-  /** Matches a GitHub team's or user's policies. Other fields with this name are sensitive. */
+  /** GitHub mappings store policies as text in "value". Any other "value" field is sensitive. */
   public static boolean isGitHubPolicies(FieldDiff field) {
     return field instanceof FieldDiff.Value
         && field.name().equals(AuthMethodKind.GITHUB_POLICY_FIELD);
   }
 
-  /** Matches unregistered users' policies, but not a KV secret's key with the same name. */
+  /** RADIUS's "unregistered_user_policies" can be a list. A KV key of that name is sensitive. */
   public static boolean isRadiusPolicies(FieldDiff field) {
     return !(field instanceof FieldDiff.Sensitive)
         && field.name().equals(AuthMethodKind.RADIUS_POLICY_FIELD);

@@ -1,14 +1,13 @@
 package vaultsnapshot.recovery.plan;
 
 /**
- * The codes of the notes on why an item can't be written, or won't work afterwards. "The path" and
- * "the value" are the note's arguments, and "the token" is the one that runs the command. Reasons
- * that come from the three-way merge are in {@link MergeSkipReason}.
+ * The codes of the notes on why an item can't be written or won't work afterwards, on how a failed
+ * write ended, and on what to do next. "The path" and "the value" are the note's arguments, and
+ * "the token" runs the command. The three-way merge's reasons are in {@link MergeSkipReason}.
  */
 public enum ItemProblem implements Note.Code {
   /** An error occurred, in Vault or while reading a snapshot. The value is its message. */
   ERROR,
-  /** The snapshot has nothing at the requested path. */
   NOT_IN_SNAPSHOT,
   /** Tells the user how to type a path that wasn't found. */
   PATH_SYNTAX,
@@ -21,7 +20,6 @@ public enum ItemProblem implements Note.Code {
   SAME_NAME_ELSEWHERE,
   /** The user requested only a part, such as a {@code role-id}. The path is the whole item. */
   PART_OF_ITEM,
-  /** The requested path is empty in the snapshot. */
   EMPTY_IN_SNAPSHOT,
   /** Only {@code restore} can bring back tokens and their cubbyholes. */
   TOKENS_NEED_RESTORE,
@@ -73,7 +71,7 @@ public enum ItemProblem implements Note.Code {
   MOUNT_REPLACED,
   /** The item's mount has moved to another namespace since the snapshot. */
   MOUNT_IN_OTHER_NAMESPACE,
-  /** Another mount has the moved mount's old path. The path is where the moved mount is now. */
+  /** A moved mount's old path is taken. The note's path is the moved mount's current one. */
   MOUNT_PATH_TAKEN,
   /**
    * An auth method that would be moved aside for the recovered one has roles or users. The note's
@@ -84,7 +82,6 @@ public enum ItemProblem implements Note.Code {
   MOUNT_TYPE_CHANGED,
   /** The mount's plugin isn't registered in the cluster. The value names the plugin. */
   PLUGIN_MISSING,
-  /** The token can't list the cluster's plugins. */
   PLUGINS_UNREADABLE,
   /** The snapshot was taken during a pause, so it lacks the real rate limit quotas. */
   QUOTA_FROM_PAUSE,
@@ -97,7 +94,7 @@ public enum ItemProblem implements Note.Code {
   NEEDS_OPENBAO,
   /** Only {@code --exact} can unset a field, because the API can't. The value is its name. */
   NEEDS_EXACT,
-  /** Another transit key has the name. The note can have the value {@link #IN_OTHER_MOUNT}. */
+  /** A different transit key now has this key's name. The value may be {@link #IN_OTHER_MOUNT}. */
   DIFFERENT_KEY,
   /** The transit key was trimmed after the snapshot. The value is its oldest version now. */
   KEY_TRIMMED,
@@ -106,13 +103,10 @@ public enum ItemProblem implements Note.Code {
    * with the item's current password or key. The note's values are their names.
    */
   ACCOUNT_KEPT,
-  /** The AppRole's original role ID now belongs to another role. */
   ROLE_ID_TAKEN,
   /** The LDAP library or static role at the path now manages one of this library's accounts. */
   LIBRARY_ACCOUNT_TAKEN,
-  /** Another item now has this item's original name. */
   NAME_IN_USE,
-  /** Another CA now has this issuer's name. */
   ISSUER_NAME_IN_USE,
   /** The item uses a PKI issuer that the cluster no longer has. The note's path is the issuer. */
   ISSUER_MISSING,
@@ -170,15 +164,12 @@ public enum ItemProblem implements Note.Code {
   TOKEN_PARENT_UNKNOWN,
   /** Advises a root or orphan token, after the notes on how the token would lose access. */
   NEEDS_OTHER_TOKEN,
-  /** The item still differs from the snapshot after its write. */
   STILL_DIFFERS,
   /** The change wasn't written, because it is only safe after the failed write at the path. */
   BLOCKED,
   /** The item's write failed, and the run didn't change the item. */
   UNTOUCHED,
-  /** The run changed the item, but didn't finish it. */
   PARTLY_WRITTEN,
-  /** The item may or may not have been written. */
   STATE_UNKNOWN,
   /** A write got no response from Vault, and may be applied after the run has read the item. */
   MAY_STILL_ARRIVE,
@@ -193,15 +184,13 @@ public enum ItemProblem implements Note.Code {
   UNDELETE_MANUALLY,
   /** A second run may skip this item unless it has {@code --overwrite}. */
   RETRY_WITH_OVERWRITE,
-  /** The item no longer matches the saved plan. */
   CHANGED_SINCE_SAVED,
-  /** The item now needs to be recovered too, but the saved plan doesn't list it. */
   NOT_IN_SAVED_PLAN,
   /** The item's write now depends on a change that the saved plan doesn't list. */
   NEEDS_UNLISTED_CHANGE,
   /** The item's write now needs a pause, but didn't when the plan was saved. */
   NEEDS_NEW_PAUSE;
 
-  /** A value of {@link #DIFFERENT_KEY}: a pause can't help, as the mount isn't the original. */
+  /** Says that a {@link #DIFFERENT_KEY} isn't in the original mount, so a pause can't help. */
   public static final String IN_OTHER_MOUNT = "other-mount";
 }

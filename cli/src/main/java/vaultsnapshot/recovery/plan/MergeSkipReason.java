@@ -4,8 +4,8 @@ import vaultsnapshot.recovery.snapshot.damage.DamagedItems;
 
 /**
  * Why the three-way merge doesn't revert a change that the incident made. A reason's details become
- * the paths or the values of its note in the plan. "A run" is an earlier {@code recover} or {@code
- * undo} that is being reverted: see {@code UndoMode}.
+ * the paths or the values of its note in the plan. The names appear in the JSON output, so they
+ * can't change. In them, {@code ENGINE} means any mount, and {@code LINK} a reference.
  */
 public enum MergeSkipReason implements Note.Code {
   /** The item was edited again after the incident. The details are the unreverted fields. */
@@ -15,7 +15,6 @@ public enum MergeSkipReason implements Note.Code {
    * did, and mixing them with the old values could be unsafe. The details are those other fields.
    */
   EDITED_BESIDE(Kind.CONFLICT),
-  /** The item was deleted after the incident. */
   DELETED_LATER(Kind.CONFLICT),
   /** Another item with the same name was created after the incident. */
   CREATED_AGAIN(Kind.CONFLICT),
@@ -48,13 +47,13 @@ public enum MergeSkipReason implements Note.Code {
    */
   BOUND_TO_SETTINGS(Kind.CONFLICT),
   /**
-   * A user or role isn't reverted, because it keeps credentials that a run may have brought back,
-   * and their holders could gain access.
+   * A user or role isn't reverted, because it keeps credentials that an earlier {@code recover} or
+   * {@code undo} may have brought back, and their holders could gain access.
    */
   BOUND_TO_RUN_CREDENTIALS(Kind.CONFLICT),
   /**
-   * An AppRole isn't reverted, because secret IDs that a run revived could gain access. The details
-   * are their accessors.
+   * An AppRole isn't reverted, because secret IDs that an earlier {@code recover} or {@code undo}
+   * revived could gain access. The details are their accessors.
    */
   BOUND_TO_REVIVED_SECRET_IDS(Kind.CONFLICT),
   /** Reverting a CRL would make certificates valid again that the current CRL revokes. */
@@ -100,15 +99,13 @@ public enum MergeSkipReason implements Note.Code {
   INCOMPLETE_ENGINE(Kind.IMPOSSIBLE),
   /** The engine was upgraded from KV v1 to v2, which Vault can't revert. */
   KV_UPGRADED(Kind.IMPOSSIBLE),
-  /** A snapshot has a record of the item that can't be decrypted. */
   DAMAGED_IN_SNAPSHOT(Kind.IMPOSSIBLE),
-  /** The running cluster has a record of the item that can't be decrypted. */
   DAMAGED_IN_CLUSTER(Kind.IMPOSSIBLE),
   /** The item is a CA that was revoked, and revocations are never reverted. */
   REVOKED(Kind.IMPOSSIBLE),
   /**
-   * A run revived a KV secret and changed its metadata, which was then edited. The details are the
-   * fields that aren't reverted.
+   * An earlier {@code recover} or {@code undo} revived a soft-deleted KV secret and changed its
+   * metadata, which was then edited. The details are the fields that aren't reverted.
    */
   METADATA_EDITED_AFTER_RUN(Kind.IMPOSSIBLE),
 
@@ -124,11 +121,11 @@ public enum MergeSkipReason implements Note.Code {
    * they were rotated out after a leak.
    */
   KEPT_SIGNING_KEYS(Kind.INFO),
-  /** The revert of a run keeps an OIDC key's signing keys, which may be newer than the run. */
+  /** Reverting a {@code recover} or {@code undo} keeps OIDC signing keys, which may be newer. */
   KEPT_SIGNING_KEYS_AFTER_RUN(Kind.INFO),
   /**
-   * An entity or group that a run created stays in a group that gives it a {@code deny} rule. The
-   * detail is that group's path.
+   * An entity or group that an earlier {@code recover} or {@code undo} created stays in a group
+   * that gives it a {@code deny} rule. The detail is that group's path.
    */
   KEPT_IN_DENYING_GROUP(Kind.INFO),
   /**
@@ -173,7 +170,6 @@ public enum MergeSkipReason implements Note.Code {
     return kind;
   }
 
-  /** Returns whether this reason's details are Vault paths. */
   public boolean hasPaths() {
     return switch (this) {
       case NEW_MOUNT_EDITED,

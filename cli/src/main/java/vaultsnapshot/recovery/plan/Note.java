@@ -105,8 +105,8 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
 
   /**
    * Returns whether this note says that an item keeps current credentials that {@code
-   * --old-credentials} would revert. A rotated transit key doesn't count, because removing its
-   * newer versions would make data unreadable.
+   * --old-credentials} would revert. A rotated transit key, whose note names {@code
+   * latest_version}, doesn't count, because removing its newer versions would make data unreadable.
    */
   public boolean saysCredentialsKept() {
     return is(MergeSkipReason.KEPT_CREDENTIALS) && !values.contains("latest_version");
@@ -125,7 +125,6 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
         && !values.isEmpty();
   }
 
-  /** Returns whether this note only helps somebody who has mistyped a path. */
   public boolean isTypoHint() {
     return is(ItemProblem.PATH_SYNTAX)
         || is(ItemProblem.SIMILAR_PATHS)

@@ -11,7 +11,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * What a command has done with its plan.
  *
  * @param writtenPaths the paths that were written and verified, except those that also have a
- *     failure among the remaining items
+ *     failure in {@code unresolved}
  * @param unresolved the items that still don't match the snapshot, including those that the plan
  *     has skipped
  */

@@ -34,10 +34,7 @@ public enum SideEffect implements Note.Code {
   EVICTS_VERSIONS,
   /** The write undeletes the KV secret's current version. The value is its number. */
   UNDELETES,
-  /**
-   * Vault will delete the recovered KV version after some time. The note's value is the {@code
-   * delete_version_after} that applies.
-   */
+  /** The recovered KV version will be deleted. The value is its {@code delete_version_after}. */
   DELETED_AFTER,
   /** A new KV version is written, because the current one is scheduled for deletion. */
   REPLACES_EXPIRING_VERSION,
@@ -67,7 +64,6 @@ public enum SideEffect implements Note.Code {
   EXPIRES_AT,
   /** The recovered OpenBao workflow can be run without a token. */
   UNAUTHENTICATED,
-  /** The write resets the settings to their defaults. */
   RESETS_TO_DEFAULTS,
   /** The write replaces Vault's default settings with the snapshot's. */
   REPLACES_DEFAULTS,
@@ -95,11 +91,8 @@ public enum SideEffect implements Note.Code {
   IMPORTS_KEY,
   /** The snapshot's default issuer becomes the default again. */
   SETS_DEFAULT_ISSUER,
-  /** The item is recovered with its original ID. */
   ORIGINAL_ID,
-  /** The item gets a new ID. */
   NEW_ID,
-  /** The entity is recreated as disabled, as it was in the snapshot. */
   RECREATED_DISABLED,
   /**
    * The entity gets its alias back from a duplicate entity that Vault created at a login. The
@@ -119,16 +112,12 @@ public enum SideEffect implements Note.Code {
   JOINS_GROUPS,
   /** The group regains subgroups. The note's values are their names. */
   REGAINS_SUBGROUPS,
-  /** An external group regains its alias, so entities join it. The values are the entities. */
+  /** An external group gets its alias back. The values are members that the snapshot lacks. */
   GAINS_ALIAS_MEMBERS,
-  /**
-   * An external group gets its alias back, so entities that were its members in the snapshot rejoin
-   * it. The note's values are those entities.
-   */
+  /** An external group gets its alias back. The values are the snapshot's members that rejoin. */
   REGAINS_ALIAS_MEMBERS,
   /** An external group loses its alias, so entities leave it. The values are the entities. */
   LOSES_ALIAS_MEMBERS,
-  /** The entity gets its earlier MFA secrets back. */
   REVERTS_MFA_SECRETS,
   /**
    * A membership is recovered for an entity or group that was matched only by name, because the
@@ -155,9 +144,7 @@ public enum SideEffect implements Note.Code {
   IN_MOVED_MOUNT,
   /** The quota is pointed back at its original mount. */
   REATTACHES_QUOTA,
-  /** The static role's password is rotated. */
   ROTATES_PASSWORD,
-  /** The CA's missing CRL is rebuilt. */
   REBUILDS_CRL,
   /** The LDAP library's service accounts are checked in, which rotates their passwords. */
   CHECKS_IN_ACCOUNTS;
@@ -165,16 +152,15 @@ public enum SideEffect implements Note.Code {
   /** Marks a {@link #KEEPS_VERSION} whose version {@code max_versions} may remove after all. */
   public static final String UNCERTAIN = "uncertain";
 
+  /** Returns whether Vault itself can't revert the effect. The run's backup may still do so. */
   public boolean isIrreversible() {
     return this == LOSES_VALUE || this == DESTROYS_KEY || outlastsRevert();
   }
 
-  /** Returns whether the loss remains even if the run is reverted from its backup. */
   public boolean outlastsRevert() {
     return this == DESTROYS_VERSIONS || this == EVICTS_VERSIONS || this == REVOKES_LEASES;
   }
 
-  /** Returns whether this is a request that finishes an item's recovery after its write. */
   boolean isFollowUp() {
     return this == ROTATES_PASSWORD || this == REBUILDS_CRL || this == CHECKS_IN_ACCOUNTS;
   }

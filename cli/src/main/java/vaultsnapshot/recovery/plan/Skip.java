@@ -8,7 +8,8 @@ import java.util.stream.Stream;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
- * An item that the plan skips in whole or in part, or that won't work as it did in the snapshot.
+ * An item that won't be as it was in the snapshot: the plan skips all or part of it, its write
+ * failed, or it needs repair.
  *
  * @param fields the fields that differ from the snapshot, or an empty list if they aren't known
  */

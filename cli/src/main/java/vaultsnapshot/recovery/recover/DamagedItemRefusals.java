@@ -19,6 +19,7 @@ import vaultsnapshot.recovery.snapshot.damage.DamagedRecords;
  * would otherwise mistake them for items that don't exist.
  */
 record DamagedItemRefusals(DamagedItems damagedItems) {
+  /** Damage in either snapshot counts. Items are named by their paths in the older one. */
   static DamagedItemRefusals of(SnapshotMounts older, Optional<SnapshotMounts> freshMounts)
       throws IOException {
     return new DamagedItemRefusals(
@@ -30,6 +31,7 @@ record DamagedItemRefusals(DamagedItems damagedItems) {
                 .toList()));
   }
 
+  /** Refuses a path before planning. {@link #refuseDamagedItems} covers items under a prefix. */
   Optional<Route> findRefusedRoute(RequestedPath path) {
     return damagedItems.all().stream()
         .filter(item -> item.covers(path.path()))
