@@ -65,6 +65,7 @@ public final class NearestNames {
     return candidateCount == 0;
   }
 
+  /** Returns a note with the nearest names, and the number of names that it leaves out. */
   Note asNote() {
     return new Note(
         ItemProblem.SIMILAR_PATHS,

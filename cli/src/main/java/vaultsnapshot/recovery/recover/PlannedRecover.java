@@ -55,7 +55,6 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
       SearchContext search,
       Listener listener) {}
 
-  /** Receives progress events during planning. */
   public interface Listener {
     /** Called when the comparison begins. Returns a callback for the number of items compared. */
     IntConsumer onComparing();
@@ -73,22 +72,20 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
       DroppedPaths dropped,
       List<Note> notices,
       UnsealedSnapshot source,
-      RecoveryPlan plan,
+      RecoveryPlan recoveryPlan,
       List<Note> warnings) {
     this.inputs = inputs;
     this.request = request;
     this.droppedPaths = dropped;
     this.notices = notices;
     this.sourceSnapshot = source;
-    this.recoveryPlan = plan;
+    this.recoveryPlan = recoveryPlan;
     this.warnings = warnings;
   }
 
   /**
-   * Compares the snapshot with the running cluster, and returns the resulting plan.
-   *
-   * @param notices further notices for the plan that only the caller knows, such as that the
-   *     snapshot is from another cluster
+   * Compares the snapshot with the running cluster. The plan also shows the {@code callerNotices},
+   * such as that the snapshot is from another cluster.
    */
   public static PlannedRecover planFor(
       Inputs inputs, RecoveryRequest request, DroppedPaths dropped, List<Note> notices)
@@ -130,18 +127,18 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
       RecoverPlanner planner =
           new RecoverPlanner(
               request, dropped, source, inputs.clusterReader(), inputs.listener().onComparing());
-      RecoveryPlan plan = planner.plan(inputs.search());
-      Plan changes = plan.writePlan().reviewPlan();
+      RecoveryPlan recoveryPlan = planner.plan(inputs.search());
+      Plan changes = recoveryPlan.writePlan().reviewPlan();
       List<Note> warnings =
           new ArrayList<>(MissingPolicies.findWarnings(changes, source, request.api()));
       // This check needs the cluster's snapshot, but must not be the reason to take one.
-      if (plan.needsPause() && inputs.clusterReader().hasSnapshot()) {
+      if (recoveryPlan.needsPause() && inputs.clusterReader().hasSnapshot()) {
         warnings.addAll(
             LostRestrictingEntities.findWarnings(
                 changes, new SnapshotMounts(source), inputs.clusterReader().get().mounts()));
       }
 
-      return new PlannedRecover(inputs, request, dropped, notices, source, plan, warnings);
+      return new PlannedRecover(inputs, request, dropped, notices, source, recoveryPlan, warnings);
     } finally {
       inputs.listener().onCompared();
     }
@@ -171,7 +168,6 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
     return notices.contains(PlanNotice.OVERWRITE_ASSUMED.note());
   }
 
-  /** Returns the paths that the plan writes or can't write. */
   public Set<FullPath> differingPaths() {
     return recoveryPlan.pathsNeedingAttention(request);
   }

@@ -17,7 +17,7 @@ import vaultsnapshot.recovery.write.api.LiveSecretReader;
 
 /**
  * Reads the one KV secret that a request names, so that prompts can offer its versions and fields.
- * There is no reader for a side that lacks its mount, or if the run uses no snapshot.
+ * The cluster or the snapshot may lack its mount, and a run may use no snapshot at all.
  */
 public final class RequestedSecret {
 

@@ -41,7 +41,8 @@ final class UnchangedPaths {
     this.oldMounts = oldMounts;
     this.liveMounts = liveMounts;
     plan.changes().forEach(change -> add(change.path()));
-    // An item with an omission otherwise matches, unless it wasn't compared or kept credentials.
+    // An OMITTED item matches apart from what can't be recovered, so it doesn't count as listed,
+    // unless it wasn't compared or keeps its current credentials.
     plan.skipped().stream()
         .filter(skip ->
             skip.category() != Skip.Category.OMITTED
@@ -58,6 +59,7 @@ final class UnchangedPaths {
   }
 
   List<RequestedPath> find(RecoveryRequest request) throws IOException, InterruptedException {
+    // A search through older snapshots may select only some of the command line's paths.
     Set<RequestedPath> selected = Set.copyOf(request.selection().paths());
     List<RequestedPath> unchangedPaths = new ArrayList<>();
     for (RequestedPath path : request.argumentSelection().paths()) {

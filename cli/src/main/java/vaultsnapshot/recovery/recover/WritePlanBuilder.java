@@ -45,9 +45,9 @@ import vaultsnapshot.recovery.write.api.OperatorAccess;
 import vaultsnapshot.recovery.write.roles.RoleWrites;
 
 /**
- * Turns the planner's decisions about the items into the steps of a {@link WritePlan}. It also
- * makes the last changes to the draft, which depend on whether the run really pauses: items that
- * the draft assigns to the pause are written through the API if they are all plain roles.
+ * Turns the planner's decisions into the steps of a {@link WritePlan}. If the draft assigns only
+ * roles to the pause, the API may write them instead, and the run then doesn't pause. So this class
+ * also makes the last changes to the draft, which depend on whether it does.
  */
 record WritePlanBuilder(
     RecoveryRequest request,
@@ -109,7 +109,7 @@ record WritePlanBuilder(
     return plan.avoidingLockout(new LiveOperatorRights(request.api(), oldMounts));
   }
 
-  /** Returns API writes that replace the pause, or none unless it has only API-writable roles. */
+  /** Returns API writes to replace the pause, if its items are all roles that the API can write. */
   private RoleWrites findRoleWrites() throws IOException, InterruptedException {
     if (draft.pauseContent().isEmpty() || request.hasOption(RecoverOption.EXACT)) {
       return RoleWrites.NONE;
@@ -248,7 +248,7 @@ record WritePlanBuilder(
     return changes;
   }
 
-  /** Counts from a snapshot of the cluster, which is better, but worth taking only for --exact. */
+  /** Prefers the cluster's snapshot to the API, but takes one just for this only with --exact. */
   private PolicyHolders policyHoldersIn(String namespace) throws IOException, InterruptedException {
     if (pausePlanner.hasClusterSnapshot() || request.hasOption(RecoverOption.EXACT)) {
       return PolicyHolders.countIn(pausePlanner.currentMounts(), namespace);

@@ -67,9 +67,8 @@ public enum ApiMountKind {
   }
 
   /**
-   * Records which entities and groups the snapshot has and the user wants, without comparing them.
-   * They refer to each other, so they are planned together later, and not one by one as an {@link
-   * ApiItem}.
+   * Collects the selected entities and groups that the snapshot has, without comparing them. They
+   * refer to each other, so they are planned together later, not each as an {@link ApiItem}.
    */
   private static void trackIdentityPaths(MountContext context) throws IOException {
     if (context.isRedirected()) {

@@ -32,7 +32,8 @@ import vaultsnapshot.recovery.write.api.Policies;
 /**
  * Collects the items that {@code recover} has compared through the API, and turns those that the
  * final plan writes into steps. When a step runs, it compares each item with the cluster again, and
- * makes the write that this new comparison yields.
+ * makes the write that this new comparison yields. An item's key is its target path, plus a suffix
+ * if two items share that path.
  */
 public final class ApiSteps {
   private final List<ItemGroup> groups = new ArrayList<>();
@@ -48,16 +49,14 @@ public final class ApiSteps {
 
   @FunctionalInterface
   interface ItemAction {
-    /** Handles the item with this draft key. Each run of {@code compare} reads the cluster. */
+    /** Each run of {@code compare} reads the cluster. */
     void run(String key, IoSupplier<DifferenceAndWrite> compare)
         throws IOException, InterruptedException;
   }
 
   /**
-   * A group of items that are written in one step, such as those of one mount.
-   *
-   * @param isSeparable tests, by an item's key, whether no other write depends on that item, so
-   *     that it can move to a step of its own. See {@link WriteStep#independentPaths}
+   * Items that are written in one step, such as those of one mount. {@code isIndependent} tests
+   * whether no other write depends on an item, so that it can move to a separate step.
    */
   record ItemGroup(
       Phase phase,
@@ -86,7 +85,7 @@ public final class ApiSteps {
     missingEngines.put(mount.newMount().fullPath(), mount);
   }
 
-  /** Returns the steps for the changes that need no pause, which are given by draft key. */
+  /** Returns the steps for the changes that need no pause, which are given by item key. */
   public List<WriteStep> build(
       PlanDraft draft, Map<String, PlannedChange> changes, IoSupplier<OperatorAccess> operator)
       throws IOException, InterruptedException {

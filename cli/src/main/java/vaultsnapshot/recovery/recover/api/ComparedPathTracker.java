@@ -36,7 +36,6 @@ final class ComparedPathTracker implements ComparedPaths {
     this.draft = draft;
   }
 
-  /** Records that items were compared through the API with this mount of the running cluster. */
   void addMount(MountClient mount) {
     mountPaths.add(mount.fullPath());
   }
@@ -59,6 +58,7 @@ final class ComparedPathTracker implements ComparedPaths {
           .filter(comparison -> comparison.difference().state() == Difference.State.SAME)
           .isPresent();
     }
+    // Tune settings count as compared if their mount exists, unless a pause recovers it whole.
     Optional<NamespacedMount> tunedMount =
         oldMounts.all().stream()
             .filter(oldMount -> path.text().endsWith("/tune") && oldMount.tunePath().equals(path))
@@ -72,7 +72,7 @@ final class ComparedPathTracker implements ComparedPaths {
         || owningMount
             .filter(oldMount -> !oldMount.tableEntry().isUserMountedOrToken())
             .isPresent()) {
-      return true;
+      return true; // The pause's items keep their paths, and built-in mounts can't move or vanish.
     }
     return isInComparedMount(path, owningMount);
   }

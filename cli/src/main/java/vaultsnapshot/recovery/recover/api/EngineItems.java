@@ -14,9 +14,8 @@ import vaultsnapshot.recovery.write.api.ApiItem;
 /** The items of one engine in a snapshot. There can be too many to keep them in memory. */
 public interface EngineItems {
   /**
-   * Passes the wanted items to the receiver. An implementation must call {@link
-   * MountContext#trackAndShouldRead} for every item that it finds, because that method also records
-   * which paths exist in the snapshot.
+   * Passes the selected items to the receiver. Call {@link MountContext#trackAndShouldRead} for
+   * every item found, even an unselected one, to record which paths exist in the snapshot.
    */
   void forEachItem(IoConsumer<ApiItem> receiver) throws IOException, InterruptedException;
 
@@ -25,6 +24,7 @@ public interface EngineItems {
     return false;
   }
 
+  /** Returns true to handle the item last and alone, as its write can make other requests fail. */
   default boolean mayBreakConcurrentRequests(ApiItem item) {
     return false;
   }
@@ -47,10 +47,7 @@ public interface EngineItems {
     return List.of();
   }
 
-  /**
-   * Returns the names that {@link #forEachItem} skipped, because the snapshot marks them as
-   * deleted.
-   */
+  /** Returns the names that {@link #forEachItem} skipped, as they are deleted in the snapshot. */
   default Set<String> deletedNames() {
     return Set.of();
   }

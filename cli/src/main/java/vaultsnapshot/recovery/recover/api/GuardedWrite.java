@@ -62,8 +62,9 @@ final class GuardedWrite implements WriteProbe {
 
   void write(FullPath path, StepWriter writer) throws IOException, InterruptedException {
     if (writer.tryWrite(path, this)) {
-      // An item that this write gave a new ID now looks as if somebody else had recreated it, so
-      // drop the omissions that the last comparison reports for it.
+      // Report the unrecovered parts (omissions) that the plan hasn't shown. Drop them if this
+      // write gave the item a new ID, because it then only looks as if somebody else had recreated
+      // it.
       List<Note> notes =
           new ArrayList<>(
               lastDifference.flags().contains(Difference.WriteFlag.RECREATED)
@@ -74,7 +75,7 @@ final class GuardedWrite implements WriteProbe {
       writer.reportNotes(path, notes);
     } else if (planned.state() == Difference.State.MISSING
         && lastDifference.state() != Difference.State.MISSING) {
-      // The item exists now, so a second run would keep it as it is.
+      // The item exists now, so a second run without --overwrite would keep it as it is.
       writer.setAdviceIfPartlyWritten(path, ItemProblem.RETRY_WITH_OVERWRITE.note());
     } else if (isInNewEngine && !lastDifference.fieldDiffs().isEmpty()) {
       // A second run would take the new engine's default settings for somebody's changes and keep

@@ -37,7 +37,7 @@ final class KvVersionChooser implements KvSecretReader.SecretSelector {
   @Override
   public Optional<Long> chooseVersion(KvMetadata metadata, Instant takenAt) {
     String name = metadata.name();
-    if (!visitAndSelect(name)) {
+    if (!visitAndSelect(name)) { // KvSecretReader makes this call only for KV v1.
       return Optional.empty();
     }
     Optional<Long> version = context.request.kvVersion();
@@ -78,7 +78,6 @@ final class KvVersionChooser implements KvSecretReader.SecretSelector {
     return deletedNames;
   }
 
-  /** Returns the metadata settings of the secrets that have no version, by secret name. */
   Map<String, JsonObject> metadataOnlySecrets() {
     return metadataOnlySecrets;
   }

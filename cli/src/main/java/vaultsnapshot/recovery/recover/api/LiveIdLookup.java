@@ -46,7 +46,7 @@ public final class LiveIdLookup implements ItemIdLookup {
       throws IOException, InterruptedException {
     NamespacedMount mount = owner.mount();
     if (!mount.tableEntry().isUserMountedOrToken()) {
-      // The API paths of MFA methods are relative to the namespace, not to the mount.
+      // apiPath is relative to the mount, except for MFA methods, whose path lies outside it.
       String prefix =
           owner.path().startsWith(mount.fullPathText()) ? mount.tableEntry().path() : "";
       LogicalApi namespaceApi = api.inNamespace(mount.namespace());
@@ -65,14 +65,14 @@ public final class LiveIdLookup implements ItemIdLookup {
     }
     return Optional.of(
         switch (owner.kind()) {
-          case LOGIN_METHOD -> true;
-          case ROLE -> {
+          case LOGIN_METHOD -> true; // The ID is the accessor of the mount that was just found.
+          case ROLE -> { // An AppRole role's ID is ACCESSOR/ROLE_ID, like its logins' alias.
             JsonObject role = mountClient.get().read(owner.apiPath()).orElse(Json.of());
             yield id.equals(mount.accessor() + "/" + Json.text(role, "role_id").orElse(""));
           }
           case IDENTITY, OTHER -> {
-            // In a user's mount, this is issuer/ID or key/ID. List "issuers" or "keys", because
-            // Vault responds to a read of a missing one with an error, not with 404.
+            // Identities were handled above, so this is issuer/ID or key/ID. List "issuers" or
+            // "keys", because Vault responds to a read of a missing one with an error, not 404.
             String[] kindAndId = owner.apiPath().split("/", 2);
             String listPath = mountClient.get().path() + kindAndId[0] + "s";
             yield mountClient.get().api().list(listPath).contains(id);

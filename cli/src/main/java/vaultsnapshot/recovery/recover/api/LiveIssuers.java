@@ -28,8 +28,8 @@ final class LiveIssuers {
   }
 
   void refreshAll() throws IOException, InterruptedException {
-    // exists() tells the state during planning. The run may have enabled the engine since, so list
-    // its issuers in either case, and treat a refusal as an empty list.
+    // If the engine was missing at planning, the run may have enabled it since. So list its issuers
+    // anyway, and treat a refusal as an empty list.
     IoSupplier<List<String>> listIssuerIds =
         () -> mountClient.api().list(mountClient.path() + "issuers");
     issuersByCertificate.clear();
@@ -49,7 +49,6 @@ final class LiveIssuers {
             issuersByCertificate.put(Json.text(issuer, "certificate").orElse("").strip(), issuer));
   }
 
-  /** Caches Vault's response to a write of this issuer. */
   void put(StoredIssuer issuer, JsonObject response) {
     issuersByCertificate.put(issuer.certificate(), response);
   }

@@ -109,9 +109,8 @@ final class MissingEngine {
   }
 
   /**
-   * Returns whether the running cluster has a mount at the engine's path. It also checks {@code
-   * sys/mounts}, because a token can be allowed to enable a mount that it may not use, and the
-   * usual lookup then misses it.
+   * Also checks {@code sys/mounts}, because a token can be allowed to enable a mount that it may
+   * not use, and the usual lookup then misses it.
    */
   private boolean isMounted() throws IOException, InterruptedException {
     return MountClient.findByPath(newMount.api(), newMount.path()).isPresent()

@@ -29,13 +29,7 @@ public final class MountContext {
   /** Computed once, because each item needs it, and a request can have 100,000 paths. */
   private final boolean isRedirected;
 
-  /**
-   * Creates the inputs for one mount.
-   *
-   * @param selection the part of the user's selection that lies in this mount
-   * @param trackAndTest takes the full path of each item found, and tells whether to read it
-   * @param isDropped tests whether the user has dropped a target path from the plan
-   */
+  /** The first predicate takes full paths in the snapshot, and the second full target paths. */
   public MountContext(
       RecoveryRequest request,
       SnapshotMounts oldMounts,

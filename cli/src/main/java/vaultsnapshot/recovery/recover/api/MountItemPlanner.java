@@ -56,17 +56,14 @@ final class MountItemPlanner {
   private final EngineItems items;
   private final MountItemReader reader;
 
-  /** The draft's keys of the items that this mount's step writes. */
+  /** The draft's keys of the items that this mount's step writes. Parallel comparisons add them. */
   private final Set<String> keysToWrite = ConcurrentHashMap.newKeySet();
 
   private final Set<String> identityPaths = new HashSet<>();
 
   /**
-   * What planning a mount has found besides decisions and steps.
-   *
-   * @param identityPaths the selected entities, groups and local aliases, which aren't compared
-   * @param writeNotices the notices that only apply if the final plan writes to the mount
-   * @param driftNotices the notices about changes to the mount that matter even without a write
+   * What planning a mount has found besides decisions and steps. The {@code identityPaths} are the
+   * selected entities, groups and local aliases, which aren't compared.
    */
   record Result(
       Set<String> identityPaths,
@@ -151,13 +148,13 @@ final class MountItemPlanner {
   }
 
   /**
-   * Returns the mount's settings that the run should write, and marks their paths as found. These
-   * are the selected settings, or all of them if the mount must be enabled again, even if the user
-   * wants only one secret.
+   * Returns the mount's settings to write, and marks their paths as found. These are the selected
+   * settings, or all of them if the mount must be enabled again, even for a single secret.
    */
   private List<ApiItem> selectSettings() throws IOException, InterruptedException {
     List<ApiItem> wanted = new ArrayList<>();
-    // With --to, a whole mount can go under a prefix of another mount, whose settings must stay.
+    // The name "" is the mount itself. With --to, it can go under a prefix of another mount, whose
+    // settings must not change.
     boolean isWholeMount = isWholeMountRequested() && context.targetOf("").isEmpty();
     boolean needsSettings =
         mount.tableEntry().isUserMountedOrToken() && (isWholeMount || !mountClient.existedAtPlan());
@@ -211,7 +208,7 @@ final class MountItemPlanner {
     }
   }
 
-  /** Default settings are skipped, or the plan would count them as matching in a missing mount. */
+  /** A missing mount's default settings are skipped, or the plan would count them as unchanged. */
   private static boolean hasDefaultValues(ApiItem item) throws IOException, InterruptedException {
     return IoSupplier.emptyOnPermanentFailure(() -> item.differenceIfNoMount().read())
         .equals(Optional.of(Difference.SAME));

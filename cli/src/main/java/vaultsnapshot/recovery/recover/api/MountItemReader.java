@@ -12,7 +12,7 @@ import vaultsnapshot.recovery.tasks.ParallelCalls;
 import vaultsnapshot.recovery.write.api.ApiItem;
 
 /**
- * Reads one mount's wanted items from the snapshot. There can be too many to keep in memory, so
+ * Reads one mount's selected items from the snapshot. There can be too many to keep in memory, so
  * they are read once for the plan, and again for the writes.
  */
 record MountItemReader(MountContext context, EngineItems items) {
@@ -41,7 +41,7 @@ record MountItemReader(MountContext context, EngineItems items) {
     }
   }
 
-  /** Returns an item's key in the {@link PlanDraft}, which is based on its target path. */
+  /** Returns an item's target path, plus a suffix if it shares that path, as KV's config can. */
   String draftKeyOf(ApiItem item) {
     return context.mountClient.fullPath()
         + context.targetOf(item.name())

@@ -21,6 +21,7 @@ record OrderedItemFeed(
   public void forEach(StepWriter writer, ApiSteps.ItemAction write)
       throws IOException, InterruptedException {
     MountContext context = reader.context();
+    // Built-in mounts such as sys/ can't be replaced, so they need no check.
     if (context.mountClient.existedAtPlan()
         && context.oldMount.tableEntry().isUserMountedOrToken()) {
       context.mountClient.requireSameMount();

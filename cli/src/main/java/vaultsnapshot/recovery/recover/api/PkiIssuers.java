@@ -64,12 +64,8 @@ final class PkiIssuers {
   private record UnfinishedImport(Optional<String> defaultIdBefore) {}
 
   /**
-   * Parses the issuers of one PKI engine, for {@link PkiItems}.
-   *
-   * @param records the engine's storage records in the snapshot, by storage key relative to the
-   *     mount
-   * @param isSelected tests whether this run tries to recover the item with a given name
-   * @param oldMountPath the engine's path in the snapshot
+   * Parses the issuers in the snapshot's {@code records}, whose keys are relative to the mount.
+   * {@code isSelected} tests whether this run tries to recover the item with a given name.
    */
   PkiIssuers(
       Map<String, JsonObject> records,
@@ -184,9 +180,8 @@ final class PkiIssuers {
   }
 
   /**
-   * Translates a role's {@code issuer_ref} from the snapshot for the running cluster. An issuer ID
-   * becomes that issuer's current ID, or empty if the issuer is missing. Any other reference stays
-   * the same.
+   * Translates a role's {@code issuer_ref} for the running cluster. An issuer's ID in the snapshot
+   * becomes its current ID, or empty if it is missing. Any other reference is returned as it is.
    */
   Optional<String> toLiveIssuerRef(String reference) {
     return oldIssuers.containsKey(reference)
@@ -195,9 +190,8 @@ final class PkiIssuers {
   }
 
   /**
-   * Returns the comparison result for an item that is missing from the cluster, and that refers to
-   * an issuer. The item is refused if it refers by ID to an issuer that will still be missing after
-   * this run.
+   * Returns the difference of a missing role or setting that has this issuer reference. The item is
+   * refused if it refers by ID to an issuer that will still be missing after this run.
    */
   Difference missingItemReferringTo(String reference) {
     StoredIssuer referencedIssuer = oldIssuers.get(reference);
@@ -209,10 +203,9 @@ final class PkiIssuers {
   }
 
   /**
-   * Returns a warning if a role's issuer will stay missing, or if its name now belongs to a
-   * different issuer. Vault would accept such a role without complaint. A changed default issuer
-   * needs no warning while the old one exists, because roles that refer to the default are meant to
-   * follow it.
+   * Notes if a role's issuer will remain missing, or if its name now belongs to a different issuer.
+   * Vault would accept such a role without complaint. A changed default issuer needs no note while
+   * the old one exists, because roles that refer to the default are meant to follow it.
    */
   List<Note> issuerWarningsFor(String reference) {
     StoredIssuer referencedIssuer =
@@ -340,8 +333,8 @@ final class PkiIssuers {
   }
 
   /**
-   * Returns a warning about the roles that refer to the issuer by its ID in the snapshot, because
-   * they can't issue certificates once it has a new ID.
+   * Notes the roles that refer to the issuer by its old ID, which isn't recovered. They can't issue
+   * certificates once the issuer has a new ID.
    */
   private List<Note> newIdWarningsFor(StoredIssuer issuer) {
     List<FullPath> roles =

@@ -39,12 +39,7 @@ public final class PkiItems implements EngineItems {
   private final PkiIssuers issuers;
   private final PkiRoles roles;
 
-  /**
-   * Creates the items from the engine's records that match {@link #RECORD_KEY_PATTERN}.
-   *
-   * @param trackAndTest records that the snapshot has an item, and tests whether to read it here
-   * @param isSelected tests whether this run recovers an item, through the API or in a pause
-   */
+  /** Unlike the first predicate, {@code isSelected} is also true for items that a pause writes. */
   PkiItems(
       Map<String, JsonObject> records,
       MountClient mountClient,

@@ -26,7 +26,7 @@ record PkiRoles(MountClient mountClient, ServerKinds servers, PkiIssuers issuers
     return new ApiItem(
             "roles/" + name,
             path -> compare(path, role),
-            () -> issuers.missingItemReferringTo(issuerRef))
+            /* differenceIfNoMount= */ () -> issuers.missingItemReferringTo(issuerRef))
         .plusOmissionNotes(() -> servers.lostFieldNotes(ProductDifferences.PKI_ROLE, storedRole))
         .plusOmissionNotes(() -> issuers.issuerWarningsFor(issuerRef));
   }
@@ -36,7 +36,7 @@ record PkiRoles(MountClient mountClient, ServerKinds servers, PkiIssuers issuers
     String issuerRef = Json.text(role, ISSUER_FIELD).orElse("");
     Optional<String> liveIssuerRef = issuers.toLiveIssuerRef(issuerRef);
     JsonObject wantedRole = role.deepCopy();
-    // A missing issuer's ID is only shown in the plan. The write looks it up again, after imports.
+    // "(missing)" is never written: the role is compared again after the issuers are imported.
     if (wantedRole.has(ISSUER_FIELD)) {
       wantedRole.addProperty(ISSUER_FIELD, liveIssuerRef.orElse(issuerRef + " (missing)"));
     }

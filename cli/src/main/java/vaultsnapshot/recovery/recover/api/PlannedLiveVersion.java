@@ -32,7 +32,7 @@ import vaultsnapshot.recovery.write.api.LiveSecretReader;
 import vaultsnapshot.recovery.write.api.MountClient;
 import vaultsnapshot.recovery.write.api.SecretEdit;
 
-/** A plan of {@code recover --live-version}, which needs neither a snapshot nor keys. */
+/** A plan to recover an older KV version that the cluster still has, without snapshot or keys. */
 public final class PlannedLiveVersion implements PlannedRun<PlannedLiveVersion> {
 
   private final RecoveryRequest request;

@@ -24,9 +24,7 @@ import vaultsnapshot.recovery.write.api.JsonComparer;
  *
  * @param manualChain the IDs of the issuers in its manually configured CA chain
  * @param usage the issuer's usage flags, as a bit mask
- * @param notAfter the stored number for {@code leaf_not_after_behavior}, which says what happens if
- *     a certificate would outlive the CA
- * @param signature the stored number for the signature algorithm of its CRLs
+ * @param notAfter says what happens if a certificate would outlive the CA
  */
 record StoredIssuer(
     String id,
@@ -106,7 +104,6 @@ record StoredIssuer(
     return settings;
   }
 
-  /** Returns the issuer's settings, with the rules for comparing them with the API's response. */
   JsonComparer asJsonItem(JsonObject entry, boolean forOpenBao) {
     JsonObject settings = settings(entry, forOpenBao);
     FieldRules rules =
