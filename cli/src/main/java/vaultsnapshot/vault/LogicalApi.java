@@ -209,11 +209,11 @@ public record LogicalApi(
     return writeRedacting(path, body, Json.of());
   }
 
-  /** Writes a body, and redacts the values in {@code data}, its secret part, from errors. */
-  public JsonObject writeRedacting(String path, JsonObject body, JsonObject data)
+  /** Writes a body, and redacts the values in its {@code secretPart} from errors. */
+  public JsonObject writeRedacting(String path, JsonObject body, JsonObject secretPart)
       throws VaultException, InterruptedException {
     List<Secret> secrets = new ArrayList<>();
-    collectSecrets(data, secrets);
+    collectSecrets(secretPart, secrets);
     VaultRequest request =
         request(VaultOperation.WRITE_SECRET, path, "")
             .withBody(body, secrets.toArray(Secret[]::new));

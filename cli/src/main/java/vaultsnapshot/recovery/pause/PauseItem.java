@@ -151,7 +151,7 @@ public record PauseItem(
       if (lockedUsers.isPresent()) {
         // Passing the name as secret data redacts it from error messages.
         JsonObject body = Json.of("login", loginName.get().value());
-        api.writeRedacting(endpoint + loginName.get().value(), body, /* data= */ body);
+        api.writeRedacting(endpoint + loginName.get().value(), body, /* secretPart= */ body);
       }
       return Optional.empty();
     } catch (VaultException failure) {

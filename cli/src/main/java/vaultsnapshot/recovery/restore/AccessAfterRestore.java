@@ -15,16 +15,14 @@ import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.RootTokens;
 
 /**
- * How the operator can log in after a restore. A self-initialized cluster has neither a root token
- * nor recovery keys to keep.
+ * How the operator can log in after a restore. Even a rewrite may keep nothing, because a
+ * self-initialized cluster has neither a root token nor recovery keys to keep.
  *
  * @param keepsRootTokens whether the target cluster has root tokens, and they stay valid
  * @param carriedOverRootTokens the target cluster's root tokens that stay valid although the
  *     snapshot doesn't have them, the oldest first
- * @param operatorAccessor the accessor of the CLI's own token, if known
- * @param keepsUnsealOrRecoveryKeys whether the target cluster has unseal or recovery keys, and they
- *     stay valid
- * @param invalidatesOperatorToken whether the restore invalidates the CLI's own token
+ * @param operatorAccessor the accessor of the CLI's token, if known
+ * @param keepsUnsealOrRecoveryKeys whether the target cluster has such keys, and they stay valid
  * @param loginMethods descriptions of the snapshot's auth methods and root tokens; empty unless the
  *     restore invalidates the CLI's token and the snapshot is decrypted
  */
@@ -36,7 +34,7 @@ public record AccessAfterRestore(
     boolean invalidatesOperatorToken,
     Optional<List<String>> loginMethods) {
 
-  /** {@code token} is the CLI's own token, or empty if its lookup was refused. */
+  /** {@code token} is the CLI's token, or empty if its lookup was refused. */
   static AccessAfterRestore of(
       ClusterComparison comparison,
       RestorePayload payload,
@@ -52,8 +50,7 @@ public record AccessAfterRestore(
     Optional<List<String>> logins =
         losesToken ? credentials.describeLoginMethods() : Optional.empty();
 
-    // The target cluster keeps its unseal or recovery keys and its root tokens only if the snapshot
-    // is rewritten for it.
+    // The target keeps its unseal or recovery keys and root tokens only in a rewritten snapshot.
     if (!(payload instanceof RewrittenPayload rewritten)) {
       return new AccessAfterRestore(
           /* keepsRootTokens= */ false,

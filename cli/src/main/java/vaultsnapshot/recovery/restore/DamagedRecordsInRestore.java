@@ -21,12 +21,11 @@ import vaultsnapshot.recovery.snapshot.edit.RewrittenArchive;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
 
 /**
- * The records that can't be decrypted in the snapshot to restore and in the target cluster. A check
- * that can't run stops the restore only if the user asked to drop damaged leases.
+ * The records that can't be decrypted in the snapshot to restore (the source) and in the cluster
+ * (the target). A scan that can't run stops the restore only if the user asked to drop leases.
  *
- * @param snapshotScan the result of decrypting all of the snapshot's records; empty if that check
- *     didn't run
- * @param skipReason the reason why a check failed although its snapshot was unsealed
+ * @param snapshotScan the result of decrypting all of the snapshot's records, if that scan ran
+ * @param skipReason why a scan failed. {@code DecryptedSnapshots} says why unsealing failed
  */
 public record DamagedRecordsInRestore(
     Optional<DecryptionScan> snapshotScan,
@@ -105,9 +104,9 @@ public record DamagedRecordsInRestore(
   }
 
   /**
-   * Returns a payload built from the result of {@link #withoutDamagedRecords}, if that lacks any
-   * leases. Dropping any other record could grant access: a missing policy loses its denials, and a
-   * missing entity lets a disabled user log in.
+   * Removes the dropped leases from the payload, given the views from {@link
+   * #withoutDamagedRecords}. Dropping any other record could grant access: a missing policy loses
+   * its denials, and a missing entity lets a disabled user log in.
    */
   public SameSealPayload withoutDamagedLeases(SameSealPayload payload, DecryptedSnapshots views)
       throws IOException {

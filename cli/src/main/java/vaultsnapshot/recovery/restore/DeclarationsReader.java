@@ -14,8 +14,8 @@ import vaultsnapshot.recovery.snapshot.edit.Plugin;
 import vaultsnapshot.vault.LogicalApi;
 
 /**
- * Finds the audit devices and plugins that a running cluster's configuration file declares ({@link
- * ConfigFileDeclarations}), even without the cluster's unseal keys.
+ * Finds the audit devices and plugins that a running cluster's configuration file declares, even
+ * without the cluster's unseal keys. Only OpenBao can declare them there.
  */
 final class DeclarationsReader {
   private DeclarationsReader() {}

@@ -9,8 +9,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.regex.Pattern;
 
 /**
- * Syncs a local backup to disk before the cluster is changed, so that the backup survives a power
- * loss. Some file systems refuse to sync, and a backup on them is still better than none.
+ * Syncs local files, such as a backup or revert.txt, to disk, so that they survive a power loss.
+ * Some file systems refuse to sync, and a backup on them is still better than none.
  */
 public final class DiskSync {
   /** EIO, ENOSPC and EDQUOT mean that the data wasn't stored. Java gives only their texts. */
@@ -19,7 +19,7 @@ public final class DiskSync {
 
   private DiskSync() {}
 
-  /** Fails only if the disk reports that it couldn't store the file, or if Ctrl-C interrupts. */
+  /** Fails only if the disk says that it couldn't store the file, or on Ctrl-C while syncing. */
   public static void syncFile(Path file) throws IOException {
     try {
       force(file, StandardOpenOption.WRITE);
@@ -50,7 +50,7 @@ public final class DiskSync {
   }
 
   private static void force(Path path, OpenOption mode) throws IOException {
-    // An interrupted thread can't use a channel, but revert.txt is also saved after Ctrl-C.
+    // An interrupted thread can't use a channel, but files are also saved after an earlier Ctrl-C.
     boolean wasInterrupted = Thread.interrupted();
     try (FileChannel channel = FileChannel.open(path, mode)) {
       channel.force(true);

@@ -28,7 +28,6 @@ import vaultsnapshot.vault.LogicalApi;
  * @param isAuthentic whether the CLI has verified that the snapshot wasn't tampered with
  * @param isBackupVersionNewer whether the pre-restore backup will record a newer server version
  *     than the restored cluster, which limits what {@code recover} can copy from it
- * @param skipReason the reason why some checks didn't run
  */
 public record RestoreImpact(
     RestorePayload payload,
@@ -111,7 +110,7 @@ public record RestoreImpact(
         && ServerVersion.lastInstalled(decrypted.source().get()).isOlderThan(recorded);
   }
 
-  /** Returns nothing if conflicts may remain. A rewritten payload already has none. */
+  /** Returns nothing if conflicts with the configuration file may remain. A rewrite has none. */
   private static Optional<RestorePayload> withoutConflicts(
       RestorePayload payload,
       Optional<ConfigFileDeclarations> declarations,

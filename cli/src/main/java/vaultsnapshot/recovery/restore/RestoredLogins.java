@@ -56,16 +56,14 @@ record RestoredLogins(
             .anyMatch(stored -> Json.text(stored, "accessor").equals(token.accessor()));
   }
 
-  /**
-   * Lists the ways to log in, if the snapshot is decrypted. Only auth methods in the root namespace
-   * count, because only they can issue an administrator's token.
-   */
+  /** Lists only the root namespace's auth methods: no others can issue an administrator's token. */
   Optional<List<String>> describeLoginMethods() throws IOException {
     if (snapshot.isEmpty()) {
       return Optional.empty();
     }
     List<String> logins = new ArrayList<>();
     for (Mount mount : snapshot.get().namespace("").mounts()) {
+      // The only auth method that is always supported is the built-in token method.
       if (mount.isAuthMethod() && !mount.isAlwaysSupported()) {
         logins.add("%s (%s)".formatted(mount.path(), mount.type()));
       }

@@ -15,8 +15,10 @@ import vaultsnapshot.recovery.snapshot.edit.RootTokens;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
 
 /**
- * Restores a snapshot that is rewritten for a cluster. Afterwards, the cluster still has its own
+ * Restores a snapshot that is rewritten for a cluster. Afterwards, the cluster still has its
  * unseal keys and root tokens.
+ *
+ * @param keepsRecord tests whether the snapshot's record at a storage key is uploaded unchanged
  */
 public record RewrittenPayload(
     RewrittenArchive archive,
@@ -26,7 +28,10 @@ public record RewrittenPayload(
     Predicate<String> keepsRecord,
     RootTokens.KeptTokens keptTokens)
     implements RestorePayload {
-  /** Changes no cluster. {@code version} is that of the server that wrote the snapshot. */
+  /**
+   * Changes no cluster. {@code version} is that of the server that wrote the snapshot. {@code
+   * operatorAccessor} identifies the CLI's token, which a copy keeps if it is a root token.
+   */
   public static RewrittenPayload prepare(
       UnsealedSnapshot snapshot,
       ServerVersion version,

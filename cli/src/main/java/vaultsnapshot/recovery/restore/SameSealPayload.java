@@ -16,13 +16,11 @@ import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.edit.RewrittenArchive;
 
 /**
- * Restores a snapshot that keeps its own seal. Afterwards, the cluster has the snapshot's unseal
+ * Restores a snapshot that keeps its seal. Afterwards, the cluster has the snapshot's unseal
  * keys and tokens.
  *
- * @param keepsRecoveryKeys whether the CLI has made sure that the cluster's current recovery keys
- *     stay valid
- * @param unsealKeys the keys with which to unseal nodes that seal themselves; empty if the user
- *     didn't enter them
+ * @param keepsRecoveryKeys whether the CLI has ensured that the cluster's recovery keys stay valid
+ * @param unsealKeys the keys for nodes that seal themselves; empty if the user didn't enter them
  */
 public record SameSealPayload(
     IncomingSnapshot.SameSeal incomingSnapshot,
@@ -55,32 +53,32 @@ public record SameSealPayload(
   SameSealPayload adaptedToTarget(
       ConfigFileDeclarations declarations,
       UnsealedSnapshot snapshot,
-      Optional<UnsealedSnapshot> targetSnapshot,
+      Optional<UnsealedSnapshot> recoveryKeySource,
       BestEffortChecks checks)
       throws IOException {
-    if (targetSnapshot.isPresent() && incomingSnapshot.comparison().mayHaveOtherRecoveryKeys()) {
+    if (recoveryKeySource.isPresent() && incomingSnapshot.comparison().mayHaveOtherRecoveryKeys()) {
       try {
         return withConflictRemoval(
-            declarations.adaptSnapshot(snapshot, targetSnapshot), /* keepsKeys= */ true);
+            declarations.adaptSnapshot(snapshot, recoveryKeySource), /* keepsRecoveryKeys= */ true);
       } catch (ExplainedException failure) {
         // The plan warns about the recovery keys. The conflicts must still be removed.
         checks.addSkipReason(failure.getMessage());
       }
     }
     return withConflictRemoval(
-        declarations.adaptSnapshot(snapshot, Optional.empty()), /* keepsKeys= */ false);
+        declarations.adaptSnapshot(snapshot, Optional.empty()), /* keepsRecoveryKeys= */ false);
   }
 
   private SameSealPayload withConflictRemoval(
-      ConfigFileDeclarations.ConflictRemoval removal, boolean keepsKeys) throws IOException {
-    RewriteReport removals = removal.report();
-    if (removal.archive().isEmpty()) {
+      ConfigFileDeclarations.ConflictRemoval edits, boolean keepsRecoveryKeys) throws IOException {
+    RewriteReport report = edits.report();
+    if (edits.archive().isEmpty()) {
       return new SameSealPayload(
-          incomingSnapshot, archiveOpener, sizeBytes, removals, keepsKeys, unsealKeys);
+          incomingSnapshot, archiveOpener, sizeBytes, report, keepsRecoveryKeys, unsealKeys);
     }
-    RewrittenArchive archive = removal.archive().get();
+    RewrittenArchive edited = edits.archive().get();
     return new SameSealPayload(
-        incomingSnapshot, archive::open, archive.sizeBytes(), removals, keepsKeys, unsealKeys);
+        incomingSnapshot, edited::open, edited.sizeBytes(), report, keepsRecoveryKeys, unsealKeys);
   }
 
   @Override
@@ -89,7 +87,8 @@ public record SameSealPayload(
     ClusterComparison comparison = incomingSnapshot.comparison();
     boolean force = comparison.forcesNewCluster();
     restore.apply(archiveOpener, sizeBytes, force, beforeLastBytes);
-    // If the restore has replaced the seal, only the user has the keys to unseal the node.
+    // The cluster's keys can unseal it, unless --new-cluster forced the snapshot's seal onto it.
+    // Then only the user has the keys.
     if (!comparison.mayEndSealed()) {
       restore.unsealIfSealed(unsealKeys);
     }

@@ -16,12 +16,11 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
 
 /**
- * How a restore affects the cluster's own keys, audit devices and autopilot settings.
+ * How a restore affects the target cluster's keys, audit devices and autopilot settings.
  *
- * @param revertsKeyRotation whether new writes will use an encryption key that the cluster has
- *     retired
- * @param lostAutopilotSettings the source cluster's autopilot settings that a move doesn't bring
- *     along, by their names in the API
+ * @param revertsKeyRotation whether new writes will use an encryption key that the cluster retired
+ * @param lostAutopilotSettings the source's autopilot settings that a move doesn't bring along, by
+ *     their names in the API. A move rewrites another cluster's snapshot, without {@code --copy}
  */
 public record ServerSettingsImpact(
     List<TargetWarning> warnings,

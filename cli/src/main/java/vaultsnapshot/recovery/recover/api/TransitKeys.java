@@ -53,19 +53,20 @@ final class TransitKeys implements EngineItems {
 
   private DifferenceAndWrite compare(String target, JsonObject backup)
       throws IOException, InterruptedException {
-    DifferenceAndWrite key = TransitComparer.compare(context.mountClient, target, backup);
-    if (key.difference().remarks().contains(ItemProblem.DIFFERENT_KEY.note())
+    DifferenceAndWrite result = TransitComparer.compare(context.mountClient, target, backup);
+    if (result.difference().remarks().contains(ItemProblem.DIFFERENT_KEY.note())
         && !context.mountClient.uuid().equals(context.oldMount.uuid())) {
       // The write is already refused. Add that not even a pause could replace this key.
       Note reason = ItemProblem.DIFFERENT_KEY.note(ItemProblem.IN_OTHER_MOUNT);
-      key = DifferenceAndWrite.withNoOpWrite(Difference.wontWrite(reason));
+      result = DifferenceAndWrite.withNoOpWrite(Difference.wontWrite(reason));
     }
     Set<String> dependencies =
         ItemDependencies.externalKeyPathsOf(context.oldMount, TransitComparer.keyDataOf(backup));
     return new DifferenceAndWrite(
-        key.difference(), IdChanges.NONE.plusDependencies(dependencies), key.writeAction());
+        result.difference(), IdChanges.NONE.plusDependencies(dependencies), result.writeAction());
   }
 
+  /** Key backups don't include the engine's wrapping key, which it uses for key imports (BYOK). */
   @Override
   public Optional<PlanNotice> noticeIfEngineIsGone() {
     return Optional.of(PlanNotice.WITHOUT_WRAPPING_KEY);

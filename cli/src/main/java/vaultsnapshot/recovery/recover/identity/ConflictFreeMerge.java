@@ -20,9 +20,10 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
- * Repeats the merge until no requested entity or group has a new conflict, leaving out each one
- * that does. Recovering only its other parts would be worse: through the API it would get a new ID,
- * and the next run would take it for a different identity with the same name.
+ * Repeats {@code undo}'s merge of entities and groups until no requested one has a new conflict,
+ * leaving out each one that does. Recovering one in part, such as without a conflicting alias,
+ * would be worse: through the API it would get a new ID, and the next run would take it for a
+ * different identity with the same name.
  *
  * @param refusedPaths the paths that other checks have refused
  * @param dropped the paths that were dropped from the plan, at the prompt or by a saved plan
@@ -37,7 +38,6 @@ record ConflictFreeMerge(
   /**
    * The result of the last merge.
    *
-   * @param beforeMerge the entities and groups before the merge's writes
    * @param conflictsById the conflict of each entity or group that was left out, by its ID in the
    *     snapshot
    */

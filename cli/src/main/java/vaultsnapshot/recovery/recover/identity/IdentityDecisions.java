@@ -36,7 +36,6 @@ import vaultsnapshot.recovery.write.IdentityRouter;
 
 /** Turns a merge of entities and groups into one {@link Decision} for each entry of the plan. */
 final class IdentityDecisions {
-
   private final RecoveryRequest request;
   private final FullPath mountPath;
   private final IdentityComparer comparer;
@@ -48,9 +47,7 @@ final class IdentityDecisions {
   /** Shows what only {@code --overwrite} would write. With that option, it is {@link #outcome}. */
   private final Outcome preview;
 
-  /** The writes of {@code preview}, by the ID of the entity or group that they recover. */
   private final Map<String, List<WantedWrite.EntityOrGroup>> overwriteWrites;
-
   private final Map<String, List<UnrevertedChange>> unrevertedById;
   private final Map<FullPath, Set<FullPath>> cyclicSubgroups;
 
@@ -86,8 +83,7 @@ final class IdentityDecisions {
   }
 
   /**
-   * Adds a decision for each requested entity and group to the draft. Returns the IDs of the
-   * entities and groups that each decision covers, by the decision's key in the draft.
+   * Adds a decision for each requested entity and group, and returns the IDs that each covers.
    *
    * @param requestedByPath the snapshot's identities by full path. A local alias maps to its entity
    */
@@ -186,7 +182,7 @@ final class IdentityDecisions {
 
   /**
    * Adds decisions for the writes to other entities and groups, such as a child group, which stores
-   * the link to its parent. Such a write gets its own plan entry only if it removes something: a
+   * the link to its parent. Such a write gets a plan entry only if it removes something: a
    * group that only gains a member is named in that member's entry. Returns IDs by draft key.
    */
   private Map<String, Set<String>> addUnrequestedDecisions(
@@ -245,7 +241,10 @@ final class IdentityDecisions {
     return difference.withOmissions(omissions);
   }
 
-  /** Notes that a recreated identity, with the same name but another ID, replaces the original. */
+  /**
+   * Notes that an identity with the same name but another ID stands in for the original. With
+   * {@code --overwrite}, a pause could bring back the original ID, unless it is another cluster's.
+   */
   private Difference withRecreatedIdNote(Difference difference) {
     Difference recreated = difference.asRecreated();
     if (outcome.options().matchesByName()) {
@@ -272,7 +271,10 @@ final class IdentityDecisions {
             original.toKeylessRecord(), current.get().toKeylessRecord());
   }
 
-  /** Notes the memberships and aliases that aren't recovered, or go to a recreated identity. */
+  /**
+   * Notes the memberships and aliases that aren't recovered, or go to a recreated identity. The
+   * stored note codes call a recreated identity a copy, and another of the same name a namesake.
+   */
   private Difference withUnrevertedChangeNotes(Difference difference, Identity original) {
     String id = outcome.merged().idAfterMerge(original);
     List<Note> omissions = new ArrayList<>();
@@ -324,6 +326,7 @@ final class IdentityDecisions {
         : difference;
   }
 
+  /** Returns the IDs and references that the writes add or remove, to check for broken ones. */
   private IdChanges referencesOf(List<WantedWrite.EntityOrGroup> writes) {
     return outcome.options().keepsOriginalIds()
         ? IdentityRouter.referenceChangeOf(writes)
@@ -332,16 +335,16 @@ final class IdentityDecisions {
 
   /** API writes neither recover nor remove IDs, so only an alias can have a broken reference. */
   private static IdChanges referencesOfAliases(List<WantedWrite.EntityOrGroup> writes) {
-    Set<String> current = new HashSet<>();
-    Set<String> wanted = new HashSet<>();
+    Set<String> before = new HashSet<>();
+    Set<String> after = new HashSet<>();
     for (WantedWrite.EntityOrGroup write : writes) {
       write
           .current()
-          .ifPresent(each -> current.addAll(IdScanner.idsIn(each.comparedFields().get("aliases"))));
+          .ifPresent(each -> before.addAll(IdScanner.idsIn(each.comparedFields().get("aliases"))));
       write
           .wanted()
-          .ifPresent(each -> wanted.addAll(IdScanner.idsIn(each.comparedFields().get("aliases"))));
+          .ifPresent(each -> after.addAll(IdScanner.idsIn(each.comparedFields().get("aliases"))));
     }
-    return IdChanges.between(current, wanted);
+    return IdChanges.between(before, after);
   }
 }

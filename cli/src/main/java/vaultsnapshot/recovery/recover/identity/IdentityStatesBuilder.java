@@ -26,7 +26,6 @@ final class IdentityStatesBuilder {
   private final MountState identityMount;
   private final IdentityStore oldIdentities;
 
-  /** The namespace's auth methods in the snapshot, by UUID. */
   private final Map<String, MountState> oldAuthMethods = new HashMap<>();
 
   /** Those of {@link #oldAuthMethods} that the running cluster may have, or this run recovers. */
@@ -58,6 +57,7 @@ final class IdentityStatesBuilder {
 
   /** Treats everything that differs from the snapshot as part of the incident. */
   MergeInputs toThreeStates(IdentityStore currentIdentities, IdentityMergeOptions options) {
+    // Original IDs are kept by a pause, which writes to storage and so can write every field.
     UnaryOperator<Identity> writableParts =
         options.keepsOriginalIds() ? UnaryOperator.identity() : Identity::withOnlyApiWritableFields;
     ClusterState current = stateOf(currentAuthMethods, currentIdentities.map(writableParts));

@@ -22,7 +22,7 @@ record IdentityWriteDescriber(FullPath mountPath, IdentityComparer comparer, Out
    * Returns the difference for the plan entry of an entity or group in the snapshot.
    *
    * @param writes its write, and the removals of the identities that it replaces
-   * @param state the state that the difference gets as soon as a change or remark is added
+   * @param state the result's state, such as {@code MISSING}, unless nothing differs
    */
   Difference describe(Identity original, List<WantedWrite.EntityOrGroup> writes, State state) {
     boolean keepsIds = outcome.options().keepsOriginalIds();
@@ -38,6 +38,7 @@ record IdentityWriteDescriber(FullPath mountPath, IdentityComparer comparer, Out
     SideEffect gain = original.isEntity() ? SideEffect.JOINS_GROUPS : SideEffect.REGAINS_SUBGROUPS;
     List<Note> gainNotes =
         gain.noteIfAny(gainedGroups.stream().map(Identity::name).sorted().toList());
+    // Add the gained groups to the hash too, so that a membership change after planning shows.
     difference =
         difference
             .withRemarks(state, gainNotes)
@@ -47,7 +48,7 @@ record IdentityWriteDescriber(FullPath mountPath, IdentityComparer comparer, Out
     if (outcome.replacesRecreated(original)) {
       return difference.asRecreated();
     }
-    // A write that needs a pause to keep its IDs gets new ones through the API.
+    // Flag what a pause would recover more exactly. The NEW_ID remark only covers missing items.
     boolean getsNewId = !keepsIds && writes.stream().anyMatch(IdentityRouter::needsPause);
     return getsNewId ? difference.withFlag(WriteFlag.GETS_NEW_ID) : difference;
   }
@@ -98,7 +99,10 @@ record IdentityWriteDescriber(FullPath mountPath, IdentityComparer comparer, Out
         .groupsGainedSince(outcome.beforeMerge(), recovered.get());
   }
 
-  /** The gained groups are written too, because Vault stores these memberships in them. */
+  /**
+   * Lists the recovered identity first, as {@code PlannedChange} requires. The gained groups are
+   * written too, because Vault stores these memberships in them.
+   */
   private List<FullPath> writtenPaths(
       List<WantedWrite.EntityOrGroup> writes, List<Identity> groups) {
     Stream<FullPath> pathsWithRemovalsLast =

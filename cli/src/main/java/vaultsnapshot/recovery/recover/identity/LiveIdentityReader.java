@@ -54,7 +54,6 @@ final class LiveIdentityReader {
     this.onProgress = onProgress;
   }
 
-  /** Returns only the part of the cluster's entities and groups that the merge needs. */
   static IdentityStore read(
       MountClient mount, IdentityStore oldIdentities, Set<Identity> selected, Runnable onProgress)
       throws IOException, InterruptedException {
@@ -88,7 +87,8 @@ final class LiveIdentityReader {
     List<String> linkedPaths =
         oldIdentities.directlyRelatedTo(original).stream().map(Identity::idPath).toList();
     if (current.isPresent() && original.isEntity()) {
-      // An existing entity isn't added to its old groups, so the token needs no access to them.
+      // An existing entity isn't added to its old groups, so no write depends on reading them, and
+      // the token needs no access to them.
       readUntilRefused(linkedPaths);
     } else {
       readTransitively(linkedPaths);
@@ -110,7 +110,7 @@ final class LiveIdentityReader {
     // The lookup endpoint takes a write request, but changes nothing.
     Optional<JsonObject> owner =
         IoSupplier.emptyOnPermanentFailure(
-            () -> mount.api().writeRedacting(path, body, /* data= */ body));
+            () -> mount.api().writeRedacting(path, body, /* secretPart= */ body));
     if (owner.isPresent() && !owner.get().isEmpty()) {
       readTransitively(storeAndFindRelatedPaths(owner.get()));
     }
@@ -123,7 +123,6 @@ final class LiveIdentityReader {
     });
   }
 
-  /** Reads these paths, and the related entities and groups that the responses refer to. */
   private void readTransitively(List<String> paths) throws IOException, InterruptedException {
     Deque<String> queue = new ArrayDeque<>(paths);
     while (!queue.isEmpty()) {
@@ -157,7 +156,6 @@ final class LiveIdentityReader {
     return mount.readIdentity(path).map(this::storeAndFindRelatedPaths).orElse(fallbackPaths);
   }
 
-  /** Keeps the entity or group in a response, and returns the paths of the related ones. */
   private List<String> storeAndFindRelatedPaths(JsonObject response) {
     Identity current = Identity.fromApi(response);
     foundById.put(current.id(), current);

@@ -23,8 +23,8 @@ import vaultsnapshot.vault.LogicalApi;
 /**
  * The planned writes to the entities and groups of one namespace.
  *
- * @param idsByKey the IDs of the entities and groups that each decision covers, by the decision's
- *     key in the draft
+ * @param idsByKey the IDs of the entities and groups that each decision covers. A draft key is
+ *     normally the item's full path
  * @param currentMounts a fresh snapshot of the running cluster; empty if the writes can't be made
  *     in a pause
  */
@@ -49,7 +49,7 @@ public record PlannedIdentities(
       return;
     }
     // Entities and groups refer to each other, so all their storage records are attached to the
-    // first plan entry that writes something.
+    // first decision that writes something.
     IdentityRouter router =
         new IdentityRouter(
             oldMounts, currentMounts.get(), List.copyOf(writes), /* pausesAnyway= */ true);
@@ -60,7 +60,6 @@ public record PlannedIdentities(
     }
   }
 
-  /** Returns the steps that write through the API, given the plan's changes by draft key. */
   public List<WriteStep> steps(
       Map<String, PlannedChange> changes, OperatorAccess operator, LogicalApi api) {
     Map<String, List<PlannedChange>> changesById = new HashMap<>();

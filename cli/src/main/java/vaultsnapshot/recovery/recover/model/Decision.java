@@ -11,7 +11,11 @@ import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
-/** What {@code recover} will do with an item, and how the item differs from the snapshot. */
+/**
+ * What {@code recover} will do with an item, and how the item differs from the snapshot. The
+ * difference's <em>omissions</em> are parts that are left out, its <em>problems</em> make the
+ * command fail, and its <em>remarks</em> explain the action: side effects, an expiry or a refusal.
+ */
 public record Decision(Action action, Difference difference) {
   public enum Action {
     ADD,
@@ -27,10 +31,8 @@ public record Decision(Action action, Difference difference) {
   }
 
   /**
-   * Chooses the action for any kind of item. Selecting an item by its own path allows replacing it,
-   * but destroying its current value also requires {@code --overwrite}.
-   *
-   * @param isNamed whether the user selected the item by its own path, and not only by a prefix
+   * Chooses the action for any kind of item. Selecting an item by its exact path allows replacing
+   * it, but destroying its current value ({@code WOULD_OVERWRITE}) also needs {@code --overwrite}.
    */
   public static Decision of(Difference difference, boolean isNamed, boolean mayOverwrite) {
     if (difference.state() == Difference.State.WOULD_OVERWRITE && isNamed && !mayOverwrite) {

@@ -9,13 +9,13 @@ import vaultsnapshot.recovery.snapshot.kv.KvVersion;
 /**
  * Which fields and version of a single KV secret the user has chosen to recover.
  *
- * <p>{@code SecretEdit} applies the choice to the current value. A plan for a live version opens no
- * snapshot, so its MACs have no secret key, and must never cover a secret value.
+ * <p>{@code SecretEdit} applies the choice to the current value. Choosing a live version opens no
+ * snapshot, so a saved plan has no secret key for its MACs, and they must not cover secret values.
  *
  * @param fields the top-level fields to recover, or an empty list for the whole value
  * @param liveVersion a version that the running cluster retains, to recover instead of a snapshot's
- * @param wantsAllMissingFields whether {@code fields} lists what was missing instead of what the
- *     user named. It must then be computed again for another version or snapshot
+ * @param wantsAllMissingFields whether the CLI filled {@code fields} with those that the current
+ *     value lacks. Whoever switches to another version or snapshot must then find them again
  */
 public record KvChoice(
     List<String> fields, Optional<LiveVersion> liveVersion, boolean wantsAllMissingFields) {

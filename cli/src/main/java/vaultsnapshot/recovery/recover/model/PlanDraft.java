@@ -43,14 +43,14 @@ public final class PlanDraft {
   private final RecoveryRequest request;
   private final DroppedPaths dropped;
   private final Runnable onCompared;
+
+  /** Which of the user's paths and exclusions have matched an item so far. */
   private final PathMatches pathMatches;
 
   /** The decision for each item that differs, by key. */
   private final Map<String, Decision> decisions = new ConcurrentSkipListMap<>();
 
-  /** The IDs and references that each item's write would add or remove, by key. */
   private final Map<String, IdChanges> idChanges = new ConcurrentHashMap<>();
-
   private final AtomicInteger unchangedCount = new AtomicInteger();
 
   /** What the pause would write for each item, by key. The API planner skips these items. */
@@ -84,14 +84,14 @@ public final class PlanDraft {
   }
 
   /** Records the decision for a compared item. An unchanged item is only counted. */
-  public void add(String key, Difference difference, boolean isNamed, IdChanges change) {
+  public void add(String key, Difference difference, boolean isNamed, IdChanges changes) {
     boolean mayOverwrite =
         request.allowsOverwrite()
             || (isNamed && request.hasOption(RecoveryRequest.RecoverOption.OVERWRITE_NAMED));
-    add(key, Decision.of(difference, isNamed, mayOverwrite), change);
+    add(key, Decision.of(difference, isNamed, mayOverwrite), changes);
   }
 
-  public void add(String key, Decision decision, IdChanges change) {
+  public void add(String key, Decision decision, IdChanges changes) {
     Difference difference = decision.difference();
     boolean matchesSnapshot =
         difference.state() == Difference.State.SAME
@@ -104,8 +104,8 @@ public final class PlanDraft {
     if (!difference.equals(Difference.SAME)) {
       putUnlessDropped(key, decision);
     }
-    if (!change.isEmpty()) {
-      idChanges.put(key, change);
+    if (!changes.isEmpty()) {
+      idChanges.put(key, changes);
     }
     onCompared.run();
   }
@@ -149,10 +149,7 @@ public final class PlanDraft {
     decisions.keySet().removeIf(key -> key.startsWith(prefix));
   }
 
-  /**
-   * Compares an item with the running cluster, and records the decision. If the comparison fails,
-   * only this item is refused, unless Vault is unreachable.
-   */
+  /** Records a comparison's decision. A failure refuses only this item, unless Vault is down. */
   public void compareAndAdd(
       String key, IoSupplier<DifferenceAndWrite> comparisonTask, boolean isNamed)
       throws IOException, InterruptedException {
@@ -212,7 +209,6 @@ public final class PlanDraft {
     return parts;
   }
 
-  /** Returns whether the pause writes an item that the API could have written too. */
   public boolean hasApiItemsInPause() {
     return apiWritableKeys.stream().anyMatch(this::willWrite);
   }
@@ -226,10 +222,7 @@ public final class PlanDraft {
     return decisions.keySet().stream().anyMatch(key -> key.startsWith(prefix) && willWrite(key));
   }
 
-  /**
-   * Returns the input for the reference check, by key: the IDs and references that each planned
-   * write adds or removes, and only the dependencies of each item that isn't written.
-   */
+  /** Returns the input for the reference check. An unwritten item has only its dependencies. */
   public Map<String, IdChanges> referenceChanges() {
     Map<String, IdChanges> changesByKey = new HashMap<>(idChanges);
     changesByKey.replaceAll((key, change) -> willWrite(key) ? change : change.dependenciesOnly());

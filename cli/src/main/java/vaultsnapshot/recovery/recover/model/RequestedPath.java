@@ -15,7 +15,8 @@ import vaultsnapshot.recovery.snapshot.names.PolicyName;
  * @param path the Vault path in the snapshot. With a trailing slash, it selects everything under a
  *     prefix or in a mount
  * @param target the Vault path to write to. It differs from the source path only with {@code --to}
- * @param onlyPlace whether to only move a mount back to this path, without recovering its contents
+ * @param onlyPlace whether to only move a mount back to this path, without recovering its contents.
+ *     Only a {@code --paths} file sets it, and saved plans store this name
  */
 public record RequestedPath(String path, String target, boolean onlyPlace) {
   private static final Pattern POLICY_PATH = Pattern.compile("sys/polic(?:y|ies/acl)(?:/(.*))?");
@@ -89,8 +90,8 @@ public record RequestedPath(String path, String target, boolean onlyPlace) {
   }
 
   /**
-   * Normalizes the part of the path after its namespace, as {@link #of} does. This has to wait
-   * until the snapshot shows which leading segments are namespaces.
+   * Normalizes the part after the namespace {@code prefix}, as {@link #of} does, once the snapshot
+   * reveals it. Skips a mount move, the namespace itself, and a target outside the namespace.
    */
   public RequestedPath normalizedIn(String prefix) {
     if (onlyPlace || path.equals(prefix) || !target.startsWith(prefix)) {
@@ -112,7 +113,6 @@ public record RequestedPath(String path, String target, boolean onlyPlace) {
         path.replaceFirst("/?\\s*$", ""), target.replaceFirst("/?\\s*$", ""), onlyPlace);
   }
 
-  /** Returns the target path of an item at or below this path. */
   public String targetOf(String item) {
     return target + item.substring(path.length());
   }

@@ -22,6 +22,7 @@ public final class Selection {
   public Selection(Collection<RequestedPath> paths, Collection<String> exclusions) {
     this.paths = paths.stream().distinct().toList();
     this.exclusions = Set.copyOf(exclusions);
+    // A path that only moves a mount back to its place selects no items.
     paths.stream().filter(path -> !path.onlyPlace()).forEach(path -> byPath.put(path.path(), path));
   }
 
@@ -45,7 +46,7 @@ public final class Selection {
     return !pathsSelecting(item).isEmpty() && !excludes(item);
   }
 
-  /** Returns whether the user requested the item by its own path, and not only by a prefix. */
+  /** Returns whether the user requested the item by its exact path, and not only by a prefix. */
   public boolean hasExactPath(String item) {
     return !item.endsWith("/") && byPath.containsKey(item);
   }
@@ -54,7 +55,6 @@ public final class Selection {
     return PathPrefixes.selfAndParents(item).stream().anyMatch(exclusions::contains);
   }
 
-  /** Returns whether a path prefix, or anything below it, is excluded. */
   public boolean excludesPartOf(String prefix) {
     return excludes(prefix) || exclusions.stream().anyMatch(path -> path.startsWith(prefix));
   }

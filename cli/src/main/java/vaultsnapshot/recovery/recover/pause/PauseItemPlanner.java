@@ -27,10 +27,7 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
-/**
- * Decides about single items whose storage records have been read from both snapshots, and assigns
- * them to the pause.
- */
+/** Decides whether the pause writes or refuses an item, given its records in both snapshots. */
 final class PauseItemPlanner {
   private final PausePlanner pausePlanner;
   private final RecoveryRequest request;
@@ -39,6 +36,7 @@ final class PauseItemPlanner {
   private final OldAndCurrentItems items;
   private final SuccessorFinder successors;
 
+  /** {@code selection} is the request's, limited to the paths that were routed to this planner. */
   PauseItemPlanner(PausePlanner pausePlanner, Selection selection, OldAndCurrentItems items) {
     this.pausePlanner = pausePlanner;
     this.request = pausePlanner.request;
@@ -63,7 +61,7 @@ final class PauseItemPlanner {
     addOrRefuse(current, mount, comparison, comparison.difference(), List.of());
   }
 
-  /** Plans an item of the older snapshot, which may be one that a wanted issuer needs. */
+  /** Plans an item of the older snapshot. A requested PKI issuer can need others, like its key. */
   void plan(StoredItem item, NamespacedMount mount, boolean isNeededByIssuer)
       throws IOException, InterruptedException {
     Optional<StoredItem> current = successors.findSelfOrSuccessor(item);

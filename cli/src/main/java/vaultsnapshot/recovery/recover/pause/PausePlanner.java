@@ -93,6 +93,8 @@ public final class PausePlanner {
     List<NamespacedMount> replaced =
         MountConflicts.find(currentMounts(), mount, /* movedAsideUuids= */ Set.of())
             .replaceableMounts();
+    // Only an empty mount may be replaced, so the recovered one still counts as missing. Hashing
+    // the empty mount's UUID shows if someone recreates it after planning.
     for (NamespacedMount emptyMount : replaced) {
       Note remark = SideEffect.REPLACES_EMPTY_MOUNT.note(emptyMount.tableEntry().type());
       difference =
@@ -131,7 +133,6 @@ public final class PausePlanner {
     }
   }
 
-  /** Plans to recover the items at these paths by writing their storage records in the pause. */
   public void planRecords(Map<RequestedPath, NamespacedMount> paths)
       throws IOException, InterruptedException {
     if (!paths.isEmpty()) {
@@ -139,10 +140,7 @@ public final class PausePlanner {
     }
   }
 
-  /**
-   * Among the items at these paths, assigns to the pause those that the API can't recover exactly.
-   * Skips mounts that the running cluster doesn't have in the same namespace.
-   */
+  /** Skips mounts that the running cluster doesn't have in the same namespace. */
   public void planItemsNeedingPause(Map<RequestedPath, NamespacedMount> paths)
       throws IOException, InterruptedException {
     Map<RequestedPath, NamespacedMount> stillMountedPaths = new LinkedHashMap<>();

@@ -14,7 +14,6 @@ public sealed interface TargetWarning {
   /** The target's nodes run different versions, as in a rolling upgrade. */
   record MixedVersions(List<ServerVersion> versions) implements TargetWarning {}
 
-  /** The target runs a newer version than any that the CLI was tested with. */
   record UntestedServer(ServerVersion serverVersion) implements TargetWarning {}
 
   /** The target's version is tested, but the snapshot's is newer than any tested one. */
@@ -26,8 +25,6 @@ public sealed interface TargetWarning {
   /**
    * After the restore, the cluster's next start needs an old version of the auto-unseal key, and
    * the CLI couldn't confirm that this version still works.
-   *
-   * @param reason the error from the CLI's attempt to decrypt with that version
    */
   record OldSealKey(String keyId, String reason) implements TargetWarning {}
 
@@ -35,8 +32,10 @@ public sealed interface TargetWarning {
   record SlowUpload(long bytes, Duration estimatedTime, Optional<Duration> timeout)
       implements TargetWarning {}
 
+  /** The CLI couldn't estimate how long the upload will take. */
   record UnmeasuredUpload(long bytes) implements TargetWarning {}
 
+  /** Returns whether the risk remains afterwards, so that the result repeats the warning. */
   default boolean outlastsRestore() {
     return !(this instanceof SlowUpload || this instanceof UnmeasuredUpload);
   }
@@ -59,5 +58,6 @@ public sealed interface TargetWarning {
   /** A copy keeps the caller's root token, which its source has too. */
   record SharedRootToken() implements TargetWarning {}
 
+  /** A copy will have no root token, because the target cluster has none to keep. */
   record NoRootToken() implements TargetWarning {}
 }
