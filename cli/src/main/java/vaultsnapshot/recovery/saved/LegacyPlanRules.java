@@ -11,11 +11,12 @@ import vaultsnapshot.recovery.plan.SideEffect;
 
 /**
  * The exceptions that let a plan from an earlier version apply. docs/dev/formats.md lists the
- * versions. A new exception must recognize an older file by a MAC, never by a missing field,
+ * versions. A new exception must recognize an older file by a MAC, never by a missing field alone,
  * because anyone can remove a field to hide it from the reviewer.
  *
- * <p>From oldest to newest, the formats added the MAC of the exclusions, role constraints, the hash
- * of a moved mount, and GitHub's and RADIUS's policies.
+ * <p>The oldest format has no MAC of the exclusions. Each later one adds a <em>mark</em>, a string
+ * in a MAC's input: to that MAC for role constraints, and to a change's MAC for the hash of a moved
+ * mount, and for GitHub's and RADIUS's policies.
  *
  * @param macs the result of {@link #macsForFile} for this file
  */
@@ -73,7 +74,7 @@ record LegacyPlanRules(ApprovedPlan savedPlan, PlanMacs macs, boolean isUndo) {
           SideEffect.LOSES_ALIAS_MEMBERS ->
           isOldestFormat();
       case SideEffect.IN_MOVED_MOUNT -> isUndo && isOldestFormat();
-      // No MAC marks the files that have this note. The subgroups come from the approved snapshot.
+      // No MAC shows whether a file had this note, but the approved snapshot fixes the subgroups.
       case SideEffect.REGAINS_SUBGROUPS -> isUndo;
       default -> false;
     };
@@ -96,7 +97,7 @@ record LegacyPlanRules(ApprovedPlan savedPlan, PlanMacs macs, boolean isUndo) {
         && hasUnmarkedMac(fresh);
   }
 
-  /** Older files have an update's field as a sensitive one, with only the kind of edit. */
+  /** Older files list an updated field as sensitive: its name and kind of edit, but no values. */
   private static boolean listsFieldWithoutValues(PlannedChange saved, FieldDiff fresh) {
     List<FieldDiff.Edit> matchingEdits = new ArrayList<>(List.of(FieldDiff.Edit.CHANGE));
     if (fresh instanceof FieldDiff.ListDiff policies && policies.removed().isEmpty()) {
@@ -111,8 +112,8 @@ record LegacyPlanRules(ApprovedPlan savedPlan, PlanMacs macs, boolean isUndo) {
 
   /**
    * Returns whether the file may lack the diff from the item that a change replaces. No MAC shows
-   * whether a file had that diff, so any file may lack it: it still shows what is added, and its
-   * MAC covers the settings. But the change must not remove a member, group or alias.
+   * whether a file had that diff. The file still shows what is added, and its MAC covers settings
+   * such as policies. But the change must not remove a member, group or alias.
    */
   static boolean mayLackReplacedDiff(PlannedChange fresh) {
     return fresh.diffFromReplacedItem().orElse(List.of()).stream()
@@ -122,6 +123,7 @@ record LegacyPlanRules(ApprovedPlan savedPlan, PlanMacs macs, boolean isUndo) {
                 && !diff.removed().isEmpty());
   }
 
+  /** Removing this field gains nothing, because {@link #macsForFile} then picks another key. */
   private boolean isOldestFormat() {
     return savedPlan.excludedMac().isEmpty();
   }

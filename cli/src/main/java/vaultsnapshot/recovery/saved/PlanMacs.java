@@ -18,9 +18,10 @@ import vaultsnapshot.recovery.snapshot.storage.Keyring;
  * Computes the MACs that tie each change of a saved plan to the values that the change replaces.
  * With a plain hash instead of a MAC, a reader of the file could guess weak passwords.
  *
- * <p>Saved files depend on every string that goes into a key or a MAC, so never change one. Each
- * new format adds a mark, so that nobody can remove its fields and pass a file off as an older one.
- * The package-private overloads let {@link LegacyPlanRules} compute the MACs of older formats.
+ * <p>Saved files depend on every string that goes into a key (a <em>label</em>) or a MAC (a
+ * <em>mark</em>), so never change one. Each new format adds a mark, so that nobody can remove its
+ * fields and pass a file off as an older one. The package-private overloads let {@link
+ * LegacyPlanRules} compute the MACs of older formats.
  */
 public final class PlanMacs {
   private final Function<String, byte[]> deriveKey;
@@ -53,7 +54,7 @@ public final class PlanMacs {
     return new PlanMacs(("vault-snapshot saved plan " + request).getBytes(UTF_8));
   }
 
-  /** Each label separates a format of saved plans. A key that wasn't derived stays the same. */
+  /** Only the oldest format has another label. A key that wasn't derived stays the same. */
   PlanMacs withKeyLabel(String label) {
     return new PlanMacs(deriveKey, label);
   }
@@ -83,7 +84,10 @@ public final class PlanMacs {
         && change.fields().stream().anyMatch(FieldDiffs::isGitHubPolicies);
   }
 
-  /** The mark is for files that list a created role's limits on logins and on what it issues. */
+  /**
+   * Authenticates the excluded paths. Every newer file has this MAC, so it also carries the mark of
+   * the format that lists a created role's constraints (its "bindings").
+   */
   public String macOfExclusions(Collection<FullPath> paths) {
     return macOfExclusions(paths, " with bindings");
   }

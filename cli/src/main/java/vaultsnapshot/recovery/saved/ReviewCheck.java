@@ -93,8 +93,7 @@ final class ReviewCheck {
     return matchesMacAndAction(saved, fresh)
         && saved.accessChange().isPresent() == fresh.accessChange().isPresent()
         && secretIds(saved).containsAll(secretIds(fresh))
-        // A change that was approved as an undelete must still be one, and not write a new version
-        // instead.
+        // An approved undelete must still be one, and not write a new version instead.
         && (fresh.hasNote(SideEffect.UNDELETES) || !saved.hasNote(SideEffect.UNDELETES))
         && coversFields(saved, fresh)
         && coversReplacement(saved, fresh)
@@ -140,6 +139,7 @@ final class ReviewCheck {
     if (saved.diffFromReplacedItem().isEmpty()) {
       return fresh.diffFromReplacedItem().isEmpty() || LegacyPlanRules.mayLackReplacedDiff(fresh);
     }
+    // diffFromCurrent is the diff from the replaced item, or the fields if nothing is replaced.
     return fresh.diffFromCurrent().stream()
         .allMatch(field ->
             saved.diffFromCurrent().stream()

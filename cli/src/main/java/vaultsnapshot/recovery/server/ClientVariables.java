@@ -27,8 +27,7 @@ public final class ClientVariables {
     Map<String, String> environment = new HashMap<>(userEnvironment);
     environment.keySet().removeIf(name -> CONNECTION_VARIABLE.matcher(name).matches());
     environment.putAll(variables);
-    // Exempt 127.0.0.1 from proxies. Unlike vault and bao, curl would send even those requests
-    // through a proxy.
+    // Exempt 127.0.0.1 from proxies, which curl would use even for it, unlike vault and bao.
     String noProxyHosts =
         userEnvironment.getOrDefault("no_proxy", userEnvironment.getOrDefault("NO_PROXY", ""));
     for (String name : Set.of("NO_PROXY", "no_proxy")) {
@@ -37,6 +36,7 @@ public final class ClientVariables {
     return environment;
   }
 
+  /** For vault and bao in another shell, which may have a namespace set even if this one hasn't. */
   public String exportCommands(Map<String, String> userEnvironment) {
     Set<String> namesToUnset = new TreeSet<>(Set.of("VAULT_NAMESPACE", "BAO_NAMESPACE"));
     userEnvironment.keySet().stream()

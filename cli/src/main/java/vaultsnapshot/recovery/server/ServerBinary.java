@@ -20,10 +20,7 @@ import vaultsnapshot.recovery.snapshot.ServerVersion;
 public record ServerBinary(Path program, ServerVersion version) {
   private static final Pattern VERSION = Pattern.compile("(OpenBao|Vault) v(\\d[^ ,\\n]*)");
 
-  /**
-   * Finds a binary on {@code PATH} that can load a snapshot. It prefers the product that wrote the
-   * snapshot, and accepts any version of the other one.
-   */
+  /** Finds a binary on {@code PATH} that can load a snapshot, preferably of the same product. */
   public static ServerBinary find(String searchPath, ServerVersion snapshotVersion)
       throws IOException, InterruptedException {
     if (snapshotVersion.isEnterprise()) {
@@ -38,6 +35,7 @@ public record ServerBinary(Path program, ServerVersion version) {
         binary.stream()
             // Skip Vault Enterprise, which needs a license to start.
             .filter(server -> !server.version.isEnterprise())
+            // Any version of the other product passes, because it never counts as older.
             .filter(server -> !server.version.isOlderThan(snapshotVersion))
             .min(sameProductFirst);
     if (usable.isPresent()) {
@@ -53,6 +51,7 @@ public record ServerBinary(Path program, ServerVersion version) {
   }
 
   private static String describeSuitableServers(ServerVersion snapshotVersion) {
+    // A snapshot without a version number is from before Vault 1.9.
     String number = snapshotVersion.number().map(Version::toString).orElse("1.9");
     return snapshotVersion.isOpenBao()
         ? "OpenBao %s or later from https://openbao.org/downloads".formatted(number)

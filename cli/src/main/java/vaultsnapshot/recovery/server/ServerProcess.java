@@ -43,7 +43,7 @@ final class ServerProcess implements AutoCloseable {
   private static final int MAX_LOG_LINES = 5;
   private static final int CLOSE_TIMEOUT_SECONDS = 20;
 
-  /** On a terminal, Ctrl-C can end the server before it interrupts the CLI, so wait for that. */
+  /** Ctrl-C can end the server first. Sleeping this long lets the interrupt replace the error. */
   private static final Duration INTERRUPT_WAIT = Duration.ofSeconds(3);
 
   private final Process watchdog;
@@ -62,8 +62,7 @@ final class ServerProcess implements AutoCloseable {
         new ProcessBuilder(
                 "sh", "-c", WATCHDOG_SCRIPT, "sh", program.toString(), directory.toString())
             .redirectErrorStream(true);
-    // Pass only PATH. The user's other environment variables could make the server contact other
-    // systems.
+    // Pass only PATH, because other variables could make the server contact other systems.
     builder.environment().keySet().retainAll(Set.of("PATH"));
     ServerProcess server = new ServerProcess(builder.start());
     OutputStream input = server.watchdog.getOutputStream();

@@ -87,8 +87,7 @@ public final class TemporaryServer implements AutoCloseable {
     configuration.addProperty("cluster_name", clusterName);
     ServerProcess process = ServerProcess.start(server.program(), serverDirectory, configuration);
     Instant deadline = Instant.now().plus(START_TIMEOUT);
-    // Ignore the user's environment variables. Settings such as a proxy are meant for the real
-    // cluster.
+    // Ignore the user's environment, whose settings, such as a proxy, are for the real cluster.
     Environment environment =
         new Environment(Map.of("VAULT_ADDR", address.toString()), new InputProblems());
     VaultClient vault = new VaultClient(VaultVariables.readSettings(environment), deadline);
@@ -97,8 +96,7 @@ public final class TemporaryServer implements AutoCloseable {
       InitialKeys keys = NodeApi.of(vault).initialize(address);
       NodeApi.of(vault).unseal(address, keys.unsealKey());
       awaitReady(process, () -> vault.findActiveNode().address().equals(address));
-      // Verify the cluster name, because another user's program can take the port before this
-      // server does.
+      // Verify the cluster name, because another user's program can take the port first.
       if (!NodeApi.of(vault).readSealStatus(address).clusterName().equals(clusterName)) {
         throw new ExplainedException(
             "The temporary server's port is taken: another server is listening at %s. No data was sent to it. Run the command again to use another port."
@@ -121,18 +119,11 @@ public final class TemporaryServer implements AutoCloseable {
     }
   }
 
-  private static JsonObject configuration(
-      Path parentDirectory, List<Integer> ports, boolean isOpenBao) {
+  private static JsonObject configuration(Path directory, List<Integer> ports, boolean isOpenBao) {
     String apiAddress = "127.0.0.1:" + ports.getFirst();
     String clusterAddress = "127.0.0.1:" + ports.getLast();
     JsonObject raft =
-        Json.of(
-            "path",
-            parentDirectory + "/data",
-            "node_id",
-            "temporary",
-            "performance_multiplier",
-            "1");
+        Json.of("path", directory + "/data", "node_id", "temporary", "performance_multiplier", "1");
     // Raise the entry size limit. Vault stores the whole mount table in one entry, and the source
     // cluster may have had a higher limit than the default.
     raft.addProperty("max_entry_size", Integer.toString(MAX_ENTRY_BYTES));
@@ -177,6 +168,7 @@ public final class TemporaryServer implements AutoCloseable {
       throws IOException, InterruptedException {
     VaultSession cluster = session.withDeadline(deadline);
     try (UnsealedSnapshot emptySnapshot = openSnapshotOfEmptyServer(cluster)) {
+      // This plugin catalog lists every plugin as built in, which the empty version stands for.
       RewrittenPayload payload =
           RewrittenPayload.prepare(
               snapshot,
@@ -186,8 +178,7 @@ public final class TemporaryServer implements AutoCloseable {
               /* plugins= */ _ -> Set.of(""),
               /* operatorAccessor= */ Optional.empty());
       TargetCluster target = TargetCluster.read(cluster);
-      // Ignore the warnings. They are about risks to a cluster's data, and this server has none to
-      // lose.
+      // Ignore the warnings about risks to a cluster's data, because this server has none to lose.
       TargetCheck.runAll(cluster, target, payload.incomingSnapshot());
       requireSpace(payload.sizeBytes());
       try {
@@ -195,8 +186,7 @@ public final class TemporaryServer implements AutoCloseable {
             new Restore(cluster, target, NetworkSpeed.LOCAL, _ -> {}, Poller.REAL_TIME),
             /* beforeLastBytes= */ () -> {});
         LogicalApi api = LogicalApi.of(cluster, "");
-        // Delete any quotas left by a pause. Their original rates don't matter on a temporary
-        // server.
+        // Delete any quotas left by a pause. Their original rates don't matter here.
         for (String quotaPath : PauseState.endLeftoverPause(api).quotasNotReverted()) {
           api.delete(quotaPath);
         }

@@ -33,7 +33,7 @@ public record MountTables(UnsealedSnapshot snapshot, String storagePrefix) {
     return mounts;
   }
 
-  /** Vault's format has one entry for each table, instead of one for each mount. */
+  /** Tests the root namespace's {@code core/mounts}, because the format is the whole cluster's. */
   public boolean hasVaultFormat() {
     return hasVaultFormat(snapshot.rawCoreEntries().keySet());
   }

@@ -56,6 +56,7 @@ public final class NamespaceReader {
                 .toList();
   }
 
+  /** Takes the namespace's path without a trailing slash. */
   static NamespaceReader find(UnsealedSnapshot snapshot, String path) throws IOException {
     if (path.isEmpty()) {
       return new NamespaceReader(snapshot, "", "");
@@ -114,13 +115,14 @@ public final class NamespaceReader {
 
   /** In a namespace that it deletes, OpenBao removes the keyring before the encrypted records. */
   private static boolean hasDeletedKeyring(UnsealedSnapshot snapshot, String prefix) {
+    // If the cluster's keyring decrypts a mount table, the namespace had no separate keyring.
     for (String key : snapshot.coreKeysUnder(prefix + "core/mounts")) {
       byte[] value = Objects.requireNonNull(snapshot.rawCoreEntries().get(key));
       if (snapshot.keyring().canDecrypt(key, value)) {
         return false;
       }
     }
-    // The parent stores the namespace's record at core/namespaces/UUID.
+    // The prefix is namespaces/UUID/, and the parent's record of it ends in core/namespaces/UUID.
     return snapshot.rawCoreEntries().keySet().stream()
         .anyMatch(key -> (key + "/").endsWith("core/" + prefix) && isBeingDeleted(snapshot, key));
   }
@@ -155,9 +157,9 @@ public final class NamespaceReader {
         .toList();
   }
 
-  public Optional<Mount> mountOf(String path) {
+  public Optional<Mount> mountOf(String itemPath) {
     return mounts.stream()
-        .filter(mount -> path.startsWith(mount.path()))
+        .filter(mount -> itemPath.startsWith(mount.path()))
         .max(Comparator.comparingInt(mount -> mount.path().length()));
   }
 

@@ -37,6 +37,7 @@ public record ServerVersion(boolean isOpenBao, Optional<Version> number) {
     return new ServerVersion(isOpenBao(snapshot.rawCoreEntries().keySet()), number);
   }
 
+  // Each storageKeys below must have the keys in core/, plus VAULT_2_POLICY_KEY if it exists.
   public static ServerVersion highestEverRun(Set<String> storageKeys) {
     return new ServerVersion(
         isOpenBao(storageKeys),
@@ -46,7 +47,6 @@ public record ServerVersion(boolean isOpenBao, Optional<Version> number) {
             .max(Comparator.naturalOrder()));
   }
 
-  /** Takes the storage keys in {@code core/}, plus {@link #VAULT_2_POLICY_KEY} if it exists. */
   public static boolean isOpenBao(Set<String> storageKeys) {
     return hasOpenBaoLayout(storageKeys) || looksLikeOpenBao20(storageKeys);
   }

@@ -30,7 +30,8 @@ import vaultsnapshot.recovery.snapshot.storage.TestCopyKeys;
  * @param rawCoreEntries the storage entries that describe the cluster and its seal, mostly under
  *     {@code core/}, by storage key. They are kept in memory as stored, without decryption
  * @param keyMaterial the keys that opened the snapshot, which can be those of a newer one
- * @param kvDeletionTimes when the KV secrets expire. The check for damaged records fills it
+ * @param kvDeletionTimes when the KV secrets expire; empty until {@code DecryptionScan.findDamage}
+ *     has scanned this archive
  */
 public record UnsealedSnapshot(
     SealedSnapshot.Archive archive,
@@ -98,7 +99,10 @@ public record UnsealedSnapshot(
     return keyring().canDecrypt(copy, rawCoreEntries.getOrDefault(copy, new byte[0]));
   }
 
-  /** Returns how keys are derived for a copy into this cluster. A rekey changes the result. */
+  /**
+   * Returns the keys for a test copy into this cluster. They depend on its combined Shamir key, or
+   * with auto-unseal on its stored recovery key, so a rekey changes them.
+   */
   public TestCopyKeys keysForTestCopy() throws IOException {
     return new TestCopyKeys(
         clusterId()
@@ -131,7 +135,7 @@ public record UnsealedSnapshot(
     return NamespaceReader.find(this, path);
   }
 
-  /** Returns the keys of {@link NamespaceReader#storagePrefixesByPath}, which end with a slash. */
+  /** Returns the path of each namespace below the root, with a trailing slash. */
   public Set<String> namespacePaths() throws IOException {
     return NamespaceReader.storagePrefixesByPath(this).keySet();
   }

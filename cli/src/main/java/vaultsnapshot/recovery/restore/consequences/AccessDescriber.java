@@ -26,7 +26,6 @@ final class AccessDescriber {
 
   private final SnapshotMounts mounts;
 
-  /** The snapshot's entities and groups, by the storage prefix of their identity mount. */
   private final Map<String, IdentityStore> identities = new HashMap<>();
 
   private AccessDescriber(SnapshotMounts mounts) {
@@ -80,6 +79,7 @@ final class AccessDescriber {
       return List.of("can't be compared, because this namespace has its own unseal keys");
     }
     if (change.kind() == Change.Kind.ADDED) {
+      // Only a certificate's revocation record has this flag.
       boolean isRevocation = item.parsedKey().type().isRecoveredOnlyByExactPath();
       return List.of(isRevocation ? "will no longer be revoked" : "will be removed");
     }

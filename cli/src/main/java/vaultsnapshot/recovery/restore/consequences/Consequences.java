@@ -28,7 +28,7 @@ public record Consequences(
     SecretIdChanges secretIdChanges,
     boolean hasTransitKey) {
 
-  /** The target's fresh snapshot is empty if it is unavailable, or the clusters are unrelated. */
+  /** {@code targetSnapshot} is absent if it is unavailable, or the clusters are unrelated. */
   public static Consequences of(
       UnsealedSnapshot snapshot, Optional<UnsealedSnapshot> targetSnapshot, Instant now)
       throws IOException, InterruptedException {

@@ -30,11 +30,10 @@ import vaultsnapshot.recovery.snapshot.mounts.Mount;
  * The secrets in a snapshot that something outside Vault depends on: keys that have encrypted or
  * signed data, and passwords in other systems. It keeps only their hashes.
  *
- * <p>{@code diff} isn't enough to compare these secrets, because it hides what Vault rotates by
- * itself.
+ * <p>{@code diff} can't compare these secrets, because it hides what Vault rotates by itself.
  *
  * @param keys the cryptographic keys, by item ID
- * @param passwords the passwords, by item ID
+ * @param passwords the passwords, by item ID, or by storage key if stored apart from their role
  * @param mountPrefixes the storage prefixes of the mounts that were read
  * @param namespaces the paths of the namespaces that were read, without a trailing slash
  */
@@ -51,8 +50,7 @@ record ExternallyUsedSecrets(
    *
    * @param versions a fingerprint of each version, by version number. A transit key's versions
    *     start at 1, and any other key has only version 0
-   * @param oldestVersion the oldest version that still exists. Earlier versions are permanently
-   *     deleted
+   * @param oldestVersion the oldest version that hasn't been permanently deleted
    */
   record CryptoKey(
       String path,
@@ -122,6 +120,7 @@ record ExternallyUsedSecrets(
     } else if (parsedKey.type().holdsKeyMaterial()
         || !parsedKey.type().fieldRules().credentialFields().isEmpty()) {
       ItemRecord item = RecordParser.parse(parsedKey, content.read(), takenAt).getFirst();
+      // A mount without an external system has no password for one, so its credentials are keys.
       if (parsedKey.type().holdsKeyMaterial() || mount.hasNoExternalDependency()) {
         long minVersion = Json.wholeNumber(item.fields(), "min_available_version").orElse(0L);
         TreeMap<Long, String> versions = fingerprintsOf(item);
@@ -137,8 +136,7 @@ record ExternallyUsedSecrets(
     if (!key.parsedKey().isTransitKey()) {
       return new TreeMap<>(Map.of(0L, hashCredentials(key)));
     }
-    // Identify each version by its creation time, because a recreated key has the same version
-    // numbers.
+    // Identify each version by its creation time, because a recreated key reuses the numbers.
     JsonObject stored = Json.objectOrEmpty(key.fields(), "keys");
     TreeMap<Long, String> versions = new TreeMap<>();
     for (String number : stored.keySet()) {

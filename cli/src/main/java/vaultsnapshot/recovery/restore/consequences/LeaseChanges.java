@@ -27,8 +27,7 @@ import vaultsnapshot.recovery.snapshot.leases.Leases;
  * @param expiringLeases the snapshot's tokens and leases that expire right after the restore,
  *     because their stored expiry time has passed or they belong to an expired token
  * @param forgottenLeases the running cluster's tokens and leases that the snapshot doesn't have
- * @param revivedTokens the tokens that were revoked or used up since the snapshot, and become valid
- *     again
+ * @param revivedTokens the tokens, revoked or used up since the snapshot, that become valid again
  * @param revivedRootTokens the root tokens without a lease that become valid again
  */
 public record LeaseChanges(
@@ -47,6 +46,7 @@ public record LeaseChanges(
         List.of());
   }
 
+  /** Counts a lease as expiring only if it is still valid in the running cluster. */
   static LeaseChanges between(UnsealedSnapshot snapshot, UnsealedSnapshot current, Instant now)
       throws IOException {
     Map<String, Lease> unmatchedLeases = readLeasesById(snapshot);

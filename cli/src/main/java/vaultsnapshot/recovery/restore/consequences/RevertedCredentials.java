@@ -89,6 +89,7 @@ public record RevertedCredentials(
     if (versions.isEmpty()) {
       return Optional.empty();
     }
+    // Other keys, such as a CA's, have no versions to lose, and are recovered as a whole.
     if (!key.parsedKey().isTransitKey()) {
       return Optional.of(
           new LostKey(key.path(), List.of(), key.path(), List.of(), Recoverability.SAFE));

@@ -29,16 +29,10 @@ import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
  * @param rolesNeedingNewIds the paths of the roles whose clients may need a new secret ID for their
  *     next login, because the role's secret IDs have a use limit, or some were created after the
  *     snapshot
- * @param hasAppRoles whether the snapshot has any AppRole
  */
 public record SecretIdChanges(
     List<SecretId> revivedIds, NavigableSet<String> rolesNeedingNewIds, boolean hasAppRoles) {
-  /**
-   * The AppRoles and secret IDs in one snapshot.
-   *
-   * @param rolesBySecretIdPrefix the paths of the roles, by the storage prefix of their secret IDs
-   * @param validSecretIdKeys the storage keys of the secret IDs that haven't expired
-   */
+  /** The paths of a snapshot's AppRoles, and the storage keys of its unexpired secret IDs. */
   private record AppRoleIndex(
       Map<String, String> rolesBySecretIdPrefix,
       Set<String> rolesWithUseLimit,

@@ -18,7 +18,7 @@ final class NodeUnsealer {
   private final VaultSession session;
   private final TargetCluster target;
 
-  /** The unsealed nodes. They have reloaded all data, and need no restart. */
+  /** The unsealed nodes, by advertised address. They have reloaded all data, so need no restart. */
   private final Set<URI> unsealedNodes = new HashSet<>();
 
   /** The session must be unpinned, because a pinned one can only reach an active node. */
@@ -36,6 +36,7 @@ final class NodeUnsealer {
   boolean unsealNodes(List<byte[]> keys) throws IOException, InterruptedException {
     boolean areAllUnsealed = true;
     for (URI address : target.addresses()) {
+      // Through a tunnel, the active node isn't reachable at the address that it advertises.
       URI node = address.equals(target.advertisedAddress()) ? session.node().address() : address;
       if (session.client().isTrusted(node)) {
         if (sendKeysIfSealed(node, keys)) {

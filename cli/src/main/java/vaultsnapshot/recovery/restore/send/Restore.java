@@ -56,7 +56,7 @@ public final class Restore {
   /** The caller's session. In a pause, it is pinned to the node that must receive the snapshot. */
   private final VaultSession callerSession;
 
-  /** The same session without a pin, because another node can be active after the restore. */
+  /** It starts at the receiving node, but has no pin, because another node can become active. */
   private final VaultSession unpinned;
 
   private final TargetCluster target;
@@ -115,10 +115,10 @@ public final class Restore {
   }
 
   /**
-   * Returns the nodes that need a restart, in the order in which to restart them. Until then,
-   * OpenBao's standbys use the policies and mounts from before the restore. The active node comes
-   * last: once restarted, the standbys use the restored keys for cluster traffic, and can't reach a
-   * node that has the previous keys.
+   * Returns the nodes that haven't reloaded their data by being unsealed, in the order in which to
+   * restart them. Until then, OpenBao's standbys use the policies and mounts from before the
+   * restore. {@link TargetCluster#addresses} has the active node last: once restarted, the standbys
+   * use the restored keys for cluster traffic, and can't reach a node that has the previous keys.
    */
   public List<URI> nodesToRestart() {
     return target.standbyAddresses().isEmpty()
@@ -195,8 +195,7 @@ public final class Restore {
     try {
       boolean isMarkerGone =
           !isSealed(unpinned.node().address()) && !marker.existsOn(shortTimeoutSession());
-      // Check the seal status again, because the node can seal itself while the request for the
-      // marker is pending.
+      // Check the seal again, because the node can seal itself while the marker is being read.
       if (pollSealed()) {
         return true;
       }
@@ -218,8 +217,7 @@ public final class Restore {
    * @throws ExplainedException if another node has taken over with the old data
    */
   private boolean pollRestored() throws IOException, InterruptedException {
-    // Find the active node again. Behind a load balancer, the previous response may have come from
-    // a standby.
+    // Find the active node again: behind a load balancer, a standby may have responded last time.
     activeNode = shortTimeoutSession().client().findActiveNode(target.addresses());
     if (!activeNodeHasMarker()) {
       effect.set(RestoreEffect.APPLIED);
@@ -239,8 +237,6 @@ public final class Restore {
    * Polls like {@link #pollRestored}, once the node has had time to begin. Old data then means a
    * failure even if the node was never seen sealed: with auto-unseal, a node that fails can be
    * active again before any check notices.
-   *
-   * @return true, which ends the polling
    */
   private boolean pollRestoredOrFail() throws IOException, InterruptedException {
     if (pollRestored()) {

@@ -65,7 +65,10 @@ final class RestoreUpload {
     this.effect = effect;
   }
 
-  /** Returns once a node has accepted the snapshot. The unpinned session is for the marker. */
+  /**
+   * Returns once a node has accepted the snapshot. Each attempt runs {@code beforeLastBytes}, which
+   * can fail it while nothing is restored yet. The unpinned session reads the marker.
+   */
   void run(
       VaultSession unpinned,
       IoSupplier<InputStream> snapshot,

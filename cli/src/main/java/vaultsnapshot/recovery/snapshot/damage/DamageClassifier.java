@@ -28,10 +28,7 @@ import vaultsnapshot.recovery.snapshot.kv.KvVersionReader;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
-/**
- * Maps damaged records to the items that they belong to, using their storage keys and related
- * intact records.
- */
+/** Maps damaged records to their items, using their storage keys and related intact records. */
 final class DamageClassifier {
   private static final String LEASE_PREFIX = "expire/id/";
 
@@ -120,6 +117,7 @@ final class DamageClassifier {
     }
   }
 
+  /** Of the records that change in normal operation, commands can skip only leases and tokens. */
   private void classifyRoutineRecord(ParsedStorageKey record) {
     if (matchesUnderSys(record, LEASE_PREFIX + ".+")) {
       String leaseId = record.relativeKey().substring(LEASE_PREFIX.length());
@@ -128,7 +126,8 @@ final class DamageClassifier {
       String detail = record.isToken() ? "token" : "token accessor";
       put(record, record.mountPath() + record.relativeKey(), detail, ReadEffect.NOT_NEEDED);
     } else {
-      // Don't show the storage keys of lockouts and cubbyholes, because they contain credentials.
+      // A routine record's template is its category. The storage keys of lockouts and cubbyholes
+      // contain credentials, so don't show them.
       String category = record.type().pathTemplate();
       boolean isSensitive = Set.of("lockouts", "cubbyholes").contains(category);
       String detail = isSensitive ? category : record.relativeKey();
@@ -215,7 +214,7 @@ final class DamageClassifier {
               true;
           // A damaged policy affects only itself, except for a built-in policy, which a server
           // loads when it unseals. Only 'default' needs excluding here: the other built-in policies
-          // have the form NOISE.
+          // have the format ROUTINE.
           case JSON ->
               record.isTransitKey()
                   || matchesUnderSys(record, "policy/(?!default$).+|workflows/.+");

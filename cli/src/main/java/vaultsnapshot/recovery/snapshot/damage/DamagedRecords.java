@@ -34,7 +34,7 @@ public record DamagedRecords(List<DamagedRecord> records, boolean isInCluster) {
     }
   }
 
-  /** The snapshot may have been opened with a newer snapshot's keyring. */
+  /** Scans a stored snapshot, which may have been opened with a newer snapshot's keyring. */
   public static DamagedRecords findInSnapshot(UnsealedSnapshot snapshot) throws IOException {
     // Report no damage if the keyring may lack some of the snapshot's encryption keys, because
     // intact records would then fail to decrypt too.
@@ -44,8 +44,8 @@ public record DamagedRecords(List<DamagedRecord> records, boolean isInCluster) {
   }
 
   /**
-   * Saves time by skipping the records that are identical in {@code checked}, if that is undamaged.
-   * Pass a result of {@link #viewWithoutDamage}: any other counts as undamaged.
+   * Saves time by skipping the records that are identical in {@code scanned}, if that is undamaged.
+   * It must come from {@link #viewWithoutDamage}, or its damage is unknown and gets skipped too.
    */
   public static DamagedRecords findInSnapshot(UnsealedSnapshot snapshot, UnsealedSnapshot checked)
       throws IOException {
@@ -59,7 +59,7 @@ public record DamagedRecords(List<DamagedRecord> records, boolean isInCluster) {
     return new DamagedRecords(DecryptionScan.findDamage(freshSnapshot), /* isInCluster= */ true);
   }
 
-  /** Takes the shortcut of {@link #findInSnapshot(UnsealedSnapshot, UnsealedSnapshot)}. */
+  /** Saves time by skipping the records that are identical in {@code scanned}, if undamaged. */
   public static DamagedRecords findInLiveSnapshot(
       UnsealedSnapshot freshSnapshot, UnsealedSnapshot checked) throws IOException {
     return isIntact(checked)

@@ -39,7 +39,7 @@ public record DecryptionScan(
     return of(snapshot, _ -> false);
   }
 
-  /** Skips the records for which {@code tryFirst} is true. It runs on several threads. */
+  /** Tallies only the records for which {@code tryDecrypt} fails. It runs on several threads. */
   private static DecryptionScan of(UnsealedSnapshot snapshot, Predicate<EntryReader> tryFirst)
       throws IOException {
     EncryptionExpectations expectations = new EncryptionExpectations(snapshot);
@@ -124,7 +124,7 @@ public record DecryptionScan(
     return true;
   }
 
-  /** Advances {@code intactReader} to the same key. Both readers are sorted by storage key. */
+  /** Advances {@code intactReader} in key order, and returns whether it has the identical entry. */
   private static boolean advanceToIdentical(EntryReader record, EntryReader intactReader)
       throws IOException {
     while (!Arrays.equals(record.serializedEntry(), intactReader.serializedEntry())) {

@@ -36,6 +36,7 @@ public final class AuditDevices {
       throws IOException {
     for (String table : TABLE_KEYS) {
       byte[] storedTable = snapshot.rawCoreEntries().getOrDefault(table, new byte[0]);
+      // A damaged table is no error here, because it is replaced and read only for the report.
       if (snapshot.keyring().canDecrypt(table, storedTable)) {
         for (JsonObject device : devices(snapshot, table)) {
           report.addSkipped("The source cluster's audit devices", path(device));
@@ -56,20 +57,21 @@ public final class AuditDevices {
    * Removes from the snapshot the audit devices that the target cluster must not get, and reports
    * them. A device stays unless it conflicts with the target's configuration file, or only the
    * source cluster's configuration file declares it.
-   *
-   * @param declared the audit devices in the target's configuration file
    */
   static void removeUnrestorable(
-      UnsealedSnapshot snapshot, List<JsonObject> declared, EntryEdits edits, RewriteReport report)
+      UnsealedSnapshot snapshot,
+      List<JsonObject> declaredByTarget,
+      EntryEdits edits,
+      RewriteReport report)
       throws IOException {
     for (String table : TABLE_KEYS) {
       List<JsonObject> stored = devices(snapshot, table);
       List<JsonObject> kept = new ArrayList<>();
       for (JsonObject device : stored) {
         if (isDeclaredInConfigFile(device)
-            && declared.stream().anyMatch(other -> haveSameSettings(other, device))) {
+            && declaredByTarget.stream().anyMatch(other -> haveSameSettings(other, device))) {
           kept.add(device);
-        } else if (declared.stream().anyMatch(other -> pathsOverlap(other, device))) {
+        } else if (declaredByTarget.stream().anyMatch(other -> pathsOverlap(other, device))) {
           report.addSkipped(
               "Audit devices that conflict with those in this cluster's configuration file",
               path(device));
@@ -106,9 +108,9 @@ public final class AuditDevices {
    * its configuration file declares.
    */
   public static List<String> describeLostByRestore(
-      UnsealedSnapshot snapshot, UnsealedSnapshot cluster) throws IOException {
+      UnsealedSnapshot snapshot, UnsealedSnapshot target) throws IOException {
     List<String> lost = new ArrayList<>();
-    for (JsonObject device : allDevices(cluster)) {
+    for (JsonObject device : allDevices(target)) {
       if (!isDeclaredInConfigFile(device)) {
         lost.add(describe(device));
       }
@@ -117,12 +119,12 @@ public final class AuditDevices {
     return lost;
   }
 
-  static List<JsonObject> declaredIn(UnsealedSnapshot cluster) throws IOException {
-    return allDevices(cluster).stream().filter(AuditDevices::isDeclaredInConfigFile).toList();
+  static List<JsonObject> declaredIn(UnsealedSnapshot snapshot) throws IOException {
+    return allDevices(snapshot).stream().filter(AuditDevices::isDeclaredInConfigFile).toList();
   }
 
-  public static List<String> describeAll(UnsealedSnapshot cluster) throws IOException {
-    return allDevices(cluster).stream().map(AuditDevices::describe).toList();
+  public static List<String> describeAll(UnsealedSnapshot snapshot) throws IOException {
+    return allDevices(snapshot).stream().map(AuditDevices::describe).toList();
   }
 
   /** Returns the path and log destination of a device in the storage or API format. */
@@ -148,9 +150,9 @@ public final class AuditDevices {
     return devices;
   }
 
-  private static List<JsonObject> devices(UnsealedSnapshot cluster, String table)
+  private static List<JsonObject> devices(UnsealedSnapshot snapshot, String table)
       throws IOException {
-    return Json.objects(cluster.readCoreJson(table).orElseGet(JsonObject::new), "entries");
+    return Json.objects(snapshot.readCoreJson(table).orElseGet(JsonObject::new), "entries");
   }
 
   private static boolean isDeclaredInConfigFile(JsonObject device) {

@@ -13,6 +13,7 @@ import vaultsnapshot.recovery.snapshot.storage.TestCopyKeys;
 
 /** Gives a rewritten snapshot its root key and keyring, under the target cluster's seal. */
 final class BarrierKeys {
+  // Servers also store the root key under the keyring's encryption, by one of these two names.
   private static final String VAULT_ROOT_KEY_ENTRY = "core/master";
   private static final String OPENBAO_ROOT_KEY_ENTRY = "core/root-key";
 

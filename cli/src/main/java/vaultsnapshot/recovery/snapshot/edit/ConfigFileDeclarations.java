@@ -98,7 +98,7 @@ public final class ConfigFileDeclarations {
     return new ConflictRemoval(
         edits.isEmpty()
             ? Optional.empty()
-            : Optional.of(new RewrittenArchive(snapshot, snapshot, edits)),
+            : Optional.of(new RewrittenArchive(snapshot, /* target= */ snapshot, edits)),
         report);
   }
 

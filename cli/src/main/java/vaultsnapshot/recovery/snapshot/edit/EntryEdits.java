@@ -59,7 +59,7 @@ final class EntryEdits implements RewrittenArchive.EntryWriter {
     return isSuperseded(key) && !addedValueSize.containsKey(key);
   }
 
-  /** Removes one entry, or everything under a prefix if the key ends with a slash. */
+  /** A key that ends with a slash is a prefix. */
   void delete(String key) {
     if (isSuperseded(key)) {
       return;
@@ -111,7 +111,7 @@ final class EntryEdits implements RewrittenArchive.EntryWriter {
     }
   }
 
-  /** Every change removes a key: an added entry its own, and a dropped token its lease. */
+  /** Adding an entry first deletes its key, and tokens are dropped only after their leases. */
   boolean isEmpty() {
     return supersededKeys.isEmpty();
   }

@@ -23,8 +23,7 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
  * Verifies a merged snapshot, because Vault restores any entries, even those that keep it from ever
  * starting again.
  *
- * @param pausedSnapshot the snapshot that was taken during the pause, into which the changes were
- *     merged
+ * @param pausedSnapshot the snapshot from during the pause, into which the changes were merged
  * @param recoveredPrefixes the storage prefixes of the recovered mounts
  * @param mountRecords the entries that those prefixes must contain
  * @param expectedContents the decrypted content that each changed record must have, by storage key,
@@ -113,6 +112,7 @@ record MergeVerification(
         mountChanges.mountsByNamespace().keySet().stream().map(prefix -> prefix + "core/").toList();
     return key ->
         isUnderAny(recoveredPrefixes, key)
+            // The merge puts back the rate limits from before the pause. They aren't verified.
             || key.startsWith(SnapshotMerge.RATE_LIMIT_PREFIX)
             || (isUnderAny(corePrefixes, key) && MOUNT_TABLE_KEY.matcher(key).matches())
             || expectedContents.containsKey(key);

@@ -68,7 +68,7 @@ public record MountConflicts(
     return new MountConflicts(replaceableMounts, blockerMessages);
   }
 
-  /** A recreated namespace doesn't count, and is recognized by its new storage prefix. */
+  /** Returns whether the mount's namespace still exists. A recreated one has a new prefix. */
   public static boolean namespaceSurvives(
       NamespacedMount mount, SnapshotMounts older, SnapshotMounts current) {
     return current

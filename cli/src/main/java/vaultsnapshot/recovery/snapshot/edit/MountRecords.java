@@ -74,10 +74,7 @@ final class MountRecords {
     return hash;
   }
 
-  /**
-   * If the cluster lacks one of the snapshot's keys, stores the records in the file, in a form that
-   * the cluster can decrypt.
-   */
+  /** Re-encrypts the records into the file, if the cluster lacks one of the snapshot's keys. */
   void reencryptIfNeeded(TempFile file) throws IOException {
     if (clusterKeyring.hasAllKeysOf(older.keyring())) {
       return;

@@ -39,7 +39,7 @@ public record MountTableSize(int bytes, boolean isBuiltByCli) {
    */
   public static MountTableSize afterAdding(UnsealedSnapshot cluster, List<Mount> addedMounts)
       throws IOException {
-    MountTables tables = new MountTables(cluster, "");
+    MountTables tables = new MountTables(cluster, /* storagePrefix= */ "");
     Set<String> paths = addedMounts.stream().map(Mount::path).collect(Collectors.toSet());
     List<Mount> allMounts = new ArrayList<>(tables.mounts());
     allMounts.removeIf(mount -> paths.contains(mount.path()));

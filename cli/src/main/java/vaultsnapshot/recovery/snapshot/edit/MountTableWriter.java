@@ -20,8 +20,6 @@ record MountTableWriter(MountTables tables, EntryEdits edits) {
    * Updates the mount tables to list exactly these mounts. Vault stores a whole table in one
    * storage entry, while OpenBao can also store each mount in an entry of its own. A mount stays in
    * its current entry if the target cluster can read it there.
-   *
-   * @param needsVaultFormat whether the target cluster reads only Vault's format
    */
   void write(List<Mount> mounts, boolean needsVaultFormat) throws IOException {
     for (String table : MountTables.TABLE_KEYS) {
@@ -46,7 +44,7 @@ record MountTableWriter(MountTables tables, EntryEdits edits) {
       edits.put(tableKey, serializeWholeTable(table, wholeTableMounts, isConverting));
     }
     // Give each mount that isn't in the whole-table entry an entry of its own, which is OpenBao's
-    // format. Keep the existing entries of wanted mounts, and remove all other per-mount entries.
+    // format. Keep the existing entries of these mounts, and remove all other per-mount entries.
     Set<Mount> separateMounts = new HashSet<>(wantedMounts);
     wholeTableMounts.forEach(separateMounts::remove);
     entries.remove(tableKey);
@@ -59,10 +57,11 @@ record MountTableWriter(MountTables tables, EntryEdits edits) {
     separateMounts.forEach(mount -> edits.put(tableKey + "/" + mount.uuid(), mount.json()));
   }
 
-  private static byte[] serializeWholeTable(String table, List<Mount> mounts, boolean isFromOpenBao)
+  private static byte[] serializeWholeTable(String table, List<Mount> mounts, boolean isConverting)
       throws IOException {
     List<JsonObject> entries = mounts.stream().map(mount -> mount.json().deepCopy()).toList();
-    if (isFromOpenBao) {
+    if (isConverting) {
+      // Only the root namespace is ever converted to Vault's format.
       entries.forEach(mount -> mount.addProperty("namespace_id", "root"));
     }
     JsonObject json =

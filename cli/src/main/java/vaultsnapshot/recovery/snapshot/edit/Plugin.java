@@ -14,8 +14,7 @@ import vaultsnapshot.recovery.snapshot.origin.SnapshotOrigin;
  * The plugin of a secrets engine, auth method or database connection.
  *
  * @param catalogPath the plugin's path in the catalog, such as {@code auth/ldap}
- * @param version the plugin's version, or empty if the plugin is built in or was registered without
- *     a version
+ * @param version empty if the plugin is built in, or was registered without a version
  */
 public record Plugin(String catalogPath, String version) {
   /** Vault's pinned plugin versions override the mounts' own versions. */
@@ -62,7 +61,7 @@ public record Plugin(String catalogPath, String version) {
   @FunctionalInterface
   public interface Catalog {
     /** Returns a plugin's versions. An empty string stands for a built-in or unversioned one. */
-    Set<String> versions(String name);
+    Set<String> versions(String catalogPath);
 
     default boolean has(Plugin plugin) {
       return versions(plugin.catalogPath()).contains(plugin.version());

@@ -22,10 +22,7 @@ import vaultsnapshot.recovery.snapshot.products.TransitBackups;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
-/**
- * Converts the data that Vault and OpenBao store differently, and reports what the target product
- * doesn't support.
- */
+/** Converts data from Vault to OpenBao or back, and reports what the target doesn't support. */
 final class ProductConversion {
   /** These keys and prefixes are removed, because the target cluster writes its own records. */
   private static final List<String> PRODUCT_SPECIFIC_KEYS =
@@ -41,10 +38,7 @@ final class ProductConversion {
   private static final Map<String, Integer> PLUGIN_TYPE_NUMBERS =
       Map.of("auth", 1, "database", 2, "secret", 3);
 
-  /**
-   * Replaces a static role's rotation schedule. It is long, so that no password rotates
-   * unexpectedly before the user sets a period.
-   */
+  /** It is long, so that no password rotates unexpectedly before the user sets a period. */
   private static final Duration FALLBACK_ROTATION_PERIOD = Duration.ofDays(365);
 
   private final ServerVersion targetVersion;
@@ -89,6 +83,7 @@ final class ProductConversion {
         || entry.hasTypeAndPrefix("jwt", "cel/")
         || entry.hasTypeAndPrefix("oidc", "cel/")
         || entry.hasTypeAndPrefix("system", "external-keys/")) {
+      // Only OpenBao writes these entries, so the target is Vault.
       leaveOut(
           entry.storageKey(), entry.mountPath() + entry.relativeKey().replaceFirst("/.*", "/"));
     } else if (entry.hasTypeAndPrefix("database", "static-role/")
@@ -105,6 +100,7 @@ final class ProductConversion {
     for (String key : snapshot.coreKeysUnder(SnapshotRewriter.PLUGIN_CATALOG_PREFIX)) {
       String name = key.substring(SnapshotRewriter.PLUGIN_CATALOG_PREFIX.length());
       Integer typeNumber = PLUGIN_TYPE_NUMBERS.get(name.replaceFirst("/.*", ""));
+      // Only Vault has pins, so their target is always OpenBao.
       if (key.startsWith(Plugin.PIN_PREFIX)) {
         edits.delete(key);
         report.addSkipped(
@@ -142,8 +138,7 @@ final class ProductConversion {
     if (kind.isPresent()) {
       JsonObject json = entry.json();
       String name = entry.relativeKey().substring(kind.get().keyOrPrefix().length());
-      // Report a PKI issuer by its name, if it has one, because users don't know the ID in its
-      // storage key.
+      // Report a PKI issuer by its name, if any, because users don't know the ID in its key.
       String displayName =
           entry.hasTypeAndPrefix("pki", "config/issuer/")
               ? Json.text(json, "name").filter(text -> !text.isEmpty()).orElse(name)

@@ -51,13 +51,7 @@ record RestoreFilter(
 
   private record KeptMount(String namespace, Mount mount) {}
 
-  /**
-   * A namespace whose mounts are filtered.
-   *
-   * @param isSameProduct whether the target has the mounts that the source server made by itself,
-   *     such as {@code sys/}
-   * @param needsVaultFormat whether the target reads a mount table only from a single entry
-   */
+  /** A namespace to filter, and whether the target reads a mount table only from a single entry. */
   private record MountScope(
       String path, String storagePrefix, boolean isSameProduct, boolean needsVaultFormat) {
     static MountScope root(UnsealedSnapshot target, boolean isSameProduct) {
@@ -74,8 +68,6 @@ record RestoreFilter(
   /**
    * Adds the removals and conversions to {@code edits}. Each step needs the one before it: the
    * plugin catalog decides what is reported for a mount, and the mounts decide which entries stay.
-   *
-   * @param target a snapshot of the target cluster
    */
   void addEditsFor(UnsealedSnapshot target) throws IOException {
     ServerVersion targetVersion = ServerVersion.lastInstalled(target);
@@ -151,10 +143,7 @@ record RestoreFilter(
     return kept;
   }
 
-  /**
-   * Finds the namespaces by their storage keys, which also reveal those whose parent namespace
-   * can't be decrypted.
-   */
+  /** Goes by storage keys, which also reveal the namespaces whose parent can't be decrypted. */
   private void removeNamespacesExcept(Set<String> keptPrefixes) {
     for (String key : snapshot.rawCoreEntries().keySet()) {
       String prefix = "namespaces/" + key.substring(key.lastIndexOf('/') + 1) + "/";
@@ -173,6 +162,7 @@ record RestoreFilter(
 
     Map<String, KeptMount> kept = new HashMap<>();
     for (Mount mount : mounts) {
+      // The same product also has the mounts that the source server made by itself, such as sys/.
       boolean isPartOfTarget = scope.isSameProduct() && !mount.isUserMountedOrToken();
       if (isPartOfTarget || canRun(mount)) {
         kept.put(prefix + mount.storagePrefix(), new KeptMount(scope.path(), mount));
@@ -306,8 +296,7 @@ record RestoreFilter(
   private void removeIfUnsafeInCopy(String namespace, MountStorageEntry entry) {
     if (entry.hasTypeAndPrefix("system", LEASE_PREFIX)) {
       edits.delete(entry.storagePrefix() + "expire/");
-      // Report only the first segments of the lease's path, because the rest differs for each user
-      // or role.
+      // Report only the start of the lease's path, because the rest differs for each user or role.
       String issuer =
           entry.relativeKey().replaceFirst(LEASE_PREFIX + "((auth/)?([^/]+/){1,2}).*", "$1");
       report.addSkipped("Leases and expiring tokens that were issued by", namespace + issuer);
