@@ -126,8 +126,7 @@ public final class RewrittenArchive {
       json.addProperty("Size", stateSize);
       metaJson = json.toString();
     }
-    // Keep the server's time, because readers compare it with the times in the records. For
-    // example, a revert treats a secret ID as revived if it predates a backup that lacks it.
+    // Keep the original snapshot's time, because readers compare it with the times in the records.
     ArchiveWriter.write(
         out, original.takenAt(), metaJson, stateSize, content, target.sealKeys()::encrypt);
   }

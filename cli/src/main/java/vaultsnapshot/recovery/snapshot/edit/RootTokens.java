@@ -37,14 +37,14 @@ public final class RootTokens {
   private static final List<String> TOKEN_PREFIXES =
       List.of("sys/expire/id/auth/token/", "sys/token/");
 
+  /** Matches "h" and an HMAC-SHA256, or a SHA-1 hash, which accessors and legacy tokens have. */
   private static final Pattern SALTED_HASH = Pattern.compile("h[0-9a-f]{64}|[0-9a-f]{40}");
 
   private RootTokens() {}
 
   /**
-   * The target cluster's root tokens that stay valid.
-   *
-   * @param sharesOperatorToken whether the operator's token is kept although the source has it too
+   * The target's root tokens that stay valid after the restore. {@code sharesOperatorToken} is true
+   * if the operator's token is kept although the source has it too.
    */
   public record KeptTokens(List<Token> tokens, boolean sharesOperatorToken) {}
 

@@ -33,32 +33,30 @@ final class RotatedRecords {
       return false;
     }
     String relativeKey = change.key().substring(clusterMounts.storagePrefixOf(mount).length());
+    // The cluster has the content before the change, and the newer version wrote that after it.
     return isRotation(
         mount.tableEntry().baseType() + "/" + relativeKey,
         change.before().get(),
         change.after().get());
   }
 
-  /**
-   * Compares the contents of one record.
-   *
-   * @param record the engine's type, followed by the record's storage key within the mount
-   */
-  static boolean isRotation(String record, byte[] clusterContent, byte[] newerContent)
+  /** {@code typeAndKey} is the engine's type and the key within it: {@code transit/policy/app}. */
+  static boolean isRotation(String typeAndKey, byte[] clusterContent, byte[] newerContent)
       throws IOException {
-    if (record.matches("transit/(policy|archive)/[^/]+")) {
-      return isRotatedKey(parseNonZero(record, clusterContent), parseNonZero(record, newerContent));
+    if (typeAndKey.matches("transit/(policy|archive)/[^/]+")) {
+      return isRotatedKey(
+          parseNonZero(typeAndKey, clusterContent), parseNonZero(typeAndKey, newerContent));
     }
-    if (record.matches("database/(config|static-role)/[^/]+")) {
+    if (typeAndKey.matches("database/(config|static-role)/[^/]+")) {
       return Json.equalsExactly(
-          blankRotatedFields(parseNonZero(record, clusterContent)),
-          blankRotatedFields(parseNonZero(record, newerContent)));
+          blankRotatedFields(parseNonZero(typeAndKey, clusterContent)),
+          blankRotatedFields(parseNonZero(typeAndKey, newerContent)));
     }
     return false;
   }
 
-  private static JsonObject parseNonZero(String record, byte[] content) throws IOException {
-    return UpgradeRules.withoutZeroValues(StoredJson.parse(record, content)).getAsJsonObject();
+  private static JsonObject parseNonZero(String key, byte[] content) throws IOException {
+    return UpgradeRules.withoutZeroValues(StoredJson.parse(key, content)).getAsJsonObject();
   }
 
   /** A recreated or trimmed key fails this check, because it lacks a version of the cluster's. */

@@ -17,10 +17,9 @@ public final class SourceTrustCheck {
   private SourceTrustCheck() {}
 
   /**
-   * Fails unless the running cluster can trust and read the older snapshot's entries. Its {@link
-   * Provenance} must allow a pause, and the server's version must support their format.
-   *
-   * @param recoveredPrefixes the storage prefixes of the entries that will be copied
+   * Fails unless the running cluster can trust and read the older snapshot's entries under these
+   * storage prefixes. Its {@link Provenance} must allow a pause, and the server's version must
+   * support their format.
    */
   public static void requireTrusted(
       UnsealedSnapshot current, UnsealedSnapshot older, List<String> recoveredPrefixes)
@@ -35,6 +34,7 @@ public final class SourceTrustCheck {
       throws IOException {
     Provenance provenance = Provenance.of(older, current);
     if (!provenance.isTrustedForMerge()) {
+      // The checksums have another seal key than the root key, and that key isn't the cluster's.
       boolean hasUnknownKey =
           older.authenticity() == Authenticity.TWO_SEAL_KEYS && !provenance.isAuthentic();
       throw new ExplainedException(
@@ -43,7 +43,7 @@ public final class SourceTrustCheck {
               : SealedSnapshot.OTHER_CLUSTER_MESSAGE);
     }
     List<String> prefixes = new ArrayList<>(recoveredPrefixes);
-    prefixes.add("core/mounts");
+    prefixes.add("core/mounts"); // The mount table says what the recovered entries belong to.
     // Only an authentic snapshot may bring records that the cluster's own keys don't decrypt.
     Keyring trustedKeyring = provenance.isAuthentic() ? older.keyring() : current.keyring();
     try (EntryReader reader = new EntryReader(older.archive().open())) {

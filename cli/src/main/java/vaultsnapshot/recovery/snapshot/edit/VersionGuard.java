@@ -27,7 +27,7 @@ record VersionGuard(ServerVersion snapshotVersion, ServerVersion clusterVersion)
     }
   }
 
-  /** Fails unless the cluster can read what these changes write. See {@link RotatedRecords}. */
+  /** Fails unless the cluster can read the changes. A rotation adds no field that it lacks. */
   void requireCompatible(SnapshotMerge.Changes changes, SnapshotMounts clusterMounts)
       throws IOException {
     requireSameProduct();

@@ -76,7 +76,7 @@ public final class Alias {
     return mountAccessor() + "/" + name();
   }
 
-  /** Compares the ID, mount accessor, name and custom metadata, which logins don't update. */
+  /** Ignores the owner, and what logins update: the timestamps and {@code metadata}. */
   public boolean hasSameFields(Alias other) {
     return id().equals(other.id())
         && accessorAndName().equals(other.accessorAndName())

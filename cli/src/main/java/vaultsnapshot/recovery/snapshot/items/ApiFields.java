@@ -37,8 +37,8 @@ public final class ApiFields {
     return apiNameOf(snakeCase(field));
   }
 
-  public static String apiNameOf(String name) {
-    return IRREGULAR_NAMES.getOrDefault(name, name);
+  public static String apiNameOf(String displayName) {
+    return IRREGULAR_NAMES.getOrDefault(displayName, displayName);
   }
 
   public static boolean isDurationField(String name) {

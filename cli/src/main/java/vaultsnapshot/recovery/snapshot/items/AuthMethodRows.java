@@ -14,7 +14,12 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.mounts.AuthMethodKind;
 
-/** The {@link ItemTable} rows for built-in auth methods. {@link EngineRows} explains the format. */
+/**
+ * The {@link ItemTable} rows for built-in auth methods. A row has a regex for the storage key, and
+ * a template for the API path, in which {@code $0} is the whole key. {@code json} is an item,
+ * {@code settings} a configuration with defaults, and {@code routine} is only counted, under a
+ * category. Diffs and plans hide all values except those that {@code showing} lists.
+ */
 final class AuthMethodRows {
   private AuthMethodRows() {}
 

@@ -38,7 +38,6 @@ import vaultsnapshot.core.text.Json;
 public final class FieldRules {
   private static final String ZERO_TIME = "0001-01-01T00:00:00Z";
 
-  /** The API names that can't be derived, by stored name. */
   private static final Map<String, String> API_NAMES =
       Map.of(
           "PasswordHash", "password",
@@ -65,10 +64,8 @@ public final class FieldRules {
   /**
    * The fields of one account in an external system, which are only valid together.
    *
-   * @param passwordFields the names of the fields that hold the account's password, token or
-   *     private key
-   * @param boundFields the names of the fields that this secret is tied to, such as the username,
-   *     the server's address or a certificate
+   * @param passwordFields the fields that hold the account's password, token or private key
+   * @param boundFields the fields that it is valid for, such as a username, address or certificate
    */
   public record CredentialGroup(List<String> passwordFields, List<String> boundFields) {}
 
@@ -107,7 +104,6 @@ public final class FieldRules {
     return addFields(credentialFields, fields);
   }
 
-  /** Declares {@link CredentialGroup}, and marks the password fields as credentials. */
   FieldRules addCredentialGroup(String passwordFields, String otherFields) {
     Set<String> boundFields = new LinkedHashSet<>();
     addFields(boundFields, otherFields);
@@ -138,10 +134,7 @@ public final class FieldRules {
     return addFields(freeFormMaps, field);
   }
 
-  /**
-   * Marks nested objects that have only server-defined fields and no user-defined maps, so that
-   * their unset fields are ignored.
-   */
+  /** Use this only for nested objects whose fields the server defines, without users' maps. */
   FieldRules markFixedSchema(String fields) {
     return addFields(fixedSchemaFields, fields);
   }
@@ -348,7 +341,7 @@ public final class FieldRules {
     return value.isJsonNull();
   }
 
-  /** Returns a stored field's name in plans and diffs. {@link ApiFields} has the API's name. */
+  /** Returns a stored field's name in plans and diffs, which can differ from the API's name. */
   public static String displayName(String field) {
     String name = API_NAMES.getOrDefault(field, field.substring(field.indexOf('.') + 1));
     return ApiFields.snakeCase(name);

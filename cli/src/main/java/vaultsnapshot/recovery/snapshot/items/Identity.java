@@ -29,7 +29,7 @@ import vaultsnapshot.recovery.snapshot.storage.Protos.MapEntryField;
  * know.
  *
  * <p>A local alias can only be read and compared. The methods that return a copy, an ID path, an
- * alias key or a bucket's message are for entities and groups.
+ * {@link #loginKey} or a bucket's message are for entities and groups.
  */
 public final class Identity {
   /** The pseudo-field that is reported as changed when aliases were deleted and recreated. */
@@ -185,7 +185,6 @@ public final class Identity {
     return isGroup() ? storedMessage.texts(GroupField.PARENT_GROUP_IDS) : List.of();
   }
 
-  /** Returns the IDs of the MFA methods for which an entity has a secret. */
   public Set<String> mfaMethodIds() {
     return mfaSecrets().keySet();
   }

@@ -25,6 +25,8 @@ import vaultsnapshot.recovery.snapshot.names.PolicyName;
 public final class IdentityStore {
   private final Map<String, Identity> byId;
   private final Map<String, Identity> byName = new HashMap<>();
+
+  /** Has each alias under its ID, and under its alias key: its mount accessor and name. */
   private final Map<String, Identity> byAlias = new HashMap<>();
 
   /** Maps an entity's ID to its groups, and a group's ID to its child groups. */
@@ -140,9 +142,8 @@ public final class IdentityStore {
     return Optional.ofNullable(byName.get(other.lowercasePath()));
   }
 
-  /** Takes one of the {@link Identity#aliasIdsAndLoginKeys}. */
-  private Optional<Identity> findByAlias(String key) {
-    return Optional.ofNullable(byAlias.get(key));
+  private Optional<Identity> findByAlias(String aliasIdOrKey) {
+    return Optional.ofNullable(byAlias.get(aliasIdOrKey));
   }
 
   /**

@@ -19,16 +19,18 @@ import vaultsnapshot.recovery.snapshot.mounts.Mount;
 /**
  * A table that maps storage records to items, and says which of an item's fields may be displayed
  * and which are credentials. This class has the rows for core storage, {@code sys/} and {@code
- * identity/}. {@link EngineRows} has the rows for secrets engines, and {@link AuthMethodRows} for
- * auth methods.
+ * identity/}. {@link EngineRows} and {@link AuthMethodRows} have the others.
  *
  * <p>A row such as {@code json("role/(.+)", "roles/$1")} has a regex for the storage key and a
- * template for the API path, both relative to the mount. {@link RecordType} explains what you can
- * add to a row. A row is all that {@code diff} and {@code recover} need for a new kind of item. A
+ * template for the API path, both relative to the mount. A template with a leading slash is
+ * relative to the namespace, and an empty one leaves the path to the record's content. {@code
+ * routine} records are only counted, under a category. {@link RecordType} explains what you can add
+ * to a row. A row is all that {@code diff} and {@code recover} need for a new kind of item. A
  * record that matches no row is an item of its own, named after its storage key.
  *
- * <p>People paste displayed values into tickets. So never mark an address, a database statement, a
- * description or metadata as safe to display: each can contain a password.
+ * <p>{@code showing} lists the fields, separated by spaces, whose values diffs and plans display.
+ * People paste those into tickets. So never list an address, a database statement, a description or
+ * metadata: each can contain a password.
  */
 public final class ItemTable {
   /** The category of routine records that hold the server's internal state. */
@@ -37,7 +39,7 @@ public final class ItemTable {
   /** The pseudo mount type for records that are outside all mounts. */
   static final String CORE_KIND = "";
 
-  /** {@code sys/} has its own rows in Vault, which has one more built-in policy than OpenBao. */
+  /** {@link StorageKeyParser} uses this for Vault's {@code sys/}, with one more built-in policy. */
   static final String VAULT_SYSTEM_KIND = "system of Vault";
 
   public static final RecordType UNKNOWN = row(RecordFormat.UNKNOWN, ".*", "$0");
@@ -205,11 +207,8 @@ public final class ItemTable {
             .withDetector(RecreationDetector.ifFieldChanges("client_id")));
   }
 
-  /**
-   * Returns the first matching row, or {@code UNKNOWN}. {@code mount} is a {@link #mountKindOf}.
-   */
-  public static RecordType recordTypeOf(String mount, String relativeKey) {
-    for (RecordType row : ROWS.getOrDefault(mount, List.of())) {
+  public static RecordType recordTypeOf(String mountKind, String relativeKey) {
+    for (RecordType row : ROWS.getOrDefault(mountKind, List.of())) {
       if (row.matches(relativeKey)) {
         return row;
       }
@@ -219,6 +218,7 @@ public final class ItemTable {
 
   /** Returns the key of a mount's rows, such as {@code KV v2} or {@code auth/ldap}. */
   public static String mountKindOf(Mount mount) {
+    // In a namespace, built-in types have a prefix, as in ns_identity, but the same rows.
     return (mount.isAuthMethod() ? "auth/" : "") + mount.typeLabel().replaceFirst("^ns_", "");
   }
 

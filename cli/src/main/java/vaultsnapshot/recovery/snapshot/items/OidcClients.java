@@ -28,8 +28,8 @@ public final class OidcClients {
   private OidcClients() {}
 
   /**
-   * Reads the snapshot's OIDC roles and clients, and stores them in each of these parts that is an
-   * OIDC key. A comparison needs them to tell whether the key was recreated.
+   * Reads the snapshot's OIDC roles and clients, and stores them in each of these records that is
+   * an OIDC key. A comparison needs them to tell whether the key was recreated.
    */
   public static void attachToOidcKeys(UnsealedSnapshot snapshot, Collection<ItemRecord> records)
       throws IOException {

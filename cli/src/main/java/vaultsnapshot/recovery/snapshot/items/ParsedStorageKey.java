@@ -9,8 +9,7 @@ import vaultsnapshot.recovery.snapshot.NamespaceReader;
  * @param namespace the namespace's path, with a trailing slash; empty for the root namespace
  * @param mountPath the mount's path, including its namespace. For a record outside all mounts, it
  *     is {@code sys/raw/} followed by the namespace's storage prefix
- * @param mountStoragePrefix the mount's storage prefix, or the namespace's for a record outside all
- *     mounts
+ * @param mountStoragePrefix the mount's storage prefix, or outside all mounts the namespace's
  * @param relativeKey the storage key relative to that prefix
  */
 public record ParsedStorageKey(
@@ -50,12 +49,14 @@ public record ParsedStorageKey(
     return type.relativePathOf(relativeKey);
   }
 
-  /** The name is the end of the item's path that {@link #path} lacks, or empty if it lacks none. */
+  /**
+   * Returns the ID that matches an item across snapshots, even after its mount was moved. {@code
+   * nameInContent} completes {@link #path}, and is empty if that is already complete.
+   */
   public String itemId(String nameInContent) {
     return mountStoragePrefix + relativePath() + nameInContent;
   }
 
-  /** Returns a copy with the row for unrecognized records, which are named by storage key. */
   public ParsedStorageKey withUnknownType() {
     return new ParsedStorageKey(
         ItemTable.UNKNOWN, namespace, mountPath, mountStoragePrefix, relativeKey);

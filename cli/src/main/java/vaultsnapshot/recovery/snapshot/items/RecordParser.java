@@ -19,8 +19,8 @@ import vaultsnapshot.recovery.snapshot.storage.Protos.MfaEnforcementField;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
- * Parses a decrypted storage record into {@code ItemRecord}s. Most records hold a part of one item,
- * but a mount table or an identity storage bucket holds many items.
+ * Parses a decrypted storage record into one {@code ItemRecord} for each item in it. That is
+ * usually one, but a mount table or an identity storage bucket holds many items.
  */
 public final class RecordParser {
   private final ParsedStorageKey parsedKey;
@@ -31,10 +31,7 @@ public final class RecordParser {
     this.content = content;
   }
 
-  /**
-   * Parses a decrypted record. If it doesn't have the format that its {@code ItemTable} row
-   * expects, the result is one part of the unknown type, whose only field is a hash of the content.
-   */
+  /** Content that lacks its row's format gets the unknown type, with a hash as its only field. */
   public static List<ItemRecord> parse(
       ParsedStorageKey parsedKey, byte[] content, Instant takenAt) {
     List<ItemRecord> records;
@@ -63,6 +60,7 @@ public final class RecordParser {
       case MFA_METHOD -> List.of(record(mfaMethodFields()));
       case MFA_ENFORCEMENT -> List.of(mfaEnforcement());
       case ROLE_ID -> {
+        // The role's own storage key has its name in lowercase.
         String role = Json.text(json(), "name").orElse("").toLowerCase(Locale.ROOT);
         yield List.of(withNameAppended(role, contentHashFields()));
       }
@@ -78,6 +76,7 @@ public final class RecordParser {
               .map(entry -> withNameAppended(pathWithoutTrailingSlash(entry), entry))
               .toList();
       case NAMESPACE -> {
+        // Keep only the last segment of the stored path, such as b of a/b/.
         String path =
             parsedKey.path() + pathWithoutTrailingSlash(json()).replaceFirst("(?s).*/", "");
         yield List.of(
@@ -135,6 +134,7 @@ public final class RecordParser {
   private List<ItemRecord> mountsAndTunings() throws IOException {
     List<ItemRecord> records = new ArrayList<>();
     for (JsonObject entry : tableEntries()) {
+      // The table's name is the key's first two segments: core/mounts in core/mounts/UUID.
       Mount mount = new Mount(parsedKey.relativeKey().replaceFirst("^(core/[^/]+).*", "$1"), entry);
       String path = parsedKey.namespace() + mount.path();
       String prefix = parsedKey.mountStoragePrefix() + mount.storagePrefix();
@@ -204,6 +204,7 @@ public final class RecordParser {
     return Json.of(ItemRecord.CONTENT_HASH_FIELD, Sha256.hex(content));
   }
 
+  /** An upgrade can add empty fields to a transit key's versions, which isn't a change. */
   private JsonObject hashIgnoringUnsetFields() throws IOException {
     String fields = UpgradeRules.withoutZeroValues(json()).toString();
     return Json.of(ItemRecord.CONTENT_HASH_FIELD, Sha256.hex(fields.getBytes(UTF_8)));

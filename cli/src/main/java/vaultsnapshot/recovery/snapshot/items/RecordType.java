@@ -17,10 +17,9 @@ public final class RecordType {
   private final Pattern keyPattern;
 
   /**
-   * The template for the item's API path, in which {@code $1} stands for a group of {@link
-   * #keyPattern}. It is relative to the mount, or to the namespace if it starts with a slash. For
-   * routine records ({@code ROUTINE}), it is instead the category under which they are counted,
-   * such as "leases".
+   * The template for the item's API path, in which {@code $1} is a group of {@link #keyPattern}. It
+   * is relative to the mount, or to the namespace if it starts with a slash. For routine records,
+   * it is instead the category under which they are counted, such as "leases".
    */
   private final String pathTemplate;
 
@@ -44,7 +43,7 @@ public final class RecordType {
     JSON_BY_ID,
     /** A configuration that is stored as JSON. If the record is missing, the defaults apply. */
     SETTINGS,
-    /** An item such as a KV v1 secret, of which not even the field names may be displayed. */
+    /** A KV v1 secret, of which not even the field names may be displayed. */
     KV_V1_SECRET,
     /** A login MFA method, stored as protobuf. Only its name may be displayed. */
     MFA_METHOD,
@@ -56,8 +55,8 @@ public final class RecordType {
     AUTOPILOT,
     /** A record that changes together with its item's main record, such as a transit archive. */
     SECONDARY,
-    KV_METADATA,
-    KV_SETTINGS,
+    KV_METADATA, // A KV v2 secret's main record, stored as protobuf.
+    KV_SETTINGS, // A KV v2 engine's configuration, stored as protobuf.
     /** The data of one version of a KV v2 secret. See {@link ItemRecord#versionStorageKeys}. */
     KV_VERSION,
     /** A role of the AppRole auth method. Its secret IDs are separate records. */
@@ -72,7 +71,7 @@ public final class RecordType {
     IDENTITIES,
     /** A mount table, or one entry of it. Each mount is an item, and so is its {@link #TUNING}. */
     MOUNTS,
-    TUNING,
+    TUNING, // A mount's settings, which have no record apart from the mount table.
     AUDIT_DEVICES,
     NAMESPACE,
     /** A salt or internal encryption key that a mount creates for itself, once. */
@@ -190,9 +189,7 @@ public final class RecordType {
     return this;
   }
 
-  /**
-   * Declares a credential, and the fields it is tied to. See {@link FieldRules.CredentialGroup}.
-   */
+  /** Declares a credential, and the fields of the account that it is valid for. */
   RecordType withBoundSecret(String passwordFields, String boundFields) {
     fieldRules.addCredentialGroup(passwordFields, boundFields);
     return this;
@@ -203,6 +200,7 @@ public final class RecordType {
     return this;
   }
 
+  /** For an object with user-chosen keys, in which an empty entry differs from a missing one. */
   RecordType withFreeFormMap(String field) {
     fieldRules.markFreeFormMap(field);
     return this;
@@ -223,7 +221,6 @@ public final class RecordType {
     return withCredentials(fieldNames).notComparing(fieldNames);
   }
 
-  /** See {@link FieldRules#markFromUrl}. */
   RecordType withFieldsFromUrl(String fieldNames, String urlField) {
     fieldRules.markFromUrl(fieldNames, urlField);
     return this;
@@ -240,12 +237,9 @@ public final class RecordType {
   }
 
   /**
-   * Declares an additional record or storage prefix that the item needs to work, and that is
-   * recovered with it. The server changes such records on its own, so also give them a {@code
-   * routine} row.
-   *
-   * @param keyTemplate the storage key or prefix, relative to the mount, in which {@code $1} stands
-   *     for a group of this row's regex
+   * Declares another storage key or prefix that the item needs to work, and that is recovered with
+   * it. The template is relative to the mount, and {@code $1} is a group of this row's regex. The
+   * server changes such records on its own, so also give them a {@code routine} row.
    */
   RecordType withExtraRecord(String keyTemplate) {
     extraKeyTemplate = Optional.of(keyTemplate);
@@ -261,13 +255,11 @@ public final class RecordType {
     return this;
   }
 
-  /** Recovers the item only if the user gives its exact path, and not a prefix of it. */
   RecordType recoveredOnlyByExactPath() {
     recoveredOnlyByExactPath = true;
     return this;
   }
 
-  /** Marks an item that the server's API can't return without calling an external system. */
   RecordType withExternalCallOnRead() {
     callsExternalSystemOnRead = true;
     return this;
@@ -289,7 +281,7 @@ public final class RecordType {
     return holdsKeyMaterial;
   }
 
-  /** Returns whether a recreated item can always be distinguished from the original. */
+  /** Returns whether a recreation always shows. An OIDC key's shows only if it had clients. */
   public boolean canDetectRecreation() {
     return format.isStoredById()
         || (!recreationDetector.equals(RecreationDetector.UNDETECTABLE)

@@ -42,7 +42,7 @@ interface RecreationDetector {
     return compareSharedVersions(earlier, later).contains(false);
   }
 
-  /** See {@link ItemComparison#isTransitKeyRolledBack}. */
+  /** The same key without its newest versions counts as recreated, because its version fell. */
   static boolean isTransitKeyRolledBack(ItemRecord earlier, ItemRecord later) {
     return isTransitKeyRecreated(earlier, later)
         && compareSharedVersions(earlier, later).equals(Set.of(true));

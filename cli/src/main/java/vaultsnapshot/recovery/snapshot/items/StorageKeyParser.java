@@ -22,7 +22,6 @@ public final class StorageKeyParser {
   private final Map<String, OwningMount> mountsByPrefix = new HashMap<>();
   private final Map<String, OwningMount> mountsByAccessor = new HashMap<>();
 
-  /** A record's mount. See {@link Mount#isBuiltIn} and {@link Mount#hasNoExternalDependency}. */
   private record OwningMount(
       String path, String kind, boolean isBuiltIn, boolean isSelfContained) {}
 
@@ -124,8 +123,8 @@ public final class StorageKeyParser {
               SECRET_ID,
               SECRET_ID_ACCESSOR ->
               true;
-          // The table knows the items of built-in and self-contained mounts, so any other record
-          // there may be internal state. In other mounts, it may be an item of an unknown plugin.
+          // The table knows the items of built-in mounts and those without external dependencies,
+          // so any other record may be internal state. Elsewhere, it may be a plugin's item.
           case UNKNOWN ->
               !owner.isBuiltIn()
                   && !owner.isSelfContained()
@@ -139,9 +138,8 @@ public final class StorageKeyParser {
     return describeAlias(alias).orElse(alias.substring(0, alias.indexOf('/')));
   }
 
-  /** Returns whether this storage prefix belongs to a mount that a user enabled. */
-  public boolean isUserMountPrefix(String prefix) {
-    OwningMount owner = mountsByPrefix.get(prefix);
+  public boolean isUserMountPrefix(String storagePrefix) {
+    OwningMount owner = mountsByPrefix.get(storagePrefix);
     return owner != null && !owner.isBuiltIn();
   }
 

@@ -26,20 +26,19 @@ import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
- * One item in a snapshot, such as a role or a transit key, with all its decrypted storage records.
- * The records can contain secrets.
+ * One item in a snapshot, such as a role or a transit key, with all its decrypted storage records,
+ * which can contain secrets. The main record has the item's fields. Secondary records, such as a
+ * transit key's archive, change with it. Extra records are those that the server changes by itself,
+ * such as an OIDC key's public keys.
  */
 public final class StoredItem {
   private final ItemRecord firstRecord;
   private Optional<ItemRecord> mainRecord = Optional.empty();
 
-  /** The decrypted content of all the item's records, by storage key. */
   private final Map<String, byte[]> records = new TreeMap<>();
 
-  /** The comparable fields of the item's secondary records, by storage key. */
   private final Map<String, JsonObject> secondaryFields = new HashMap<>();
 
-  /** The storage keys of the records that were found at {@link ItemRecord#extraStorageKeys}. */
   private final Set<String> extraStorageKeys = new TreeSet<>();
 
   /** An AppRole's secret IDs, each with the storage keys of its record and of its accessor's. */
@@ -50,13 +49,11 @@ public final class StoredItem {
   }
 
   /**
-   * Reads the wanted items from a snapshot, and returns them by item ID.
+   * Reads the items under these storage prefixes, and returns them by item ID. It doesn't find
+   * identities or KV v2 metadata and settings, which have other readers.
    *
-   * @param keyParser the resolver for storage keys. It can come from an older snapshot, so that
-   *     mounts that were moved since keep their old paths
-   * @param prefixes the storage prefixes to search
-   * @param filter selects the records to read, given the item's Vault path and the record's parsed
-   *     storage key
+   * @param keyParser can come from an older snapshot, so that moved mounts keep their old paths
+   * @param filter selects the records to read, given the item's Vault path and the parsed key
    */
   public static Map<String, StoredItem> find(
       UnsealedSnapshot snapshot,
@@ -85,7 +82,6 @@ public final class StoredItem {
     return items;
   }
 
-  /** Returns an item that has only this record. */
   public static StoredItem of(ParsedStorageKey parsedKey, byte[] content, Instant takenAt) {
     ItemRecord record = RecordParser.parse(parsedKey, content, takenAt).getFirst();
     StoredItem item = new StoredItem(record);
@@ -121,11 +117,13 @@ public final class StoredItem {
     return copy;
   }
 
-  /** Avoids decrypting a record if its storage key already shows that it isn't wanted. */
+  /** Avoids decrypting a record if its storage key already rules it out. */
   private static boolean mayBeWanted(
       ParsedStorageKey parsedKey, BiPredicate<String, ParsedStorageKey> filter) {
     return switch (parsedKey.type().format()) {
+      // The filter may need the item's name, which only the content has.
       case JSON_BY_ID, MFA_ENFORCEMENT, MFA_METHOD, ROLE_ID -> true;
+      // These are added to their items later, or aren't read by this class.
       case ROUTINE, IDENTITIES, KV_METADATA, KV_SETTINGS, SECRET_ID, SECRET_ID_ACCESSOR -> false;
       default -> filter.test(parsedKey.path(), parsedKey);
     };
@@ -142,16 +140,16 @@ public final class StoredItem {
 
   private static void addExtraRecords(UnsealedSnapshot snapshot, Collection<StoredItem> items)
       throws IOException {
-    Map<String, StoredItem> owners = new HashMap<>();
+    Map<String, StoredItem> ownersByKeyOrPrefix = new HashMap<>();
     for (StoredItem item : items) {
       item.mainRecord.ifPresent(
-          record -> record.extraStorageKeys().forEach(key -> owners.put(key, item)));
+          record -> record.extraStorageKeys().forEach(key -> ownersByKeyOrPrefix.put(key, item)));
     }
     snapshot.scan(
-        owners.keySet(),
+        ownersByKeyOrPrefix.keySet(),
         (key, content) -> {
           String prefix = key.substring(0, key.lastIndexOf('/') + 1);
-          StoredItem owner = owners.getOrDefault(key, owners.get(prefix));
+          StoredItem owner = ownersByKeyOrPrefix.getOrDefault(key, ownersByKeyOrPrefix.get(prefix));
           if (owner != null) {
             owner.records.put(key, content.read());
             owner.extraStorageKeys.add(key);
@@ -213,7 +211,7 @@ public final class StoredItem {
     return mainRecord.orElse(firstRecord).parsedKey();
   }
 
-  /** Returns the item's main record, or nothing if only leftover secondary records are stored. */
+  /** Returns nothing if only leftover secondary records are stored. */
   public Optional<ItemRecord> mainRecord() {
     return mainRecord;
   }
@@ -237,7 +235,6 @@ public final class StoredItem {
     return Collections.unmodifiableMap(records);
   }
 
-  /** The server changes these records on its own. An example is an OIDC key's public keys. */
   public Set<String> extraStorageKeys() {
     return Collections.unmodifiableSet(extraStorageKeys);
   }
@@ -282,6 +279,7 @@ public final class StoredItem {
         .anyMatch(key -> !possiblySpentKeys.contains(key) && !later.records.containsKey(key))) {
       lost.add("secret IDs");
     }
+    // Secondary records have only a hash, so name them only if nothing more specific was lost.
     boolean secondariesDiffer =
         !later.secondaryFields.entrySet().containsAll(secondaryFields.entrySet());
     return lost.isEmpty() && secondariesDiffer ? List.of("key material") : lost;

@@ -24,7 +24,7 @@ public final class UpgradeRules {
   /** The policies that the server writes itself, and refuses to change. */
   static final Set<String> SERVER_MANAGED_POLICIES = Set.of("root", "response-wrapping");
 
-  /** This policy is built into Vault. In OpenBao, users can choose the name. */
+  /** This policy is built into Vault. In OpenBao, the name is free for a user's policy. */
   static final String VAULT_ONLY_POLICY_NAME = "control-group";
 
   private static final String RESPONSE_HEADERS_FIELD = "allowed_response_headers";
@@ -37,7 +37,7 @@ public final class UpgradeRules {
         || (!isOpenBao && name.equals(VAULT_ONLY_POLICY_NAME));
   }
 
-  /** Recursively removes unset fields. Use it only for server-defined fields, not for maps. */
+  /** Recursively removes unset fields. Don't use it on objects whose keys users choose. */
   public static JsonElement withoutZeroValues(JsonElement value) {
     if (value instanceof JsonArray list) {
       JsonArray members = new JsonArray();
@@ -54,10 +54,8 @@ public final class UpgradeRules {
   }
 
   /**
-   * Returns a copy of an identity mount's entry with {@code Location} among its allowed response
-   * headers, as Vault 2.0 adds it. The entries of other mounts are returned unchanged.
-   *
-   * @param entry a mount's JSON, from the stored mount table or from the API
+   * Returns a copy of an identity mount's stored or API entry with {@code Location} among its
+   * allowed response headers, as Vault 2.0 adds it. Other mounts' entries are returned unchanged.
    */
   public static JsonObject withUpgradeDefaults(JsonObject entry) {
     if (!Json.text(entry, "type").orElse("").matches("(ns_)?identity")) {

@@ -40,9 +40,8 @@ public final class KvMetadata {
   private record Version(
       long number, Instant createdAt, Instant deletionTime, boolean isDestroyed, String author) {
     /**
-     * Returns whether the version's deletion time, which can be in the future, had passed when the
-     * snapshot was taken. It allows one more second, because a snapshot's time is rounded to
-     * seconds.
+     * Returns whether the deletion time, which can be in the future, had passed when the snapshot
+     * was taken. It allows one more second, because a snapshot's time is rounded to seconds.
      */
     boolean isDeletedAt(Instant takenAt) {
       return deletionTime.isAfter(Instant.EPOCH) && !deletionTime.isAfter(takenAt.plusSeconds(1));
@@ -50,10 +49,8 @@ public final class KvMetadata {
   }
 
   /**
-   * The settings that both a KV v2 secret and a KV v2 engine have.
-   *
-   * @param unknownFieldNumbers the numbers of the protobuf fields that this CLI doesn't know, which
-   *     a newer server has added
+   * The settings that both a KV v2 secret and a KV v2 engine have. The unknown protobuf fields are
+   * those that a newer server has added.
    */
   private record Settings(
       long maxVersions,
@@ -291,7 +288,6 @@ public final class KvMetadata {
     return rawOldestVersion;
   }
 
-  /** Returns when the secret's metadata was created. */
   public Optional<Instant> createdAt() {
     return Optional.of(toInstant(ProtobufMessage.parse(encodedCreatedTime)))
         .filter(Instant.EPOCH::isBefore);

@@ -7,13 +7,7 @@ import java.util.Optional;
 import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
-/**
- * A KV secrets engine.
- *
- * @param path the mount path, with a trailing slash
- * @param rootStoragePrefix the storage prefix of the engine's entries
- * @param isVersioned whether the engine is KV v2
- */
+/** A KV secrets engine, which is versioned in KV v2. Its path has a trailing slash. */
 public record KvMount(String path, String rootStoragePrefix, boolean isVersioned) {
   private static final byte[] NAMESPACES_PREFIX = "namespaces/".getBytes(US_ASCII);
   private static final byte[] METADATA_PREFIX = "metadata/".getBytes(US_ASCII);

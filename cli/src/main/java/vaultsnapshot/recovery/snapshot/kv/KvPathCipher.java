@@ -47,7 +47,7 @@ public final class KvPathCipher {
 
   private KvPathCipher(KvMount mount, byte[] key) {
     this.mount = mount;
-    this.hkdfKey = Sha256.hmac(new byte[32], key);
+    this.hkdfKey = Sha256.hmac(new byte[32], key); // Without a salt, HKDF uses 32 zero bytes.
   }
 
   /** Returns nothing if the engine's key for names is missing or has an unknown format. */
@@ -113,6 +113,7 @@ public final class KvPathCipher {
     String text = new String(number.toByteArray(), StandardCharsets.US_ASCII);
     try {
       byte[] ciphertext = Base64.getDecoder().decode(text.substring(text.indexOf(':') + 1));
+      // The message starts at offset 0, and has no additional authenticated data.
       return AesGcm.decrypt(hkdfExpand(new byte[0], parentPath, 1), ciphertext, 0, new byte[0])
           .map(part -> new String(part, StandardCharsets.UTF_8));
     } catch (IllegalArgumentException notBase64) {

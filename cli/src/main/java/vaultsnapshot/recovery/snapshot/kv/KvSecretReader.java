@@ -162,15 +162,15 @@ public record KvSecretReader(NamespaceReader namespace) {
 
   /** Selects which secrets of a KV engine to read and, for KV v2, which version of each. */
   public interface SecretSelector extends KvVersionReader.VersionChooser {
-    /** Returns whether to read the KV v1 secret with this path below its mount. */
+    /** Returns whether to read this KV v1 secret. The selector may also note that it exists. */
     boolean visitAndSelect(String name);
   }
 
   /**
-   * Reads the secrets of an engine that the filter selects, in one pass over the snapshot.
+   * Reads the secrets of an engine that the selector chooses, in one pass over the snapshot.
    *
-   * @param names the paths, relative to the engine, that limit the search. A path that is empty or
-   *     ends with a slash stands for all secrets under it
+   * @param names paths within the engine, which only speed up the search: the selector must reject
+   *     other secrets. A path that is empty or ends with a slash stands for all secrets under it
    */
   public void read(
       Mount engine,

@@ -44,14 +44,13 @@ public final class KvVersionReader {
     this.mount = mount;
   }
 
-  /** Chooses which version of a secret to read, if any. */
   @FunctionalInterface
   public interface VersionChooser {
     Optional<Long> chooseVersion(KvMetadata metadata, Instant takenAt) throws IOException;
   }
 
   /**
-   * Reads, for each of the engine's secrets, the version that the filter selects. If a version's
+   * Reads, for each of the engine's secrets, the version that the chooser picks. If a version's
    * data is missing from the snapshot, the receiver gets content that throws when it is read.
    */
   void read(VersionChooser chooser, LazyContent.Visitor<KvSecret> receiver)
@@ -60,9 +59,8 @@ public final class KvVersionReader {
   }
 
   /**
-   * Reads, for each named secret, the version that the filter selects. The secrets are looked up
-   * directly where possible. Otherwise the filter sees all of the engine's secrets, so it must
-   * reject those that aren't named.
+   * Reads the chosen version of each named secret. If they can't be looked up directly, the chooser
+   * sees all of the engine's secrets, so it must reject those that aren't named.
    */
   void readNamed(
       Collection<String> names, VersionChooser chooser, LazyContent.Visitor<KvSecret> receiver)
@@ -152,6 +150,7 @@ public final class KvVersionReader {
   private List<Version> readData(EntryReader reader, List<Version> versions, DataReceiver receiver)
       throws IOException, InterruptedException {
     if (!reader.seekTo(mount.rootStoragePrefix() + "salt")) {
+      // A failed seek stops at the next key, so the versions are still ahead.
       return readByCreationTime(reader, versions, receiver);
     }
     String salt = new String(namespace.decrypt(reader), StandardCharsets.UTF_8);
@@ -224,7 +223,6 @@ public final class KvVersionReader {
         version.metadata().isDeleted(version.number(), takenAt));
   }
 
-  /** Returns the storage key of the data of one version of a secret. */
   public static String dataStorageKey(KvMount mount, String salt, String name, long version) {
     String hash =
         HexFormat.of().formatHex(saltedVersionHash(Sha256.newDigest(), salt, name, version));

@@ -10,6 +10,7 @@ public enum AuthMethodKind {
   // Space-separated lists: types, roles or users, policy mappings, configs, extra policy fields.
   USERPASS("userpass", "users/", "", "", ""),
   ROLE_BASED("approle jwt oidc kubernetes aws azure gcp", "role/", "", "", ""),
+  // Unlike for ROLE_BASED, the instructions for a manual revert don't delete their new roles.
   ALICLOUD_OR_OCI("alicloud oci", "role/", "", "", ""),
   CLOUD_FOUNDRY("cf pcf", "roles/", "", "", ""),
   CERT("cert", "certs/", "", "", ""),
@@ -36,13 +37,13 @@ public enum AuthMethodKind {
 
   AuthMethodKind(
       String types,
-      String loginItemPrefixes,
-      String mappingPrefixes,
+      String roleOrUserPrefixes,
+      String policyMapPrefixes,
       String configPaths,
       String extraPolicyFields) {
     this.types = splitWords(types);
-    this.roleOrUserPrefixes = splitWords(loginItemPrefixes);
-    this.policyMapPrefixes = splitWords(mappingPrefixes);
+    this.roleOrUserPrefixes = splitWords(roleOrUserPrefixes);
+    this.policyMapPrefixes = splitWords(policyMapPrefixes);
     this.configPaths = splitWords(configPaths);
     this.extraPolicyFields = splitWords(extraPolicyFields);
   }

@@ -49,17 +49,14 @@ public record Mount(String tableName, JsonObject json) {
           "userpass",
           "approle");
 
-  /**
-   * Reads a mount from the mount table at the storage key {@code key}. The mount's JSON is kept
-   * whole, because it may be written to other snapshots.
-   */
-  public static Mount read(String key, String tableName, JsonObject json)
+  /** Keeps the mount's JSON whole, because it may be written to other snapshots. */
+  public static Mount read(String storageKey, String tableName, JsonObject json)
       throws ExplainedException {
     Mount mount = new Mount(tableName, json);
     boolean isVersioned = typeLabelOf(json).equals(KV_V2);
     if (Stream.of("path", "type", "uuid").map(mount::textField).anyMatch(String::isEmpty)
         || (isVersioned && mount.backendUuid().isEmpty())) {
-      throw StoredJson.unknownFormatError(key);
+      throw StoredJson.unknownFormatError(storageKey);
     }
     return mount;
   }
@@ -139,7 +136,7 @@ public record Mount(String tableName, JsonObject json) {
     return type().startsWith("ns_") ? type().substring("ns_".length()) : type();
   }
 
-  /** Returns false for internal mounts such as {@code sys/}, but true for {@code auth/token/}. */
+  /** Of the built-in mounts, only {@code auth/token/} counts, and not {@code sys/} or others. */
   public boolean isUserMountedOrToken() {
     // Vault 2.0 Community has an agent registry, but no way to use it.
     return !Set.of("system", "identity", "cubbyhole", "agent_registry").contains(baseType());
@@ -184,7 +181,6 @@ public record Mount(String tableName, JsonObject json) {
     return settings;
   }
 
-  /** Converts a stored duration, in nanoseconds, to the seconds that the API uses. */
   public static JsonElement nanosToSeconds(JsonElement storedDuration) {
     return storedDuration instanceof JsonPrimitive nanos && nanos.isNumber()
         ? new JsonPrimitive(Duration.ofNanos(nanos.getAsLong()).toSeconds())
@@ -203,13 +199,11 @@ public record Mount(String tableName, JsonObject json) {
   /**
    * Returns whether a storage entry makes the server change external systems on its own: a static
    * role, whose password it rotates, or a write-ahead log (WAL) entry.
-   *
-   * @param key the storage key, relative to the mount's prefix
    */
-  public boolean isStaticRoleOrWal(String key) {
+  public boolean isStaticRoleOrWal(String relativeKey) {
     // In these mounts, users choose the storage keys, so a secret could match by accident.
     return !Set.of("kv", "generic", "cubbyhole").contains(type())
-        && STATIC_ROLE_OR_WAL.matcher(key).lookingAt();
+        && STATIC_ROLE_OR_WAL.matcher(relativeKey).lookingAt();
   }
 
   /** Returns only the mount table's name, because the mount's settings can contain passwords. */

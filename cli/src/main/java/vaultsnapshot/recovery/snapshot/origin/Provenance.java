@@ -15,7 +15,7 @@ import vaultsnapshot.recovery.snapshot.seal.SealKeys;
  *
  * <p>Only keys count as proof. The owner of a test copy can put any cluster ID and node addresses
  * into a snapshot, and can copy encrypted records from the source's files. A different cluster ID
- * can therefore rule a snapshot out, but the same one proves nothing.
+ * can therefore rule a snapshot out, but the same one proves nothing by itself.
  *
  * @param isAuthentic whether the snapshot is {@linkplain Authenticity#AUTHENTIC authentic}. If not,
  *     records may have been removed or replaced by older ones, even in a snapshot of this cluster
@@ -33,8 +33,8 @@ public record Provenance(Proof proof, boolean isAuthentic, boolean hasSameCluste
     /** The cluster holds one of the snapshot's encryption keys. */
     ENCRYPTION_KEY,
     /**
-     * The cluster's current seal key opens the snapshot. A copy has only that key in common with
-     * its backup from before the restore.
+     * The cluster's current seal key opens the snapshot. After a restore from another cluster, only
+     * that key ties the cluster to the backups that it took before.
      */
     SEAL_KEY,
     /** The snapshot is authentic, and the cluster holds one of its keys in derived form. */
@@ -75,6 +75,7 @@ public record Provenance(Proof proof, boolean isAuthentic, boolean hasSameCluste
   /** Returns whether the snapshot's stored records may be merged into the running cluster. */
   public boolean isTrustedForMerge() {
     return switch (proof) {
+      // Without authenticity, SourceTrustCheck accepts only records that the cluster can decrypt.
       case ENCRYPTION_KEY, DERIVED_KEY -> true;
       // Clusters that share a KMS key must not get each other's users by mistake.
       case SEAL_KEY -> isAuthentic && hasSameClusterId;
@@ -87,6 +88,7 @@ public record Provenance(Proof proof, boolean isAuthentic, boolean hasSameCluste
     return hasSameClusterId && origin() == Origin.UNRELATED;
   }
 
+  /** Checksums with another seal key than the root key's count if that key is the cluster's. */
   private static boolean areChecksumsSealedByCluster(
       UnsealedSnapshot cluster, UnsealedSnapshot snapshot) throws IOException {
     return snapshot.authenticity() == Authenticity.TWO_SEAL_KEYS

@@ -11,7 +11,7 @@ final class EndpointTable {
   private static final List<Row> ROWS =
       List.of(
           row(
-              Mount.KV_V2,
+              Mount.KV_V2, // In a policy, the wildcard + can stand for data, metadata and so on.
               "(?:data|metadata|detailed-metadata|subkeys|delete|undelete|destroy|\\+)/(.*)",
               "$1"),
           row(

@@ -39,11 +39,11 @@ public final class PathCorrections {
 
   /**
    * Corrects a path without a snapshot, so the caller must check that no secret has the typed name.
-   *
-   * @param kvKindsByPath {@code KV v1} or {@code KV v2}, by each engine's full path
+   * The map has {@code KV v1} or {@code KV v2} by each engine's full path.
    */
   public static Optional<PathCorrection> correctKvPath(
       Map<String, String> kvKindsByPath, String namespace, String typed) {
+    // The product matters only for SSH engines.
     return new PathCorrector(kvKindsByPath, namespace, /* isOpenBao= */ false).correct(typed);
   }
 

@@ -88,7 +88,10 @@ record ParameterBlocks(String policyText) {
     return Optional.of(names);
   }
 
-  /** An empty list doesn't count, because it means all values in both Vault and OpenBao. */
+  /**
+   * Returns whether a block lists values, as in {@code "ttl" = ["1h"]}. An empty list doesn't
+   * count, because it means all values in both Vault and OpenBao.
+   */
   boolean hasValueListIn(String blockName) {
     String emptyList = "\\[\\s*]";
     String upToValues = "(?:" + QUOTED_STRING_REGEX + "|[^}\"\\[]|" + emptyList + ")*+\\[";

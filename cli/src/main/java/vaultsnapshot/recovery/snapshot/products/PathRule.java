@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
  *
  * @param path the path, in which a {@code +} segment and a final {@code *} are wildcards. A
  *     template isn't expanded
+ * @param body the text up to the next quoted path, including the closing brace and what follows
  */
 record PathRule(String path, PolicyText body) {
   /**

@@ -37,10 +37,10 @@ public final class ProductDifferences {
   public static final EntryKind TRANSIT = new EntryKind("transit", "policy/", "keys/");
   public static final EntryKind POLICY = new EntryKind("system", "policy/", "policies/acl/");
 
-  /** The settings of a KV v2 engine or secret. The caller converts them from protobuf to JSON. */
+  /** A KV v2 engine's or secret's settings, as JSON. Only for {@link #optionsLostIn}. */
   public static final EntryKind KV = new EntryKind("kv", "", "config");
 
-  /** The location of any mount's tuning options, which are stored in the mount table. */
+  /** Any mount's tuning, which is in the mount table. Only for {@link #optionsLostIn}. */
   public static final EntryKind MOUNT = new EntryKind("", "", "tune");
 
   private static final long ACME_MAX_TTL_NANOS = Duration.ofDays(90).toNanos();

@@ -73,6 +73,7 @@ public final class TokenAcl {
         .map(PathRule::path);
   }
 
+  /** Each result is only the text of one rule, and not a whole policy. */
   private List<PolicyText> bodiesOf(String path) {
     return rules.stream().filter(rule -> rule.path().equals(path)).map(PathRule::body).toList();
   }

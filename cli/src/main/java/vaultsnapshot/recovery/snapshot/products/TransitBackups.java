@@ -31,7 +31,7 @@ public record TransitBackups(NamespaceReader namespace, Mount engine) {
   public void forEachBackup(boolean forOpenBao, LazyContent.Visitor<JsonObject> receiver)
       throws IOException, InterruptedException {
     String prefix = namespace.storagePrefixOf(engine);
-    try (EntryReader oldKeysReader = namespace.openEntryReader();
+    try (EntryReader archiveReader = namespace.openEntryReader();
         EntryReader policyReader = namespace.openEntryReader()) {
       while (policyReader.nextUnder(prefix + "policy/")) {
         String name = policyReader.key().substring((prefix + "policy/").length());
@@ -40,8 +40,8 @@ public record TransitBackups(NamespaceReader namespace, Mount engine) {
           LazyContent<byte[]> policy = namespace.decryptLazily(policyReader);
           // Both prefixes have the same order, so a forward-only reader finds every archive entry.
           Optional<LazyContent<byte[]>> archive =
-              oldKeysReader.seekTo(prefix + "archive/" + name)
-                  ? Optional.of(namespace.decryptLazily(oldKeysReader))
+              archiveReader.seekTo(prefix + "archive/" + name)
+                  ? Optional.of(namespace.decryptLazily(archiveReader))
                   : Optional.empty();
           receiver.accept(
               name,

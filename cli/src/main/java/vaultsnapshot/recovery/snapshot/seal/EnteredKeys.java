@@ -18,7 +18,7 @@ public final class EnteredKeys implements AutoCloseable {
    */
   private static final int MAX_KEYS = 12;
 
-  private final List<Integer> thresholds;
+  private final List<Integer> thresholds; // Ascending. Spare keys can have different thresholds.
   private final List<byte[]> keys = new ArrayList<>();
 
   /** Tries one combination of keys. An implementation must not keep references to them. */
@@ -28,7 +28,7 @@ public final class EnteredKeys implements AutoCloseable {
     T open(List<byte[]> keys) throws IOException;
   }
 
-  /** Why an input line added no key, ordered from the least to the most informative reason. */
+  /** Why a line added no key, from least to most informative. The prompt ranks lines by this. */
   public enum RejectionReason {
     NOT_A_KEY,
     DUPLICATE,
@@ -123,7 +123,6 @@ public final class EnteredKeys implements AutoCloseable {
     }
   }
 
-  /** Erases the keys. */
   @Override
   public void close() {
     keys.forEach(key -> Arrays.fill(key, (byte) 0));

@@ -80,17 +80,18 @@ public final class KeyLine {
    * packet, followed by an encrypted data packet (RFC 4880, sections 4.2 and 5.1).
    */
   private static boolean isPgpMessage(byte[] value) {
+    // A length below 192 takes one byte, and otherwise two. The packet's version, 3, follows.
     int firstLengthByte = value[1] & 0xff;
     int headerLength = firstLengthByte < 192 ? 2 : 3;
-    int next =
+    int nextPacket =
         headerLength
             + (firstLengthByte < 192
                 ? firstLengthByte
                 : ((firstLengthByte - 192) << 8) + (value[2] & 0xff) + 192);
     return value[0] == PGP_SESSION_KEY_TAG
         && value[headerLength] == 3
-        && next < value.length
-        && value[next] == PGP_ENCRYPTED_DATA_TAG;
+        && nextPacket < value.length
+        && value[nextPacket] == PGP_ENCRYPTED_DATA_TAG;
   }
 
   private static List<byte[]> decodeWords(byte[] line) {
@@ -149,7 +150,7 @@ public final class KeyLine {
         compactLine[length++] = next;
       }
     }
-    return compactLine;
+    return compactLine; // The zeros at its end do no harm, because they separate words.
   }
 
   private static void erase(byte[] secret) {
