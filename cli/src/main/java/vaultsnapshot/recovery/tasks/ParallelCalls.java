@@ -26,7 +26,7 @@ public final class ParallelCalls {
   private ParallelCalls(int threadCount) {
     this.executor = Executors.newFixedThreadPool(threadCount);
     this.completionService = new ExecutorCompletionService<>(executor);
-    this.maxPending = threadCount + 2 * DEFAULT_THREADS;
+    this.maxPending = threadCount + 2 * DEFAULT_THREADS; // Running calls, plus a fixed-size queue.
   }
 
   /** Runs the producer and awaits its calls. If one fails, interrupts the others and throws. */

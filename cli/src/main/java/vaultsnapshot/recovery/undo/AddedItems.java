@@ -25,7 +25,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 /**
  * Lists the items that an incident created, which its undo keeps. Users delete them by the listed
  * paths, so an entity or group appears under its current name, or not at all if it is gone. If the
- * incident is an earlier {@code recover} or {@code undo}, other deleted items are omitted too.
+ * incident is an earlier {@code recover} or {@code undo}, any item deleted since is omitted.
  */
 record AddedItems(List<ChangedItem> changes, MergeInputs inputs, UnsealedSnapshot freshSnapshot) {
   /** In these formats, each item has its own storage key, so a missing key means a deletion. */
@@ -87,7 +87,7 @@ record AddedItems(List<ChangedItem> changes, MergeInputs inputs, UnsealedSnapsho
     return paths;
   }
 
-  /** An identity from before the incident that has since taken the name isn't a recreated one. */
+  /** Looks up by ID, then by name. A match by name must not have existed before the incident. */
   private Optional<Identity> findCurrent(Identity identity, MountState mount) {
     IdentityStore before = inputs.before.identitiesIn(mount.storagePrefix());
     IdentityStore now = inputs.now.identitiesIn(mount.storagePrefix());

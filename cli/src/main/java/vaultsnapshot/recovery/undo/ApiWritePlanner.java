@@ -31,7 +31,8 @@ import vaultsnapshot.recovery.write.api.KvVersionLimits;
 
 /**
  * Plans the writes of an undo that never need a pause, because the API can always make them
- * exactly: KV secrets, settings, quotas and follow-up requests.
+ * exactly: KV secrets, settings, quotas and follow-up requests. Each write hashes the current
+ * values that it replaces, so that an edit after planning is noticed.
  */
 final class ApiWritePlanner {
   private final SnapshotMounts currentMounts;
@@ -65,7 +66,6 @@ final class ApiWritePlanner {
     return PlannedWrite.throughApi(secret, difference);
   }
 
-  /** Describes the write of a secret that has no metadata now. */
   private static Difference describeRecreation(
       WantedWrite.KvSecret secret, KvVersionLimits limits) {
     List<Note> remarks = new ArrayList<>();
@@ -100,6 +100,7 @@ final class ApiWritePlanner {
     limits.autoDeleteNote().filter(_ -> secret.revertsValue()).ifPresent(remarks::add);
 
     State state = secret.revertsValue() && !hasCurrentValue(now) ? State.MISSING : State.DIFFERENT;
+    // Settings aren't versioned, so changing them loses their current values.
     boolean keepsHistory = settingDiffs.isEmpty() && keepsCurrentValue(now, limits);
     return Difference.of(state, remarks)
         .withFieldDiffs(state, fields)

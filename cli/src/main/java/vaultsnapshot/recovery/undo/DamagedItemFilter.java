@@ -25,7 +25,6 @@ final class DamagedItemFilter {
 
   private final Set<DamagedItem> allDamagedItems;
 
-  /** {@code unreadableInSnapshots} are the damaged items of the incident's two snapshots. */
   DamagedItemFilter(
       List<DamagedItem> unreadableInSnapshots,
       List<ChangedItem> changes,

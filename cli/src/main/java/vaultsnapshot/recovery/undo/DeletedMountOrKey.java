@@ -35,7 +35,6 @@ public final class DeletedMountOrKey {
     this.transitKey = transitKey;
   }
 
-  /** Returns the deleted mounts and transit keys that a plan recovers. */
   public static List<DeletedMountOrKey> listRecoveredIn(Plan plan, Incident incident)
       throws IOException {
     Set<String> paths =
@@ -80,13 +79,11 @@ public final class DeletedMountOrKey {
   }
 
   /**
-   * Finds the last snapshot that still contains each deleted mount or transit key. Once deleted,
-   * they never reappear, so this is a binary search.
+   * Uses a binary search, because a deleted mount or transit key never reappears.
    *
    * @param snapshotCount the number of snapshots that were taken during the incident. Their indexes
    *     are in chronological order
-   * @return the index of that snapshot, by the path of the mount or key. Paths that no snapshot
-   *     contains are omitted
+   * @return by path, the index of the last snapshot that has the mount or key, if any does
    */
   public static Map<String, Integer> findLastPositions(
       List<DeletedMountOrKey> deleted, int snapshotCount, PresenceCheck check)

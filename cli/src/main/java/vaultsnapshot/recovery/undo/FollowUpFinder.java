@@ -23,6 +23,8 @@ import vaultsnapshot.vault.LogicalApi;
  * Finds the requests that items still need after an undo has recovered them: CRL rebuilds for CAs,
  * password rotations for static roles, and check-ins for LDAP libraries. Also finds the deleted CAs
  * that have since been revoked.
+ *
+ * @param inputs the items that take part in the merge: before the incident, after it, and now
  */
 record FollowUpFinder(
     SnapshotMounts olderMounts,
@@ -53,8 +55,9 @@ record FollowUpFinder(
   }
 
   /**
-   * If the incident extends to the present, all selected items are checked, because an item that an
-   * interrupted undo has already recreated no longer shows up as changed.
+   * Returns the requests as writes, to be joined with the merge's. If the incident extends to the
+   * present, all selected items are checked, because an item that an interrupted undo has already
+   * recreated no longer shows up as changed.
    */
   MergeResult findFollowUps(boolean endsNow) throws IOException, InterruptedException {
     RepairRequests repairs =
@@ -84,7 +87,7 @@ record FollowUpFinder(
   /** Returns whether the incident deleted this static role or rotated its password. */
   private boolean hasStalePassword(StoredItem role, boolean endsNow) {
     if (endsNow && !takesPartInMerge(role.id())) {
-      // An unchanged role isn't in the states, so it would look deleted below.
+      // With endsNow, unchanged roles get here too. The inputs omit them, as if they were deleted.
       return false;
     }
     StoredItem roleAfter = inputs.after.items().get(role.id());

@@ -23,8 +23,8 @@ import vaultsnapshot.vault.LogicalApi;
 
 /**
  * Reads settings, items and quotas from the running cluster to decide whether to write them. Each
- * {@code read} method reports whether the target is already reverted, is still as the plan saw it,
- * or has been changed by someone else.
+ * probe reports whether the target is already reverted, is still as the plan saw it (the write's
+ * {@code current()}), or has been changed by someone else.
  */
 record ItemProbes(
     IoSupplier<LogicalApi> apiSupplier, SnapshotMounts mountsBefore, boolean isLiveOpenBao) {

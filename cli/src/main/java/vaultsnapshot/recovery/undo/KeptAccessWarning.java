@@ -19,9 +19,9 @@ import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 import vaultsnapshot.recovery.write.api.Policies;
 
 /**
- * Warns that undoing a {@code recover} or {@code undo} can widen the access of items that it
- * created, for example by removing a {@code deny} rule. The change is still made, because other
- * users need it.
+ * Undoing a {@code recover} or {@code undo} keeps the users and roles that the run created. This
+ * warns that the revert can widen their access, for example by removing a {@code deny} rule. The
+ * change is still made, because other users need it.
  */
 final class KeptAccessWarning {
   /** The fields of a user, role or mapping that decide which policies a login gets. */
@@ -66,7 +66,7 @@ final class KeptAccessWarning {
             && POLICY_SOURCE_FIELDS.stream().anyMatch(change::changesField));
   }
 
-  /** Includes an item that replaced another, unless the revert can swap the two back. */
+  /** The two reasons mean that a recreated item is kept, because it is in use or was edited. */
   private static boolean keepsCreatedItem(Skip skip) {
     return skip.category() == Skip.Category.ADDED
         || skip.hasReason(ItemProblem.ID_IN_USE)

@@ -24,10 +24,7 @@ import vaultsnapshot.recovery.tasks.ParallelCalls;
 import vaultsnapshot.recovery.write.api.LiveSecret;
 import vaultsnapshot.recovery.write.api.MountClient;
 
-/**
- * Reverts the secrets of one KV engine through the API. The old values are streamed from the
- * snapshot from before the incident while they are written.
- */
+/** Reverts one KV engine's secrets through the API, streaming old values from the snapshot. */
 record KvSecretReverter(MountClient engine, StepWriter writer) {
   /** From this many secrets, scanning the engine is faster than computing each storage key. */
   private static final int MIN_SECRETS_FOR_FULL_SCAN = 1_000;
@@ -62,7 +59,7 @@ record KvSecretReverter(MountClient engine, StepWriter writer) {
         });
   }
 
-  /** Doesn't read the secret back, because {@link UndoVerdict} verifies all writes afterwards. */
+  /** Reads back only after an error, because {@link UndoVerdict} verifies all writes later. */
   private void write(WantedWrite.KvSecret secret, LazyContent<Optional<KvSecret>> value)
       throws IOException, InterruptedException {
     writer.tryWrite(
@@ -109,7 +106,7 @@ record KvSecretReverter(MountClient engine, StepWriter writer) {
             || !live.isDestroyed(secret.original().version()));
   }
 
-  /** Undeleting makes Vault recompute a version's deletion time from the current settings. */
+  /** Cancels by undeleting, which recomputes a deletion time from the current settings. */
   static WriteProbe.ItemState probeUndelete(
       MountClient engine, WantedWrite.CancelDeletions cancellation)
       throws IOException, InterruptedException {

@@ -119,7 +119,7 @@ final class KvVersionLossFinder {
     return MergeResult.join(found.stream());
   }
 
-  /** Returns the secrets' own limits that the undo reverts, by mount UUID and secret name. */
+  /** Returns the per-secret limits that the undo reverts, by mount UUID and secret name. */
   private Map<String, Map<String, LimitChange>> findChangedSecretLimits() {
     Map<String, Map<String, LimitChange>> found = new HashMap<>();
     for (Map.Entry<String, SecretState> entry : inputs.before.secrets().entrySet()) {
@@ -137,13 +137,13 @@ final class KvVersionLossFinder {
     return found;
   }
 
-  private Optional<LimitChange> findChangedEngineLimits(NamespacedMount engine, KvMount mount) {
-    if (inputs.after.activeMount(engine.uuid()).isEmpty()) {
+  private Optional<LimitChange> findChangedEngineLimits(NamespacedMount mount, KvMount kvMount) {
+    if (inputs.after.activeMount(mount.uuid()).isEmpty()) {
       return Optional.empty();
     }
-    String id = mount.rootStoragePrefix() + "config";
+    String id = kvMount.rootStoragePrefix() + "config";
     return Optional.of(new LimitChange(settingsIn(inputs.before, id), settingsIn(inputs.after, id)))
-        .filter(limits -> willBeReverted(limits, ItemRef.of(id, engine.path().append("config"))));
+        .filter(limits -> willBeReverted(limits, ItemRef.of(id, mount.path().append("config"))));
   }
 
   private static JsonObject settingsIn(ClusterState state, String id) {
@@ -191,9 +191,9 @@ final class KvVersionLossFinder {
   }
 
   /**
-   * An engine's {@code delete_version_after=-1s} also turns off its secrets' own expiry. If a
-   * secret's value is reverted, that old setting is ignored here, as it is in saved plans. They
-   * would count as outdated if the secret gained an undelete that they don't list.
+   * An engine's {@code delete_version_after=-1s} also turns off its secrets' expiry. If a secret's
+   * value is reverted, that old setting is ignored, only for compatibility: existing saved plans
+   * ignore it, and would be outdated if the secret gained an undelete that they don't list.
    */
   private LimitChange engineLimitsForExpiry(ItemRef item, LimitChange engine) {
     if (KvVersionLimits.disablesExpiry(engine.before()) && hasValueToRevert(item)) {
@@ -247,9 +247,8 @@ final class KvVersionLossFinder {
   }
 
   /**
-   * Returns {@code time}, unless the incident is an earlier {@code recover} or {@code undo} that
-   * wrote this secret later. Then it returns the time of that write, so that the version which is
-   * being reverted isn't undeleted.
+   * Returns {@code time}. When undoing a {@code recover} or {@code undo}, it moves the time up to
+   * that run's write of the secret, so that the version which is being reverted isn't undeleted.
    */
   private Instant notBeforeRevertedWrite(ItemRef item, Instant time) {
     return Optional.ofNullable(inputs.after.secrets().get(item.id()))

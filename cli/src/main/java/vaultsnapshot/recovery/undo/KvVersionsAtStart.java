@@ -20,14 +20,14 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 
 /**
- * Finds KV v2 versions that were written after the FROM snapshot, but before the user's start time.
- * The undo writes the snapshot's older value, such as a retired password, so the CLI points out
- * these versions.
+ * Finds KV v2 versions that were written after the FROM snapshot, but before the <i>window</i>: the
+ * times that the user typed. The undo writes the snapshot's older value, such as a retired
+ * password, so the CLI points out these versions.
  */
 final class KvVersionsAtStart {
   private KvVersionsAtStart() {}
 
-  /** Returns the versions that are readable now, and still will be after the plan. */
+  /** Returns each secret's last such version, if it is readable now and after the plan. */
   static List<KeptKvVersion> find(Incident incident, Plan plan, UnsealedSnapshot fresh)
       throws IOException {
     Map<String, PlannedChange> changesByKey = candidatesByStorageKey(incident, plan);

@@ -14,10 +14,7 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
-/**
- * Finds out when the secrets that an incident changed were written or deleted. This covers only KV
- * v2, because no other engine records the time of every write.
- */
+/** Finds when changed KV v2 secrets were written or deleted. No other engine records that. */
 final class KvWriteTimeFinder {
   private KvWriteTimeFinder() {}
 
@@ -37,6 +34,7 @@ final class KvWriteTimeFinder {
         WriteTimes lastChangeTime =
             new WriteTimes(List.of(item.change().at().get()), /* areOutsideWindow= */ false);
         item.fullPaths().forEach(path -> timesByPath.put(new FullPath(path), lastChangeTime));
+        // A recreated secret's version numbers start again, so its metadata can't be compared.
         if (!item.change().createdAgain()) {
           candidates.put(item.parsedKey().storageKey(), item.parsedKey());
         }
@@ -50,7 +48,7 @@ final class KvWriteTimeFinder {
         (key, content) -> {
           byte[] oldRecord = oldRecords.get(key);
           ParsedStorageKey parsedKey = candidates.get(key);
-          if (oldRecord != null && parsedKey != null) {
+          if (oldRecord != null && parsedKey != null) { // The scan also visits longer keys.
             KvMetadata metadata = KvMetadata.read(key, content.read());
             List<Instant> times =
                 metadata.changeTimesSince(KvMetadata.read(key, oldRecord), takenAt);

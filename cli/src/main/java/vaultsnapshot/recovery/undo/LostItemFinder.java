@@ -81,6 +81,7 @@ final class LostItemFinder {
     if (!format.isUserManaged() && !format.isSettings()) {
       return Optional.empty();
     }
+    // Records of these formats hold exactly one item.
     ItemRecord record =
         RecordParser.parse(parsedKey, namespace.decrypt(reader), olderTakenAt).getFirst();
     if (record.isExpiredAt(freshTakenAt)) {

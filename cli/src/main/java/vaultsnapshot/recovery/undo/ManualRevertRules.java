@@ -84,7 +84,7 @@ public final class ManualRevertRules {
 
   /** Returns the run's changes that would make a secret's rolled back value expire. */
   public List<PlannedChange> expiryChangesFor(PlannedChange secret) {
-    if (!secret.hasNote(SideEffect.DELETED_AFTER)) {
+    if (!secret.hasNote(SideEffect.DELETED_AFTER)) { // That is, delete_version_after applies.
       return List.of();
     }
     // The setting can be on the secret itself, or in its engine's config, such as kv/config.
@@ -95,7 +95,6 @@ public final class ManualRevertRules {
         .toList();
   }
 
-  /** Returns the changed fields whose values the plan shows. */
   public static Stream<FieldDiff.Value> shownValueDiffs(PlannedChange change) {
     return change.fields().stream()
         .filter(FieldDiff.Value.class::isInstance)
@@ -113,7 +112,7 @@ public final class ManualRevertRules {
     return authMethodOf(change).filter(mount -> isDeletableUserOrRole(mount, change.path()));
   }
 
-  /** Returns whether deleting the changed item could lift a {@code deny} rule. */
+  /** For an item that gets no delete command: whether deleting it could lift a deny rule. */
   public boolean deletionMayLiftDenial(PlannedChange change) {
     // An entity, group or mapping may be what attaches a denying policy to somebody.
     boolean attachesPolicies =

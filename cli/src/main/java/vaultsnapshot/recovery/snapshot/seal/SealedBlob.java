@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.snapshot.storage.Protos.KeyInfoField;
  */
 @SuppressWarnings("ArrayRecordComponent") // Messages are never compared.
 public record SealedBlob(byte[] bytes) {
-  /** Vault Enterprise wraps the message in extra text. Any malformed message counts as such. */
+  /** True if malformed, or if it starts like Vault Enterprise's prefix "multiwrapvalue:". */
   public boolean mayBeEnterprise() {
     return !isWellFormed() || (bytes.length > 0 && bytes[0] == 'm');
   }
@@ -32,7 +32,7 @@ public record SealedBlob(byte[] bytes) {
     }
   }
 
-  /** Returns whether the message carries its own AES key, encrypted by a service such as KMS. */
+  /** Returns whether the blob carries an AES key, encrypted by a service such as KMS. */
   public boolean hasWrappedKey() {
     return isWellFormed() && wrappedKey().length > 0;
   }
@@ -43,7 +43,6 @@ public record SealedBlob(byte[] bytes) {
         && new String(ciphertext(), StandardCharsets.ISO_8859_1).matches("vault:v\\d+:[!-~]+");
   }
 
-  /** Returns whether only a service outside the cluster can decrypt the message. */
   public boolean needsExternalKey() {
     return hasWrappedKey() || isTransit();
   }
@@ -68,7 +67,7 @@ public record SealedBlob(byte[] bytes) {
     return ProtobufMessage.parse(bytes).message(BlobInfoField.KEY_INFO).text(KeyInfoField.KEY_ID);
   }
 
-  /** Returns the AES key that encrypts this message. The caller zeroes it after use. */
+  /** Returns the AES key that encrypts this blob. The caller zeroes it after use. */
   public byte[] unwrapKey(SealCipher cipher) throws IOException {
     return cipher.unwrap(keyId(), wrappedKey());
   }
@@ -92,7 +91,7 @@ public record SealedBlob(byte[] bytes) {
     return content.isPresent();
   }
 
-  /** Returns nothing if the AES key is wrong or the message is malformed. */
+  /** Returns nothing if the AES key is wrong or the blob is malformed. */
   Optional<byte[]> decrypt(byte[] key) {
     if (!isWellFormed()) {
       return Optional.empty();
@@ -105,7 +104,7 @@ public record SealedBlob(byte[] bytes) {
     return AesGcm.decrypt(key, encrypted, 0, new byte[0]);
   }
 
-  /** Encrypts new content with the AES key, and keeps this message's key ID and wrapped key. */
+  /** Encrypts new content with the AES key, and keeps this blob's key ID and wrapped key. */
   public SealedBlob encryptNew(byte[] content, byte[] key) {
     byte[] encrypted = AesGcm.encrypt(key, content, new byte[0]);
     // This is 0 with a Shamir seal, whose nonce stays in the ciphertext.

@@ -27,7 +27,7 @@ import vaultsnapshot.vault.VaultVariables;
 
 /**
  * Decrypts and encrypts through the transit engine of the Vault server that auto-unseals a cluster.
- * Messages of a transit seal have no AES key, because the engine encrypts their content directly.
+ * Blobs of a transit seal have no AES key, because the engine encrypts their content directly.
  *
  * @param variables name the transit server and key, because a snapshot contains neither
  * @param onKeyUse receives the key's name and the server's address before each decryption
@@ -59,7 +59,7 @@ record TransitSeal(Map<String, String> variables, Consumer<String> onKeyUse) imp
 
   @Override
   public byte[] unwrap(String keyId, byte[] wrappedKey) {
-    return new byte[0];
+    return new byte[0]; // A transit blob has no AES key.
   }
 
   @Override
@@ -92,7 +92,7 @@ record TransitSeal(Map<String, String> variables, Consumer<String> onKeyUse) imp
         .equals(decrypt(settings, other).map(Decrypted::keyName));
   }
 
-  /** Returns the name of the key that decrypts a message, if the user has configured several. */
+  /** Returns the name of the key that decrypts a blob, if the user has configured several. */
   Optional<String> findKeyIfSeveral(SealedBlob blob) throws IOException {
     Settings settings = parseSettings();
     return settings.keyNames().size() > 1
@@ -157,10 +157,7 @@ record TransitSeal(Map<String, String> variables, Consumer<String> onKeyUse) imp
             .formatted(VARIABLE_PREFIX, response.request().path().substring("/v1/".length()));
   }
 
-  /**
-   * Reads the transit server's settings from the {@code VAULT_TRANSIT_SEAL_*} variables. It never
-   * falls back to {@code VAULT_ADDR} or {@code VAULT_TOKEN}, which belong to a different server.
-   */
+  /** Never falls back to {@code VAULT_ADDR} or {@code VAULT_TOKEN}, which are another server's. */
   private Settings parseSettings() throws UnavailableKeyException {
     // Rename the variables to VAULT_*, so that the usual parser reads them.
     Map<String, String> transitVariables = new HashMap<>(variables);

@@ -19,7 +19,7 @@ final class SpareKeyCipher {
 
   private SpareKeyCipher() {}
 
-  /** Encrypts the plaintext root key with a key derived from the combined recovery key. */
+  /** Encrypts the root key with a key derived from the combined recovery key. */
   static SpareKey encrypt(
       Instant now,
       SealedBlob sealedRootKey,
@@ -53,7 +53,7 @@ final class SpareKeyCipher {
         AesGcm.decrypt(
             key,
             Base64.getDecoder().decode(spareKey.encryptedRootKey()),
-            0,
+            /* start= */ 0,
             spareKey.additionalAuthenticatedData());
     Arrays.fill(key, (byte) 0);
     return rootKey;
@@ -61,7 +61,8 @@ final class SpareKeyCipher {
 
   /**
    * Derives a 32-byte key with HKDF-SHA256 (RFC 5869). The recovery key isn't used directly,
-   * because Vault itself uses it as an AES key during a migration to a Shamir seal.
+   * because Vault itself uses it as an AES key during a migration to a Shamir seal. The byte 1
+   * after the label is the counter of HKDF's first and only block.
    */
   private static byte[] deriveWrappingKey(SpareKey spareKey, byte[] recoveryKey) {
     byte[] pseudorandomKey = Sha256.hmac(Base64.getDecoder().decode(spareKey.salt()), recoveryKey);

@@ -20,10 +20,7 @@ import vaultsnapshot.recovery.snapshot.seal.ShamirShares;
 import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
-/**
- * Makes a spare key from a snapshot that was unsealed with KMS. Closing the maker erases the
- * combined recovery key that it read from the snapshot.
- */
+/** Makes a spare key from a snapshot that KMS unsealed. Closing erases its recovery key. */
 public final class SpareKeyMaker implements AutoCloseable {
   private static final String RECOVERY_CONFIG_ENTRY = "core/recovery-config";
 
@@ -72,7 +69,6 @@ public final class SpareKeyMaker implements AutoCloseable {
     }
   }
 
-  /** Returns how many recovery keys {@link #make} needs. */
   public int threshold() {
     return threshold;
   }
@@ -99,7 +95,7 @@ public final class SpareKeyMaker implements AutoCloseable {
               rootKey,
               recoveryKey);
       // Test the serialized key, so that an unusable file is noticed now and not during an outage.
-      SpareKey reparsedKey = SpareKey.fromJson("that was just made", newKey.toJson());
+      SpareKey reparsedKey = SpareKey.fromJson(/* name= */ "that was just made", newKey.toJson());
       new SpareKeys(new SealedSnapshot(snapshot.archive()), List.of(reparsedKey))
           .unseal(shares)
           .close();

@@ -25,7 +25,7 @@ public final class AesGcm {
 
   private static final byte[] ZEROS = new byte[16 << 10];
 
-  /** Each thread's buffer for content that is decrypted only to authenticate it. */
+  /** Each thread's buffer, as long as ZEROS, for content that is only authenticated. */
   private static final ThreadLocal<byte[]> SCRATCH = ThreadLocal.withInitial(ZEROS::clone);
 
   private AesGcm() {}
@@ -49,7 +49,7 @@ public final class AesGcm {
     }
   }
 
-  /** Tests whether an array-backed buffer's remaining bytes decrypt, and zeroes the plaintext. */
+  /** Returns whether an array-backed buffer's remaining bytes decrypt. Keeps no plaintext. */
   static boolean isAuthentic(byte[] key, ByteBuffer message, byte[] additionalData) {
     int length = message.remaining() - NONCE_BYTES;
     if (length < TAG_BYTES || !KEY_LENGTHS.contains(key.length)) {
@@ -79,7 +79,6 @@ public final class AesGcm {
     }
   }
 
-  /** Encrypts with a random nonce, and returns the nonce, the ciphertext and the tag. */
   public static byte[] encrypt(byte[] key, byte[] content, byte[] additionalData) {
     byte[] nonce = new byte[NONCE_BYTES];
     RANDOM.nextBytes(nonce);

@@ -35,7 +35,7 @@ public final class EntryReader implements Closeable {
     this(ArchiveReader.openOwning(in));
   }
 
-  /** Closing the reader closes {@code archive}. */
+  /** Closing the reader closes {@code cursor}. */
   public EntryReader(ArchiveCursor cursor) {
     this.cursor = cursor;
   }

@@ -17,12 +17,9 @@ import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.errors.ExplainedException;
 
-/**
- * A cluster's keyring, which encrypts and decrypts its storage entries. Every {@code vault operator
- * rotate} adds an encryption key to it.
- */
+/** The keys that encrypt a cluster's storage. Each {@code vault operator rotate} adds one. */
 public final class Keyring implements AutoCloseable {
-  /** The storage key of the keyring's own entry, which is encrypted with the root key. */
+  /** The storage key of the keyring's entry, which is encrypted with the root key. */
   public static final String STORAGE_KEY = "core/keyring";
 
   /** An encrypted value begins with its key's term (number) and one byte for the format. */
@@ -67,7 +64,7 @@ public final class Keyring implements AutoCloseable {
     original.keysByTerm.forEach((term, key) -> keysByTerm.put(term, key.clone()));
   }
 
-  /** Parses an entry with a single key, such as {@code core/master}, and zeroes the content. */
+  /** Parses an entry with a single key, such as {@code core/master}. */
   public static byte[] parseKeyZeroInput(String entryKey, byte[] content) throws IOException {
     byte[] key = StoredJson.read(entryKey, content, Key.class).decodeValue(entryKey);
     Arrays.fill(content, (byte) 0);

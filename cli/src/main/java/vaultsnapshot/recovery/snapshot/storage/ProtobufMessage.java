@@ -38,17 +38,17 @@ public final class ProtobufMessage {
     this.bytes = bytes;
     this.position = start;
     while (position < end) {
-      int fieldStart = position;
+      int tagStart = position;
       int tag = (int) readVarint(end);
-      long number = readVarint(end);
+      long valueOrLength = readVarint(end);
       int valueStart = position;
       if ((tag & 7) == 2) {
-        if (number < 0 || number > end - position) {
+        if (valueOrLength < 0 || valueOrLength > end - position) {
           throw new BufferUnderflowException();
         }
-        position += (int) number;
+        position += (int) valueOrLength;
       }
-      fields.add(new Field(tag, number, fieldStart, valueStart, position));
+      fields.add(new Field(tag, valueOrLength, tagStart, valueStart, position));
     }
   }
 
@@ -75,12 +75,11 @@ public final class ProtobufMessage {
     }
   }
 
-  /** Returns the values of a repeated string field. */
-  public List<String> texts(int field) {
+  public List<String> texts(int number) {
     return fields.stream()
-        .filter(value -> value.tag() == bytesTag(field))
-        .map(value ->
-            new String(bytes, value.start(), value.end() - value.start(), StandardCharsets.UTF_8))
+        .filter(field -> field.tag() == bytesTag(number))
+        .map(field ->
+            new String(bytes, field.start(), field.end() - field.start(), StandardCharsets.UTF_8))
         .toList();
   }
 
@@ -94,45 +93,45 @@ public final class ProtobufMessage {
     return List.copyOf(numbers);
   }
 
-  public long varint(int field) {
-    return lastFieldWithTag(field << 3).varint();
+  public long varint(int number) {
+    return lastFieldWithTag(number << 3).varint();
   }
 
-  public byte[] bytes(int field) {
-    Field value = lastFieldWithTag(bytesTag(field));
-    return Arrays.copyOfRange(bytes, value.start(), value.end());
+  public byte[] bytes(int number) {
+    Field field = lastFieldWithTag(bytesTag(number));
+    return Arrays.copyOfRange(bytes, field.start(), field.end());
   }
 
   /** Returns a field's bytes as a range of the message's array, without copying them. */
-  ByteBuffer view(int field) {
-    Field value = lastFieldWithTag(bytesTag(field));
-    return ByteBuffer.wrap(bytes, value.start(), value.end() - value.start());
+  ByteBuffer view(int number) {
+    Field field = lastFieldWithTag(bytesTag(number));
+    return ByteBuffer.wrap(bytes, field.start(), field.end() - field.start());
   }
 
-  public String text(int field) {
-    Field value = lastFieldWithTag(bytesTag(field));
-    return new String(bytes, value.start(), value.end() - value.start(), StandardCharsets.UTF_8);
+  public String text(int number) {
+    Field field = lastFieldWithTag(bytesTag(number));
+    return new String(bytes, field.start(), field.end() - field.start(), StandardCharsets.UTF_8);
   }
 
-  public ProtobufMessage message(int field) {
-    Field value = lastFieldWithTag(bytesTag(field));
-    return new ProtobufMessage(bytes, value.start(), value.end());
+  public ProtobufMessage message(int number) {
+    Field field = lastFieldWithTag(bytesTag(number));
+    return new ProtobufMessage(bytes, field.start(), field.end());
   }
 
   /** Returns the values of a repeated message field, or the entries of a map field. */
-  public List<ProtobufMessage> messages(int field) {
+  public List<ProtobufMessage> messages(int number) {
     List<ProtobufMessage> messages = new ArrayList<>();
-    for (Field value : fields) {
-      if (value.tag() == bytesTag(field)) {
-        messages.add(new ProtobufMessage(bytes, value.start(), value.end()));
+    for (Field field : fields) {
+      if (field.tag() == bytesTag(number)) {
+        messages.add(new ProtobufMessage(bytes, field.start(), field.end()));
       }
     }
     return messages;
   }
 
   /** A tag is the field number, followed by three bits for the wire type. 2 is length-delimited. */
-  private static int bytesTag(int field) {
-    return field << 3 | 2;
+  private static int bytesTag(int number) {
+    return number << 3 | 2;
   }
 
   private Field lastFieldWithTag(int tag) {
@@ -145,10 +144,10 @@ public final class ProtobufMessage {
   }
 
   /** Replaces length-delimited fields, by number. A field that the message lacks isn't added. */
-  public static byte[] replaceFields(byte[] message, Map<Integer, byte[]> fields) {
+  public static byte[] replaceFields(byte[] message, Map<Integer, byte[]> replacements) {
     ByteArrayOutputStream copy = new ByteArrayOutputStream();
     for (Field field : parse(message).fields) {
-      byte[] replacement = fields.get(field.tag() >>> 3);
+      byte[] replacement = replacements.get(field.tag() >>> 3);
       if (replacement == null) {
         copy.write(message, field.tagStart(), field.end() - field.tagStart());
       } else {
@@ -163,32 +162,32 @@ public final class ProtobufMessage {
   }
 
   /** Returns a copy in which a string field, single or repeated, has exactly these values. */
-  public ProtobufMessage withTexts(int field, Collection<String> texts) {
+  public ProtobufMessage withTexts(int number, Collection<String> texts) {
     return withValues(
-        field, texts.stream().map(text -> text.getBytes(StandardCharsets.UTF_8)).toList());
+        number, texts.stream().map(text -> text.getBytes(StandardCharsets.UTF_8)).toList());
   }
 
   /** Returns a copy in which a message field, single or repeated, has exactly these values. */
-  public ProtobufMessage withMessages(int field, Collection<ProtobufMessage> messages) {
-    return withValues(field, messages.stream().map(ProtobufMessage::toBytes).toList());
+  public ProtobufMessage withMessages(int number, Collection<ProtobufMessage> messages) {
+    return withValues(number, messages.stream().map(ProtobufMessage::toBytes).toList());
   }
 
   public ProtobufMessage withFlag(int number, boolean value) {
-    ByteArrayOutputStream copy = serializeFields(field -> field != number);
+    ByteArrayOutputStream copy = serializeFields(each -> each != number);
     writeVarint(copy, number << 3);
     writeVarint(copy, value ? 1 : 0);
     return parse(copy.toByteArray());
   }
 
   public ProtobufMessage withFieldFrom(ProtobufMessage other, int number) {
-    ByteArrayOutputStream copy = serializeFields(field -> field != number);
-    copy.writeBytes(other.serializeFields(field -> field == number).toByteArray());
+    ByteArrayOutputStream copy = serializeFields(each -> each != number);
+    copy.writeBytes(other.serializeFields(each -> each == number).toByteArray());
     return parse(copy.toByteArray());
   }
 
   public ProtobufMessage withoutFields(Integer... removedNumbers) {
     Set<Integer> numbers = Set.of(removedNumbers);
-    return parse(serializeFields(field -> !numbers.contains(field)).toByteArray());
+    return parse(serializeFields(each -> !numbers.contains(each)).toByteArray());
   }
 
   public byte[] toBytes() {
@@ -196,7 +195,7 @@ public final class ProtobufMessage {
   }
 
   private ProtobufMessage withValues(int number, List<byte[]> values) {
-    ByteArrayOutputStream copy = serializeFields(field -> field != number);
+    ByteArrayOutputStream copy = serializeFields(each -> each != number);
     values.forEach(value -> writeBytesField(copy, number, value));
     return parse(copy.toByteArray());
   }
@@ -211,14 +210,14 @@ public final class ProtobufMessage {
     return copy;
   }
 
-  public static void writeBytesField(ByteArrayOutputStream out, int field, byte[] value) {
-    writeVarint(out, bytesTag(field));
+  public static void writeBytesField(ByteArrayOutputStream out, int number, byte[] value) {
+    writeVarint(out, bytesTag(number));
     writeVarint(out, value.length);
     out.writeBytes(value);
   }
 
-  public static void writeVarint(ByteArrayOutputStream out, long number) {
-    long remainingBits = number;
+  public static void writeVarint(ByteArrayOutputStream out, long value) {
+    long remainingBits = value;
     for (; remainingBits > 0x7f; remainingBits >>>= 7) {
       out.write((int) (remainingBits & 0x7f) | 0x80);
     }
@@ -226,7 +225,7 @@ public final class ProtobufMessage {
   }
 
   private long readVarint(int end) {
-    long number = 0;
+    long value = 0;
     int shift = 0;
     byte nextByte;
     do {
@@ -234,9 +233,9 @@ public final class ProtobufMessage {
         throw new BufferUnderflowException();
       }
       nextByte = bytes[position++];
-      number |= (nextByte & 0x7fL) << shift;
+      value |= (nextByte & 0x7fL) << shift;
       shift += 7;
     } while (nextByte < 0);
-    return number;
+    return value;
   }
 }

@@ -18,7 +18,7 @@ import vaultsnapshot.core.text.Json;
 
 /**
  * Derives a test copy's root key and encryption keys from those of its source cluster. With the
- * source's own keys, a copy could issue batch tokens for the source, and decrypt its later
+ * source's keys, a copy could issue batch tokens for the source, and decrypt its later
  * snapshots.
  *
  * <p>Random keys would make nodes with a Shamir seal reseal at each refresh of the copy. They also
@@ -34,7 +34,7 @@ public final class TestCopyKeys {
 
   private final byte[] salt;
 
-  /** Takes the copy's own ID, and its combined Shamir key or its recovery key as stored. */
+  /** Takes the copy's ID, and its Shamir key (combined) or else its recovery key (as stored). */
   public TestCopyKeys(String clusterId, byte[] targetClusterKey) {
     salt = Sha256.hmac(clusterId.getBytes(UTF_8), targetClusterKey);
   }

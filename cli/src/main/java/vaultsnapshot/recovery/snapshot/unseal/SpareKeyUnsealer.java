@@ -14,10 +14,7 @@ import vaultsnapshot.recovery.snapshot.seal.WrongKeyException;
 import vaultsnapshot.recovery.snapshot.spare.SpareKeyMaker;
 import vaultsnapshot.recovery.snapshot.spare.SpareKeys;
 
-/**
- * Decrypts snapshots with spare keys, and prompts for the recovery keys that a spare key needs.
- * Closing it erases the remembered recovery keys.
- */
+/** Decrypts snapshots with spare keys. Prompts for recovery keys, and erases them on close. */
 final class SpareKeyUnsealer implements AutoCloseable {
   private final UnsealDialog dialog;
   private final SpareKeySource source;
