@@ -101,8 +101,8 @@ final class MergeScope {
   }
 
   /**
-   * Remembers the contents of the mounts that replace deleted ones, to notice later work in them.
-   * Call this after reading the two past states: only later reads compare the contents.
+   * Remembers the contents of each movable mount that took a deleted mount's path. From then on,
+   * {@link #readFrom} reports changes in them, so call this just before reading the current state.
    */
   void rememberSuccessors(SnapshotMounts after) throws IOException {
     Set<FullPath> freedPaths = new HashSet<>();
@@ -137,13 +137,11 @@ final class MergeScope {
       // A namespace's entities and groups are always read together.
       identityPrefixes.add(parsedKey.mountStoragePrefix());
     } else if (format == RecordFormat.KV_METADATA || format == RecordFormat.KV_V1_SECRET) {
-      // These are the forms of secrets in KV v2 and KV v1.
       addSecret(parsedKey, ids.iterator().next());
     } else if (olderKeyParser.isSafeToCopy(parsedKey) && !COMPARE_ONLY_FORMATS.contains(format)) {
       storedItems.add(parsedKey, ids);
     } else if (format == RecordFormat.AUDIT_DEVICES) {
-      // Scan the records of all audit devices, because OpenBao stores a device under a new storage
-      // key when it is enabled again.
+      // Scan all audit devices, because OpenBao gives a re-enabled device a new storage key.
       auditDevicePrefixes.add(parsedKey.storageKey().replaceFirst("audit/.*", "audit"));
     } else if (format != RecordFormat.MOUNTS) { // All mounts are read anyway.
       compareOnlyKeys.add(parsedKey.storageKey());

@@ -46,11 +46,11 @@ final class MountContents {
           ParsedStorageKey parsedKey = keyParser.parse(key);
           RecordFormat format = parsedKey.type().format();
           if (format.isUserManaged() || format.isSettings()) {
-            byte[] record = content.read();
-            byte[] hash = Sha256.newDigest().digest(record);
-            for (ItemRecord part : RecordParser.parse(parsedKey, record, takenAt)) {
-              partsById.put(part.id(), part);
-              recordHashesById.put(part.id(), hash);
+            byte[] bytes = content.read();
+            byte[] hash = Sha256.newDigest().digest(bytes);
+            for (ItemRecord record : RecordParser.parse(parsedKey, bytes, takenAt)) {
+              partsById.put(record.id(), record);
+              recordHashesById.put(record.id(), hash);
             }
           }
         });
@@ -90,11 +90,12 @@ final class MountContents {
   }
 
   /**
-   * Returns a hash of the items and settings, without the fields that the server changes by itself.
-   * The MACs of saved plans cover it, so any change to its input outdates them.
+   * Hashes the items and settings, without the fields that the server changes by itself. The MACs
+   * of saved plans cover the result, so any change to its input outdates them.
    */
   MountHash hash() {
-    // Under delete_version_after, a version becomes deleted without any write.
+    // Under delete_version_after, a version becomes deleted without any write, so the first hash
+    // omits deleted_versions. The second is only for plans that earlier releases saved.
     return new MountHash(hashWithout(List.of("deleted_versions")), hashWithout(List.of()));
   }
 

@@ -21,7 +21,10 @@ import vaultsnapshot.recovery.write.api.MountClient;
 import vaultsnapshot.recovery.write.api.Remount;
 import vaultsnapshot.vault.LogicalApi;
 
-/** Moves mounts back, even if they swapped paths, and updates the quotas of those moved aside. */
+/**
+ * Moves mounts back, even if they swapped paths. Also updates the quotas of each successor (a mount
+ * at a deleted mount's path) that the pause moves aside to make room.
+ */
 public record MountMoves(
     IoSupplier<LogicalApi> apiSupplier,
     ClusterWithSnapshot clusterAtPlanning,
@@ -106,11 +109,7 @@ public record MountMoves(
     return new WriteProbe.AsBefore(() -> Remount.move(mountClient, target));
   }
 
-  /**
-   * Returns the step that updates the rate limit quotas of a mount that the pause renamed to make
-   * room for a recovered mount. The pause changes only the mount table, so the quotas still have
-   * the path from before the rename.
-   */
+  /** The pause changes only the mount table, so the rate limit quotas still have the old path. */
   private WriteStep quotaUpdateStep(NamespacedMount successor, PlannedChange change) {
     String newPath = Objects.requireNonNull(pauseContent.movedAsidePaths().get(successor.uuid()));
     FullPath movedAsidePath = successor.withPath(newPath).path();

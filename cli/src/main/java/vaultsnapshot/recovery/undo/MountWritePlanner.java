@@ -73,7 +73,7 @@ record MountWritePlanner(
             .collect(Collectors.toSet());
     return new PlannedWrite(
         write,
-        difference.withRemarks(State.MISSING, displacement.remarks()),
+        difference.withRemarks(/* stateIfDifferent= */ State.MISSING, displacement.remarks()),
         new PauseContent(
             List.of(target),
             omittedKeys,
@@ -84,7 +84,7 @@ record MountWritePlanner(
         displacement.movedContentsHash());
   }
 
-  /** What happens to the mount that now occupies a deleted mount's path. */
+  /** What happens to the successor, which is the mount that now has a deleted mount's path. */
   private record Displacement(
       List<Note> remarks,
       List<NamespacedMount> replacedMounts,
@@ -128,9 +128,8 @@ record MountWritePlanner(
   }
 
   /**
-   * Returns whether the mount that now occupies a deleted mount's path can be renamed to make room.
-   * The pause renames it only in the mount table, so it must have no leases: they would stay at the
-   * old path and end up with the recovered mount.
+   * The pause renames a mount only in the mount table, so it must have no leases: they would stay
+   * at the old path and end up with the recovered mount.
    */
   private boolean mayMoveAside(NamespacedMount successor) throws IOException {
     return isSafeToRename(successor) && currentMounts.countLeases(successor) == 0;

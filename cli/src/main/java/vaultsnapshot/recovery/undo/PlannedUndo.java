@@ -66,10 +66,9 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
       CurrentClusterReader clusterReader,
       NewerSnapshotSearch newerSnapshotSearch) {}
 
-  /** Searches the snapshots taken during the incident for newer copies of deleted items. */
   @FunctionalInterface
   public interface NewerSnapshotSearch {
-    /** Returns the last snapshot that still has each mount or transit key, by the item's path. */
+    /** Returns the incident's last snapshot that still has each mount or transit key, by path. */
     Map<String, String> findLastSnapshotLocations(List<DeletedMountOrKey> deleted)
         throws IOException, InterruptedException;
   }
@@ -94,6 +93,7 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
       throws IOException, InterruptedException {
     Incident incident = inputs.incident();
     UndoSelection selection = incident.renamedPaths().toOriginalPaths(requested);
+    // BlockerFinder checks the permission to pause, and only if the plan needs a pause.
     ClusterWithSnapshot cluster = inputs.clusterReader().readWithoutPauseCheck();
     WritePlan writePlan = incident.planUndo(cluster, selection, inputs.writesRolesInPause());
 
@@ -251,7 +251,7 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
           new UndoSelection(
               selection.namespace(),
               /* paths= */ Set.of(),
-              selection.listedPaths(),
+              selection.listedPaths(), // When reverting a run, --exclude may name these too.
               /* exclusions= */ paths,
               /* oldCredentialPaths= */ Set.of(),
               /* unwritableIds= */ Set.of());
@@ -264,9 +264,8 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
   }
 
   /**
-   * Validates a different selection with the same {@code --paths}, and returns a new plan for it.
-   * Paths that were taken out of this plan, by the user or by a saved plan, are left out of the new
-   * one too.
+   * Validates and plans a different selection with the same {@code listedPaths}. The paths that the
+   * user or a saved plan dropped from this plan are dropped from the new one too.
    */
   public PlannedUndo replanWithSelection(UndoSelection newSelection)
       throws IOException, InterruptedException {

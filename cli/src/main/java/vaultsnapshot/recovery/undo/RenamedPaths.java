@@ -24,7 +24,6 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * kv/a}. An original path always means itself, because two mounts can have swapped paths.
  */
 final class RenamedPaths {
-  /** The original path of each change, by every path that its item has had. */
   private final Map<FullPath, FullPath> originalPaths = new HashMap<>();
 
   /** The deleted items in moved mounts, by the paths that they would have now. */
@@ -41,6 +40,7 @@ final class RenamedPaths {
     this.changes = changes;
     for (ChangedItem item : changes) {
       FullPath originalPath = FullPath.of(namespace, item.change().path());
+      // For an item outside the namespace, adding the namespace gives a path that it never had.
       if (item.fullPaths().contains(originalPath.text())) {
         originalPaths.put(originalPath, originalPath);
         item.fullPaths().stream()
@@ -98,13 +98,13 @@ final class RenamedPaths {
     return typed.withListedAndExcluded(exactPaths, excludedPaths);
   }
 
-  private static Set<FullPath> unmatchedPaths(Set<FullPath> typed, Stream<FullPath> items) {
-    Set<FullPath> unmatchedPaths = new HashSet<>(typed);
+  private static Set<FullPath> unmatchedPaths(Set<FullPath> givenPaths, Stream<FullPath> items) {
+    Set<FullPath> unmatchedPaths = new HashSet<>(givenPaths);
     items.forEach(item -> UndoSelection.pathAndAncestors(item).forEach(unmatchedPaths::remove));
     return unmatchedPaths;
   }
 
-  private static boolean selects(Set<FullPath> typed, FullPath item) {
-    return !Collections.disjoint(typed, UndoSelection.pathAndAncestors(item));
+  private static boolean selects(Set<FullPath> givenPaths, FullPath item) {
+    return !Collections.disjoint(givenPaths, UndoSelection.pathAndAncestors(item));
   }
 }

@@ -58,6 +58,7 @@ public final class SecretFieldDiffs {
         && (format == RecordFormat.KV_METADATA || format == RecordFormat.KV_V1_SECRET);
   }
 
+  /** A KV secret has only one ID: its engine's storage prefix, followed by its name. */
   private static String idOf(ChangedItem secret) {
     return secret.ids().iterator().next();
   }

@@ -22,7 +22,6 @@ final class StoredItemScope {
   private final Set<String> itemKeys = new HashSet<>();
 
   private final Set<String> itemPrefixes = new HashSet<>();
-
   private final Set<String> policyPrefixes = new HashSet<>();
   private boolean includesAllQuotas;
 
@@ -43,8 +42,8 @@ final class StoredItemScope {
   }
 
   /**
-   * Returns the mount's storage prefix, or in {@code sys/}, which can hold millions of tokens and
-   * leases, a longer one such as {@code sys/policy}.
+   * Returns the record's storage prefix. Because {@code sys/} can hold millions of tokens and
+   * leases, it is narrowed there, such as to {@code sys/policy}.
    */
   private static String prefixToScan(ParsedStorageKey parsedKey) {
     if (!parsedKey.mountStoragePrefix().endsWith("sys/")) {
@@ -81,7 +80,7 @@ final class StoredItemScope {
         || policyPrefixes.stream().anyMatch(parsedKey.storageKey()::startsWith);
   }
 
-  /** True if the item's change was found in another of its records. */
+  /** The path can end in a name that only the record's content has, as in KV v2 metadata. */
   private boolean belongsToChangedItem(String path, ParsedStorageKey parsedKey) {
     String restOfPath = path.substring(parsedKey.path().length());
     return itemIds.contains(parsedKey.itemId(restOfPath));

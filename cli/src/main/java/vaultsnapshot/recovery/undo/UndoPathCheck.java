@@ -27,11 +27,10 @@ public final class UndoPathCheck {
   private UndoPathCheck() {}
 
   /**
-   * Fails if a path matches no change. The selection's exact paths are the lines of {@code
-   * --paths}.
+   * Fails if a path of {@code --path}, {@code --paths}, {@code --exclude} or {@code
+   * --old-credentials} matches no change.
    *
-   * @param mayBeUnchanged tests whether such a line is exempt. If the incident is an earlier {@code
-   *     recover} or {@code undo}, the other options may name the exempt paths too
+   * @param mayBeUnchanged tests whether a line of the {@code --paths} file needs no check
    */
   public static void requirePathsMatchChanges(
       UndoSelection requested, Predicate<FullPath> mayBeUnchanged, Incident incident)
@@ -48,20 +47,21 @@ public final class UndoPathCheck {
 
     Set<FullPath> changedPaths = findChangedPaths(selection, incident);
     if (incident.undoMode().revertsEarlierRun()) {
+      // The other options may then name any line of --paths, even one that may be unchanged.
       changedPaths.addAll(requested.listedPaths());
     }
     Set<FullPath> selectors = withAncestors(changedPaths.stream());
     requireKnownPaths("--path", selection.paths(), selectors, selection, incident);
     requireNoPrefixLines(selection, changedPaths, selectors);
     requireKnownPaths("--paths", selection.listedPaths(), changedPaths, selection, incident);
-    // The printed command that undoes a run keeps this option if the user deletes the item's line.
+    // A run prints a command that reverts it, with a --paths file that the user may shorten. Its
+    // --old-credentials can then name an item that is no longer listed, which isn't a typo.
     if (!incident.undoMode().revertsEarlierRun()) {
       requireKnownPaths(
           "--old-credentials", selection.oldCredentialPaths(), selectors, selection, incident);
     }
-    // --exclude also accepts entities and groups that didn't change themselves. For example,
-    // excluding an entity keeps the undo from adding it back to a group that it was removed from on
-    // purpose.
+    // --exclude also accepts unchanged entities and groups. For example, excluding an entity keeps
+    // the undo from adding it back to a group that it was removed from on purpose.
     selectors.addAll(withAncestors(incident.identityPaths()));
     requireKnownPaths("--exclude", selection.exclusions(), selectors, selection, incident);
   }
@@ -74,8 +74,7 @@ public final class UndoPathCheck {
       if (item.change().subject() == Change.Subject.LOCKED_NAMESPACE) {
         changedPaths.add(new FullPath(item.parsedKey().mountPath()));
       }
-      // A deleted mount is reported as a single change, without its items. If the user named a path
-      // inside the mount, add the mount's items so that the path can match.
+      // A deleted mount is reported as one change, so add its items if the user named any.
       if (item.change().isMount() && item.change().kind() == Change.Kind.DELETED) {
         NamespacedMount mount =
             incident.mountsBefore().findMountOf(item.fullPaths().iterator().next()).orElseThrow();
@@ -124,13 +123,13 @@ public final class UndoPathCheck {
 
   private static void requireKnownPaths(
       String option,
-      Set<FullPath> requested,
+      Set<FullPath> givenPaths,
       Set<FullPath> knownPaths,
       UndoSelection selection,
       Incident incident)
       throws IOException {
     Optional<FullPath> unknownPath =
-        requested.stream().filter(path -> !knownPaths.contains(path)).sorted().findFirst();
+        givenPaths.stream().filter(path -> !knownPaths.contains(path)).sorted().findFirst();
     if (unknownPath.isPresent()) {
       String suggestionSuffix =
           knownPaths.stream()

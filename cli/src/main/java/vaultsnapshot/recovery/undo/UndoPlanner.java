@@ -53,7 +53,7 @@ import vaultsnapshot.vault.LogicalApi;
  * the writes that can't work. Start reading at {@link #plan}.
  *
  * @param older the mounts before the incident
- * @param cluster the running cluster, with the snapshot from which {@code states.now} was read
+ * @param cluster the running cluster, with the snapshot from which {@code inputs.now} was read
  * @param writesRolesInPause whether to write roles during a pause even if the API could
  */
 record UndoPlanner(
@@ -64,7 +64,6 @@ record UndoPlanner(
     boolean writesRolesInPause,
     Merger merger) {
 
-  /** Runs the three-way merge for the items that a selection includes. */
   @FunctionalInterface
   interface Merger {
     MergeResult merge(UndoSelection selection) throws IOException, InterruptedException;
@@ -77,7 +76,7 @@ record UndoPlanner(
     API_INSTEAD_OF_PAUSE
   }
 
-  /** The final routes. If there are {@code rolesInsteadOfPause}, the pause is empty. */
+  /** If there are {@code rolesInsteadOfPause}, the pause is empty. */
   private record Routing(
       List<PlannedWrite> writes, PauseContent pause, RoleWrites rolesInsteadOfPause) {
     Route routeOf(PlannedWrite write) {
@@ -354,9 +353,8 @@ record UndoPlanner(
   }
 
   /**
-   * Returns why the mounts in this content can't return to their paths. If the incident is an
-   * earlier {@code recover} or {@code undo}, a mount that it recovered stays in place. Only the
-   * write that needs this path is refused, so that the others go ahead.
+   * A mount that an earlier {@code recover} or {@code undo} recovered stays in place when that run
+   * is reverted. Only the write that needs its path is refused, so that the others go ahead.
    */
   private List<Note> findPathConflicts(PauseContent content) throws IOException {
     List<Note> reasons = new ArrayList<>();

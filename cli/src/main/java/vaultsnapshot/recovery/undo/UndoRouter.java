@@ -28,11 +28,11 @@ import vaultsnapshot.recovery.write.IdentityRouter;
  * write needs the pause if its planner returns pause content. Sends no requests.
  *
  * @param older the mounts before the incident
- * @param fresh the mounts of the snapshot from which {@code states.now} was read
+ * @param fresh the mounts of the snapshot from which {@code inputs.now} was read
  */
 record UndoRouter(
     SnapshotMounts older, SnapshotMounts fresh, MergeInputs inputs, UndoSelection selection) {
-  /** Describes each write and chooses its route. The result keeps the order of the writes. */
+  /** Describes each write, in order, with a route that {@link UndoPlanner} may still change. */
   List<PlannedWrite> route(
       List<WantedWrite> wantedWrites, IdIndexes idIndexes, ApiWritePlanner apiPlanner)
       throws IOException, InterruptedException {

@@ -73,8 +73,7 @@ public final class UndoSteps {
    */
   public List<WriteStep> build(Map<String, JsonObject> kvSettings)
       throws IOException, InterruptedException {
-    // Write settings before secrets, because a KV engine's max_versions and delete_version_after
-    // apply to each new version.
+    // Settings come first, because max_versions and delete_version_after apply to new versions.
     writesOfType(WantedWrite.Settings.class).forEach(this::addSettings);
     groupWritesOfType(WantedWrite.KvSecret.class, secret -> secret.mount().uuid())
         .forEach(
@@ -116,6 +115,7 @@ public final class UndoSteps {
             mount.namespace(),
             changes,
             writer -> writeSecrets(writer, mount, wantedSecrets, settings));
+    // The step may be split, so that denied secrets are written later. Each part filters the list.
     steps.add(step.withIndependentPaths(paths));
   }
 
@@ -150,6 +150,7 @@ public final class UndoSteps {
                 writer -> {
                   if (failIfConfigFailed(writer, cancellation.mount())
                       || writer.failRestIfFailed(cancellation.item().path())) {
+                    // A manual undelete would also only schedule a new deletion.
                     writer.clearAdvice(cancellation.item().path());
                   } else {
                     writer.tryWrite(
@@ -159,9 +160,9 @@ public final class UndoSteps {
                   }
                 })
             .withIndependentPaths(Set.of(describedWrite.change().path())));
-    // This step writes nothing. Its phase precedes the API writes, so the advice to undelete
-    // manually is set even if the run is interrupted. Once delete_version_after is reverted, a
-    // second undo whose period extends to the present no longer finds these versions.
+    // This step only sets the advice to undelete manually, before any API write can be interrupted.
+    // Running undo again may not help: once delete_version_after is reverted, an undo whose period
+    // extends to the present no longer finds these versions.
     Note undeleteAdvice =
         ItemProblem.UNDELETE_MANUALLY.noteAbout(
             cancellation.mount().path().append("undelete/" + cancellation.secretName()),

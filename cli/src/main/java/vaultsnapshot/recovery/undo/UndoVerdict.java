@@ -46,8 +46,7 @@ public record UndoVerdict(MergeResult mergeResult, SnapshotDiff totalDiff) {
             .collect(Collectors.toSet());
     List<Skip> unreverted = unrevertedSkips(plan, stillWanted);
 
-    // Drop reported failures of items that now have the wanted state, because a request can take
-    // effect although it returned an error.
+    // A request can take effect despite an error, so drop failures of items that no longer differ.
     Set<FullPath> differing = failedPaths(unreverted);
     differing.addAll(stillWanted);
     List<Skip> reported =
@@ -84,8 +83,8 @@ public record UndoVerdict(MergeResult mergeResult, SnapshotDiff totalDiff) {
   }
 
   /**
-   * Drops new conflicts on items that this run wrote only partly, which the repeated merge mistakes
-   * for someone else's later edit. A refused check-and-set is already reported too.
+   * Drops the new conflicts that a reported failure already explains: a partial write, which the
+   * repeated merge mistakes for a later edit, or a refused check-and-set (WRITTEN_MEANWHILE).
    */
   private static List<Skip> withoutOwnConflicts(List<Skip> skips, List<Skip> reported, Plan plan) {
     Predicate<Skip> explainsConflict =
@@ -101,6 +100,7 @@ public record UndoVerdict(MergeResult mergeResult, SnapshotDiff totalDiff) {
         .toList();
   }
 
+  /** Covers more than the category FAILED: conflicts and needed repairs are failures too. */
   private static Set<FullPath> failedPaths(List<Skip> skips) {
     return skips.stream()
         .filter(Skip::isFailure)

@@ -32,7 +32,6 @@ import vaultsnapshot.recovery.write.api.OperatorAccess;
  * is one, the run writes nothing, because half a recovery can be worse than none.
  */
 public final class BlockerFinder {
-
   private BlockerFinder() {}
 
   /**
@@ -52,8 +51,7 @@ public final class BlockerFinder {
     BiConsumer<FullPath, Note> addBlocker =
         (path, reason) -> blockers.add(new Skip(path, Skip.Category.BLOCKER, reason));
     for (NamespacedMount mount : pause.mounts()) {
-      // Report conflicts with existing mounts now. Otherwise, the same errors would only occur when
-      // the pause merges the snapshots.
+      // Report conflicts with existing mounts now, not only when the pause merges the snapshots.
       findPathConflicts(mount, older, cluster.mounts(), pause)
           .forEach(reason -> addBlocker.accept(mount.path(), reason));
       MountRepair.findMissingPlugin(cluster.target().plugins(), mount.tableEntry())

@@ -61,7 +61,7 @@ public final class IdentityComparer {
     List<Note> remarks =
         wanted.isDisabled() ? List.of(SideEffect.RECREATED_DISABLED.note()) : List.of();
     return Difference.MISSING
-        .withFieldDiffs(State.MISSING, fieldDiffsOf(write))
+        .withFieldDiffs(/* stateIfDifferent= */ State.MISSING, fieldDiffsOf(write))
         .withRemarks(State.MISSING, remarks);
   }
 
@@ -77,7 +77,7 @@ public final class IdentityComparer {
     replacedValues.keySet().retainAll(sensitiveNames);
     return Difference.ofFields(State.WOULD_OVERWRITE, fields)
         .withRemarks(
-            State.WOULD_OVERWRITE,
+            /* stateIfDifferent= */ State.WOULD_OVERWRITE,
             write.revertsMfaSecrets() ? List.of(SideEffect.REVERTS_MFA_SECRETS.note()) : List.of())
         .withLiveStateHash(current.id(), replacedValues);
   }
@@ -171,7 +171,6 @@ public final class IdentityComparer {
     }
     Identity wanted = write.wanted().get();
     Identity current = write.current().orElseGet(() -> baselineForRecreation(wanted));
-    // Each change leads from the current value to the wanted one.
     return wanted.diffBackFrom(current).nonCredentialChanges().stream()
         .map(field ->
             field.withIdsReplacedByNames(
@@ -179,14 +178,11 @@ public final class IdentityComparer {
         .toList();
   }
 
-  /**
-   * Returns the baseline with which a recreated entity or group is compared, so that the plan lists
-   * its policies, memberships and aliases, but not its name or metadata.
-   */
+  /** Makes the plan list the policies, memberships and aliases, but not the name or metadata. */
   private static Identity baselineForRecreation(Identity identity) {
     JsonObject settings = identity.settings(); // This is a new object.
     settings.remove("policies");
-    return identity.withoutAliasesAndMemberships().withSettings(settings, identity);
+    return identity.withoutAliasesAndMemberships().withSettings(settings, /* source= */ identity);
   }
 
   private String describeAlias(String alias) {

@@ -34,7 +34,7 @@ public final class IdentityRouter {
 
   private final Map<String, byte[]> currentTotpKeys;
 
-  /** If the run {@code pausesAnyway}, all entities and groups are written during the pause. */
+  /** A run that pauses anyway sets {@code writesAllInPause}, even for writes that need no pause. */
   public IdentityRouter(
       SnapshotMounts older, SnapshotMounts fresh, List<WantedWrite> writes, boolean pausesAnyway)
       throws IOException {

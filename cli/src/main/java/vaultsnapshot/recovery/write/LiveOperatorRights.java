@@ -46,8 +46,8 @@ public record LiveOperatorRights(LogicalApi api, SnapshotMounts older) implement
   }
 
   /**
-   * Marks the writes that the token can't make yet, and those that may depend on them, as denied.
-   * Such a step is deferred: it follows the steps that may restore the token's permissions.
+   * Marks the writes that the token can't make yet, and those that may depend on them, as deferred.
+   * They then follow the steps that may restore the token's permissions.
    */
   @Override
   public List<WriteStep> markDeniedSteps(List<WriteStep> steps)
@@ -78,15 +78,13 @@ public record LiveOperatorRights(LogicalApi api, SnapshotMounts older) implement
       List<PlannedChange> deferred = step.changes().stream().filter(mustWait).toList();
       List<FullPath> deferredPaths = deferred.stream().map(PlannedChange::path).toList();
       if (movedPaths.stream().anyMatch(path -> path.covers(mount))) {
-        // Never defer the steps in a mount that is being moved, because they use the path that the
-        // mount has before the move.
+        // Never defer the steps in a moving mount, because they use its path from before the move.
         markedSteps.add(step);
       } else if (deferredMounts.contains(mount)
           || !step.independentPaths().containsAll(deferredPaths)) {
-        // Defer the whole step, and all later steps in the same mount, because they may depend on
-        // it.
+        // Other writes in the mount may depend on a denied one, so defer this and all later steps.
         deferredMounts.add(mount);
-        defersMountItself |= firstPath.endsWithSlash();
+        defersMountItself |= firstPath.endsWithSlash(); // Only a mount's path ends in a slash.
         markedSteps.add(step.asDeniedAtStart());
       } else {
         // Split the step and defer only its denied writes. Reverting the operator's policies may
@@ -101,22 +99,20 @@ public record LiveOperatorRights(LogicalApi api, SnapshotMounts older) implement
       }
     }
     if (defersMountItself) {
-      // The step for a mount itself was deferred, so also defer the steps under sys/: Vault rejects
-      // a quota for a mount that isn't enabled yet.
+      // Also defer the steps under sys/: Vault rejects a quota for a mount that isn't enabled yet.
       markedSteps.replaceAll(
           step -> step.phase() == Phase.SYS_SETTINGS ? step.asDeniedAtStart() : step);
     }
     return markedSteps;
   }
 
-  /** Returns the current path and the target path of each mount that the plan moves. */
   private static List<FullPath> movedMountPaths(List<WriteStep> steps) {
     List<FullPath> paths = new ArrayList<>();
     for (WriteStep step : steps) {
       if (step.phase() == Phase.MOUNT_MOVES) {
         PlannedChange move = step.changes().getFirst();
-        paths.add(move.path());
-        move.notes().forEach(note -> paths.addAll(note.paths()));
+        paths.add(move.path()); // This is the target.
+        move.notes().forEach(note -> paths.addAll(note.paths())); // A note has the current path.
       }
     }
     return paths;
@@ -146,8 +142,7 @@ public record LiveOperatorRights(LogicalApi api, SnapshotMounts older) implement
 
   private Stream<Endpoint> endpointsOf(PlannedChange change) {
     String path = change.path().text();
-    // Accept either capability for a new item, because some endpoints require 'create' and others
-    // 'update'.
+    // For a new item, some endpoints require 'create' and others 'update', so accept either.
     Set<String> writes =
         change.action() == PlannedChange.Action.CREATE
             ? Set.of("create", "update")
@@ -169,8 +164,7 @@ public record LiveOperatorRights(LogicalApi api, SnapshotMounts older) implement
               writes));
     }
     if (mount.tableEntry().path().equals("identity/")) {
-      // Check the path by ID, because entities and groups are written by ID although the plan lists
-      // them by name.
+      // Entities and groups are written by ID, although the plan lists them by name.
       return Stream.of(
           new Endpoint(mountPath + name.replaceFirst("/name/.*", "/id/*"), Set.of("update")));
     }

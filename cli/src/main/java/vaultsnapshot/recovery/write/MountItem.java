@@ -34,7 +34,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  *     its CA, so that the other items need it
  */
 public record MountItem(ItemRef item, Set<String> storageKeys, boolean isMountWide) {
-  /** Doesn't list salts and certificate revocations, because they are always recovered. */
+  /** Lists the items. Salts and certificate revocations are always recovered, so aren't listed. */
   public static List<MountItem> excludableIn(SnapshotMounts snapshot, NamespacedMount mount)
       throws IOException {
     StorageKeyParser keyParser = new StorageKeyParser(snapshot.snapshot());
@@ -64,7 +64,7 @@ public record MountItem(ItemRef item, Set<String> storageKeys, boolean isMountWi
     return new MountItem(ref, Set.copyOf(item.records().keySet()), isMountWide);
   }
 
-  /** For an auth method, the result also lists the users and roles that can log in again. */
+  /** Describes a deleted mount's recovery, with the users and roles that can log in again. */
   public static Difference wholeMountDifference(
       SnapshotMounts snapshot, NamespacedMount mount, List<MountItem> leftOutItems)
       throws IOException {

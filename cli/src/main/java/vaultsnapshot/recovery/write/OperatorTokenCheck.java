@@ -37,7 +37,6 @@ import vaultsnapshot.vault.LogicalApi;
  * permissions that the token needs to finish the run.
  */
 public final class OperatorTokenCheck {
-
   private final TokenStatus token;
   private final SnapshotMounts currentMounts;
   private final RateLimits rateLimits;
@@ -76,8 +75,9 @@ public final class OperatorTokenCheck {
 
   /**
    * Returns the reasons why it is unsafe to begin a pause with this token. There are three stages,
-   * and the first that finds a risk ends the check: the token stays valid, it keeps its entity and
-   * policies, and it gains no policy that keeps it from ending the pause.
+   * and the first that finds a risk ends the check. The token must stay valid. It must keep its
+   * entity and policies, and inherit no new policy that now has any deny rule. Finally, no gained
+   * policy may keep it from ending the pause, judged by the texts after the pause.
    *
    * @param isReplaced tests whether the run overwrites an existing ACL policy
    * @param writtenPolicies the policies that the pause writes, including those that it recreates
@@ -86,7 +86,7 @@ public final class OperatorTokenCheck {
       Predicate<PolicyName> isReplaced, Map<PolicyName, PolicyText> writtenPolicies)
       throws IOException {
     List<Note> risks = new ArrayList<>(revocationRisks());
-    Set<PolicyName> policies = PolicyName.setOf(token.policies());
+    Set<PolicyName> policiesBefore = PolicyName.setOf(token.policies());
     if (token.isRoot() || !risks.isEmpty()) {
       return withTokenAdvice(risks);
     }
@@ -103,16 +103,16 @@ public final class OperatorTokenCheck {
       Optional<Identity> entity = before.get(token.entityId());
       if (entity.isPresent()) {
         // The entity still exists afterwards, or the first stage would have reported it.
-        policies.addAll(before.policiesOf(entity.get()));
+        policiesBefore.addAll(before.policiesOf(entity.get()));
         policiesAfter.addAll(after.policiesOf(after.get(token.entityId()).orElseThrow()));
         risks.addAll(entityChangeRisks(entity.get(), before, after));
       }
     }
-    policies.stream()
+    policiesBefore.stream()
         .filter(isReplaced)
         .forEach(policy -> risks.add(ItemProblem.TOKEN_POLICY_CHANGES.note(policy.text())));
     if (risks.isEmpty()) {
-      risks.addAll(findEndOfPauseRisks(policies, policiesAfter, writtenPolicies));
+      risks.addAll(findEndOfPauseRisks(policiesBefore, policiesAfter, writtenPolicies));
     }
     return withTokenAdvice(risks);
   }
@@ -136,11 +136,12 @@ public final class OperatorTokenCheck {
     Map<PolicyName, PolicyText> texts = currentPolicyTexts(policiesAfter);
     texts.putAll(writtenPolicies);
     texts.keySet().retainAll(policiesAfter);
-    TokenAcl before = new TokenAcl(currentPolicyTexts(currentPolicies).values(), isOpenBao);
-    TokenAcl after = new TokenAcl(texts.values(), isOpenBao);
+    TokenAcl aclBefore = new TokenAcl(currentPolicyTexts(currentPolicies).values(), isOpenBao);
+    TokenAcl aclAfter = new TokenAcl(texts.values(), isOpenBao);
     return gained.stream()
         .filter(texts::containsKey)
-        .filter(name -> blocksEndOfPause(Objects.requireNonNull(texts.get(name)), before, after))
+        .filter(name ->
+            blocksEndOfPause(Objects.requireNonNull(texts.get(name)), aclBefore, aclAfter))
         .map(name -> ItemProblem.TOKEN_GAINS_DENIAL.note(name.text()))
         .toList();
   }
@@ -155,7 +156,7 @@ public final class OperatorTokenCheck {
     return texts;
   }
 
-  private boolean blocksEndOfPause(PolicyText gained, TokenAcl before, TokenAcl after) {
+  private boolean blocksEndOfPause(PolicyText gained, TokenAcl aclBefore, TokenAcl aclAfter) {
     for (Map.Entry<String, List<String>> requirement :
         ClientPause.endCapabilities(rateLimits).entrySet()) {
       String path = requirement.getKey();
@@ -164,9 +165,9 @@ public final class OperatorTokenCheck {
             capability.equals("update") ? ClientPause.endParameterNames(rateLimits) : Set.of();
         // A restriction counts only if the token may make the request now: a pause skips the
         // optional quotas that the token can't write.
-        if (after.isDeniedBy(gained, capability, path)
-            || (before.allows(capability, path)
-                && after.isRestrictedBy(gained, capability, path, sentParameters))) {
+        if (aclAfter.isDeniedBy(gained, capability, path)
+            || (aclBefore.allows(capability, path)
+                && aclAfter.isRestrictedBy(gained, capability, path, sentParameters))) {
           return true;
         }
       }

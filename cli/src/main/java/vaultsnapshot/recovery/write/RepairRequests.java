@@ -43,6 +43,7 @@ import vaultsnapshot.vault.LogicalApi;
  * determined from the cluster's current state, so {@code recover} and {@code undo} both finish what
  * an interrupted run began.
  *
+ * @param liveMounts the running cluster's mounts, as the API lists them
  * @param fresh a snapshot of the running cluster, if the run took one. Every run that can recover
  *     static roles or LDAP libraries does
  * @param hasOutdatedPassword tests whether a static role's password in the snapshot is known to be
@@ -56,7 +57,6 @@ public record RepairRequests(
     Predicate<StoredItem> hasOutdatedPassword) {
   private static final String ISSUER_PREFIX = "config/issuer/";
 
-  /** Searches the selected items in these mounts of the snapshot being recovered from. */
   public List<WantedWrite.Repair> find(Collection<NamespacedMount> mounts)
       throws IOException, InterruptedException {
     StorageKeyParser keyParser = new StorageKeyParser(source.snapshot());
@@ -174,16 +174,17 @@ public record RepairRequests(
     List<WantedWrite.Repair> repairs = new ArrayList<>();
     readSelectedItems(keyParser, oldMount, StalePasswords.STATIC_ROLE_PREFIX)
         .forEach((name, role) -> {
-          StoredItem now = roles.get(name);
-          if (now != null
-              && (StalePasswords.isMarkedForRotation(now)
-                  || (hasOutdatedPassword.test(role) && hasSameLastRotation(role, now)))) {
+          StoredItem currentRole = roles.get(name);
+          if (currentRole != null
+              && (StalePasswords.isMarkedForRotation(currentRole)
+                  || (hasOutdatedPassword.test(role) && hasSameLastRotation(role, currentRole)))) {
             repairs.add(new WantedWrite.RotatePassword(refOf(role), currentMount, name));
           }
         });
     return repairs;
   }
 
+  /** A pause blocks a recovered library's accounts until a check-in rotates their passwords. */
   private List<WantedWrite.Repair> findLibraryCheckIns(
       StorageKeyParser keyParser, NamespacedMount oldMount, NamespacedMount currentMount)
       throws IOException {
@@ -193,10 +194,10 @@ public record RepairRequests(
     List<WantedWrite.Repair> repairs = new ArrayList<>();
     readSelectedItems(keyParser, oldMount, StalePasswords.LIBRARY_PREFIX)
         .forEach((name, library) -> {
-          StoredItem now = libraries.get(name);
-          if (now != null
+          StoredItem current = libraries.get(name);
+          if (current != null
               && !Collections.disjoint(
-                  blockedAccounts, Json.textList(now.fields(), "service_account_names"))) {
+                  blockedAccounts, Json.textList(current.fields(), "service_account_names"))) {
             repairs.add(new WantedWrite.CheckIn(refOf(library), currentMount, name));
           }
         });

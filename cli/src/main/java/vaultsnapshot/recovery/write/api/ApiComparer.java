@@ -29,7 +29,7 @@ public record ApiComparer(MountClient mountClient, ServerKinds servers) {
           "transit", Pattern.compile("(?s)policy/.+"),
           "pki", Pattern.compile("(?s)role/.+|urls|config/(crl|cluster)"));
 
-  /** Returns whether {@link #compare} supports the item that has this main storage record. */
+  /** {@code parsedKey} is that of the item's main storage record. */
   public static boolean canWrite(Mount mount, ParsedStorageKey parsedKey) {
     Pattern supportedKeys = SUPPORTED_KEYS_BY_KIND.get(ItemTable.mountKindOf(mount));
     return supportedKeys != null && supportedKeys.matcher(parsedKey.relativeKey()).matches();
@@ -63,11 +63,12 @@ public record ApiComparer(MountClient mountClient, ServerKinds servers) {
         servers.isTargetOpenBao());
   }
 
-  /** Compares the settings of a mount, a KV v2 engine or autopilot, in {@code diff}'s format. */
+  /** Compares a mount's, KV v2 engine's or autopilot's settings, given as {@code diff} has them. */
   public DifferenceAndWrite compareSettings(
       RecordType type, NamespacedMount mount, JsonObject fields)
       throws IOException, InterruptedException {
     if (type.format() == RecordFormat.TUNING) {
+      // MountSettings takes a mount table entry, whose fields are nested.
       return MountSettings.compare(
           new Mount(mount.tableEntry().tableName(), type.fieldRules().unflatten(fields)),
           mountClient);

@@ -32,25 +32,19 @@ public final class JsonComparer {
     this.rules = rules;
   }
 
-  /**
-   * Declares the fields that the API omits from responses while they are unset. If any other field
-   * is missing from a response, the server is assumed not to support it.
-   */
+  /** Any other field that a response lacks counts as unsupported by the server. */
   public JsonComparer addOmittedWhenUnset(Collection<String> names) {
     fieldsAbsentWhenUnset.addAll(names);
     return this;
   }
 
-  /**
-   * Returns an {@code ApiItem} that treats this item as an engine's settings. Unlike other items,
-   * settings always exist, and have their default values in a newly enabled engine.
-   */
+  /** For an engine's settings, which always exist, and start with their default values. */
   public ApiItem toConfigItem(String name, MountClient engine) {
     return new ApiItem(
         name,
         targetPath -> {
           JsonObject live = engine.read(targetPath).orElse(Json.of());
-          // No value is lost in an engine that is yet to be enabled, and has only defaults.
+          // This runs again after the run has enabled a missing engine, whose defaults are no loss.
           boolean isNewEngine = !engine.existedAtPlan() && hasOnlyDefaults(live);
           State stateIfDifferent = isNewEngine ? State.MISSING : State.WOULD_OVERWRITE;
           return compare(
@@ -85,7 +79,7 @@ public final class JsonComparer {
         () -> write.accept(fullBodyWithResets(live.get())));
   }
 
-  /** Compares without preparing a write. Fields that the server lacks are noted as omitted. */
+  /** Compares without preparing a write. Notes the fields that the server doesn't support. */
   public Difference differenceFromLive(JsonObject live, State stateIfDifferent) {
     JsonObject supported = wantedFieldsSupportedBy(live);
 

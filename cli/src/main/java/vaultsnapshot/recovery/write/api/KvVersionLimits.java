@@ -90,7 +90,6 @@ public record KvVersionLimits(
     return Duration.parse("PT" + text);
   }
 
-  /** Returns whether the secret keeps only one version under its current or its wanted settings. */
   boolean hasOrGetsLimitOfOne() {
     return effectiveMaxVersions(currentSettings) == 1 || effectiveMaxVersions(wantedSettings) == 1;
   }
@@ -106,7 +105,7 @@ public record KvVersionLimits(
         : effectiveMaxVersions(wantedSettings) == 1;
   }
 
-  /** Unlike {@code !losesCurrentVersion()}, this is false whenever the outcome is uncertain. */
+  /** Returns false whenever the outcome is uncertain, so use it for promises to the user. */
   public boolean surelyKeepsCurrentVersion(IoSupplier<ServerVersion> readServerVersion)
       throws IOException, InterruptedException {
     if (hasOrGetsLimitOfOne() || isMaxVersionsUnknown()) {

@@ -69,7 +69,7 @@ public record LiveSecretReader(MountClient engine, String name) {
     return engine.isKvV2() ? read(0) : engine.read(name);
   }
 
-  /** Tolerates rounded numbers only in KV v2, because KV v1 returns numbers unchanged. */
+  /** Gson's {@code equals} tolerates KV v2's rounded numbers. KV v1 returns numbers unchanged. */
   public List<FieldDiff> diffFields(JsonObject current, JsonObject wanted) {
     return FieldDiffs.betweenSecrets(
         current.asMap(),

@@ -50,7 +50,6 @@ public record MountClient(
     return new MountClient(api.inNamespace(mount.namespace()), entry.path(), entry.json(), true);
   }
 
-  /** Returns the mount's path, including its namespace. */
   public String fullPath() {
     return FullPath.of(api.namespace(), path).text();
   }
@@ -94,10 +93,7 @@ public record MountClient(
     return api.write(path + name, body);
   }
 
-  /**
-   * Returns the configuration of this KV v2 engine, which includes its version limits. The result
-   * is empty for other engines, or if the token may not read the configuration.
-   */
+  /** Includes the version limits. Empty if this isn't KV v2, or the token may not read it. */
   public JsonObject readKvConfig() throws IOException, InterruptedException {
     return isKvV2() ? api.readOrEmpty(path + "config") : Json.of();
   }

@@ -20,10 +20,10 @@ import vaultsnapshot.vault.LogicalApi;
  * @param groupIds the entity's groups, or absent if the token has no entity or may not read it
  */
 public record OperatorAccess(TokenStatus token, Optional<List<String>> groupIds) {
+  /** No write can take a root token's access, so it needs no known policies or identities. */
   public static final OperatorAccess NOT_AT_RISK =
       new OperatorAccess(TokenStatus.UNKNOWN, Optional.empty());
 
-  /** Returns {@link #NOT_AT_RISK} for a root token, because no write can change its permissions. */
   public static OperatorAccess read(LogicalApi api) throws IOException, InterruptedException {
     TokenStatus token = api.lookUpToken();
     if (token.isRoot()) {

@@ -59,18 +59,18 @@ public final class PkiComparer {
   private PkiComparer() {}
 
   /**
-   * Compares a stored PKI role or group of settings with the same engine in the running cluster.
-   * Because it is the same engine, references to issuers by name or ID need no translation.
+   * Compares a stored PKI role or group of settings with the one at this path in the same live
+   * engine. Because it is the same, references to issuers by name or ID need no translation.
    */
-  static DifferenceAndWrite compare(MountClient engine, String name, JsonObject stored)
+  static DifferenceAndWrite compare(MountClient engine, String path, JsonObject stored)
       throws IOException, InterruptedException {
-    if (STORAGE_KEYS_BY_API_PATH.containsKey(name)) {
-      return settingsItem(engine, name, toApiSettings(stored)).comparer().compare(name);
+    if (STORAGE_KEYS_BY_API_PATH.containsKey(path)) {
+      return settingsItem(engine, path, toApiSettings(stored)).comparer().compare(path);
     }
     JsonObject role = toApiRole(stored);
-    Optional<Difference> difference = engine.read(name).map(live -> differenceOfRole(live, role));
+    Optional<Difference> difference = engine.read(path).map(live -> differenceOfRole(live, role));
     return new DifferenceAndWrite(
-        difference.orElse(Difference.MISSING), () -> engine.write(name, role));
+        difference.orElse(Difference.MISSING), () -> engine.write(path, role));
   }
 
   public static JsonObject toApiSettings(JsonObject storedSettings) {
@@ -81,19 +81,18 @@ public final class PkiComparer {
     return settings;
   }
 
-  public static ApiItem settingsItem(MountClient engine, String name, JsonObject wanted) {
+  public static ApiItem settingsItem(MountClient engine, String path, JsonObject wanted) {
     JsonObject defaults =
-        ItemTable.recordTypeOf("pki", Objects.requireNonNull(STORAGE_KEYS_BY_API_PATH.get(name)))
+        ItemTable.recordTypeOf("pki", Objects.requireNonNull(STORAGE_KEYS_BY_API_PATH.get(path)))
             .fieldRules()
             .defaults();
     return new JsonComparer(wanted, FieldRules.forApiJson().addDefaults(defaults))
-        .toConfigItem(name, engine);
+        .toConfigItem(path, engine);
   }
 
   /** Compares two roles in the API's format. This may modify {@code current}. */
   public static Difference differenceOfRole(JsonObject current, JsonObject role) {
-    // If the wanted signature_bits is 0, which lets Vault choose, treat a live value of 256 as
-    // equal. Vault shows 0 as 256 while the role has no CA.
+    // A signature_bits of 0 lets Vault choose, and shows as 256 while the role has no CA.
     if (!FieldRules.isNonZero(role.get("signature_bits"))) {
       current.asMap().replace("signature_bits", new JsonPrimitive(256), new JsonPrimitive(0));
     }

@@ -85,6 +85,8 @@ public record Policies(MountClient systemMount, ServerKinds servers) {
   public static List<WriteStep> steps(
       String namespace, PlannedChange change, WriteProbe probe, OperatorAccess operator) {
     String name = change.path().text().substring(pathOf(namespace, "").text().length());
+    // The new text may grant more. If it is the operator's policy, it may also lock them out, so
+    // the write is delayed. Steps that attach the policy to someone must still wait for it.
     return List.of(
         WriteStep.ofCheck(namespace, List.of(change), probe),
         WriteStep.of(Phase.POLICY_TEXTS, namespace, List.of(change), probe)
@@ -147,7 +149,7 @@ public record Policies(MountClient systemMount, ServerKinds servers) {
         policy.allowsWildcards().orElse(false));
   }
 
-  /** Parses a timestamp. Returns empty for Go's zero time (in the year 1), which means unset. */
+  /** Returns empty for Go's zero time (in the year 1), which means unset. */
   private static Optional<Instant> parseTime(String text) {
     return Optional.of(text)
         .filter(time -> !time.startsWith("0001"))

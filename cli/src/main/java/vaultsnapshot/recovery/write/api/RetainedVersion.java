@@ -67,8 +67,7 @@ public final class RetainedVersion {
       return Optional.empty();
     }
     if (secret.expiresNewVersions()) {
-      // Vault would delete the recovered version again.
-      return Optional.empty();
+      return Optional.empty(); // Vault would delete the recovered version again.
     }
 
     RetainedVersion retained = new RetainedVersion(engine, name, secret, number.get());
@@ -132,6 +131,7 @@ public final class RetainedVersion {
 
   private Optional<WritePlan> planRollback() throws IOException, InterruptedException {
     Optional<JsonObject> value = read(number);
+    // Under max_versions=1, a rollback would destroy the current version.
     if (value.isEmpty()
         || mayBeRounded(value.get())
         || secret.currentLimits().hasOrGetsLimitOfOne()) {

@@ -24,7 +24,6 @@ import vaultsnapshot.recovery.snapshot.kv.KvSecret;
  * it: an undelete, a new version, or only new settings.
  */
 public final class SecretComparer {
-  /** How the user has asked for the secret. */
   public enum SelectedBy {
     PREFIX,
     /** The result has more detailed notes, and prefers an undelete to a new version. */
@@ -73,8 +72,8 @@ public final class SecretComparer {
   private boolean shouldUndelete() throws IOException, InterruptedException {
     boolean isCurrentVersion =
         secret.findSnapshotVersion(wanted).equals(Optional.of(versions.currentNumber()));
-    // A secret with its own delete_version_after gets a new version, even if the mount turns expiry
-    // off. Plans saved by earlier releases have that write, and must still match.
+    // Ignore the engine's config, even if it turns expiry off: a secret with delete_version_after
+    // always got a new version in earlier releases, whose saved plans must still match.
     return selectedBy == SelectedBy.EXACT_PATH
         && isCurrentVersion
         && KvVersionLimits.versionLifetime(wanted.settings(), /* engineConfig= */ Json.of())
