@@ -26,7 +26,7 @@ public record BackupInvoker(BackupStack stack, String listCommand, Consumer<Stri
               .invoke(Json.of("label", label));
     } catch (ExplainedException failure) {
       if (failure instanceof InvalidInputException) {
-        throw failure;
+        throw failure; // The AWS settings are wrong, so keep the exit code of a usage error.
       }
       if (DeployedFunction.neverStarted(failure)) {
         throw new ExplainedException(
@@ -46,6 +46,7 @@ public record BackupInvoker(BackupStack stack, String listCommand, Consumer<Stri
     try {
       return Receipt.fromJson("The function's response", response.text());
     } catch (InvalidInputException unreadable) {
+      // Change the type, because a bad response isn't a usage error.
       throw new ExplainedException(unreadable.getMessage(), unreadable);
     }
   }

@@ -105,8 +105,8 @@ public record BackupStack(
   }
 
   /**
-   * Returns whether the stack is known to come from another template. Ours has no parameters until
-   * its first change set runs, so a lack of them only counts after a deployment.
+   * Returns whether the stack is known to come from another template: it has other parameters, or
+   * has been deployed without any. Ours also has none until its first change set runs.
    */
   public boolean isFromOtherTemplate() {
     return !usesOurTemplate()

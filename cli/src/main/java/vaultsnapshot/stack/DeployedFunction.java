@@ -44,7 +44,7 @@ public record DeployedFunction(BackupStack stack, String name, Consumer<String> 
           "ResourceConflictException",
           "CodeArtifactUserPendingException");
 
-  /** The function's response. It has {@code failed} if the function threw or timed out. */
+  /** The function's response. {@code failed} is true if the function threw or timed out. */
   public record Response(boolean failed, String text) {
     public JsonObject json() {
       return Json.parseObject(text).orElseGet(JsonObject::new);

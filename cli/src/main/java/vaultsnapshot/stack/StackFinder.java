@@ -17,7 +17,7 @@ import vaultsnapshot.stack.samconfig.SamConfigEnv;
 /**
  * Finds the stack of a cluster.
  *
- * @param configEnvs the environments of samconfig.toml that have been filled in
+ * @param configEnvs the environments of samconfig.toml that are set up for a cluster
  * @param firstReadError why an environment of that file can't be read, if there is one
  */
 public record StackFinder(
@@ -102,7 +102,7 @@ public record StackFinder(
               ? "(no ClusterName in samconfig.toml)"
               : configEnv.clusterName());
     }
-    // A cluster without a stack_name counts too, or another would be taken for the only one.
+    // Count clusters without a stack_name too, because the user could mean one of them.
     if (clusterNames.size() > 1 && !withStack.isEmpty()) {
       throw ambiguityError(Optional.empty(), List.copyOf(clusterNames));
     }

@@ -146,7 +146,7 @@ public record LogicalApi(
     return true;
   }
 
-  /** Reads the path, and returns the response whatever its status. */
+  /** Returns the response whatever its status. */
   public VaultResponse readResponse(String path) throws VaultException, InterruptedException {
     return send(request(VaultOperation.READ_SECRET, path, ""));
   }
@@ -189,7 +189,7 @@ public record LogicalApi(
 
   private List<String> readKeys(String path, String query)
       throws VaultException, InterruptedException {
-    return readData(path, query).map(data -> Json.textList(data, "keys")).orElse(List.of());
+    return readData(path, query).map(json -> Json.textList(json, "keys")).orElse(List.of());
   }
 
   private Optional<JsonObject> readData(String path, String query)
@@ -226,6 +226,7 @@ public record LogicalApi(
     sendTrackedWrite(request(VaultOperation.DELETE, path, ""));
   }
 
+  /** Reports the outcome to this thread's {@link WriteTracker}, if its task has one. */
   private VaultResponse sendTrackedWrite(VaultRequest request)
       throws VaultException, InterruptedException {
     try {
@@ -247,8 +248,8 @@ public record LogicalApi(
     return sender.withDeadline(Instant.now().plus(timeout)).send(node, request);
   }
 
-  private static void collectSecrets(JsonElement data, List<Secret> values) {
-    switch (data) {
+  private static void collectSecrets(JsonElement json, List<Secret> values) {
+    switch (json) {
       case JsonObject object ->
           object.asMap().values().forEach(value -> collectSecrets(value, values));
       case JsonArray array -> array.forEach(value -> collectSecrets(value, values));

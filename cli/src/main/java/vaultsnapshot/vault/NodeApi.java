@@ -51,8 +51,8 @@ public record NodeApi(RequestSender sender) {
    * speed. The request reads the seal status, and its body is random text, which the server
    * discards without logging it.
    *
-   * @param bodyBytes the approximate size of the body, or 0 for no body. Go's HTTP server reads at
-   *     most 256 KiB of an unused body before it responds
+   * @param bodyBytes the approximate size of the body, or 0 for no body. Keep it below 256 KiB,
+   *     because Go's HTTP server reads no more of an unused body before it responds
    */
   public void sendSpeedProbe(URI node, int bodyBytes) throws VaultException, InterruptedException {
     VaultRequest request = VaultRequest.of(VaultOperation.SEAL_STATUS);

@@ -101,7 +101,8 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
       }
 
       // Once the archive's end is sent, the node may restore it whatever the error says, unless the
-      // response is a refusal. Only a caller with a marker can find out.
+      // response is a refusal. With a marker, the caller can check whether it did, so any other
+      // failure counts as unknown. Without a marker, the failure keeps its outcome.
       if (wroteMarker && body.sentBytes() > Math.max(0, sizeBytes - ARCHIVE_END_BYTES)) {
         failure.setOutcome(reader.wasRefused(failure) ? Outcome.REFUSED : Outcome.UNKNOWN);
       }
@@ -127,11 +128,8 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
   }
 
   /**
-   * Writes {@code value} into the token's cubbyhole, as a marker with which to detect the end of a
-   * restore.
-   *
-   * <p>A restore replaces all data, including the marker. So once {@link #hasMarker} returns false,
-   * the node has applied the snapshot.
+   * Writes a marker into the token's cubbyhole, to detect the end of a restore. A restore replaces
+   * all data, so once {@link #hasMarker} returns false, the node has applied the snapshot.
    */
   public void writeMarker(String value) throws VaultException, InterruptedException {
     sender
@@ -139,7 +137,6 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
         .requireSuccess();
   }
 
-  /** Returns whether the token's cubbyhole still has the marker of {@link #writeMarker}. */
   public boolean hasMarker(String value) throws VaultException, InterruptedException {
     VaultResponse response = sender.send(node, request(VaultOperation.READ_MARK));
     // A 403 also means that the marker is gone: the restored snapshot doesn't contain the token.

@@ -102,7 +102,7 @@ public final class VaultVariables {
     String pairs =
         Stream.concat(
                 NON_PEM_VARIABLES.stream(),
-                PEM_VARIABLES.stream().flatMap(key -> key.getValue().stream()))
+                PEM_VARIABLES.stream().flatMap(entry -> entry.getValue().stream()))
             .filter(name -> differsFromBao(environment, name))
             .map(name -> name + " and " + baoName(name))
             .collect(Collectors.joining("; "));
@@ -181,12 +181,12 @@ public final class VaultVariables {
             "token", token,
             "headers", environment.text("VAULT_HEADERS"),
             "tls_server_name", environment.text("VAULT_TLS_SERVER_NAME"));
-    for (Map.Entry<String, List<String>> key : PEM_VARIABLES) {
-      List<String> defined = definedVariables(environment, key.getValue());
+    for (Map.Entry<String, List<String>> entry : PEM_VARIABLES) {
+      List<String> defined = definedVariables(environment, entry.getValue());
       if (!defined.isEmpty()) {
-        variablesByKey.put(key.getKey(), defined.getFirst());
+        variablesByKey.put(entry.getKey(), defined.getFirst());
         readPem(environment, defined.getFirst())
-            .ifPresent(pem -> json.addProperty(key.getKey(), pem));
+            .ifPresent(pem -> json.addProperty(entry.getKey(), pem));
         ignored.addAll(defined.subList(1, defined.size()));
       }
     }

@@ -37,9 +37,8 @@ public final class WriteTracker {
   }
 
   /**
-   * Returns whether each write with an unknown outcome, at least one, got a gateway's 4xx. The
-   * gateway may have blocked Vault's response instead of the request, so a read must confirm that
-   * nothing changed.
+   * Returns whether the outcome is unknown only because of a gateway's 4xx. The gateway may have
+   * blocked Vault's response instead of the request, so a read must confirm that nothing changed.
    */
   public boolean wasRefusedByGateway() {
     return hasUnknownOutcome && !mayHaveWriteInFlight;
@@ -72,7 +71,7 @@ public final class WriteTracker {
     WriteTracker tracker = CURRENT_TRACKER.get();
     if (tracker != null && failure.outcome() == VaultException.Outcome.UNKNOWN) {
       tracker.hasUnknownOutcome = true;
-      tracker.mayHaveWriteInFlight |= !failure.isClientError();
+      tracker.mayHaveWriteInFlight |= !failure.isClientError(); // A 4xx ends the request.
     }
   }
 }

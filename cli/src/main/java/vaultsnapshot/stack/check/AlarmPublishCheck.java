@@ -57,14 +57,12 @@ public record AlarmPublishCheck(BackupStack stack) {
         .stream();
   }
 
-  /**
-   * Returns the latest attempt to publish, if it failed. All alarms share one topic, so a
-   * successful test alert from any alarm clears the problem.
-   */
+  /** All alarms share one topic, so a successful test alert from any alarm clears the problem. */
   static Optional<AlarmHistoryItem> lastAttemptIfFailed(
       List<AlarmHistoryItem> actions, String topic) {
     // Only count attempts to publish to the current topic. An alarm can have other actions, and the
-    // stack may have used another topic before.
+    // stack may have used another topic before. A reason can follow the ARN, as in "Failed to
+    // execute action ARN. Received error: ...".
     Pattern attemptPattern =
         Pattern.compile(
             "(?s)(%s|%s)%s(\\.? .*)?"

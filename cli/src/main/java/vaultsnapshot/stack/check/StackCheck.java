@@ -40,7 +40,7 @@ public record StackCheck(
   }
 
   public record StackFinding(Result result, String check, String text) {
-    /** Removed so that {@code check} and {@code status} report a failure with the same text. */
+    /** Request IDs differ, so they would make {@code check} and {@code status} differ too. */
     private static final String REQUEST_ID_REGEX =
         ", %1$s| \\(%1$s\\)".formatted(AwsErrorResponse.REQUEST_ID_PATTERN);
 
@@ -62,12 +62,7 @@ public record StackCheck(
     }
   }
 
-  /**
-   * The results of all checks of a stack.
-   *
-   * @param setupCheckPassed whether the function's setup check found that a backup would work
-   * @param findings the results of the individual checks, worst first
-   */
+  /** {@code setupCheckPassed} means that a backup would work. The findings come worst first. */
   public record Report(
       boolean setupCheckPassed, List<StackFinding> findings, StackVersion version) {
     /** Notes and skipped checks, such as those that wait for the first backup, are fine. */

@@ -110,7 +110,7 @@ public final class SamConfigEnv {
     return matches;
   }
 
-  /** Returns whether this environment is filled in for a real cluster, unlike the sample. */
+  /** Returns whether this environment has a real secret's ARN, unlike a new one or the sample. */
   public boolean isFilledIn() throws InvalidInputException {
     String secretArn = parameter(SECRET_ARN_PARAMETER);
     // Overrides in a TOML table count even without the ARN: "sam deploy --save-params" writes such
@@ -124,7 +124,6 @@ public final class SamConfigEnv {
         || !parameter(SECRET_ARN_PARAMETER).isEmpty();
   }
 
-  /** Returns whether the environment still has the placeholder secret ARN from the sample file. */
   public boolean hasPlaceholderSecret() throws InvalidInputException {
     return parameter(SECRET_ARN_PARAMETER).matches(".*:123456789012:secret:.*-AbCdEf");
   }
@@ -183,7 +182,6 @@ public final class SamConfigEnv {
     return toml.value(settingPath(key));
   }
 
-  /** Returns a setting's value as it is written in the file. */
   Optional<String> rawSetting(String key) {
     return settingTokens(key).map(toml::rawTextOf);
   }
@@ -260,17 +258,16 @@ public final class SamConfigEnv {
   }
 
   /** A new setting goes into the global table, which applies to all SAM commands. */
-  public SamConfigEnv withSettingIfAbsent(String key, String text) throws InvalidInputException {
+  public SamConfigEnv withSettingIfAbsent(String key, String value) throws InvalidInputException {
     if (setting(key).isPresent()) {
       return this;
     }
     Optional<List<Token>> blankValue = settingTokens(key);
     return blankValue.isPresent()
-        ? withString(blankValue.get().getFirst(), text)
-        : withToml(toml.withNewKey(settingPath("global", key), Toml.quote(text)));
+        ? withString(blankValue.get().getFirst(), value)
+        : withToml(toml.withNewKey(settingPath("global", key), Toml.quote(value)));
   }
 
-  /** Sets a value that is already in TOML syntax, so a string must include its quotes. */
   public SamConfigEnv withTomlValue(String key, String source) throws InvalidInputException {
     return withToml(toml.withValue(settingPath(key), source));
   }
@@ -318,8 +315,7 @@ public final class SamConfigEnv {
     boolean isSingleString = tokens.size() == 1; // Otherwise, it is a list.
     if (isSingleString) {
       // Match the existing syntax, because SAM can't mix Name=value and ParameterKey= in one
-      // string. SAM ignores a line break at the end, but would add it to the last value if more
-      // followed.
+      // string. Strip a final line break, or SAM would read it as part of the previous value.
       return withString(
           lastToken,
           lastToken.text().stripTrailing()
@@ -327,6 +323,7 @@ public final class SamConfigEnv {
                   ? " ParameterKey=%s,ParameterValue=%s".formatted(name, value)
                   : " %s=%s".formatted(name, value)));
     }
+    // Insert the entry before the closing bracket. Keep any comments and whitespace in between.
     Token previousToken = tokens.get(tokens.size() - 2);
     String line = "  " + Toml.quote(name + "=" + value) + "," + toml.lineBreak();
     String comma = List.of("[", ",").contains(previousToken.source()) ? "" : ",";

@@ -86,13 +86,13 @@ public final class Toml {
   /** Where new keys go in each table: the end of its last line, before the line break. */
   private final Map<List<String>, Integer> tableEnds = new HashMap<>();
 
-  public Toml(String fileName, String text) throws InvalidInputException {
+  public Toml(String fileName, String fileText) throws InvalidInputException {
     this.fileName = fileName;
-    this.text = text;
+    this.text = fileText;
 
     List<String> table = List.of();
     int position = 0;
-    while (position < text.length()) {
+    while (position < fileText.length()) {
       Statement statement = readStatement(position);
       position = statement.end() + 1;
       if (statement.tokens().isEmpty()) {
@@ -209,7 +209,6 @@ public final class Toml {
         .toList();
   }
 
-  /** Returns a value exactly as it is written. */
   String rawTextOf(List<Token> value) {
     return text.substring(value.getFirst().start(), value.getLast().end());
   }

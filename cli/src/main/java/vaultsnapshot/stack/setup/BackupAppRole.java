@@ -35,7 +35,7 @@ record BackupAppRole(VaultSession adminSession, String name) {
       path "auth/token/revoke-self" { capabilities = ["update"] }
       """;
 
-  private static final String MOUNT = "approle";
+  private static final String MOUNT = "approle"; // Also used as the auth method's type.
 
   /** Few retries of a refused request, because five failed logins would lock out the AppRole. */
   private static final int RETRIES = 2;

@@ -58,7 +58,6 @@ record CredentialsSecret(AwsClients aws, String id) {
     }
   }
 
-  /** Returns the ARN if the secret exists. */
   Optional<String> findArn() throws ExplainedException {
     Optional<DescribeSecretResponse> description =
         call(

@@ -12,11 +12,7 @@ import vaultsnapshot.stack.TemplateDefaults;
 import vaultsnapshot.stack.samconfig.SamConfigEnv;
 import vaultsnapshot.stack.samconfig.Toml.Token;
 
-/**
- * The settings that a new SAM environment inherits from {@code source}, an existing cluster's.
- *
- * @param copiedValues the values of the inherited settings and parameters, by name
- */
+/** The settings and parameters that a new SAM environment inherits from {@code source}. */
 public record InheritedSettings(
     SamConfigEnv source, Map<String, String> copiedValues, Map<Reason, List<String>> skippedNames) {
   /**

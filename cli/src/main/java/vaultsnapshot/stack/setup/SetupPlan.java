@@ -15,15 +15,14 @@ import vaultsnapshot.stack.samconfig.SamConfigEnv;
  * What {@link Setup} will do. The plan contains no credentials.
  *
  * @param configEnv the cluster's environment in samconfig.toml, before setup changes it
- * @param missingResources the resources to create. The other resources already exist with the right
- *     content
+ * @param missingResources the resources to create. The others already have the right content
  * @param secretArn the ARN of the existing Secrets Manager secret, or empty if it must be created
  * @param changedParameters the template parameters to add or change in samconfig.toml, except for
  *     the ARN of a secret that doesn't exist yet
  * @param addresses the Vault addresses that the function will use
  * @param offeredAddresses the addresses of individual Vault nodes, which the user can choose to add
- * @param sharedAddresses for each address that a new stack shares with another SAM environment,
- *     that environment's name
+ * @param sharedAddresses the new stack's addresses that another SAM environment has too, with that
+ *     environment's name. Setup warns that both would back up the same cluster
  * @param hasGatewayHeaders whether the secret has HTTP headers for a gateway in front of Vault, or
  *     will be created with the user's headers
  * @param untrustedAddress the Vault address whose certificate the existing secret's CAs don't
@@ -42,10 +41,7 @@ public record SetupPlan(
     boolean hasSubnets,
     boolean hasGatewayHeaders,
     Optional<URI> untrustedAddress) {
-  /**
-   * The resources that the backup function needs to authenticate to Vault: an ACL policy, the
-   * AppRole auth method, a role, and the Secrets Manager secret with the role's credentials.
-   */
+  /** What the backup function needs to log in to Vault. The secret is in Secrets Manager. */
   public enum LoginResource {
     POLICY,
     AUTH_METHOD,

@@ -34,8 +34,8 @@ record AlarmReader(
 
   StatusColumn read() throws ExplainedException {
     Map<String, String> alarmNames = new LinkedHashMap<>();
-    // Show the alarm with the logical ID ClusterTooOldAlarm as TooOldAlarm, which is its name in
-    // the alerts and the docs.
+    // An alarm's title is its logical ID, except that the alerts and the docs call
+    // ClusterTooOldAlarm TooOldAlarm.
     stack
         .readResourceIds("AWS::CloudWatch::Alarm")
         .forEach(
@@ -105,7 +105,7 @@ record AlarmReader(
     return findings;
   }
 
-  private Map<String, MetricAlarm> readAlarms(Collection<String> alarmNames)
+  private Map<String, MetricAlarm> readAlarms(Collection<String> names)
       throws ExplainedException {
     return stack
         .aws()
@@ -114,7 +114,7 @@ record AlarmReader(
             "cloudwatch:DescribeAlarms",
             cloudWatch ->
                 cloudWatch
-                    .describeAlarmsPaginator(request -> request.alarmNames(alarmNames))
+                    .describeAlarmsPaginator(request -> request.alarmNames(names))
                     .metricAlarms()
                     .stream()
                     .collect(Collectors.toMap(MetricAlarm::alarmName, alarm -> alarm)));

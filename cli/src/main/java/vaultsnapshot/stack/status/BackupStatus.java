@@ -7,8 +7,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.stack.StackVersion;
 
 /**
- * The current health of a cluster's backups, with one component for each column that {@code status}
- * shows.
+ * The current health of a cluster's backups, in the columns that {@code status} shows.
  *
  * @param stackNotes advice on the CloudFormation stack itself, which doesn't affect the health
  */
@@ -43,7 +42,7 @@ public record BackupStatus(
         List.of());
   }
 
-  /** Replaces the last audit's version with one that the function has just reported. */
+  /** Sets the version that the backup function just reported. The default is the last audit's. */
   public BackupStatus withVersion(StackVersion reportedVersion) {
     return new BackupStatus(
         cluster,

@@ -248,7 +248,7 @@ final class BucketStatusReader {
     Optional<ReplicationStatus> audited =
         auditRecord()
             .filter(last -> last.finishedAt().plus(MAX_AUDIT_AGE).isAfter(now))
-            .flatMap(LastAudit::copy)
+            .flatMap(LastAudit::copy) // The stored record's name for the replication status.
             .filter(replication -> replication.replica().equals(replicaArn))
             .filter(replication -> replication.state() != ReplicationStatus.State.WAITING);
     if (audited.isPresent()) {

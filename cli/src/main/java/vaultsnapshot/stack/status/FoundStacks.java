@@ -44,13 +44,13 @@ public record FoundStacks(
     // Deduplicate the stacks by ID, because two profiles can lead to the same account.
     Map<String, BackupStack> stacks = new TreeMap<>();
     List<BackupStatus> missing = new ArrayList<>();
-    for (Map.Entry<AwsClients, List<SamConfigEnv>> aws : byAccount.entrySet()) {
-      List<BackupStack> deployed = BackupStack.findAll(aws.getKey());
+    for (Map.Entry<AwsClients, List<SamConfigEnv>> entry : byAccount.entrySet()) {
+      List<BackupStack> deployed = BackupStack.findAll(entry.getKey());
       deployed.forEach(stack -> stacks.putIfAbsent(stack.clusterName() + " " + stack.arn(), stack));
-      for (SamConfigEnv configEnv : aws.getValue()) {
+      for (SamConfigEnv configEnv : entry.getValue()) {
         String name = configEnv.stackName().orElseThrow();
         if (deployed.stream().noneMatch(stack -> stack.name().equals(name))) {
-          missing.add(missingStackStatus(configEnv, name, aws.getKey()));
+          missing.add(missingStackStatus(configEnv, name, entry.getKey()));
         }
       }
     }

@@ -18,6 +18,7 @@ import vaultsnapshot.stack.status.ClusterMetrics.Datapoint;
  *
  * @param maxAgeHours the stack's current MaxAgeHours parameter, by which past days are judged too
  * @param days the results for each UTC day, oldest first
+ * @param gaps the periods in which backups were overdue, or for which there are no metrics
  */
 public record HealthHistory(String cluster, String maxAgeHours, List<Day> days, List<Gap> gaps) {
   public enum Result {

@@ -29,10 +29,7 @@ record ScheduleReader(BackupStack stack) {
   static final String RULE_RESOURCE_TYPE = "AWS::Events::Rule";
   static final String BACKUP_RULE_ID = "SnapshotFunctionBackup";
 
-  /**
-   * The names to show for the audit function's two EventBridge rules, by their logical IDs. A stack
-   * with an old template may lack one of the rules.
-   */
+  /** By logical ID. A stack with an old template may lack one of these rules. */
   private static final Map<String, String> AUDIT_RULE_TITLES =
       new TreeMap<>(
           Map.of(
@@ -45,7 +42,7 @@ record ScheduleReader(BackupStack stack) {
     StatusColumn backup =
         stack.hasSchedule()
             ? readBackupRuleHealth(stack.readResourceId(RULE_RESOURCE_TYPE, BACKUP_RULE_ID))
-            : StatusColumn.good("your own");
+            : StatusColumn.good("your own"); // An external scheduler starts the backups.
     List<HealthProblem> problems = new ArrayList<>(backup.problems());
     Map<String, String> ruleNamesById = stack.readResourceIds(RULE_RESOURCE_TYPE);
     for (Map.Entry<String, String> auditRule : AUDIT_RULE_TITLES.entrySet()) {
@@ -91,10 +88,7 @@ record ScheduleReader(BackupStack stack) {
         schedule.describe(), /* time= */ Optional.empty(), List.of(), List.of(drift));
   }
 
-  /**
-   * Checks that an EventBridge rule exists, is enabled and has a target. For a working rule, the
-   * result's state is the rule's schedule expression.
-   */
+  /** If the rule exists, is enabled and has a target, the label is its schedule expression. */
   private StatusColumn readRuleHealth(String title, String name, Severity severity)
       throws ExplainedException {
     DescribeRuleResponse rule;

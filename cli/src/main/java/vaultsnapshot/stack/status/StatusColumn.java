@@ -58,7 +58,7 @@ public record StatusColumn(
     return message.replaceAll(", " + AwsErrorResponse.REQUEST_ID_PATTERN, "");
   }
 
-  /** Turns a failure into the state "unknown", so that the other columns are still shown. */
+  /** Turns a failure into the label "unknown", so that the other columns are still shown. */
   static StatusColumn readOrUnknown(IoSupplier<StatusColumn> reader) throws InterruptedException {
     try {
       return reader.get();
@@ -74,7 +74,8 @@ public record StatusColumn(
   public List<HealthProblem> problems() {
     List<HealthProblem> problems = new ArrayList<>(directProblems);
     for (StackFinding finding : findings) {
-      // A failed extra check doesn't stop backups, and a warning means that it couldn't be run.
+      // A finding has its own scale. FAILED only rates a warning here, because backups still work.
+      // A finding's WARNING means that the check couldn't run, so the health is unknown.
       switch (finding.result()) {
         case FAILED -> problems.add(new HealthProblem(Severity.WARNING, finding.text()));
         case WARNING -> problems.add(new HealthProblem(Severity.UNKNOWN, finding.text()));

@@ -84,6 +84,7 @@ final class SecretVersions {
     return numbers().filter(number -> number < version && isDestroyed(number)).toList();
   }
 
+  /** Lists the undestroyed versions that {@code max_versions} removes when one more is written. */
   List<Note> evictionNotes(KvVersionLimits limits) {
     List<Note> notes =
         new ArrayList<>(

@@ -49,7 +49,7 @@ public final class SystemComparer {
     return compareItem(systemMount, name, toQuotaItem(stored, path), live);
   }
 
-  /** {@code writeQuota} can write any item: it only adds a retry without {@code inheritable}. */
+  /** Compares a quota or another item. {@code writeQuota} only adds a retry, so it suits both. */
   private static DifferenceAndWrite compareItem(
       MountClient systemMount, String name, JsonComparer wanted, Optional<JsonObject> live) {
     return wanted.compare(
@@ -78,7 +78,7 @@ public final class SystemComparer {
         fields,
         FieldRules.forApiJson()
             .markVisible("path")
-            .ignoreFields("name type")
+            .ignoreFields("name type") // Two names, separated by a space.
             .addDefaults(Json.of("group_by", "ip")));
   }
 }

@@ -46,7 +46,7 @@ public final class TransitComparer {
 
   private TransitComparer() {}
 
-  /** Returns the key's settings and versions, without its archive of older versions. */
+  /** Returns the key without its archive of older versions. Transit calls this part a policy. */
   public static JsonObject keyDataOf(JsonObject backup) {
     return Json.objectOrEmpty(backup, "policy");
   }
@@ -62,29 +62,29 @@ public final class TransitComparer {
       return DifferenceAndWrite.withNoOpWrite(
           Difference.wontWrite(ItemProblem.DIFFERENT_KEY.note()));
     }
-    JsonObject live = settingsOf(liveKey.get());
+    JsonObject liveSettings = settingsOf(liveKey.get());
     JsonObject wanted = settingsOf(policy);
     wanted
         .asMap()
         .computeIfPresent("auto_rotate_period", (_, period) -> Mount.nanosToSeconds(period));
     List<Note> problems = new ArrayList<>();
-    for (String flag : IrreversibleSettings.newlyEnabledFlags(policy, live)) {
+    for (String flag : IrreversibleSettings.newlyEnabledFlags(policy, liveSettings)) {
       wanted.addProperty(flag, true); // The API can't turn it off again.
       problems.add(ItemProblem.NEEDS_EXACT.note(flag));
     }
     // Compare only the settings that the running server has. Settings that exist in only one of
     // Vault and OpenBao are reported separately, by ServerKinds.
-    wanted.keySet().retainAll(live.keySet());
+    wanted.keySet().retainAll(liveSettings.keySet());
     JsonComparer comparer = new JsonComparer(wanted, FieldRules.forApiJson());
     Difference difference =
-        comparer.differenceFromLive(live, State.DIFFERENT).withProblems(problems);
+        comparer.differenceFromLive(liveSettings, State.DIFFERENT).withProblems(problems);
     if (numberOrZero(liveKey.get(), "latest_version") > numberOrZero(policy, "latest_version")) {
       difference =
           difference.withOmissions(
               List.of(MergeSkipReason.KEPT_CREDENTIALS.note("latest_version")));
     }
     return new DifferenceAndWrite(
-        difference, () -> configure(engine, keyPath, comparer.patchBodyFor(live)));
+        difference, () -> configure(engine, keyPath, comparer.patchBodyFor(liveSettings)));
   }
 
   private static JsonObject settingsOf(JsonObject key) {
@@ -104,8 +104,8 @@ public final class TransitComparer {
     if (!live.has("keys") && !isExternal(live)) {
       // Vault lists no versions for keys of type hmac, so identify the key by having Vault verify
       // an HMAC computed with the snapshot's key material.
-      byte[] key = newestKeyMaterial(policy, "key");
-      return key.length > 0 && acceptsHmac(engine, keyPath, policy, key);
+      byte[] hmacKey = newestKeyMaterial(policy, "key");
+      return hmacKey.length > 0 && acceptsHmac(engine, keyPath, policy, hmacKey);
     }
     return hasSameVersions(live, policy) && !rejectsHmac(engine, keyPath, policy);
   }
@@ -122,9 +122,9 @@ public final class TransitComparer {
    */
   private static boolean rejectsHmac(MountClient engine, String keyPath, JsonObject policy)
       throws IOException, InterruptedException {
-    byte[] key = newestKeyMaterial(policy, "hmac_key");
+    byte[] hmacKey = newestKeyMaterial(policy, "hmac_key");
     try {
-      return key.length > 0 && !acceptsHmac(engine, keyPath, policy, key);
+      return hmacKey.length > 0 && !acceptsHmac(engine, keyPath, policy, hmacKey);
     } catch (VaultException ignored) {
       // An error doesn't prove that the key differs: the token may lack permission to verify, or
       // the key version may be disabled.
@@ -139,12 +139,13 @@ public final class TransitComparer {
   }
 
   private static boolean acceptsHmac(
-      MountClient engine, String keyPath, JsonObject policy, byte[] key)
+      MountClient engine, String keyPath, JsonObject policy, byte[] hmacKey)
       throws IOException, InterruptedException {
     long version = numberOrZero(policy, "latest_version");
     byte[] input = "vault-snapshot".getBytes(UTF_8);
     Base64.Encoder base64 = Base64.getEncoder();
-    String hmac = "vault:v" + version + ":" + base64.encodeToString(Sha256.hmac(key, input));
+    String hmac = "vault:v" + version + ":" + base64.encodeToString(Sha256.hmac(hmacKey, input));
+    // The whole body is sensitive, so it is passed again as the part to redact from errors.
     JsonObject body = Json.of("input", base64.encodeToString(input), "hmac", hmac);
     JsonObject response =
         engine.api().writeRedacting(operationPath(engine, "verify/", keyPath), body, body);
@@ -186,21 +187,18 @@ public final class TransitComparer {
     }
   }
 
-  private static String operationPath(MountClient engine, String operation, String key) {
-    return engine.path() + key.replaceFirst("^keys/", operation);
+  private static String operationPath(MountClient engine, String operation, String keyPath) {
+    return engine.path() + keyPath.replaceFirst("^keys/", operation);
   }
 
-  private static long numberOrZero(JsonObject key, String name) {
-    return Json.wholeNumber(key, name).orElse(0L);
+  private static long numberOrZero(JsonObject json, String name) {
+    return Json.wholeNumber(json, name).orElse(0L);
   }
 
-  /**
-   * Returns a key version's creation time in epoch seconds. The API shows a version of an
-   * asymmetric key as an object with a timestamp, and any other version as just the epoch seconds.
-   */
+  /** The API shows an asymmetric key's version as an object, and others as just epoch seconds. */
   private static long createdAt(JsonElement version) {
-    return version instanceof JsonObject key
-        ? OffsetDateTime.parse(key.get("creation_time").getAsString()).toEpochSecond()
+    return version instanceof JsonObject details
+        ? OffsetDateTime.parse(details.get("creation_time").getAsString()).toEpochSecond()
         : version.getAsLong();
   }
 }

@@ -16,10 +16,10 @@ import vaultsnapshot.recovery.write.api.Policies;
 /**
  * A change to one entity or group, which is written through the API.
  *
- * @param current the entity or group as the plan saw it in the running cluster, or empty if it must
- *     be created
+ * @param current the entity or group as the plan saw it, or empty if it must be created
  */
 record IdentityEdit(Optional<Identity> current, Identity wanted) {
+  /** Plans may print these two lists, and their order doesn't count as a difference. */
   static final FieldRules FIELD_RULES = FieldRules.forApiJson().markVisible("policies aliases");
 
   /** All fields except the memberships, which are added and removed individually. */
@@ -71,7 +71,7 @@ record IdentityEdit(Optional<Identity> current, Identity wanted) {
     return !lostPolicies().isEmpty();
   }
 
-  /** Returns the lost policies that must be detached before the run rewrites their text. */
+  /** Returns the lost policies whose text the run rewrites. They must be detached before that. */
   Set<String> policiesToDetach(Predicate<String> isRewritten) {
     return lostPolicies().stream().filter(isRewritten).collect(Collectors.toSet());
   }

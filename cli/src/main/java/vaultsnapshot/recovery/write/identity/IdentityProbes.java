@@ -45,7 +45,7 @@ final class IdentityProbes {
     this.api = api;
   }
 
-  /** Returns {@code DONE} if an entity or group is still as the plan saw it. */
+  /** Returns {@code DRIFTED} unless an entity or group is still as the plan saw it. */
   WriteProbe.ItemState probeUnchanged(IdentityEdit edit) throws IOException, InterruptedException {
     // If aliases change, check all fields, not just the changed ones. The entity may have been
     // disabled since planning, and taking away its alias would let that user log in again.
@@ -100,8 +100,8 @@ final class IdentityProbes {
   }
 
   /**
-   * Probes a write of some {@code settings}, which may be temporary values. It isn't needed if
-   * those fields already have these or their final values.
+   * Probes a write of some {@code settings}. They may be temporary, such as a placeholder name that
+   * a later step replaces, so the write is also skipped if the fields have their final values.
    */
   WriteProbe.ItemState probeSettings(IdentityEdit edit, JsonObject settings)
       throws IOException, InterruptedException {
@@ -128,11 +128,7 @@ final class IdentityProbes {
         : new WriteProbe.AsBefore(() -> api.delete(path.get()));
   }
 
-  /**
-   * Returns the write that gives an entity or group this alias, unless it already has it.
-   *
-   * @param currentHolder the entity or group that has the alias now, if the alias must be moved
-   */
+  /** Probes the write that gives an entity or group this alias, or moves it there from another. */
   WriteProbe.ItemState probeAliasWrite(
       IdentityEdit edit, Alias alias, Optional<IdentityEdit> currentHolder)
       throws IOException, InterruptedException {
@@ -167,10 +163,7 @@ final class IdentityProbes {
     return new WriteProbe.AsBefore(() -> api.write(path, body, Json.of("name", alias.name())));
   }
 
-  /**
-   * Returns the write that adds members to one group if {@code isAddition}, and otherwise removes
-   * them. The API only accepts the complete member list, so the current list is read first.
-   */
+  /** The API only accepts a group's complete member list, so this edits the live list. */
   WriteProbe.ItemState probeMemberChange(List<Membership> memberships, boolean isAddition)
       throws IOException, InterruptedException {
     JsonObject live = read("group", memberships.getFirst().groupId());

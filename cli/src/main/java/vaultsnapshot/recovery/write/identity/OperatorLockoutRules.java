@@ -84,6 +84,7 @@ final class OperatorLockoutRules {
     if (!mayAffectOperator(edit) || otherGroupGoesFirst(edit)) {
       return false;
     }
+    // A new name may not be free yet, so with a rename the early request would be an extra one.
     boolean gainsUnderSameName = gainsPolicies(edit) && !isRenamed;
     return hasPolicyToDetach(edit) || gainsUnderSameName;
   }
@@ -109,7 +110,10 @@ final class OperatorLockoutRules {
     return !Collections.disjoint(source.policiesToDetach(isRewritten), target.gainedPolicies());
   }
 
-  /** Returns whether the group that loses a moved policy gets the early update. */
+  /**
+   * The source needs the early request only if it gains policies. Even then, a target that must
+   * detach some takes priority, because it would otherwise lose them before it gains any.
+   */
   private boolean losingGroupGoesFirst(IdentityEdit source, IdentityEdit target) {
     return gainsPolicies(source) && !hasPolicyToDetach(target);
   }

@@ -42,7 +42,7 @@ final class RoleFormat {
 
   private RoleFormat() {}
 
-  /** Returns empty if the API can't express one of the record's values. */
+  /** Returns empty if the API can't express a value, or has one name for two stored fields. */
   static Optional<JsonObject> toApiFormat(RoleKind kind, JsonObject record) {
     JsonObject flatRecord = record.deepCopy();
     if (kind == RoleKind.DATABASE) {
@@ -64,7 +64,7 @@ final class RoleFormat {
     return Optional.of(role);
   }
 
-  /** Returns whether a value differs from what the server assumes for a missing field. */
+  /** Like {@link FieldRules#isNonZero}, but also treats the first name of an enum as unset. */
   static boolean isNonZero(JsonObject role, String field) {
     return FieldRules.isNonZero(role.get(field))
         && !role.get(field).equals(zeroValue(field, role.get(field)));

@@ -59,6 +59,7 @@ record RoleRoundTripCheck(RoleKind kind, String name, boolean isOpenBao, boolean
             && !policies.contains("root"));
   }
 
+  /** The server trims names. Except for an Okta user, it also sorts them and drops duplicates. */
   private boolean isNormalized(List<String> names, boolean allowsCapitals) {
     Stream<String> normalized =
         names.stream()
@@ -73,6 +74,7 @@ record RoleRoundTripCheck(RoleKind kind, String name, boolean isOpenBao, boolean
     JsonElement value = role.get(field);
     return switch (field) {
       case "name" -> value.equals(new JsonPrimitive(name));
+      // Only SSH roles have these two. They must be CA roles, in the server's current format.
       case "key_type" -> value.equals(new JsonPrimitive("ca"));
       case "role_version" -> value.equals(new JsonPrimitive(isOpenBao ? 4 : 3));
       default ->
