@@ -128,7 +128,7 @@ public final class AwsSessions {
               settings,
               chosenName.isPresent()
                   ? providers.forProfile(settings)
-                  : providers.defaultChain(settings));
+                  : providers.defaultProvider(settings));
       if (sessions.isEmpty()) {
         warnIfSocksProxy();
       }

@@ -30,7 +30,7 @@ final class CredentialProviders {
   }
 
   /** Returns the credentials to use if neither an option nor samconfig.toml names a profile. */
-  AwsCredentialsProvider defaultChain(ClientSettings settings) {
+  AwsCredentialsProvider defaultProvider(ClientSettings settings) {
     if (defaultProvider.isEmpty()) {
       defaultProvider = Optional.of(chooseFromEnvironment(settings));
     }

@@ -11,7 +11,7 @@ import vaultsnapshot.cli.advice.RawCommandLine;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.Trait;
 import vaultsnapshot.cli.help.ArgumentErrorText;
-import vaultsnapshot.cli.help.MisreadOptions;
+import vaultsnapshot.cli.help.MistypedOptions;
 import vaultsnapshot.cli.options.AwsOptions;
 import vaultsnapshot.cli.terminal.RedirectedOutput;
 import vaultsnapshot.core.config.StorageSettings;
@@ -23,7 +23,7 @@ record CommandPreparation(CommandContext context, ParseResult parseResult) {
   /** Throws a {@link ParameterException} if the command line or the variables are invalid. */
   void prepare(AwsOptions awsOptions) throws IOException {
     refuseValueAfterVersion();
-    refuseMisreadOptions();
+    refuseMistypedOptions();
     if (!command().isUsageHelpRequested()) {
       checkVaultVariables();
     }
@@ -61,18 +61,19 @@ record CommandPreparation(CommandContext context, ParseResult parseResult) {
   }
 
   private boolean hasValueAfterVersion() {
-    List<String> words = parseResult.expandedArgs();
-    return IntStream.range(1, words.size())
-        .anyMatch(i -> words.get(i - 1).matches("-V|--version") && !words.get(i).startsWith("-"));
+    List<String> arguments = parseResult.expandedArgs();
+    return IntStream.range(1, arguments.size())
+        .anyMatch(
+            i -> arguments.get(i - 1).matches("-V|--version") && !arguments.get(i).startsWith("-"));
   }
 
-  private void refuseMisreadOptions() {
-    MisreadOptions options =
-        new MisreadOptions(RawCommandLine.of(command().getCommandSpec()), context);
+  private void refuseMistypedOptions() {
+    MistypedOptions options =
+        new MistypedOptions(RawCommandLine.of(command().getCommandSpec()), context);
     boolean isHelp =
         parseResult.asCommandLineList().stream()
             .anyMatch(level -> level.isUsageHelpRequested() || level.isVersionHelpRequested());
-    refuseIfPresent(isHelp ? options.findAccidentalHelpError() : options.findOptionError());
+    refuseIfPresent(isHelp ? options.findTypoReadAsHelp() : options.findOptionError());
   }
 
   /** Refuses to guess between VAULT_ and BAO_ variables before a write, and otherwise warns. */

@@ -14,7 +14,7 @@ import vaultsnapshot.cli.advice.RawCommandLine;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.cli.help.ArgumentErrorText;
-import vaultsnapshot.cli.help.MisreadOptions;
+import vaultsnapshot.cli.help.MistypedOptions;
 import vaultsnapshot.cli.selection.UnquotedTimes;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.backup.BackupException;
@@ -41,9 +41,9 @@ record FailureReporter(CommandContext context, Consumer<String> onFailure) {
       return Optional.empty();
     }
     RawCommandLine line = RawCommandLine.of(failure.getCommandLine().getCommandSpec());
-    return new MisreadOptions(line, context)
+    return new MistypedOptions(line, context)
         .findOptionError()
-        .or(() -> UnquotedTimes.findRefusalMessage(line, context));
+        .or(() -> UnquotedTimes.findSplitTimeError(line, context));
   }
 
   int reportFailure(Exception failure) {

@@ -96,7 +96,7 @@ final class PlanAndApplyIT {
       Incident incident =
           new Incident(
               before,
-              reader.readWithoutPauseCheck().snapshot(),
+              reader.readIgnoringPausePermission().snapshot(),
               "",
               true,
               TimeWindow.UNLIMITED,

@@ -32,13 +32,14 @@ public final class ArchiveReader implements ArchiveCursor {
   private final SnapshotMeta meta;
   private final Instant takenAt;
   private final TarMemberReader state;
-  private Closeable ownedStream = () -> {};
+  private Closeable streamToClose = () -> {};
   private long entryCount;
   private byte @Nullable [] sums;
   private byte @Nullable [] sealedSums;
 
   /** Long-lived data excludes tokens and leases. Its size lets a backup detect a mass deletion. */
-  record Scan(long entryCount, LongLivedSize longLivedSize, SealLayoutCheck sealLayoutCheck) {}
+  record EntrySummary(
+      long entryCount, LongLivedSize longLivedSize, SealLayoutCheck sealLayoutCheck) {}
 
   /** Opens an archive without verifying checksums. Never closes the stream. */
   public ArchiveReader(InputStream archive) throws IOException {
@@ -49,7 +50,7 @@ public final class ArchiveReader implements ArchiveCursor {
   /** Like the public constructor, but closing the reader closes the stream. */
   public static ArchiveReader openOwning(InputStream archive) throws IOException {
     ArchiveReader reader = new ArchiveReader(archive);
-    reader.ownedStream = archive;
+    reader.streamToClose = archive;
     return reader;
   }
 
@@ -94,15 +95,15 @@ public final class ArchiveReader implements ArchiveCursor {
   }
 
   /** The caller closes the hasher. Call this before reading any entry. */
-  void setStateHash(StreamHasher hasher) {
-    state.hashWith(hasher);
+  void setStateHasher(StreamHasher hasher) {
+    state.setHasher(hasher);
   }
 
   /**
    * Passes the first {@code maxHeadBytes} of each entry to {@code onEntry}, and returns what it has
    * learned about {@code state.bin}. Use it instead of {@link #readEntry}, not after it.
    */
-  Scan scanEntries(int maxHeadBytes, EntryHead.Receiver onEntry) throws IOException {
+  EntrySummary scanEntries(int maxHeadBytes, EntryHead.Receiver onEntry) throws IOException {
     EntryHead entry = new EntryHead(maxHeadBytes);
     SealLayoutCheck sealLayoutCheck = new SealLayoutCheck();
     long longLivedEntries = 0;
@@ -119,7 +120,7 @@ public final class ArchiveReader implements ArchiveCursor {
       onEntry.accept(entry, offset, length);
       state.skip(length - headBytes);
     }
-    return new Scan(
+    return new EntrySummary(
         entryCount, new LongLivedSize(longLivedEntries, longLivedBytes), sealLayoutCheck);
   }
 
@@ -183,6 +184,6 @@ public final class ArchiveReader implements ArchiveCursor {
   @Override
   public void close() throws IOException {
     gzip.close();
-    ownedStream.close();
+    streamToClose.close();
   }
 }

@@ -72,16 +72,16 @@ public final class ArchiveVerifier {
                 crc32c.update(bytes, length);
               });
       try (ArchiveReader reader = new ArchiveReader(compressedInput)) {
-        reader.setStateHash(stateHasher);
-        ArchiveReader.Scan scan = reader.scanEntries(entryHeadBytes, onEntry);
-        List<String> unknownContent = verifyEnd(reader, scan.sealLayoutCheck(), onSealedSums);
+        reader.setStateHasher(stateHasher);
+        ArchiveReader.EntrySummary summary = reader.scanEntries(entryHeadBytes, onEntry);
+        List<String> unknownContent = verifyEnd(reader, summary.sealLayoutCheck(), onSealedSums);
         return new VerifiedSnapshot(
             compressedInput.bytesRead(),
             archiveHasher.finish(),
             crc32c.base64(),
             reader.meta(),
-            scan.entryCount(),
-            scan.longLivedSize(),
+            summary.entryCount(),
+            summary.longLivedSize(),
             unknownContent);
       }
     }
@@ -98,9 +98,9 @@ public final class ArchiveVerifier {
       EntryHead.Receiver onEntry)
       throws IOException {
     try (StreamHasher hasher = new StreamHasher(Threading.PARALLEL, stateOutput)) {
-      reader.setStateHash(hasher);
-      ArchiveReader.Scan scan = reader.scanEntries(entryHeadBytes, onEntry);
-      return verifyEnd(reader, scan.sealLayoutCheck(), /* onSealedSums= */ _ -> {});
+      reader.setStateHasher(hasher);
+      ArchiveReader.EntrySummary summary = reader.scanEntries(entryHeadBytes, onEntry);
+      return verifyEnd(reader, summary.sealLayoutCheck(), /* onSealedSums= */ _ -> {});
     }
   }
 

@@ -12,7 +12,7 @@ final class CompressedInput {
   private int position;
   private int limit;
   private long bytesRead;
-  private String errorLocation = "the gzip header";
+  private String currentPart = "the gzip header";
 
   @FunctionalInterface
   interface Receiver {
@@ -25,12 +25,12 @@ final class CompressedInput {
   }
 
   /** Names the part of the archive that is read next, for error messages. */
-  void setErrorLocation(String newPart) {
-    errorLocation = newPart;
+  void setCurrentPart(String part) {
+    currentPart = part;
   }
 
-  String errorLocation() {
-    return errorLocation;
+  String currentPart() {
+    return currentPart;
   }
 
   int read() throws IOException {
@@ -72,7 +72,7 @@ final class CompressedInput {
   private DamagedArchiveException truncationError() {
     return DamagedArchiveException.truncated(
         "the archive ended early, after %d bytes, in %s. It was truncated by the server, in transit, or while being copied"
-            .formatted(bytesRead, errorLocation));
+            .formatted(bytesRead, currentPart));
   }
 
   private boolean refillIfEmpty() throws IOException {

@@ -49,7 +49,7 @@ public final class DamagedArchiveException extends ExplainedException {
    * For an archive that may have been tampered with. It advises using another snapshot, but is
    * retryable, because a new download might be intact. {@code problem} has no final period.
    */
-  public static DamagedArchiveException unusable(String problem) {
+  public static DamagedArchiveException untrustworthy(String problem) {
     String message = MESSAGE_PREFIX + problem + ". Use another snapshot.";
     return new DamagedArchiveException(message, problem, Kind.CORRUPT);
   }

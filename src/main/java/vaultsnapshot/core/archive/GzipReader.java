@@ -30,8 +30,8 @@ final class GzipReader implements AutoCloseable {
   }
 
   /** Names the part of the archive that is read next, for error messages. */
-  void setErrorLocation(String part) {
-    input.setErrorLocation(part);
+  void setCurrentPart(String part) {
+    input.setCurrentPart(part);
   }
 
   /** Returns the array that {@link #readAtMost} reads into. */
@@ -51,7 +51,7 @@ final class GzipReader implements AutoCloseable {
     if (atEnd()) {
       throw DamagedArchiveException.truncated(
           "its content ended early, in %s, because the server stopped writing it. The server's log says why"
-              .formatted(input.errorLocation()));
+              .formatted(input.currentPart()));
     }
     int byteCount = (int) Math.min(maxBytes, limit - position);
     position += byteCount;
@@ -72,7 +72,7 @@ final class GzipReader implements AutoCloseable {
 
   /** Checks the gzip trailer, and that nothing follows it. Call it at the end of the content. */
   void finish() throws IOException {
-    setErrorLocation("the gzip trailer");
+    setCurrentPart("the gzip trailer");
     input.unread(inflater.getRemaining());
     checkTrailerField("CRC-32", crc.getValue());
     checkTrailerField("size", sizeBytes & 0xffff_ffffL);
@@ -107,7 +107,7 @@ final class GzipReader implements AutoCloseable {
     } catch (DataFormatException damaged) {
       throw new DamagedArchiveException(
           "it can't be decompressed (gzip error in %s: %s)"
-              .formatted(input.errorLocation(), damaged.getMessage()));
+              .formatted(input.currentPart(), damaged.getMessage()));
     }
   }
 

@@ -39,7 +39,7 @@ public final class OuterGzip extends BulkReadInputStream {
               crc32c.update(bytes, length);
             });
     this.gzip = GzipReader.open(compressedInput);
-    gzip.setErrorLocation("the outer gzip layer");
+    gzip.setCurrentPart("the outer gzip layer");
   }
 
   /**

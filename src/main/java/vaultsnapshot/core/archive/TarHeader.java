@@ -20,8 +20,8 @@ public record TarHeader(String name, char type, long sizeBytes, Instant time) {
   private static final int CHECKSUM_BYTES = 8;
 
   /** Parses a header block. Error messages say that it comes before {@code nextPart}. */
-  public static TarHeader parse(byte[] block, String location) throws DamagedArchiveException {
-    long expected = parseOctal(block, CHECKSUM_OFFSET, CHECKSUM_BYTES, location, "checksum");
+  public static TarHeader parse(byte[] block, String nextPart) throws DamagedArchiveException {
+    long expected = parseOctal(block, CHECKSUM_OFFSET, CHECKSUM_BYTES, nextPart, "checksum");
     long actual = (long) CHECKSUM_BYTES * ' ';
     for (int i = 0; i < block.length; i++) {
       boolean isOutsideChecksum = i < CHECKSUM_OFFSET || i >= CHECKSUM_OFFSET + CHECKSUM_BYTES;
@@ -29,12 +29,12 @@ public record TarHeader(String name, char type, long sizeBytes, Instant time) {
     }
     if (actual != expected) {
       throw new DamagedArchiveException(
-          "the tar header before " + location + " has a wrong checksum");
+          "the tar header before " + nextPart + " has a wrong checksum");
     }
     if (!parseText(block, 257, 5).equals("ustar")) { // The magic field.
       throw new DamagedArchiveException(
           "its tar archive is corrupt or in an unsupported format (no ustar header before %s)"
-              .formatted(location));
+              .formatted(nextPart));
     }
     String pathPrefix = parseText(block, 345, 155);
     String name = parseText(block, 0, 100);
@@ -42,16 +42,16 @@ public record TarHeader(String name, char type, long sizeBytes, Instant time) {
     return new TarHeader(
         pathPrefix.isEmpty() ? name : pathPrefix + "/" + name,
         /* type= */ (char) (block[156] & 0xff),
-        parseSize(block, location),
+        parseSize(block, nextPart),
         Instant.ofEpochSecond(time.matches("[0-7]{1,11}") ? Long.parseLong(time, 8) : 0));
   }
 
   /** The size is octal, but from 8 GiB it can be base-256, which the field's high bit marks. */
-  private static long parseSize(byte[] block, String location) throws DamagedArchiveException {
+  private static long parseSize(byte[] block, String nextPart) throws DamagedArchiveException {
     long binarySize = ByteBuffer.wrap(block).getLong(128); // The last 8 of the 12 bytes at 124.
     return block[124] == (byte) 0x80 && binarySize >= 0
         ? binarySize
-        : parseOctal(block, 124, 12, location, "size");
+        : parseOctal(block, 124, 12, nextPart, "size");
   }
 
   /** A block of zeros marks the end of an archive. */
@@ -67,12 +67,12 @@ public record TarHeader(String name, char type, long sizeBytes, Instant time) {
   }
 
   private static long parseOctal(
-      byte[] block, int offset, int length, String location, String field)
+      byte[] block, int offset, int length, String nextPart, String field)
       throws DamagedArchiveException {
     String digits = parseText(block, offset, length).strip();
     if (!digits.matches("[0-7]{1,12}")) {
       throw new DamagedArchiveException(
-          "the tar header before " + location + " has an invalid " + field);
+          "the tar header before " + nextPart + " has an invalid " + field);
     }
     return Long.parseLong(digits, 8);
   }

@@ -24,8 +24,8 @@ final class TarMemberReader {
   }
 
   /** The caller closes the hasher. Call this before reading the first byte. */
-  void hashWith(StreamHasher newHash) {
-    hasher = newHash;
+  void setHasher(StreamHasher newHasher) {
+    hasher = newHasher;
   }
 
   /** Disables hashing to save time. The hash is then invalid. */

@@ -58,7 +58,7 @@ final class TarReader {
    * end, then call {@link #finishMember}.
    */
   TarMemberReader open(String name) throws IOException {
-    gzip.setErrorLocation(name);
+    gzip.setCurrentPart(name);
     TarHeader header =
         readNextKnownHeader(name)
             .orElseThrow(() ->
@@ -101,7 +101,7 @@ final class TarReader {
 
   /** Reads the rest of the archive, which ends with at least two blocks of zeros. */
   void finish() throws IOException {
-    gzip.setErrorLocation(END_MARKER);
+    gzip.setCurrentPart(END_MARKER);
     // This consumes the first zero block. All known members were read, so another is a duplicate.
     Optional<TarHeader> duplicate = readNextKnownHeader(END_MARKER);
     if (duplicate.isPresent()) {
@@ -140,14 +140,14 @@ final class TarReader {
   }
 
   /** Skips unknown members. Returns nothing at the end of the archive. */
-  private Optional<TarHeader> readNextKnownHeader(String location) throws IOException {
+  private Optional<TarHeader> readNextKnownHeader(String nextPart) throws IOException {
     for (byte[] block = readBlock(); !TarHeader.isAllZeros(block); block = readBlock()) {
-      TarHeader header = TarHeader.parse(block, location);
+      TarHeader header = TarHeader.parse(block, nextPart);
       if (header.type() == TarHeader.TYPE_PAX) {
         TarMemberReader paxRecords = new TarMemberReader(gzip, header.sizeBytes());
         byte[] bytes = readSmallMember(paxRecords, "the pax header");
         skipPadding(paxRecords, "the pax header");
-        header = withPaxRecords(TarHeader.parse(readBlock(), location), bytes);
+        header = withPaxRecords(TarHeader.parse(readBlock(), nextPart), bytes);
       }
       if (REQUIRED_MEMBERS.contains(header.name())) {
         return Optional.of(header);

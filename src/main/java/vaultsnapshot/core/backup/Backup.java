@@ -51,12 +51,13 @@ public final class Backup {
     BackupContext context = new BackupContext(services, request, deadline, cleanUpDeadline);
     BackupState state = new BackupState(context);
     try {
-      DuplicateGuard.Lookup lookup = new DuplicateGuard(context, state).resumeEarlierAttempt();
-      if (lookup.receipt().isEmpty()) {
-        return backUp(context, state, lookup.otherSnapshot());
+      DuplicateGuard.AlreadyStored stored =
+          new DuplicateGuard(context, state).finishEarlierAttempt();
+      if (stored.receipt().isEmpty()) {
+        return backUp(context, state, stored.sameNameSnapshot());
       }
       tagOldSnapshots(context, state.stageTimer());
-      return lookup.receipt().get();
+      return stored.receipt().get();
     } catch (IOException | RuntimeException failure) {
       throw state.toException(failure);
     } catch (InterruptedException interruption) {
@@ -64,7 +65,8 @@ public final class Backup {
     }
   }
 
-  private Receipt backUp(BackupContext context, BackupState state, Optional<BucketObject> existing)
+  private Receipt backUp(
+      BackupContext context, BackupState state, Optional<BucketObject> sameNameSnapshot)
       throws IOException, InterruptedException {
     StageTimer timer = state.stageTimer();
     Optional<BucketObject> previousSnapshot =
@@ -73,7 +75,8 @@ public final class Backup {
     try (VaultClient vault = services.connect(secret, context.deadline())) {
       Transfer transfer = new Transfer(context, state, vault, secret.login(), previousSnapshot);
       IoSupplier<Receipt> store = () -> writeReceipt(context, state, transfer.run());
-      Receipt receipt = new DuplicateGuard(context, state).storeOnce(existing, vault, store);
+      Receipt receipt =
+          new DuplicateGuard(context, state).storeOnce(sameNameSnapshot, vault, store);
       tagOldSnapshots(context, timer);
       return receipt;
     }
@@ -131,7 +134,7 @@ public final class Backup {
       }
     } catch (BucketException failure) {
       if (services.isInCli() && failure.status() == 403) {
-        warnings.warnCliMayNotTag(failure);
+        warnings.warnCliTaggingDenied(failure);
       } else {
         warnings.warnTaggingFailed(failure);
       }

@@ -31,7 +31,7 @@ public record BackupContext(
    * Returns the name for a stale event's time. An event is stale if it is more than a day old, and
    * {@link #snapshotName} then has the current time instead.
    */
-  Optional<SnapshotName> originalNameIfOld() {
+  Optional<SnapshotName> nameAtStaleEventTime() {
     return request.staleEventTime().map(this::nameAt);
   }
 

@@ -41,7 +41,7 @@ record BackupWarnings(Log log) {
    * Reports S3's own error without the usual advice to allow the request. A role that may set any
    * tag can expire every snapshot, so the break-glass policy in docs/reference/iam.md omits that.
    */
-  void warnCliMayNotTag(BucketException failure) {
+  void warnCliTaggingDenied(BucketException failure) {
     log.warn(
         TAGGING_INCOMPLETE_MESSAGE,
         Objects.requireNonNull(failure.getCause()),

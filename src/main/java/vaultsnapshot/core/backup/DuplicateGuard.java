@@ -19,35 +19,35 @@ import vaultsnapshot.core.vault.discovery.ActiveNode;
  */
 record DuplicateGuard(BackupContext context, BackupState state) {
   /** Holds an earlier attempt's receipt, or another run's snapshot with this name, or neither. */
-  record Lookup(Optional<Receipt> receipt, Optional<BucketObject> otherSnapshot) {}
+  record AlreadyStored(Optional<Receipt> receipt, Optional<BucketObject> sameNameSnapshot) {}
 
   /** Looks for an earlier attempt's snapshot, and rebuilds a lost receipt, without Vault. */
-  Lookup resumeEarlierAttempt() throws IOException, InterruptedException {
+  AlreadyStored finishEarlierAttempt() throws IOException, InterruptedException {
     StageTimer timer = state.stageTimer();
     // An event that is over a day old gets a new name, but its first delivery used the original.
-    SnapshotName originalName = context.originalNameIfOld().orElse(context.snapshotName());
-    boolean lacksReceipt = timer.time(BackupStage.LOOKUP, () -> isOldAndLacksReceipt(originalName));
-    if (lacksReceipt) {
-      return new Lookup(Optional.of(findOrRebuildReceipt(originalName)), Optional.empty());
+    SnapshotName originalName = context.nameAtStaleEventTime().orElse(context.snapshotName());
+    boolean isReceiptLost = timer.time(BackupStage.LOOKUP, () -> isReceiptLost(originalName));
+    if (isReceiptLost) {
+      return new AlreadyStored(Optional.of(findOrRebuildReceipt(originalName)), Optional.empty());
     }
 
-    Optional<BucketObject> existing =
+    Optional<BucketObject> sameNameSnapshot =
         timer.time(BackupStage.LOOKUP, () -> context.catalog().head(context.snapshotName()));
     // Lambda retries a failed event with the same request ID. A snapshot with this ID therefore
     // comes from an earlier attempt at this backup, and its cluster needs no check.
-    if (existing.flatMap(BucketObject::runId).equals(Optional.of(context.requestId()))) {
-      return new Lookup(
+    if (sameNameSnapshot.flatMap(BucketObject::runId).equals(Optional.of(context.requestId()))) {
+      return new AlreadyStored(
           Optional.of(findOrRebuildReceipt(context.snapshotName())), Optional.empty());
     }
-    return new Lookup(/* receipt= */ Optional.empty(), existing);
+    return new AlreadyStored(/* receipt= */ Optional.empty(), sameNameSnapshot);
   }
 
   /** Stores the snapshot, unless another run already has, or does meanwhile. */
   Receipt storeOnce(
-      Optional<BucketObject> existing, VaultClient vault, IoSupplier<Receipt> storeSnapshot)
+      Optional<BucketObject> sameNameSnapshot, VaultClient vault, IoSupplier<Receipt> storeSnapshot)
       throws IOException, InterruptedException {
-    if (existing.isPresent()) {
-      return reuseSnapshotOfSameCluster(existing.get(), vault);
+    if (sameNameSnapshot.isPresent()) {
+      return reuseSnapshotOfSameCluster(sameNameSnapshot.get(), vault);
     }
     try {
       return storeSnapshot.get();
@@ -61,7 +61,7 @@ record DuplicateGuard(BackupContext context, BackupState state) {
    * backup audit tells users to resend such an event. The run then writes only the receipt and
    * doesn't contact Vault, so this works even if the cluster has been rebuilt since.
    */
-  private boolean isOldAndLacksReceipt(SnapshotName name) throws IOException, InterruptedException {
+  private boolean isReceiptLost(SnapshotName name) throws IOException, InterruptedException {
     return Duration.between(name.timestamp(), context.now()).compareTo(Backup.MAX_EVENT_TIME) > 0
         && context.catalog().head(name).isPresent()
         && context.catalog().bucket().readText(name.receiptKey()).isEmpty();

@@ -39,7 +39,7 @@ record ReceiptWriter(BackupContext context, BackupState state, SnapshotName name
     return switch (result) {
       case SessionEndResult.Revoked _ -> Optional.of(true);
       case SessionEndResult.Failed _ -> Optional.of(false);
-      case SessionEndResult.NotNeeded _, SessionEndResult.NotRenewed _ -> Optional.empty();
+      case SessionEndResult.NoNeedToRevoke _, SessionEndResult.NotRenewed _ -> Optional.empty();
     };
   }
 

@@ -151,7 +151,7 @@ final class Transfer {
         session.get().withDeadline(context.revocationDeadline()).revokeOrRenew();
     state.recordSessionEnd(result);
     switch (result) {
-      case SessionEndResult.Revoked _, SessionEndResult.NotNeeded _ -> {}
+      case SessionEndResult.Revoked _, SessionEndResult.NoNeedToRevoke _ -> {}
       case SessionEndResult.Failed failed -> warnings.warnTokenNotRevoked(failed.reason());
       case SessionEndResult.NotRenewed notRenewed ->
           warnings.warnTokenNotRenewed(notRenewed.reason());

@@ -25,20 +25,20 @@ public record DeletionFinder(SnapshotCatalog catalog) {
    * Returns the S3 keys of the early deletions among the snapshots that were stored after {@code
    * time}, oldest first. It only lists object versions, and reads none of them.
    */
-  public List<String> findEarlyStoredAfter(
+  public List<String> findEarlyDeletionsStoredAfter(
       Instant time, SnapshotListing listing, RetentionDays retention)
       throws IOException, InterruptedException {
-    return findEarlyAmong(object -> object.storedAt().isAfter(time), listing, () -> retention);
+    return findEarlyDeletions(object -> object.storedAt().isAfter(time), listing, () -> retention);
   }
 
   /** Returns S3 keys, oldest first. Runs {@code retention} only if a deletion follows the time. */
-  public List<String> findEarlyDeletedAfter(
+  public List<String> findEarlyDeletionsAfter(
       Instant time, SnapshotListing listing, IoSupplier<RetentionDays> retention)
       throws IOException, InterruptedException {
-    return findEarlyAmong(object -> object.deletedAt().isAfter(time), listing, retention);
+    return findEarlyDeletions(object -> object.deletedAt().isAfter(time), listing, retention);
   }
 
-  private List<String> findEarlyAmong(
+  private List<String> findEarlyDeletions(
       Predicate<DeletedObject> isCandidate,
       SnapshotListing listing,
       IoSupplier<RetentionDays> retention)

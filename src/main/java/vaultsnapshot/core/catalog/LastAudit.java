@@ -62,7 +62,7 @@ public record LastAudit(
   }
 
   /** Returns whether only a complete read, not a failed one, can replace this recorded defect. */
-  public static boolean outlastsFailedRead(String defect) {
+  public static boolean isPermanentDefect(String defect) {
     return isDamage(defect) || defect.startsWith(StoredSnapshotCheck.MOVED_MESSAGE_PREFIX);
   }
 

@@ -65,12 +65,12 @@ public final class Retention {
      * tag's lifecycle rule applies as soon as the tag is set, because by then the snapshot is at
      * least as old as the rule's expiration days.
      */
-    public String deletionTag() {
+    public String expiryTag() {
       return (snapshotName().isManual() ? RetentionTier.MANUAL : RetentionTier.HOURLY).tagValue();
     }
 
-    public boolean isDeletionTag(Optional<String> tag) {
-      return tag.equals(Optional.of(deletionTag()));
+    public boolean isExpiryTag(Optional<String> tag) {
+      return tag.equals(Optional.of(expiryTag()));
     }
   }
 
@@ -107,9 +107,10 @@ public final class Retention {
           periods.add(
               snapshot.name().isPreRestoreBackup() ? period.extendedToLongestTier(days) : period);
         } else {
-          LocalDate previousDay = i == 0 ? LocalDate.MIN : scheduledDay(oldestFirst.get(i - 1), 0);
+          LocalDate previousSnapshotDay =
+              i == 0 ? LocalDate.MIN : scheduledDay(oldestFirst.get(i - 1), 0);
           ListedSnapshot next = oldestFirst.get(Math.min(i + 1, oldestFirst.size() - 1));
-          periods.add(periodOfScheduled(previousDay, snapshot, next, days));
+          periods.add(periodOfScheduled(previousSnapshotDay, snapshot, next, days));
         }
       }
     }
@@ -118,7 +119,10 @@ public final class Retention {
 
   /** Returns the longest period among the tiers that a scheduled snapshot qualifies for. */
   private static RetentionPeriod periodOfScheduled(
-      LocalDate previousDay, ListedSnapshot snapshot, ListedSnapshot next, RetentionDays days) {
+      LocalDate previousSnapshotDay,
+      ListedSnapshot snapshot,
+      ListedSnapshot next,
+      RetentionDays days) {
     // Count the hourly tier's period from when the next snapshot was stored, because until then
     // this snapshot was the latest backup.
     RetentionPeriod hourly =
@@ -126,7 +130,7 @@ public final class Retention {
     List<RetentionPeriod> longTerm =
         Stream.of(RetentionTier.DAILY, RetentionTier.WEEKLY, RetentionTier.MONTHLY)
             .flatMap(tier ->
-                retentionStartIn(tier, previousDay, snapshot, next).stream()
+                retentionStartIn(tier, previousSnapshotDay, snapshot, next).stream()
                     .map(start -> RetentionPeriod.startingAt(snapshot, tier, start, days)))
             .toList();
     RetentionPeriod longest =
@@ -142,16 +146,19 @@ public final class Retention {
    * with the last of them.
    */
   private static Optional<Instant> retentionStartIn(
-      RetentionTier tier, LocalDate previousDay, ListedSnapshot snapshot, ListedSnapshot next) {
+      RetentionTier tier,
+      LocalDate previousSnapshotDay,
+      ListedSnapshot snapshot,
+      ListedSnapshot next) {
     LocalDate day = scheduledDay(snapshot, 0);
     // Go back only 23 hours for the daily tier. When daylight saving time begins, two daily backups
     // can be 23 hours apart, on the same UTC day, and the second must count as the next day's.
-    LocalDate lastFirstDay =
+    LocalDate lastUnitStart =
         tier.firstCalendarDay(scheduledDay(next, tier == RetentionTier.DAILY ? 23 : 24));
-    if (lastFirstDay.isAfter(day)) {
-      return Optional.of(lastFirstDay.atStartOfDay().toInstant(ZoneOffset.UTC));
+    if (lastUnitStart.isAfter(day)) {
+      return Optional.of(lastUnitStart.atStartOfDay().toInstant(ZoneOffset.UTC));
     }
-    return previousDay.isBefore(tier.firstCalendarDay(day))
+    return previousSnapshotDay.isBefore(tier.firstCalendarDay(day))
         ? Optional.of(snapshot.storedAt())
         : Optional.empty();
   }

@@ -16,9 +16,9 @@ import vaultsnapshot.core.config.RetentionDays;
  *     the new setting, which starts the delay of {@link RetentionHistory}
  */
 public record RetentionDecrease(
-    RetentionDays oldDays, RetentionDays newDays, Optional<Instant> appliesAt) {
+    RetentionDays oldSetting, RetentionDays newSetting, Optional<Instant> appliesAt) {
   /** The name of the finding in the setup check and in the backup audit. */
-  public static final String FINDING_NAME = "retention";
+  public static final String SUBJECT = "retention";
 
   /**
    * Returns whether the delay has started, and its end will expire daily, weekly or monthly
@@ -29,11 +29,11 @@ public record RetentionDecrease(
       return false;
     }
     Set<SnapshotName> keptUnderOldDays =
-        Retention.periodsOf(snapshots, oldDays).stream()
+        Retention.periodsOf(snapshots, oldSetting).stream()
             .filter(period -> period.isLongTerm() && period.end().isAfter(appliesAt.get()))
             .map(RetentionPeriod::snapshotName)
             .collect(Collectors.toSet());
-    return Retention.periodsOf(snapshots, newDays).stream()
+    return Retention.periodsOf(snapshots, newSetting).stream()
         .anyMatch(period ->
             keptUnderOldDays.contains(period.snapshotName())
                 && !period.end().isAfter(appliesAt.get()));
@@ -42,8 +42,8 @@ public record RetentionDecrease(
   public String describe() {
     return "RetentionDays was lowered from %s to %s. Starting %s, snapshots that are older than the new periods will expire. If this is a mistake, deploy the previous value before then. Otherwise, no action is needed."
         .formatted(
-            oldDays.text(),
-            newDays.text(),
+            oldSetting.text(),
+            newSetting.text(),
             appliesAt
                 .map(time -> "at " + time.truncatedTo(ChronoUnit.MINUTES))
                 .orElse(RetentionHistory.DELAY_DAYS + " days after the next backup"));

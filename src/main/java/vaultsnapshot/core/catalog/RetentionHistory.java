@@ -72,22 +72,22 @@ public final class RetentionHistory {
     if (dayOld.isEmpty()) {
       return Optional.empty();
     }
-    Optional<RetentionDays> yesterday = readSettingAsOf(dayOld.get(), /* maxSearched= */ 1);
-    if (yesterday.isEmpty()) {
+    Optional<RetentionDays> yesterdaysSetting = readSettingAsOf(dayOld.get(), /* maxSearched= */ 1);
+    if (yesterdaysSetting.isEmpty()) {
       return Optional.empty();
     }
 
-    RetentionDays longest = currentSetting.get().maxPerTier(yesterday.get());
+    RetentionDays longest = currentSetting.get().maxPerTier(yesterdaysSetting.get());
     for (RetentionDecrease decrease : findPendingAt(time, currentSetting.get())) {
-      longest = longest.maxPerTier(decrease.oldDays()).maxPerTier(MIN_DURING_DELAY);
+      longest = longest.maxPerTier(decrease.oldSetting()).maxPerTier(MIN_DURING_DELAY);
     }
     return Optional.of(longest);
   }
 
   /**
    * Returns the shortest periods that a backup may have applied between these times: for each tier,
-   * the minimum of {@code setting} and the recorded ones. The last day is skipped, because
-   * no decrease applies that soon.
+   * the minimum of {@code setting} and the recorded ones. The last day is skipped, because no
+   * decrease applies that soon.
    */
   public RetentionDays readShortestRetention(Instant start, Instant end, RetentionDays setting)
       throws IOException, InterruptedException {
@@ -95,8 +95,8 @@ public final class RetentionHistory {
       return setting;
     }
     RetentionDays shortest = setting;
-    Duration day = Duration.ofDays(1);
-    for (Instant time = start; !time.plus(day).isAfter(end); time = time.plus(day)) {
+    Duration oneDay = Duration.ofDays(1);
+    for (Instant time = start; !time.plus(oneDay).isAfter(end); time = time.plus(oneDay)) {
       shortest = shortest.minPerTier(readSettingAsOf(sampleAt(time)).orElse(setting));
     }
     return shortest;
@@ -113,22 +113,22 @@ public final class RetentionHistory {
    * Returns the decreases to {@code newSetting} whose delay isn't over at this time. It goes back
    * day by day. A day whose setting has a longer period than all later days shows a decrease.
    */
-  private List<RetentionDecrease> findPendingAt(Instant time, RetentionDays newDays)
+  private List<RetentionDecrease> findPendingAt(Instant time, RetentionDays newSetting)
       throws IOException, InterruptedException {
     List<RetentionDecrease> pending = new ArrayList<>();
-    RetentionDays longestSince = newDays;
+    RetentionDays longestOfLaterDays = newSetting;
     for (int daysAgo = 1; daysAgo <= DELAY_DAYS; daysAgo++) {
       ListedSnapshot sample = sampleAt(time.minus(Duration.ofDays(daysAgo)));
-      RetentionDays oldDays = readSettingAsOf(sample).orElse(newDays);
-      if (longestSince.isAtLeast(oldDays)) {
+      RetentionDays oldSetting = readSettingAsOf(sample).orElse(newSetting);
+      if (longestOfLaterDays.isAtLeast(oldSetting)) {
         continue;
       }
-      longestSince = longestSince.maxPerTier(oldDays);
+      longestOfLaterDays = longestOfLaterDays.maxPerTier(oldSetting);
 
-      Optional<ListedSnapshot> firstAfter = findFirstLowered(sample, oldDays, newDays);
-      if (firstAfter.isEmpty() || !isDelayOver(firstAfter.get(), time, newDays)) {
-        Optional<Instant> appliesAt = firstAfter.map(first -> first.storedAt().plus(DELAY));
-        pending.add(new RetentionDecrease(oldDays, newDays, appliesAt));
+      Optional<ListedSnapshot> firstLowered = findFirstLowered(sample, oldSetting, newSetting);
+      if (firstLowered.isEmpty() || !isDelayOver(firstLowered.get(), time, newSetting)) {
+        Optional<Instant> appliesAt = firstLowered.map(first -> first.storedAt().plus(DELAY));
+        pending.add(new RetentionDecrease(oldSetting, newSetting, appliesAt));
       }
     }
     return pending;
@@ -139,14 +139,14 @@ public final class RetentionHistory {
    * Returns nothing if no backup has run with the new setting yet.
    */
   private Optional<ListedSnapshot> findFirstLowered(
-      ListedSnapshot sample, RetentionDays oldDays, RetentionDays newDays)
+      ListedSnapshot sample, RetentionDays oldSetting, RetentionDays newSetting)
       throws IOException, InterruptedException {
     Optional<ListedSnapshot> first = Optional.empty();
     int low = oldestFirst.indexOf(sample) + 1;
     int high = oldestFirst.size();
     while (low < high) {
       int middle = (low + high) / 2;
-      if (showsDecrease(oldestFirst.get(middle), oldDays, newDays)) {
+      if (showsDecrease(oldestFirst.get(middle), oldSetting, newSetting)) {
         first = Optional.of(oldestFirst.get(middle));
         high = middle;
       } else {
@@ -161,29 +161,29 @@ public final class RetentionHistory {
    * shorter in {@code newSetting} too. A period that was lowered and raised again doesn't count.
    */
   private boolean showsDecrease(
-      ListedSnapshot snapshot, RetentionDays oldDays, RetentionDays newDays)
+      ListedSnapshot snapshot, RetentionDays oldSetting, RetentionDays newSetting)
       throws IOException, InterruptedException {
     Optional<RetentionDays> setting = readSettingAsOf(snapshot);
     if (setting.isEmpty()) {
       return false;
     }
-    RetentionDays longerOfThenAndNow = setting.get().maxPerTier(newDays);
-    return !longerOfThenAndNow.isAtLeast(oldDays);
+    RetentionDays longerOfThenAndNow = setting.get().maxPerTier(newSetting);
+    return !longerOfThenAndNow.isAtLeast(oldSetting);
   }
 
   /** {@code firstLowered} is the oldest remaining snapshot that has the new setting. */
-  private boolean isDelayOver(ListedSnapshot firstAfter, Instant time, RetentionDays newDays)
+  private boolean isDelayOver(ListedSnapshot firstLowered, Instant time, RetentionDays newSetting)
       throws IOException, InterruptedException {
-    if (isAtLeastDaysOld(firstAfter, DELAY_DAYS, time)) {
+    if (isAtLeastDaysOld(firstLowered, DELAY_DAYS, time)) {
       return true;
     }
     // After the delay, the snapshots around the change expire, so a recent one can seem to be the
     // first with the new setting. Assume that the real first one has expired if this one's
     // predecessor is gone, and was old enough to expire under the new hourly period.
-    ListedSnapshot lastBefore = oldestFirst.get(oldestFirst.indexOf(firstAfter) - 1);
-    return isAtLeastDaysOld(lastBefore, DELAY_DAYS, time)
-        && isAtLeastDaysOld(firstAfter, newDays.hourly(), time)
-        && isPredecessorGone(firstAfter);
+    ListedSnapshot lastBeforeDecrease = oldestFirst.get(oldestFirst.indexOf(firstLowered) - 1);
+    return isAtLeastDaysOld(lastBeforeDecrease, DELAY_DAYS, time)
+        && isAtLeastDaysOld(firstLowered, newSetting.hourly(), time)
+        && isPredecessorGone(firstLowered);
   }
 
   /** Returns whether the snapshot that this one's metadata names as the previous one is gone. */

@@ -8,7 +8,7 @@ import java.time.format.DateTimeParseException;
 import vaultsnapshot.core.config.RetentionDays;
 
 /**
- * Interprets the value of a snapshot's S3 object tag {@value RetentionTier#EXPIRY_TAG}, including
+ * Interprets the value of a snapshot's S3 object tag {@value RetentionTier#TAG_KEY}, including
  * values that users or earlier versions set.
  */
 public final class RetentionTag {

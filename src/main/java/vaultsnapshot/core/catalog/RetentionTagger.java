@@ -122,10 +122,10 @@ public final class RetentionTagger {
       unchangedInARow++;
       try {
         Optional<String> tag = catalog.readRetentionTag(period.snapshotName());
-        boolean isTagged = period.isDeletionTag(tag);
+        boolean isTagged = period.isExpiryTag(tag);
         // A tag, a change of the cluster or an unreadable neighbor can extend the period.
-        if (!isTagged && !expiry.readTaggingTimeOrMax(period, tag).isAfter(now)) {
-          catalog.putRetentionTag(period.snapshotName(), period.deletionTag());
+        if (!isTagged && !expiry.readExpiryTimeOrLatest(period, tag).isAfter(now)) {
+          catalog.putRetentionTag(period.snapshotName(), period.expiryTag());
           taggedCount++;
           unchangedInARow = 0;
           failuresInARow = 0;
@@ -150,10 +150,10 @@ public final class RetentionTagger {
       throws IOException, InterruptedException {
     for (int i = keysOldestFirst.size() - 2; i > 0; i--) {
       String key = keysOldestFirst.get(i);
-      if (catalog.bucket().readTags(key).containsKey(RetentionTier.EXPIRY_TAG)) {
+      if (catalog.bucket().readTags(key).containsKey(RetentionTier.TAG_KEY)) {
         return;
       }
-      catalog.bucket().replaceTags(key, RetentionTier.EXPIRY_TAG, RetentionTier.HOURLY.tagValue());
+      catalog.bucket().replaceTags(key, RetentionTier.TAG_KEY, RetentionTier.HOURLY.tagValue());
     }
   }
 }

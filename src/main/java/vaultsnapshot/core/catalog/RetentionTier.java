@@ -20,7 +20,7 @@ public enum RetentionTier {
    * to {@code hourly} (for every scheduled snapshot) or {@code manual} once a snapshot's retention
    * period has expired. Objects without this tag never expire.
    */
-  public static final String EXPIRY_TAG = "retention";
+  public static final String TAG_KEY = "retention";
 
   private static final int MANUAL_DAYS = 90;
 

@@ -74,19 +74,19 @@ public final class SizeDrop {
     Set<SnapshotName> baselines = new LinkedHashSet<>();
     if (previous.isPresent()) {
       baselines.add(previous.get());
-      if (!isFromLambda(previous.get())) {
-        findLambdaSnapshotBefore(previous.get()).ifPresent(baselines::add);
+      if (!isFromFunction(previous.get())) {
+        findFunctionSnapshotBefore(previous.get()).ifPresent(baselines::add);
       }
       findSnapshotAnHourBefore(newSnapshot, previous.get()).ifPresent(baselines::add);
     }
     return baselines;
   }
 
-  private Optional<SnapshotName> findLambdaSnapshotBefore(SnapshotName name)
+  private Optional<SnapshotName> findFunctionSnapshotBefore(SnapshotName name)
       throws InterruptedException {
     List<SnapshotName> newestFirst = listSnapshotsBefore(name);
     for (SnapshotName each : newestFirst.stream().limit(MAX_HEAD_REQUESTS).toList()) {
-      if (isFromLambda(each)) {
+      if (isFromFunction(each)) {
         return Optional.of(each);
       }
     }
@@ -136,7 +136,7 @@ public final class SizeDrop {
     }
   }
 
-  private boolean isFromLambda(SnapshotName name) throws InterruptedException {
+  private boolean isFromFunction(SnapshotName name) throws InterruptedException {
     try {
       return catalog.head(name).flatMap(ObjectMetadata::isFromFunction).orElse(!name.isManual());
     } catch (IOException unreadable) {

@@ -70,7 +70,7 @@ public final class SnapshotExpiry {
    */
   public boolean isTaggedToExpire(SnapshotName name) throws InterruptedException {
     try {
-      return periodOf(name).isDeletionTag(catalog.readRetentionTag(name))
+      return periodOf(name).isExpiryTag(catalog.readRetentionTag(name))
           || !catalog.isStillListed(name);
     } catch (BucketException unreadableTag) {
       return false;
@@ -85,7 +85,7 @@ public final class SnapshotExpiry {
     }
     Instant lastBackupTime = listing.lastStoredAt();
     Instant deletableAt =
-        RetentionTag.expiryTimeOf(period.deletionTag(), period.snapshot().storedAt(), days);
+        RetentionTag.expiryTimeOf(period.expiryTag(), period.snapshot().storedAt(), days);
     boolean isOldEnoughForLifecycleRule = !deletableAt.isAfter(lastBackupTime);
 
     // Allow an extra day. If S3 has deleted a neighbor since the tagging, the period can now seem
@@ -95,12 +95,12 @@ public final class SnapshotExpiry {
   }
 
   /**
-   * Like {@link #readTaggingTime}, but assumes the longest tier's period if a snapshot can't be
+   * Like {@link #readExpiryTime}, but assumes the longest tier's period if a snapshot can't be
    * read, because a failed read must never shorten retention.
    */
-  public Instant readTaggingTimeOrMax(RetentionPeriod period, Optional<String> tag)
+  public Instant readExpiryTimeOrLatest(RetentionPeriod period, Optional<String> tag)
       throws IOException, InterruptedException {
-    return readTaggingTime(period, tag).orElse(period.extendedToLongestTier(days).end());
+    return readExpiryTime(period, tag).orElse(period.extendedToLongestTier(days).end());
   }
 
   /**
@@ -108,7 +108,7 @@ public final class SnapshotExpiry {
    * snapshot that can't be read. The existing retention tag can extend the period, and so can a
    * change of the cluster just before or after the snapshot. Costs up to three S3 requests.
    */
-  public Optional<Instant> readTaggingTime(RetentionPeriod period, Optional<String> tag)
+  public Optional<Instant> readExpiryTime(RetentionPeriod period, Optional<String> tag)
       throws IOException, InterruptedException {
     Instant storedAt = period.snapshot().storedAt();
     RetentionPeriod periodWithTag =

@@ -76,7 +76,7 @@ public record ProxySettings(
       // A token can be a valid host name, and would then appear in errors and DNS queries.
       if ((isSocks || "http".equalsIgnoreCase(uri.getScheme()))
           && uri.getHost() != null
-          && !SecretLookalikes.isToken(uri.getHost())
+          && !SecretLookalikes.isTokenNotHostName(uri.getHost())
           && uri.getPort() <= 65_535) {
         int defaultPort = isSocks ? 1080 : 80;
         int port = uri.getPort() >= 0 ? uri.getPort() : defaultPort;

@@ -60,7 +60,7 @@ public final class SecretLookalikes {
   }
 
   /** Stricter than {@link #TOKEN}, which can match a host name, because it allows dots. */
-  static boolean isToken(String text) {
+  static boolean isTokenNotHostName(String text) {
     return text.matches("hv[sbr]\\.[\\w-]{20,}");
   }
 

@@ -49,7 +49,7 @@ public record StorageSettings(
     return VALID_CLUSTER.matcher(name).matches();
   }
 
-  public static boolean isValidLabel(String text) {
+  public static boolean isValidSnapshotLabel(String text) {
     return text.matches("[a-z0-9][a-z0-9-]{0,62}");
   }
 

@@ -21,6 +21,7 @@ public final class Labels {
   public static Optional<String> normalize(String rawLabel) {
     return Optional.of(rawLabel.toLowerCase(Locale.ROOT).replaceAll("[._]", "-"))
         .filter(label ->
-            StorageSettings.isValidLabel(label) && !VAULT_TOKEN_PATTERN.matcher(rawLabel).find());
+            StorageSettings.isValidSnapshotLabel(label)
+                && !VAULT_TOKEN_PATTERN.matcher(rawLabel).find());
   }
 }

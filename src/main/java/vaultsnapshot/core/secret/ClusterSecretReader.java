@@ -60,6 +60,7 @@ final class ClusterSecretReader {
 
   /** Names a key in errors. The CLI shows its variable instead, such as VAULT_CACERT. */
   private final UnaryOperator<String> displayNameOf;
+
   private final InputProblems problems;
 
   private ClusterSecretReader(UnaryOperator<String> displayNameOf, InputProblems problems) {
@@ -93,7 +94,7 @@ final class ClusterSecretReader {
     }
 
     String key = normalize(spelling);
-    JsonElement value = toStringIfAllowed(key, member.getValue());
+    JsonElement value = flattenToString(key, member.getValue());
     if (value.isJsonNull() || (value.isJsonPrimitive() && value.getAsString().isBlank())) {
       blankKeys.add(key);
       return;
@@ -105,7 +106,7 @@ final class ClusterSecretReader {
     unreadKeys.put(key, spelling);
   }
 
-  private static JsonElement toStringIfAllowed(String key, JsonElement value) {
+  private static JsonElement flattenToString(String key, JsonElement value) {
     if (value.isJsonPrimitive()) {
       return new JsonPrimitive(value.getAsString());
     } else if (value.isJsonObject() && key.equals("headers")) {
@@ -261,7 +262,7 @@ final class ClusterSecretReader {
           new Login.Token(
               new Secret(
                   consumeText("token", HEADER_VALUE, "a token without spaces")
-                      .orElseGet(() -> emptyAndReport("token", method))));
+                      .orElseGet(() -> reportMissing("token", method))));
       case APPROLE ->
           new Login.AppRole(
               mount, consumeRequired("role_id", method), consumeText("secret_id").map(Secret::new));
@@ -277,14 +278,14 @@ final class ClusterSecretReader {
               consumeText("server_id", HEADER_VALUE, "a string without spaces"),
               consumeText(
                   "sts_region", "[a-z]{2,4}(-[a-z]+)+-[0-9]{1,2}", "a Region such as eu-west-1"),
-              blankLoginFields());
+              blankLoginKeys());
       case JWT ->
           new Login.Jwt(mount, consumeText("role"), new Secret(consumeRequired("jwt", method)));
     };
   }
 
   /** Returns the blank credentials that caused the fallback to aws, for a failed login's error. */
-  private List<String> blankLoginFields() {
+  private List<String> blankLoginKeys() {
     if (hasKey("method") || AuthMethod.AWS.keys().anyMatch(this::hasKey)) {
       return List.of();
     }
@@ -298,10 +299,10 @@ final class ClusterSecretReader {
   }
 
   private String consumeRequired(String key, String method) {
-    return consumeText(key).orElseGet(() -> emptyAndReport(key, method));
+    return consumeText(key).orElseGet(() -> reportMissing(key, method));
   }
 
-  private String emptyAndReport(String key, String method) {
+  private String reportMissing(String key, String method) {
     // If the key is present, its value is invalid, which has already been reported.
     if (!hasKey(key)) {
       addProblem(key, "is missing. The " + method + " auth method requires it");

@@ -38,7 +38,7 @@ public sealed interface Login {
    * @param serverId the value of the header X-Vault-AWS-IAM-Server-ID, if Vault requires it
    * @param stsRegion the Region of the STS endpoint; empty for the global endpoint, whose requests
    *     are signed for us-east-1
-   * @param blankLoginFields the secret's blank keys that would have selected another auth method if
+   * @param blankLoginKeys the secret's blank keys that would have selected another auth method if
    *     they had a value. A failed login's error names them
    */
   record Aws(
@@ -46,7 +46,7 @@ public sealed interface Login {
       Optional<String> role,
       Optional<String> serverId,
       Optional<String> stsRegion,
-      List<String> blankLoginFields)
+      List<String> blankLoginKeys)
       implements Login {}
 
   record Jwt(String mount, Optional<String> role, Secret jwt) implements Login {}

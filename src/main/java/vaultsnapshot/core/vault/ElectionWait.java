@@ -37,7 +37,7 @@ public record ElectionWait(InstantSource clock, Sleeper sleeper) {
       throws IOException, InterruptedException {
     try {
       return new Retries(BACKUP_DELAYS, clock, sleeper, log, deadline)
-          .run(vault::requireActiveNode);
+          .run(vault::findActiveNodeOrDiagnose);
     } catch (VaultException failure) {
       // Make the failure non-retryable, so that the transfer's retries don't repeat the wait.
       throw new VaultException(failure.getMessage(), failure);

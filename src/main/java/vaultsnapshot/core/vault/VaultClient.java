@@ -138,7 +138,7 @@ public final class VaultClient implements AutoCloseable {
    * Like {@link #findActiveNode()}, for a caller that reports a failure to the user. Failing takes
    * longer, but tells a cluster without a leader from an unreachable leader.
    */
-  public ActiveNode requireActiveNode() throws VaultException, InterruptedException {
+  public ActiveNode findActiveNodeOrDiagnose() throws VaultException, InterruptedException {
     sender.transport().closeIdleConnections();
     return new ClusterDiscovery(addresses(), sender).findActiveNodeOrDiagnose();
   }
@@ -170,7 +170,8 @@ public final class VaultClient implements AutoCloseable {
    * for each connection doesn't count, because the client keeps using its connection to the active
    * node.
    */
-  public boolean probeRequestBalancer(ActiveNode node) throws VaultException, InterruptedException {
+  public boolean detectsPerRequestBalancing(ActiveNode node)
+      throws VaultException, InterruptedException {
     recheckActiveNode(node);
     try {
       for (int i = 0; i < BALANCER_PROBE_COUNT; i++) {

@@ -76,7 +76,7 @@ public record VaultSession(VaultClient client, ActiveNode node, VaultToken token
       return switch (token.kind()) {
         case FROM_USER, STORED -> renewIfNeeded();
         case BATCH ->
-            new SessionEndResult.NotNeeded(
+            new SessionEndResult.NoNeedToRevoke(
                 "Vault can't revoke batch tokens; they expire on their own, so no action is needed.");
         case SERVICE, USE_LIMITED -> revoke();
       };
@@ -92,7 +92,7 @@ public record VaultSession(VaultClient client, ActiveNode node, VaultToken token
     try {
       TokenStatus status = lookUpToken();
       if (status.hasUseLimit() || !status.expires()) {
-        return new SessionEndResult.NotNeeded(
+        return new SessionEndResult.NoNeedToRevoke(
             "The token comes from the Secrets Manager secret. Every backup reuses the token, so the function doesn't revoke it.");
       }
     } catch (VaultException lookupFailure) {
@@ -100,7 +100,7 @@ public record VaultSession(VaultClient client, ActiveNode node, VaultToken token
     }
     try {
       send(VaultOperation.RENEW).requireSuccess();
-      return new SessionEndResult.NotNeeded(
+      return new SessionEndResult.NoNeedToRevoke(
           "The token comes from the Secrets Manager secret. Each run renews the token instead of revoking it, because the next backup reuses it.");
     } catch (VaultException failure) {
       return new SessionEndResult.NotRenewed(failure.getMessage());
@@ -131,7 +131,7 @@ public record VaultSession(VaultClient client, ActiveNode node, VaultToken token
       return new SessionEndResult.Revoked();
     } catch (VaultException failure) {
       return token.kind() == VaultToken.Kind.USE_LIMITED && !failure.canRetry()
-          ? new SessionEndResult.NotNeeded(
+          ? new SessionEndResult.NoNeedToRevoke(
               "Vault revokes the token automatically when it reaches its use limit.")
           : new SessionEndResult.Failed(failure.getMessage());
     }

@@ -111,7 +111,7 @@ public final class Audit {
     snapshots = new TagCheck(catalog, listing, now(), problems, log).run(snapshots);
     List<AuditedSpareKey> knownSpareKeys = previous.map(AuditRecord::spareKeys).orElse(List.of());
     SpareKeyCheck spareKeyCheck = new SpareKeyCheck(catalog.bucket(), knownSpareKeys, problems);
-    spareKeyCheck.checkStoredKeys(now());
+    spareKeyCheck.checkStoredSpareKeys(now());
     ReadBackCheck.Result readBack = readBack(snapshots, previous);
 
     // If this audit couldn't read the newest snapshot, use what an earlier one has read.
@@ -119,9 +119,9 @@ public final class Audit {
     Optional<SealFingerprint> seal =
         contents.map(Contents::seal).or(() -> previous.flatMap(AuditRecord::seal));
     seal.ifPresent(spareKeyCheck::checkMatchesNewestSnapshot);
-    List<String> earlierParts = previous.map(AuditRecord::unknownContent).orElse(List.of());
-    List<String> unrecognizedParts = contents.map(Contents::unrecognizedParts).orElse(earlierParts);
-    reportUnrecognized(unrecognizedParts);
+    List<String> earlierContent = previous.map(AuditRecord::unknownContent).orElse(List.of());
+    List<String> unknownContent = contents.map(Contents::unknownContent).orElse(earlierContent);
+    reportUnknownContent(unknownContent);
 
     AuditRecord record =
         new AuditRecord(
@@ -130,9 +130,9 @@ public final class Audit {
             losses,
             problems.texts(),
             problems.codedProblems(),
-            spareKeyCheck.auditedKeys(),
+            spareKeyCheck.entries(),
             seal,
-            unrecognizedParts,
+            unknownContent,
             replication,
             Optional.of(Version.NUMBER),
             settings.retentionDays().map(RetentionDays::text),
@@ -240,7 +240,7 @@ public final class Audit {
     for (BucketCheck.BucketFinding finding : new BucketCheck(catalog.bucket()).collectFindings()) {
       SetupReport.Check check = finding.check();
       if (check.result() != SetupReport.Result.PASSED) {
-        problems.add(ProblemCode.BUCKET_SETTING, check.name(), finding.faultIds(), check.finding());
+        problems.add(ProblemCode.BUCKET_SETTING, check.name(), finding.facts(), check.finding());
       }
     }
   }
@@ -281,7 +281,7 @@ public final class Audit {
 
     RetentionCheck retentionCheck = new RetentionCheck(catalog, listing, days, problems);
     retentionCheck.checkNewestTags();
-    retentionCheck.checkLowered();
+    retentionCheck.checkDecreases();
     return losses;
   }
 
@@ -327,14 +327,14 @@ public final class Audit {
   }
 
   /** The subject is the prefix, because a snapshot's key would make the problem new every day. */
-  private void reportUnrecognized(List<String> parts) {
-    if (!parts.isEmpty()) {
+  private void reportUnknownContent(List<String> unknownContent) {
+    if (!unknownContent.isEmpty()) {
       problems.add(
           ProblemCode.UNKNOWN_CONTENT,
           catalog.keyPrefix(),
-          parts,
+          unknownContent,
           "The newest snapshot has content that this release of vault-snapshot doesn't recognize: %s. Backups continue, but the CLI may be unable to open them. Upgrade the stack and the CLI (docs/reference/versions.md)."
-              .formatted(String.join(", ", parts)));
+              .formatted(String.join(", ", unknownContent)));
     }
   }
 

@@ -89,15 +89,15 @@ record AuditRecord(
       Optional<Instant> verifiedAt = previousEntry.map(_ -> Instant.EPOCH);
       return previousEntry
           .filter(entry -> entry.storedAt().equals(listed.storedAt()))
-          .orElseGet(() -> unread(listed.name().key(), listed.storedAt(), verifiedAt));
+          .orElseGet(() -> blank(listed.name().key(), listed.storedAt(), verifiedAt));
     }
 
     /** Only a receipt or delete marker is left, so the scheduled time replaces the upload's. */
     static AuditEntry ofMissing(SnapshotName name) {
-      return unread(name.key(), name.timestamp(), /* verifiedAt= */ Optional.empty());
+      return blank(name.key(), name.timestamp(), /* verifiedAt= */ Optional.empty());
     }
 
-    private static AuditEntry unread(String key, Instant storedAt, Optional<Instant> verifiedAt) {
+    private static AuditEntry blank(String key, Instant storedAt, Optional<Instant> verifiedAt) {
       return new AuditEntry(
           key, storedAt, verifiedAt, Optional.empty(), Optional.empty(), Optional.empty());
     }
@@ -117,7 +117,7 @@ record AuditRecord(
       return new AuditEntry(key, storedAt, verifiedAt, newTag, readAt, defect);
     }
 
-    AuditEntry withRead(Instant time, Optional<String> newDefect) {
+    AuditEntry withVerification(Instant time, Optional<String> newDefect) {
       return new AuditEntry(key, storedAt, Optional.of(time), tag, tagReadAt, newDefect);
     }
   }

@@ -74,7 +74,7 @@ record AuditRecordStore(SnapshotCatalog catalog, SnapshotListing listing) {
     return objectKeys().isEmpty() && catalog.bucket().hasDeleteMarker(sentinelKey());
   }
 
-  boolean areRecordsGone() {
+  boolean isOnlySentinelLeft() {
     return objectKeys().equals(List.of(sentinelKey()));
   }
 

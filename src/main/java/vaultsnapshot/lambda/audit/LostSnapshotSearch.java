@@ -33,12 +33,12 @@ import vaultsnapshot.lambda.audit.AuditRecord.AuditEntry;
  * expired. The last audit's record and leftover receipts show most of them without a request. Only
  * S3's version history shows the others.
  *
- * @param retentionDays the current retention settings. Backups keep snapshots at least this long
+ * @param currentDays the current retention settings. Backups keep snapshots at least this long
  */
 record LostSnapshotSearch(
     SnapshotCatalog catalog,
     SnapshotListing listing,
-    RetentionDays retentionDays,
+    RetentionDays currentDays,
     Optional<AuditRecord> previousRecord,
     Instant now) {
   private static final RetentionDays MIN_RETENTION_DAYS = new RetentionDays(1, 1, 1, 1);
@@ -63,14 +63,14 @@ record LostSnapshotSearch(
     missingByName.forEach((name, entry) -> allSnapshots.add(entry.toListed(name)));
     // A snapshot may have expired just before RetentionDays was raised. Unlike in
     // minPossibleDays, an unknown earlier setting counts as unchanged.
-    RetentionDays knownDays =
+    RetentionDays minKnownDays =
         previousRecord
             .flatMap(LostSnapshotSearch::retentionDaysOf)
-            .orElse(retentionDays)
-            .minPerTier(retentionDays);
+            .orElse(currentDays)
+            .minPerTier(currentDays);
 
     List<String> lostKeys = new ArrayList<>();
-    for (RetentionPeriod period : Retention.periodsOf(allSnapshots, knownDays)) {
+    for (RetentionPeriod period : Retention.periodsOf(allSnapshots, minKnownDays)) {
       AuditEntry snapshot = missingByName.get(period.snapshotName());
       if (snapshot != null && !mayHaveExpired(period, snapshot.tag())) {
         lostKeys.add(snapshot.key());
@@ -114,7 +114,7 @@ record LostSnapshotSearch(
     if (isTooYoungForLifecycleRule(period)) {
       return false;
     }
-    if (period.isDeletionTag(recordedTag)) {
+    if (period.isExpiryTag(recordedTag)) {
       return true;
     }
 
@@ -124,7 +124,7 @@ record LostSnapshotSearch(
       return !period.end().isAfter(nowWithSlack);
     }
     String tag = recordedTag.get();
-    Instant expiry = RetentionTag.expiryTimeOf(tag, period.snapshot().storedAt(), retentionDays);
+    Instant expiry = RetentionTag.expiryTimeOf(tag, period.snapshot().storedAt(), currentDays);
     // A tag that keeps the snapshot, such as until-2028-01-31, has a fixed date.
     boolean keepsSnapshot = !RetentionTier.isTierTagValue(tag);
     return !expiry.isAfter(keepsSnapshot ? now : nowWithSlack);
@@ -132,9 +132,9 @@ record LostSnapshotSearch(
 
   /** Whatever its tag, S3 expires no object that is younger than the rule's expiration days. */
   private boolean isTooYoungForLifecycleRule(RetentionPeriod period) {
-    RetentionDays shortestDays = previousRecord.map(this::shortestDaysSince).orElse(retentionDays);
+    RetentionDays minPossibleDays = previousRecord.map(this::minPossibleDays).orElse(currentDays);
     return RetentionTag.expiryTimeOf(
-            period.deletionTag(), period.snapshot().storedAt(), shortestDays)
+            period.expiryTag(), period.snapshot().storedAt(), minPossibleDays)
         .isAfter(now);
   }
 
@@ -146,7 +146,7 @@ record LostSnapshotSearch(
     IoSupplier<List<String>> search;
     if (previousRecord.isPresent()) {
       search = () -> searchVersionsStoredSince(previousRecord.get());
-    } else if (new AuditRecordStore(catalog, listing).areRecordsGone()) {
+    } else if (new AuditRecordStore(catalog, listing).isOnlySentinelLeft()) {
       // Audits have run before, but their records are gone.
       search = this::searchAllRecentDeletions;
     } else {
@@ -167,11 +167,11 @@ record LostSnapshotSearch(
     Instant oldestReported = now.minus(LossCheck.UNDELETE_WINDOW);
     Instant searchStart = Collections.max(List.of(unlistedSince, oldestReported));
     // If audits were missed, snapshots may have expired under the last audit's setting.
-    RetentionDays shortestDays = shortestDaysSince(lastRecord);
+    RetentionDays minPossibleDays = minPossibleDays(lastRecord);
     Set<String> recorded =
         lastRecord.snapshots().stream().map(AuditEntry::key).collect(Collectors.toSet());
     return new DeletionFinder(catalog)
-        .findEarlyStoredAfter(searchStart, listing, shortestDays).stream()
+        .findEarlyDeletionsStoredAfter(searchStart, listing, minPossibleDays).stream()
             .filter(key -> !recorded.contains(key))
             .toList();
   }
@@ -179,8 +179,8 @@ record LostSnapshotSearch(
   /**
    * Returns the shortest periods that may have applied since that audit: a day if it is unknown.
    */
-  private RetentionDays shortestDaysSince(AuditRecord lastRecord) {
-    return retentionDaysOf(lastRecord).orElse(MIN_RETENTION_DAYS).minPerTier(retentionDays);
+  private RetentionDays minPossibleDays(AuditRecord lastRecord) {
+    return retentionDaysOf(lastRecord).orElse(MIN_RETENTION_DAYS).minPerTier(currentDays);
   }
 
   /**
@@ -193,10 +193,10 @@ record LostSnapshotSearch(
     Instant earliestTagTime = searchStart.minus(SnapshotExpiry.MAX_DELETION_LAG);
     RetentionHistory history = new RetentionHistory(catalog, listing);
     return new DeletionFinder(catalog)
-        .findEarlyDeletedAfter(
+        .findEarlyDeletionsAfter(
             searchStart,
             listing,
-            () -> history.readShortestRetention(earliestTagTime, now, retentionDays));
+            () -> history.readShortestRetention(earliestTagTime, now, currentDays));
   }
 
   private static Optional<RetentionDays> retentionDaysOf(AuditRecord record) {

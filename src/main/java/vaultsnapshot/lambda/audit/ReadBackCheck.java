@@ -52,7 +52,7 @@ final class ReadBackCheck {
   record TrackedSnapshot(ListedSnapshot listed, AuditEntry entry) {}
 
   /** What a read has found in an intact snapshot. */
-  record Contents(SealFingerprint seal, List<String> unrecognizedParts) {}
+  record Contents(SealFingerprint seal, List<String> unknownContent) {}
 
   /**
    * What one audit has read, and what it had no time for.
@@ -127,7 +127,7 @@ final class ReadBackCheck {
           /* postponed= */ Optional.empty(),
           newestContents);
     }
-    testKmsKey(readable.getLast()).ifPresent(entry -> entries.put(entry.key(), entry));
+    probeKmsKey(readable.getLast()).ifPresent(entry -> entries.put(entry.key(), entry));
 
     TrackedSnapshot newest = readable.getFirst();
     List<TrackedSnapshot> older = readable.subList(1, readable.size());
@@ -136,7 +136,7 @@ final class ReadBackCheck {
     for (TrackedSnapshot snapshot : order) {
       String key = snapshot.entry().key();
       boolean isFirstRead = keysRead.isEmpty();
-      Optional<Attempt> attempt = hasTime() ? verify(snapshot, isFirstRead) : Optional.empty();
+      Optional<Attempt> attempt = hasTime() ? tryToVerify(snapshot, isFirstRead) : Optional.empty();
       if (attempt.isEmpty()) {
         log.warn("The audit had no time left to verify this snapshot", field("key", key));
         postponedKeys.add(key);
@@ -159,7 +159,7 @@ final class ReadBackCheck {
    * return a checksum. The oldest snapshot is the likeliest to need a retired key, which KMS can
    * delete long before the next read.
    */
-  private Optional<AuditEntry> testKmsKey(TrackedSnapshot oldest) throws InterruptedException {
+  private Optional<AuditEntry> probeKmsKey(TrackedSnapshot oldest) throws InterruptedException {
     try {
       catalog.headWithChecksum(oldest.listed().name());
     } catch (BucketException failure) {
@@ -171,13 +171,13 @@ final class ReadBackCheck {
   }
 
   /** Returns empty if time ran out, and the next audit should try again. */
-  private Optional<Attempt> verify(TrackedSnapshot snapshot, boolean isFirstRead)
+  private Optional<Attempt> tryToVerify(TrackedSnapshot snapshot, boolean isFirstRead)
       throws InterruptedException {
     try {
-      return Optional.of(lookUpAndRead(snapshot));
+      return Optional.of(verifyUnlessArchived(snapshot));
     } catch (IOException | RuntimeException failure) {
       if (hasTime()) {
-        return Optional.of(assess(snapshot, failure));
+        return Optional.of(handleFailure(snapshot, failure));
       }
       if (!isFirstRead) {
         return Optional.empty();
@@ -188,7 +188,8 @@ final class ReadBackCheck {
     }
   }
 
-  private Attempt lookUpAndRead(TrackedSnapshot snapshot) throws IOException, InterruptedException {
+  private Attempt verifyUnlessArchived(TrackedSnapshot snapshot)
+      throws IOException, InterruptedException {
     BucketObject version =
         catalog
             .headWithChecksum(snapshot.listed().name())
@@ -202,26 +203,27 @@ final class ReadBackCheck {
               .formatted(ARCHIVED_START, archiveProblem.get());
       return Attempt.skipped(withDefect(snapshot, permanentDefect(snapshot).orElse(defect)));
     }
-    return read(snapshot, version);
+    return downloadAndVerify(snapshot, version);
   }
 
-  private Attempt read(TrackedSnapshot snapshot, BucketObject version)
+  private Attempt downloadAndVerify(TrackedSnapshot snapshot, BucketObject version)
       throws IOException, InterruptedException {
     SnapshotName name = snapshot.listed().name();
     SealFingerprint.Collector sealCollector = new SealFingerprint.Collector();
     RestoreCheckResult check = snapshotCheck.checkForRestore(name, version, sealCollector);
     VerificationResult result = check.snapshot();
     if (!result.problems().isEmpty()) {
-      return Attempt.failed(withDefect(snapshot, describe(result, name, version)));
+      return Attempt.failed(withDefect(snapshot, describeDefect(result, name, version)));
     }
 
-    List<String> unrecognizedParts = result.verified().orElseThrow().unknownContent();
-    Contents contents = new Contents(sealCollector.result(), unrecognizedParts);
-    AuditEntry entry = snapshot.entry().withRead(clock.instant(), findMinorDefect(check, version));
+    List<String> unknownContent = result.verified().orElseThrow().unknownContent();
+    Contents contents = new Contents(sealCollector.result(), unknownContent);
+    AuditEntry entry =
+        snapshot.entry().withVerification(clock.instant(), findMinorDefect(check, version));
     return new Attempt(entry, /* countsAsRead= */ true, Optional.of(contents));
   }
 
-  private static String describe(
+  private static String describeDefect(
       VerificationResult result, SnapshotName name, BucketObject version) {
     if (StoredSnapshotCheck.isIntactButMoved(result)) {
       return result.problems().getFirst() + ". Check that before you restore it.";
@@ -244,7 +246,8 @@ final class ReadBackCheck {
     return check.receiptError().map(error -> message + error + ".");
   }
 
-  private Attempt assess(TrackedSnapshot snapshot, Exception failure) throws InterruptedException {
+  private Attempt handleFailure(TrackedSnapshot snapshot, Exception failure)
+      throws InterruptedException {
     if (isGone(snapshot)) {
       // It has expired during the audit. If it was deleted, the next audit reports that.
       return Attempt.skipped(snapshot.entry());
@@ -264,11 +267,11 @@ final class ReadBackCheck {
 
   /** Returns an earlier audit's defect that only a complete read could disprove. */
   private static Optional<String> permanentDefect(TrackedSnapshot snapshot) {
-    return snapshot.entry().defect().filter(LastAudit::outlastsFailedRead);
+    return snapshot.entry().defect().filter(LastAudit::isPermanentDefect);
   }
 
   private AuditEntry withDefect(TrackedSnapshot snapshot, String defect) {
-    return snapshot.entry().withRead(clock.instant(), Optional.of(defect));
+    return snapshot.entry().withVerification(clock.instant(), Optional.of(defect));
   }
 
   private static String unreadableMessage(Exception failure) {

@@ -22,10 +22,10 @@ final class ReadOrder {
    * The limit for each of the two queues: defective snapshots to retry, and routine reads. With the
    * default settings, daily audits get through all snapshots older than 30 days within a week.
    */
-  private static final int MAX_PER_KIND = 3;
+  private static final int MAX_PER_QUEUE = 3;
 
   /** Leaves room for one retry beside the routine reads. */
-  private static final int MAX_OLDER_SNAPSHOTS = MAX_PER_KIND + 1;
+  private static final int MAX_OLDER_SNAPSHOTS = MAX_PER_QUEUE + 1;
 
   private ReadOrder() {}
 
@@ -41,7 +41,7 @@ final class ReadOrder {
             .flatMap(key -> older.stream().filter(snapshot -> snapshot.entry().key().equals(key)));
     List<TrackedSnapshot> order =
         new ArrayList<>(
-            Stream.concat(postponedSnapshots, dueForRead(older, now))
+            Stream.concat(postponedSnapshots, readCandidates(older, now))
                 .distinct()
                 .limit(MAX_OLDER_SNAPSHOTS)
                 .toList());
@@ -55,17 +55,17 @@ final class ReadOrder {
    * Returns the snapshots that haven't been read for 30 days, and those with a defect. One retry
    * goes first and the others last, so that neither queue can use up all reads.
    */
-  private static Stream<TrackedSnapshot> dueForRead(List<TrackedSnapshot> older, Instant now) {
+  private static Stream<TrackedSnapshot> readCandidates(List<TrackedSnapshot> older, Instant now) {
     List<TrackedSnapshot> longestUnreadFirst =
-        older.stream().sorted(Comparator.comparing(ReadOrder::lastReadAt)).toList();
+        older.stream().sorted(Comparator.comparing(ReadOrder::lastVerifiedAt)).toList();
     List<TrackedSnapshot> defective =
-        longestUnreadFirst.stream().filter(ReadOrder::hasDefect).limit(MAX_PER_KIND).toList();
+        longestUnreadFirst.stream().filter(ReadOrder::hasDefect).limit(MAX_PER_QUEUE).toList();
     Stream<TrackedSnapshot> routineReads =
         longestUnreadFirst.stream()
             .filter(snapshot ->
                 !hasDefect(snapshot)
-                    && !lastReadAt(snapshot).plus(VERIFICATION_INTERVAL).isAfter(now))
-            .limit(MAX_PER_KIND);
+                    && !lastVerifiedAt(snapshot).plus(VERIFICATION_INTERVAL).isAfter(now))
+            .limit(MAX_PER_QUEUE);
     return Stream.of(defective.stream().limit(1), routineReads, defective.stream().skip(1))
         .flatMap(queue -> queue);
   }
@@ -74,7 +74,7 @@ final class ReadOrder {
     return tracked.entry().defect().isPresent();
   }
 
-  private static Instant lastReadAt(TrackedSnapshot tracked) {
+  private static Instant lastVerifiedAt(TrackedSnapshot tracked) {
     AuditEntry audited = tracked.entry();
     return audited.verifiedAt().orElse(audited.storedAt());
   }

@@ -41,116 +41,117 @@ final class SpareKeyCheck {
 
   private final SpareKeyStore store;
   private final ProblemList problems;
-  private final Map<String, AuditedSpareKey> auditedKeys = new TreeMap<>();
-  private final List<SpareKey> intactKeys = new ArrayList<>();
+  private final Map<String, AuditedSpareKey> entries = new TreeMap<>();
+  private final List<SpareKey> intactSpareKeys = new ArrayList<>();
 
   SpareKeyCheck(Bucket bucket, List<AuditedSpareKey> previous, ProblemList problems) {
     this.store = new SpareKeyStore(bucket);
     this.problems = problems;
-    previous.forEach(spareKey -> auditedKeys.put(spareKey.key(), spareKey));
+    previous.forEach(spareKey -> entries.put(spareKey.key(), spareKey));
   }
 
-  /** Returns the spare keys for the next audit, once {@link #checkStoredKeys} has updated them. */
-  List<AuditedSpareKey> auditedKeys() {
-    return List.copyOf(auditedKeys.values());
+  /**
+   * Returns the spare keys for the next audit, once {@link #checkStoredSpareKeys} has updated them.
+   */
+  List<AuditedSpareKey> entries() {
+    return List.copyOf(entries.values());
   }
 
   /** Reports the spare keys in S3 or the last record that are missing, modified or expiring. */
-  void checkStoredKeys(Instant now) throws InterruptedException {
-    Set<String> objectKeys = new TreeSet<>(auditedKeys.keySet());
-    problems.runOrReport(store.prefix(), () -> objectKeys.addAll(store.list()));
-    for (String key : objectKeys) {
-      problems.runOrReport(key, () -> checkObject(key, now));
+  void checkStoredSpareKeys(Instant now) throws InterruptedException {
+    Set<String> s3Keys = new TreeSet<>(entries.keySet());
+    problems.runOrReport(store.prefix(), () -> s3Keys.addAll(store.list()));
+    for (String s3Key : s3Keys) {
+      problems.runOrReport(s3Key, () -> checkObject(s3Key, now));
     }
   }
 
-  private void checkObject(String key, Instant now) throws IOException, InterruptedException {
-    Optional<AuditedSpareKey> previous = Optional.ofNullable(auditedKeys.get(key));
-    Optional<String> text = store.readText(key);
+  private void checkObject(String s3Key, Instant now) throws IOException, InterruptedException {
+    Optional<AuditedSpareKey> previous = Optional.ofNullable(entries.get(s3Key));
+    Optional<String> text = store.readText(s3Key);
     if (text.isEmpty()) {
       previous.ifPresent(spareKey -> reportLoss(spareKey, now));
       return;
     }
     String sha256 = Sha256.hex(text.get().getBytes(StandardCharsets.UTF_8));
     String expectedSha256 = previous.map(AuditedSpareKey::sha256).orElse(sha256);
-    auditedKeys.put(key, new AuditedSpareKey(key, expectedSha256, Optional.empty()));
+    entries.put(s3Key, new AuditedSpareKey(s3Key, expectedSha256, Optional.empty()));
     if (!sha256.equals(expectedSha256)) {
       problems.add(
           ProblemCode.SPARE_KEY_CHANGED,
-          key,
+          s3Key,
           /* facts= */ List.of(sha256),
           "This spare key was changed after it was stored, and may no longer work. %s %s"
-              .formatted(PURPOSE_MESSAGE, replacementAdvice(key)));
+              .formatted(PURPOSE_MESSAGE, replacementAdvice(s3Key)));
       return;
     }
     try {
-      intactKeys.add(SpareKey.fromJson(key, text.get()));
+      intactSpareKeys.add(SpareKey.fromJson(s3Key, text.get()));
     } catch (ExplainedException unreadable) {
-      auditedKeys.remove(key);
-      problems.add(ProblemCode.SPARE_KEY_UNREADABLE, key, unreadable.getMessage());
+      entries.remove(s3Key);
+      problems.add(ProblemCode.SPARE_KEY_UNREADABLE, s3Key, unreadable.getMessage());
     }
     Bucket bucket = store.bucket();
-    if (bucket.readTags(key).containsKey(RetentionTier.EXPIRY_TAG)) {
+    if (bucket.readTags(s3Key).containsKey(RetentionTier.TAG_KEY)) {
       String bucketName = bucket.settings().bucket();
       problems.add(
           ProblemCode.SPARE_KEY_TAGGED,
-          key,
+          s3Key,
           "S3 will delete this spare key, because it has the tag '%s'. %s To keep the file, remove the tag: aws s3api delete-object-tagging --bucket %s --key %s"
-              .formatted(
-                  RetentionTier.EXPIRY_TAG, PURPOSE_MESSAGE, bucketName, quotedObjectKey(key)));
+              .formatted(RetentionTier.TAG_KEY, PURPOSE_MESSAGE, bucketName, quotedS3Key(s3Key)));
     }
-    if (bucket.head(key).flatMap(BucketObject::replicationStatus).equals(Optional.of("FAILED"))) {
+    if (bucket.head(s3Key).flatMap(BucketObject::replicationStatus).equals(Optional.of("FAILED"))) {
       problems.add(
           ProblemCode.SPARE_KEY_NOT_REPLICATED,
-          key,
+          s3Key,
           "S3 failed to copy this spare key to the replica bucket and won't try again. %s Check the replica bucket's policy, versioning and KMS key, then copy the object with S3 Batch Replication (docs/setup/replica.md)."
               .formatted(PURPOSE_MESSAGE));
     }
   }
 
   private void reportLoss(AuditedSpareKey spareKey, Instant now) {
-    String key = spareKey.key();
+    String s3Key = spareKey.key();
     Instant missingSince = spareKey.missingSince().orElse(now);
     if (missingSince.plus(LOSS_REPORTING_PERIOD).isBefore(now)) {
-      auditedKeys.remove(key);
+      entries.remove(s3Key);
       return;
     }
-    auditedKeys.put(key, new AuditedSpareKey(key, spareKey.sha256(), Optional.of(missingSince)));
+    entries.put(s3Key, new AuditedSpareKey(s3Key, spareKey.sha256(), Optional.of(missingSince)));
     problems.add(
         ProblemCode.SPARE_KEY_MISSING,
-        key,
+        s3Key,
         "This spare key is gone from the bucket. %s If you deleted it on purpose, ignore this warning, which stops after %d days. Otherwise, replace it. %s"
-            .formatted(PURPOSE_MESSAGE, LOSS_REPORTING_PERIOD.toDays(), replacementAdvice(key)));
+            .formatted(PURPOSE_MESSAGE, LOSS_REPORTING_PERIOD.toDays(), replacementAdvice(s3Key)));
   }
 
-  private String replacementAdvice(String key) {
+  private String replacementAdvice(String s3Key) {
     return "%s to create a new one. Older snapshots may still need the original, so also download it from the S3 version history. To find it, run: aws s3api list-object-versions --bucket %s --prefix %s"
-        .formatted(RUN_SPARE_KEY, store.bucket().settings().bucket(), quotedObjectKey(key));
+        .formatted(RUN_SPARE_KEY, store.bucket().settings().bucket(), quotedS3Key(s3Key));
   }
 
-  private String quotedObjectKey(String key) {
-    return TerminalText.shellQuote(store.bucket().settings().fullKey(key));
+  private String quotedS3Key(String s3Key) {
+    return TerminalText.shellQuote(store.bucket().settings().fullKey(s3Key));
   }
 
-  /** Call it after {@link #checkStoredKeys}, which finds the intact spare keys. */
+  /** Call it after {@link #checkStoredSpareKeys}, which finds the intact spare keys. */
   void checkMatchesNewestSnapshot(SealFingerprint newestSeal) {
     // Skip the check if there is no intact spare key to compare, or if the cluster no longer uses
     // the AWS KMS seal and so needs none.
-    if (intactKeys.isEmpty() || newestSeal.kmsKeyArn().isEmpty()) {
+    if (intactSpareKeys.isEmpty() || newestSeal.kmsKeyArn().isEmpty()) {
       return;
     }
-    List<SpareKey> keysForRootKey =
-        intactKeys.stream()
+    List<SpareKey> spareKeysForRootKey =
+        intactSpareKeys.stream()
             .filter(spareKey -> spareKey.isForKmsKey(newestSeal.kmsKeyArn().get()))
             .filter(spareKey -> spareKey.rootKeyEntrySha256().equals(newestSeal.rootKeySha256()))
             .toList();
-    if (keysForRootKey.isEmpty()) {
+    if (spareKeysForRootKey.isEmpty()) {
       problems.add(
           ProblemCode.ROOT_KEY_CHANGED,
           store.prefix(),
           "You need a new spare key, because the cluster's root key or KMS key has changed. %s %s now to protect new snapshots. Keep the old spare keys for older snapshots."
               .formatted(PURPOSE_MESSAGE, RUN_SPARE_KEY));
-    } else if (keysForRootKey.stream()
+    } else if (spareKeysForRootKey.stream()
         .noneMatch(
             spareKey -> spareKey.recoveryKeyEntrySha256().equals(newestSeal.recoveryKeySha256()))) {
       problems.add(

@@ -110,7 +110,7 @@ final class TagCheck {
   private void assumeExpiryTagUntilRead(RetentionPeriod period) {
     AuditEntry entry = entryFor(period);
     if (entry.tag().isEmpty()) {
-      putEntry(entry.withTag(Optional.of(period.deletionTag()), entry.tagReadAt()));
+      putEntry(entry.withTag(Optional.of(period.expiryTag()), entry.tagReadAt()));
     }
   }
 
@@ -165,12 +165,12 @@ final class TagCheck {
 
   private void checkExpiring(RetentionPeriod period) throws IOException, InterruptedException {
     Optional<String> s3Tag = catalog.readRetentionTag(period.snapshotName());
-    if (period.isDeletionTag(s3Tag)) {
+    if (period.isExpiryTag(s3Tag)) {
       markAsRead(period, s3Tag);
       return;
     }
-    Optional<Instant> expiryTime = expiry.readTaggingTime(period, s3Tag);
-    if (expiryTime.isEmpty()) {
+    Optional<Instant> taggingTime = expiry.readExpiryTime(period, s3Tag);
+    if (taggingTime.isEmpty()) {
       // The snapshot or an adjacent one can't be read, perhaps because S3 has just expired it. That
       // is no reason to record this snapshot as kept, so use its current or last known tag.
       markAsRead(period, s3Tag.or(entryFor(period)::tag));
@@ -178,11 +178,11 @@ final class TagCheck {
     }
 
     String predictedTag =
-        expiryTime.get().isAfter(nextAuditTime())
-            ? RetentionTag.valueToKeepUntil(expiryTime.get())
-            : period.deletionTag();
+        taggingTime.get().isAfter(nextAuditTime())
+            ? RetentionTag.valueToKeepUntil(taggingTime.get())
+            : period.expiryTag();
     markAsRead(period, Optional.of(predictedTag));
-    if (isOverdue(expiryTime.get())) {
+    if (isOverdue(taggingTime.get())) {
       handleOverdue(period);
     }
   }
@@ -191,11 +191,11 @@ final class TagCheck {
    * Returns whether backups have had a few days to tag a snapshot. They need that time to catch up
    * after an outage or a change of the retention settings.
    */
-  private boolean isOverdue(Instant expiryTime) throws IOException, InterruptedException {
+  private boolean isOverdue(Instant taggingTime) throws IOException, InterruptedException {
     Instant daysAgo = listing.lastStoredAt().minus(SnapshotExpiry.MAX_DELETION_LAG);
     // Count from a backup that really ran, because only backups tag snapshots.
     Instant overdueCutoff = listing.lastStoredUpTo(daysAgo);
-    return expiryTime.isBefore(overdueCutoff) && isSettingUnchangedSince(overdueCutoff);
+    return taggingTime.isBefore(overdueCutoff) && isSettingUnchangedSince(overdueCutoff);
   }
 
   private boolean isSettingUnchangedSince(Instant time) throws IOException, InterruptedException {
@@ -210,10 +210,7 @@ final class TagCheck {
    */
   private void handleOverdue(RetentionPeriod period) throws IOException, InterruptedException {
     if (RetentionTag.KEEP_FOREVER_VALUE.equals(
-        catalog
-            .bucket()
-            .readTags(period.snapshotName().receiptKey())
-            .get(RetentionTier.EXPIRY_TAG))) {
+        catalog.bucket().readTags(period.snapshotName().receiptKey()).get(RetentionTier.TAG_KEY))) {
       problems.add(
           ProblemCode.TAG_MISSING,
           period.snapshotName().key(),
@@ -260,7 +257,7 @@ final class TagCheck {
   private void checkExtended(RetentionPeriod period) throws IOException, InterruptedException {
     // A snapshot that S3 has just expired has no tag either.
     boolean expiresAnyway =
-        period.isDeletionTag(catalog.readRetentionTag(period.snapshotName()))
+        period.isExpiryTag(catalog.readRetentionTag(period.snapshotName()))
             || catalog.head(period.snapshotName()).isEmpty();
     if (expiresAnyway) {
       markAsRead(period, entryFor(period).tag());
@@ -275,7 +272,7 @@ final class TagCheck {
 
   /** Call it after {@link #markAsRead}, which would overwrite the status. */
   private void prioritizeForNextAudit(RetentionPeriod period) {
-    putEntry(TagReadStatus.markProblem(entryFor(period)));
+    putEntry(TagReadStatus.withProblemStatus(entryFor(period)));
   }
 
   private void putEntry(AuditEntry entry) {

@@ -22,7 +22,7 @@ enum TagReadStatus {
   }
 
   /** Returns the same entry with the status {@link #HAD_PROBLEM}. */
-  static AuditEntry markProblem(AuditEntry entry) {
+  static AuditEntry withProblemStatus(AuditEntry entry) {
     return entry.withTag(entry.tag(), Optional.of(PROBLEM_MARKER_TIME));
   }
 }

@@ -40,7 +40,7 @@ public record BucketCheck(Bucket bucket) {
    * The result of one check. Each fact is the ID of one fault. The backup audit stores the facts to
    * recognize known faults, so don't change them.
    */
-  public record BucketFinding(SetupReport.Check check, List<String> faultIds) {}
+  public record BucketFinding(SetupReport.Check check, List<String> facts) {}
 
   private record Assessment(SetupReport.Result result, String text, Collection<String> facts) {
     static Assessment passed(String text) {
@@ -103,7 +103,7 @@ public record BucketCheck(Bucket bucket) {
     List<LifecycleRule> harmful =
         rules.stream()
             .filter(rule -> rule.expiresAnyVersions() || rule.archivesObjects())
-            .filter(rule -> !rule.tags().containsKey(RetentionTier.EXPIRY_TAG))
+            .filter(rule -> !rule.tags().containsKey(RetentionTier.TAG_KEY))
             .toList();
     Map<String, List<String>> idsByHarm = new TreeMap<>();
     for (LifecycleRule rule : harmful) {
@@ -116,8 +116,8 @@ public record BucketCheck(Bucket bucket) {
       return new Assessment(
           FAILED,
           "%s Restrict these rules to objects with the tag '%s', which the function adds only to snapshots that may expire. Or limit them to a prefix without snapshots."
-              .formatted(String.join(" ", reasons), RetentionTier.EXPIRY_TAG),
-          harmful.stream().map(BucketCheck::faultId).toList());
+              .formatted(String.join(" ", reasons), RetentionTier.TAG_KEY),
+          harmful.stream().map(BucketCheck::factOf).toList());
     }
     Map<String, String> differences = differencesFromTemplate(rules);
     return differences.isEmpty()
@@ -129,7 +129,7 @@ public record BucketCheck(Bucket bucket) {
             differences.keySet());
   }
 
-  private static String faultId(LifecycleRule harmful) {
+  private static String factOf(LifecycleRule harmful) {
     String versions =
         harmful.expiresCurrentVersions() || harmful.archivesObjects() ? "current" : "noncurrent";
     return "removes-%s:%s:%s".formatted(versions, harmful.id(), new TreeMap<>(harmful.tags()));
@@ -158,7 +158,7 @@ public record BucketCheck(Bucket bucket) {
       String tag = tier.tagValue();
       List<LifecycleRule> tierRules =
           rules.stream()
-              .filter(rule -> rule.tags().equals(Map.of(RetentionTier.EXPIRY_TAG, tag)))
+              .filter(rule -> rule.tags().equals(Map.of(RetentionTier.TAG_KEY, tag)))
               .toList();
       Optional<Integer> found = shortestDays(tierRules, LifecycleRule::expirationDays);
       Optional<Integer> expectedDays = days.map(tier::daysToKeep).or(() -> found);
@@ -193,7 +193,7 @@ public record BucketCheck(Bucket bucket) {
         .filter(rule ->
             rule.expiresAnyVersions()
                 && !RetentionTier.isTierTagValue(
-                    rule.tags().getOrDefault(RetentionTier.EXPIRY_TAG, "")))
+                    rule.tags().getOrDefault(RetentionTier.TAG_KEY, "")))
         .forEach(rule ->
             differences.put(
                 "removes-kept:" + rule.id(),
@@ -222,23 +222,23 @@ public record BucketCheck(Bucket bucket) {
 
   private Assessment checkPolicy(Optional<String> json) {
     BucketPolicy policy = BucketPolicy.parse(json);
-    Map<String, String> lacking = missingDenials(policy);
-    if (lacking.isEmpty()) {
+    Map<String, String> maybeMissing = missingDenials(policy);
+    if (maybeMissing.isEmpty()) {
       return Assessment.passed("The bucket policy protects the snapshots.");
     }
-    Collection<String> absent = missingDenials(policy.assumingUnknownConditionsHold()).values();
+    Collection<String> missing = missingDenials(policy.assumingUnknownConditionsHold()).values();
     List<String> uncertain =
-        lacking.values().stream().filter(denial -> !absent.contains(denial)).toList();
+        maybeMissing.values().stream().filter(denial -> !missing.contains(denial)).toList();
     List<String> sentences = new ArrayList<>();
-    if (!absent.isEmpty()) {
-      sentences.add("The bucket policy doesn't deny " + String.join(" or ", absent) + ".");
+    if (!missing.isEmpty()) {
+      sentences.add("The bucket policy doesn't deny " + String.join(" or ", missing) + ".");
     }
     if (!uncertain.isEmpty()) {
       sentences.add(
           "This check can't confirm that the bucket policy denies %s. The statement is missing, has a condition that the check can't evaluate, or exempts every role or user, as role/* in AdministratorArns does."
               .formatted(String.join(" or ", uncertain)));
     }
-    return new Assessment(WARNING, String.join(" ", sentences) + HOW_TO_FIX, lacking.keySet());
+    return new Assessment(WARNING, String.join(" ", sentences) + HOW_TO_FIX, maybeMissing.keySet());
   }
 
   /** Returns the text of each denial that the policy lacks, by its fact. */

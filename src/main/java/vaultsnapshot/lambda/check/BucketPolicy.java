@@ -109,7 +109,7 @@ final class BucketPolicy {
   }
 
   boolean denies(String action, String resource) {
-    return denialConditions(action, resource, TLS_REQUEST_CONTEXT).findAny().isPresent();
+    return applicableDenials(action, resource, TLS_REQUEST_CONTEXT).findAny().isPresent();
   }
 
   /**
@@ -118,7 +118,7 @@ final class BucketPolicy {
   boolean deniesPlainHttp(String action, String resource) {
     Map<String, String> httpContext =
         Map.of(SECURE_TRANSPORT_KEY, "false", IS_AWS_SERVICE_KEY, "false");
-    return denialConditions(action, resource, httpContext)
+    return applicableDenials(action, resource, httpContext)
         .flatMap(List::stream)
         .filter(condition -> condition.key().equals(SECURE_TRANSPORT_KEY))
         // The operator Null only tests whether a request has the key, which every request has.
@@ -133,13 +133,13 @@ final class BucketPolicy {
     Map<String, String> uploadContext =
         Map.of(
             SECURE_TRANSPORT_KEY, "true", IS_AWS_SERVICE_KEY, "false", OBJECT_CREATION_KEY, "true");
-    return denialConditions("s3:PutObject", resource, uploadContext)
+    return applicableDenials("s3:PutObject", resource, uploadContext)
         .flatMap(List::stream)
         .anyMatch(condition -> condition.key().equals(IF_NONE_MATCH_KEY));
   }
 
   /** Returns each statement that denies the request, as its possibly empty list of conditions. */
-  private Stream<List<Condition>> denialConditions(
+  private Stream<List<Condition>> applicableDenials(
       String action, String resource, Map<String, String> requestContext) {
     return denials.stream()
         .filter(statement ->

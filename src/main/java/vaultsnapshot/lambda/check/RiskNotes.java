@@ -21,7 +21,7 @@ record RiskNotes(SnapshotCatalog catalog, SnapshotListing listing, Optional<Stri
 
   List<SetupReport.Check> collect() throws InterruptedException {
     List<SetupReport.Check> notes = new ArrayList<>();
-    describeDecreases().forEach(text -> notes.add(note(RetentionDecrease.FINDING_NAME, text)));
+    describeDecreases().forEach(text -> notes.add(note(RetentionDecrease.SUBJECT, text)));
     describeMissingSpareKey().ifPresent(text -> notes.add(note("spare key", text)));
     return notes;
   }

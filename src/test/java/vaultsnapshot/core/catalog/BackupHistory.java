@@ -158,7 +158,7 @@ final class BackupHistory {
       for (Stored each : listed.subList(0, listed.size() - 3)) {
         bucket
             .tags(each.name().key())
-            .putIfAbsent(RetentionTier.EXPIRY_TAG, longestTier(before, each.day()).tagValue());
+            .putIfAbsent(RetentionTier.TAG_KEY, longestTier(before, each.day()).tagValue());
         before = each.day();
       }
     }

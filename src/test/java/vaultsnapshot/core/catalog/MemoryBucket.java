@@ -152,8 +152,7 @@ final class MemoryBucket implements S3Client {
   List<String> eligible(Instant time) {
     return objects.entrySet().stream()
         .filter(object -> {
-          Integer age =
-              rules.get(object.getValue().tags().getOrDefault(RetentionTier.EXPIRY_TAG, ""));
+          Integer age = rules.get(object.getValue().tags().getOrDefault(RetentionTier.TAG_KEY, ""));
           return age != null && !object.getValue().at().plus(Duration.ofDays(age)).isAfter(time);
         })
         .map(Map.Entry::getKey)
@@ -323,7 +322,7 @@ final class MemoryBucket implements S3Client {
         all.add(
             LifecycleRule.builder()
                 .status(ExpirationStatus.ENABLED)
-                .filter(filter -> filter.tag(tag -> tag.key(RetentionTier.EXPIRY_TAG).value(value)))
+                .filter(filter -> filter.tag(tag -> tag.key(RetentionTier.TAG_KEY).value(value)))
                 .expiration(expiration -> expiration.days(days))
                 .noncurrentVersionExpiration(old -> old.noncurrentDays(NONCURRENT_DAYS))
                 .build()));

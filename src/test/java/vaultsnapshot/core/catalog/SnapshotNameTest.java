@@ -82,7 +82,7 @@ final class SnapshotNameTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "-a", "A", "a_b", "a b", "a/b", "ä", "a.snap"})
   void invalidLabelIsRefused(String label) {
-    assertThat(StorageSettings.isValidLabel(label)).isFalse();
+    assertThat(StorageSettings.isValidSnapshotLabel(label)).isFalse();
     assertThatThrownBy(() -> new SnapshotName("prod", TIME, Optional.of(label)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("label '" + label + "'");
@@ -90,8 +90,8 @@ final class SnapshotNameTest {
 
   @Test
   void labelHasAtMost63Characters() {
-    assertThat(StorageSettings.isValidLabel("a".repeat(63))).isTrue();
-    assertThat(StorageSettings.isValidLabel("a".repeat(64))).isFalse();
+    assertThat(StorageSettings.isValidSnapshotLabel("a".repeat(63))).isTrue();
+    assertThat(StorageSettings.isValidSnapshotLabel("a".repeat(64))).isFalse();
   }
 
   @ParameterizedTest

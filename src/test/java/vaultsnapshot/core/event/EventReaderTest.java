@@ -193,7 +193,7 @@ final class EventReaderTest {
       int rejected = problems.messages().size();
       BackupRequest request = read("{'label':'" + label + "'}");
       if (problems.messages().size() == rejected) {
-        assertThat(request.label().orElseThrow()).matches(StorageSettings::isValidLabel);
+        assertThat(request.label().orElseThrow()).matches(StorageSettings::isValidSnapshotLabel);
       }
     }
   }

@@ -98,7 +98,8 @@ final class ElectionWaitTest {
               node.asLeader();
               return FakeVault.error(403, "permission denied");
             });
-    assertThat(client(node.address()).requireActiveNode().address()).isEqualTo(node.address());
+    assertThat(client(node.address()).findActiveNodeOrDiagnose().address())
+        .isEqualTo(node.address());
   }
 
   @Test

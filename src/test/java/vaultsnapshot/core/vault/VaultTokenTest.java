@@ -63,7 +63,7 @@ final class VaultTokenTest {
   @Test
   void batchTokenIsNotRevoked() throws IOException, InterruptedException {
     assertThat(client.revoke(activeNode(node.address()), token(VaultToken.Kind.BATCH)))
-        .isInstanceOf(SessionEndResult.NotNeeded.class);
+        .isInstanceOf(SessionEndResult.NoNeedToRevoke.class);
     assertThat(node.requests()).isEmpty();
   }
 

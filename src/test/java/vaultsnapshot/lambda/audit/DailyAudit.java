@@ -36,7 +36,7 @@ public final class DailyAudit {
         new LossCheck(catalog, listing, days, history, now, problems).run();
     RetentionCheck check = new RetentionCheck(catalog, listing, days, problems);
     check.checkNewestTags();
-    check.checkLowered();
+    check.checkDecreases();
     List<AuditRecord.AuditEntry> entries =
         new TagCheck(catalog, listing, now, problems, log)
             .run(Audit.pairWithRecord(listing.snapshots(), previous)).stream()

@@ -58,8 +58,8 @@ public final class StoredSnapshots {
   /** Adds the tag that a later backup sets. */
   public void supersede(Instant scheduledAt, RetentionTier tier) {
     SnapshotName name = name(scheduledAt);
-    bucket.tag(name.key(), Map.of(RetentionTier.EXPIRY_TAG, tier.tagValue()));
-    bucket.tag(name.receiptKey(), Map.of(RetentionTier.EXPIRY_TAG, tier.tagValue()));
+    bucket.tag(name.key(), Map.of(RetentionTier.TAG_KEY, tier.tagValue()));
+    bucket.tag(name.receiptKey(), Map.of(RetentionTier.TAG_KEY, tier.tagValue()));
   }
 
   private static SnapshotName name(Instant scheduledAt) {

@@ -277,7 +277,7 @@ public record CommandRenderer(
    * its own. Call {@link #withAddress} first, because those programs don't accept a list of
    * addresses.
    */
-  public String rootVaultLine(String binary, List<String> arguments) {
+  public String rootNamespaceLine(String binary, List<String> arguments) {
     Map<String, String> variables = new TreeMap<>(addresses);
     // Vault's CLI doesn't read BAO_ADDR.
     addresses.values().forEach(address -> variables.putIfAbsent("VAULT_ADDR", address));

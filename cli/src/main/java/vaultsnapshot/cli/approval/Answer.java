@@ -36,9 +36,9 @@ public sealed interface Answer {
   }
 
   /** The user wants only these fields of a KV secret. */
-  record ChosenFields(List<String> names, boolean selectsAllMissing) implements OtherPlan {
+  record ChosenFields(List<String> names, boolean wantsAllMissingFields) implements OtherPlan {
     public RecoveryRequest applyTo(RecoveryRequest request) {
-      return request.withFields(names, selectsAllMissing);
+      return request.withFields(names, wantsAllMissingFields);
     }
   }
 

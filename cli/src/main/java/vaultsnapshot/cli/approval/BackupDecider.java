@@ -20,8 +20,8 @@ public final class BackupDecider {
   private final CliClusterConnection connection;
   private final boolean skipsBackup;
   private final IoSupplier<TokenStatus> tokenStatus = IoSupplier.memoize(this::lookUpToken);
-  private final IoSupplier<BackupDecision> permissionDecision =
-      IoSupplier.memoize(this::decideByPermission);
+  private final IoSupplier<BackupDecision> tokenAndNodeDecision =
+      IoSupplier.memoize(this::decideByTokenAndNode);
 
   BackupDecider(CliClusterConnection connection, boolean skipsBackup) {
     this.connection = connection;
@@ -45,9 +45,10 @@ public final class BackupDecider {
     }
     // A pause always takes a backup, so a token that can't take one can't run the plan either.
     if (plan.changes().stream().anyMatch(PlannedChange::needsPause)) {
-      return Optional.of(skipsBackup ? BackupDecision.ONLY_IN_PAUSE : BackupDecision.WILL_BE_TAKEN);
+      return Optional.of(
+          skipsBackup ? BackupDecision.FORCED_BY_PAUSE : BackupDecision.WILL_BE_TAKEN);
     }
-    return Optional.of(skipsBackup ? BackupDecision.SKIPPED_BY_USER : permissionDecision.get());
+    return Optional.of(skipsBackup ? BackupDecision.SKIPPED_BY_USER : tokenAndNodeDecision.get());
   }
 
   private TokenStatus lookUpToken() throws IOException, InterruptedException {
@@ -58,11 +59,11 @@ public final class BackupDecider {
     }
   }
 
-  private BackupDecision decideByPermission() throws IOException, InterruptedException {
+  private BackupDecision decideByTokenAndNode() throws IOException, InterruptedException {
     if (tokenMayHaveUseLimit()) {
       return readTokenStatus().hasUseLimit()
           ? BackupDecision.TOKEN_HAS_USE_LIMIT
-          : BackupDecision.TOKEN_LOOKUP_FAILED;
+          : BackupDecision.TOKEN_CHECK_FAILED;
     }
     // Snapshots are taken in the root namespace, which a token from a child namespace can't use.
     if (!readTokenStatus().namespace().isEmpty()) {
@@ -75,7 +76,7 @@ public final class BackupDecider {
           ? BackupDecision.NO_PERMISSION
           : decideByActiveNode();
     } catch (VaultException checkFailure) {
-      return BackupDecision.TOKEN_LOOKUP_FAILED;
+      return BackupDecision.TOKEN_CHECK_FAILED;
     }
   }
 

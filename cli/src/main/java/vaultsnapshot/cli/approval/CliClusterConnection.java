@@ -83,7 +83,7 @@ public record CliClusterConnection(
   public VaultSession logIn() throws IOException, InterruptedException {
     Optional<String> initialId = servingAddress.get().sealStatus().clusterId();
     VaultClient client = vault.withDeadline(Deadlines.forTransfer());
-    ActiveNode node = ClusterLogin.awaitLeader(context, client::requireActiveNode);
+    ActiveNode node = ClusterLogin.awaitLeader(context, client::findActiveNodeOrDiagnose);
     if (initialId.isPresent() && !initialId.get().equals(node.clusterId())) {
       throw new ExplainedException(
           "This run started with the cluster at %s (ID %s), but the active node %s belongs to another cluster (ID %s). Check VAULT_ADDR"
@@ -102,7 +102,7 @@ public record CliClusterConnection(
   public UnsealedSnapshot decrypt(SealedSnapshot.Archive archive)
       throws IOException, InterruptedException {
     // Scripts pipe their answer to "Apply?" before these keys, so save it for that question.
-    return input.runDeferringAnswer(() -> LiveSnapshots.decrypt(archive, gate));
+    return input.runDeferringPipedAnswer(() -> LiveSnapshots.decrypt(archive, gate));
   }
 
   @Override

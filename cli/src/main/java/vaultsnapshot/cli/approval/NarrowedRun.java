@@ -22,13 +22,13 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 record NarrowedRun(ReviewableRun run, Set<FullPath> droppedPaths) {
 
   /** Drops exactly these paths. They count as excluded, but aren't added to {@code --exclude}. */
-  static NarrowedRun dropping(ReviewableRun original, Set<FullPath> paths)
+  static NarrowedRun byDropping(ReviewableRun original, Set<FullPath> paths)
       throws IOException, InterruptedException {
     return new NarrowedRun(original.replanWithout(DroppedPaths.ofExcluded(paths)), paths);
   }
 
   /** Plans again without the typed paths. If one matches nothing, warns and returns nothing. */
-  static Optional<NarrowedRun> excluding(
+  static Optional<NarrowedRun> byExcludeOption(
       CommandContext context, ReviewableRun original, List<FullPath> entered)
       throws IOException, InterruptedException {
     Plan plan = original.plan();
@@ -55,14 +55,16 @@ record NarrowedRun(ReviewableRun run, Set<FullPath> droppedPaths) {
             .filter(path -> !Collections.disjoint(paths, path.selfAndParents()))
             .collect(Collectors.toSet());
     return Optional.of(
-        remaining.isEmpty() ? new NarrowedRun(narrowed, remaining) : dropping(narrowed, remaining));
+        remaining.isEmpty()
+            ? new NarrowedRun(narrowed, remaining)
+            : byDropping(narrowed, remaining));
   }
 
   /** Returns nothing if {@code --exclude} refuses the path. */
   private static Optional<ReviewableRun> tryToExclude(ReviewableRun run, FullPath path)
       throws IOException, InterruptedException {
     try {
-      return Optional.of(run.replanExcluding(path));
+      return Optional.of(run.replanWithExclusion(path));
     } catch (ExplainedException failure) {
       if (failure.canRetry()) {
         throw failure;

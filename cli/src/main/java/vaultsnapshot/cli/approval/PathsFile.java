@@ -59,14 +59,14 @@ public final class PathsFile {
   /**
    * The paths in a file.
    *
-   * @param earlierRunPaths the paths that an earlier {@code recover} or {@code undo} wrote into the
+   * @param revertPaths the paths that an earlier {@code recover} or {@code undo} wrote into the
    *     file, so that it can be reverted. They aren't typos if they match no change
    * @param addedLineCount the number of lines that were skipped because they start with +
    */
   public record PathFileContent(
       List<RequestedPath> paths,
-      Set<String> earlierRunPaths,
-      boolean describesEarlierRun,
+      Set<String> revertPaths,
+      boolean hasOnlyRevertPaths,
       long addedLineCount) {
     public static final PathFileContent NONE = new PathFileContent(List.of(), Set.of(), false, 0);
 
@@ -228,7 +228,7 @@ public final class PathsFile {
   /** Decodes a shell's {@code $'...'} string, in which each hex escape is one byte of UTF-8. */
   private static String unescape(String text) {
     String bytes = new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
-    String plain =
+    String unescaped =
         ESCAPE
             .matcher(bytes)
             .replaceAll(escape ->
@@ -236,6 +236,6 @@ public final class PathsFile {
                     escape.group(1) == null
                         ? "\\"
                         : Character.toString(Integer.parseInt(escape.group(1), 16))));
-    return new String(plain.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+    return new String(unescaped.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
   }
 }

@@ -17,7 +17,7 @@ public final class PauseOptions {
       paramLabel = "HOST",
       description =
           "Skip the host name prompt, but no other. HOST must match the cluster's host name.")
-  private Optional<String> confirmed = Optional.empty();
+  private Optional<String> confirmedHost = Optional.empty();
 
   @Option(
       names = "--allow-lost-writes",
@@ -26,7 +26,7 @@ public final class PauseOptions {
   private boolean mayLoseWrites;
 
   public Optional<String> confirmedHost() {
-    return confirmed;
+    return confirmedHost;
   }
 
   PausePlan applyTo(PausePlan plan) {
@@ -42,7 +42,7 @@ public final class PauseOptions {
   /** Checks any {@code --confirm} before unseal keys are entered, even if the run won't need it. */
   void requireMatchingHost(CliClusterConnection connection)
       throws IOException, InterruptedException {
-    if (confirmed.isEmpty()) {
+    if (confirmedHost.isEmpty()) {
       return;
     }
     // Compare with VAULT_ADDR first, which needs no request. A run without a pause must work even
@@ -51,10 +51,10 @@ public final class PauseOptions {
         connection.vault().addresses().stream()
             .filter(address -> !VaultAddressParser.isLoopback(address))
             .map(VaultAddressParser::host)
-            .anyMatch(confirmed.get()::equalsIgnoreCase);
+            .anyMatch(confirmedHost.get()::equalsIgnoreCase);
     if (!matchesAddress) {
       HostConfirmation.requireOneOf(
-          TargetCluster.readHostNames(connection.logIn()), confirmed.get());
+          TargetCluster.readHostNames(connection.logIn()), confirmedHost.get());
     }
   }
 }

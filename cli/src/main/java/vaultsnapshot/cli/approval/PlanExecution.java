@@ -46,11 +46,11 @@ import vaultsnapshot.vault.VaultVariables;
  * <p>A command first calls {@link #checkCluster}, and then one of these for each plan:
  *
  * <ul>
- *   <li>{@link #run}, which does all of the above.
+ *   <li>{@link #execute}, which does all of the above.
  *   <li>{@link #promptFor} and {@link #reviewAndApply}, to add choices to the prompt in between.
  *   <li>{@link #showOnly}, for a plan that it is about to refuse.
- *   <li>{@link #addBackupAndHints}, its own question, and then {@link #applyWithoutSource} or
- *       {@link #finish}, for a plan that has no {@link ReviewableRun}.
+ *   <li>{@link #addBackupAndHints}, its own question, and then {@link #applyWithoutSnapshot} or
+ *       {@link #recordAndPrint}, for a plan that has no {@link ReviewableRun}.
  * </ul>
  *
  * @param hints remarks about the command's arguments, which are printed with each plan and result
@@ -143,14 +143,14 @@ public record PlanExecution(
    * saved plan lists are applied. For a dry run, the result says whether the real run would be
    * complete.
    */
-  public RunResult run(ReviewableRun run) throws IOException, InterruptedException {
+  public RunResult execute(ReviewableRun run) throws IOException, InterruptedException {
     if (savedPlan.isPresent()) {
-      return runSavedPlan(savedPlan.get(), run);
+      return executeSavedPlan(savedPlan.get(), run);
     }
     return resultOf(reviewAndApply(promptFor(run)));
   }
 
-  private RunResult runSavedPlan(SavedPlan savedPlan, ReviewableRun run)
+  private RunResult executeSavedPlan(SavedPlan savedPlan, ReviewableRun run)
       throws IOException, InterruptedException {
     PlanReport freshReport = run.report(/* downtime= */ Optional.empty());
     savedPlan.requireSnapshots(freshReport.snapshots());
@@ -162,7 +162,7 @@ public record PlanExecution(
     if (!limited.outdatedReasons().isEmpty()) {
       PlanReport report = limited.limitedRun().report(/* downtime= */ Optional.empty());
       runRecorder.recordPlan(report);
-      return finish(
+      return recordAndPrint(
           report,
           new RunResult(Status.OUT_OF_DATE, List.of(), limited.outdatedReasons(), List.of()));
     }
@@ -208,7 +208,8 @@ public record PlanExecution(
       case Answer.Simple.YES ->
           new ReviewOutcome.Finished(applyApproved(prompt, unresolved, isOnTerminal));
       case Answer.Simple _ ->
-          new ReviewOutcome.Finished(finish(prompt.report(), RunResult.of(Status.CANCELLED)));
+          new ReviewOutcome.Finished(
+              recordAndPrint(prompt.report(), RunResult.of(Status.CANCELLED)));
     };
   }
 
@@ -223,25 +224,25 @@ public record PlanExecution(
     ReviewableRun run = prompt.reviewableRun();
     PlanReport report = prompt.report();
     if (!run.plan().canApply()) {
-      return finish(report, resultWithoutWrites(run, unresolved));
+      return recordAndPrint(report, resultWithoutWrites(run, unresolved));
     }
 
-    RevertRecorder recorder = recorderFor(report, mountsOfSource(run));
+    RevertRecorder revertRecorder = revertRecorderFor(report, mountsOfSource(run));
     // The user can still cancel if the backup fails, so record the start only after this.
-    boolean shouldProceed = recorder.begin(/* mayAsk= */ isOnTerminal);
+    boolean shouldProceed = revertRecorder.backUpFirst(/* mayAsk= */ isOnTerminal);
     if (!shouldProceed) {
-      return finish(report, RunResult.of(Status.CANCELLED));
+      return recordAndPrint(report, RunResult.of(Status.CANCELLED));
     }
 
     runRecorder.recordStart(backupDecider.readTokenStatus());
-    RunResult result = write(run, report, recorder).plusSkips(unresolved);
+    RunResult result = write(run, report, revertRecorder).plusSkips(unresolved);
 
     // Rebuild the report after the writes, because the commands that the result suggests depend on
     // which paths still differ.
     PlanReport finalReport =
         run.report(report.downtime()).withAddedExclusions(report.excludedPaths());
     runRecorder.recordPlan(finalReport);
-    return finish(finalReport, result);
+    return recordAndPrint(finalReport, result);
   }
 
   private static Optional<SnapshotMounts> mountsOfSource(ReviewableRun run) throws IOException {
@@ -258,18 +259,19 @@ public record PlanExecution(
    * It doesn't record its start, because only a pause or {@code --json} outputs the run's record,
    * and such a plan has neither.
    */
-  public RunResult applyWithoutSource(WritePlan writes, PlanReport report)
+  public RunResult applyWithoutSnapshot(WritePlan writes, PlanReport report)
       throws IOException, InterruptedException {
-    RevertRecorder recorder = recorderFor(report, /* source= */ Optional.empty());
+    RevertRecorder revertRecorder = revertRecorderFor(report, /* source= */ Optional.empty());
     PlanRunner runner = new PlanRunner(writes, Poller.REAL_TIME, _ -> {});
-    boolean shouldProceed = recorder.begin(/* mayAsk= */ true);
+    boolean shouldProceed = revertRecorder.backUpFirst(/* mayAsk= */ true);
     if (!shouldProceed) {
-      return finish(report, RunResult.of(Status.CANCELLED));
+      return recordAndPrint(report, RunResult.of(Status.CANCELLED));
     }
-    return finish(report, recorder.apply(runner, () -> runner.run(PauseWriter.NONE)));
+    return recordAndPrint(
+        report, revertRecorder.runWrites(runner, () -> runner.run(PauseWriter.NONE)));
   }
 
-  private RevertRecorder recorderFor(PlanReport report, Optional<SnapshotMounts> source) {
+  private RevertRecorder revertRecorderFor(PlanReport report, Optional<SnapshotMounts> source) {
     return new RevertRecorder(
         context(),
         connection,
@@ -280,14 +282,14 @@ public record PlanExecution(
   }
 
   /** If an error or Ctrl-C stops the writes, this prints what was written so far, and throws. */
-  private RunResult write(ReviewableRun run, PlanReport report, RevertRecorder recorder)
+  private RunResult write(ReviewableRun run, PlanReport report, RevertRecorder revertRecorder)
       throws IOException, InterruptedException {
     Optional<PausePlan> pausePlan = run.planned().preparePause();
     Optional<PauseReporter> pauseReporter =
         pausePlan.map(plan -> new PauseReporter(context(), plan, runRecorder));
     PauseWriter pause =
         pausePlan.isPresent()
-            ? pauseRunner(pausePlan.get(), pauseReporter.orElseThrow(), recorder)
+            ? pauseRunner(pausePlan.get(), pauseReporter.orElseThrow(), revertRecorder)
             : PauseWriter.NONE;
     // Planning needs this snapshot, so its disk space can't be freed any earlier.
     run.planned().deleteTemporarySnapshot();
@@ -295,7 +297,8 @@ public record PlanExecution(
     runRecorder.trackWritesOf(runner);
 
     try {
-      RunResult writeResult = recorder.apply(runner, () -> runAndEndProgress(runner, pause, run));
+      RunResult writeResult =
+          revertRecorder.runWrites(runner, () -> runAndEndProgress(runner, pause, run));
       RunResult result = run.finalResult(writeResult);
       if (runner.result().status() != Status.COMPLETE) {
         pauseReporter.ifPresent(PauseReporter::printPendingRestoreAdvice);
@@ -303,7 +306,7 @@ public record PlanExecution(
       return result;
     } catch (IOException | InterruptedException | RuntimeException failure) {
       pauseReporter.ifPresent(PauseReporter::printPendingRestoreAdvice);
-      finish(report, runner.result().asUnfinished());
+      recordAndPrint(report, runner.result().asUnfinished());
       if (!runRecorder.hasSentWrites()) {
         context().printStderr(RestoreStageTexts.describeEffect(RestoreEffect.UNCHANGED));
       }
@@ -333,11 +336,12 @@ public record PlanExecution(
     }
   }
 
-  private PauseWriter pauseRunner(PausePlan plan, PauseReporter reporter, RevertRecorder recorder) {
+  private PauseWriter pauseRunner(
+      PausePlan plan, PauseReporter reporter, RevertRecorder revertRecorder) {
     return new PauseRunner(
         connection,
         pauseOptions.applyTo(plan),
-        () -> reporter.createBackupFile(recorder::beginWithPauseBackup),
+        () -> reporter.createBackupFile(revertRecorder::trySaveWithPauseBackup),
         reporter);
   }
 
@@ -374,7 +378,7 @@ public record PlanExecution(
         && (options.hasJsonOption() || !context().layouts().areMerged());
   }
 
-  public RunResult finish(PlanReport report, RunResult result) {
+  public RunResult recordAndPrint(PlanReport report, RunResult result) {
     runRecorder.finish(result);
     Layout.StreamLayouts layouts = context().layouts();
     ResultRenderer renderer =

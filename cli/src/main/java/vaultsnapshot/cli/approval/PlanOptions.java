@@ -100,10 +100,10 @@ public final class PlanOptions {
   }
 
   /** Prints less, if a person reads the output on a terminal and will be asked every question. */
-  public void shortenOutputIfAttended(CommandContext context, ParseResult arguments) {
+  public void useCompactModeIfAttended(CommandContext context, ParseResult arguments) {
     if (Stream.of("--all", "--yes", "--confirm", "--json", "--dry-run", "--out")
         .noneMatch(arguments::hasMatchedOption)) {
-      context.shortenOnTerminal(arguments.originalArgs());
+      context.useCompactModeOnTerminal(arguments.originalArgs());
     }
   }
 
@@ -125,7 +125,7 @@ public final class PlanOptions {
   }
 
   /** Call this before the user enters any unseal key. Returns nothing without {@code --plan}. */
-  public Optional<SavedPlan> readSavedPlan(Operation operation, ParseResult arguments)
+  public Optional<SavedPlan> checkOutFileAndReadPlan(Operation operation, ParseResult arguments)
       throws InvalidInputException {
     if (out.isPresent()) {
       SavedPlan.requireWritable(out.get());

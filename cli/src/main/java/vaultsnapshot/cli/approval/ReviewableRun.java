@@ -54,7 +54,7 @@ public interface ReviewableRun extends Replannable<ReviewableRun> {
    *
    * @throws InvalidInputException if the path matches nothing
    */
-  ReviewableRun replanExcluding(FullPath path) throws IOException, InterruptedException;
+  ReviewableRun replanWithExclusion(FullPath path) throws IOException, InterruptedException;
 
   /** Returns what the user must confirm. It asks nothing, but may send requests to Vault. */
   Confirmations confirmations(PauseOptions options) throws IOException, InterruptedException;

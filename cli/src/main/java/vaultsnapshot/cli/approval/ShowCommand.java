@@ -53,7 +53,7 @@ public final class ShowCommand implements Callable<Integer> {
     Layout layout = context.layouts().out();
     Instant now = context.clock().instant();
     PlanFile planFile = PlanFile.read(file, "show");
-    List<Line> details = new ArrayList<>(SavedCommandTexts.render(planFile, ListLimit.UNLIMITED));
+    List<Line> details = new ArrayList<>(ArgumentsRenderer.render(planFile, ListLimit.UNLIMITED));
     details.addAll(planFile.render(layout, now));
     String question =
         "Plan for %s. Enter for all details, q to quit: "
@@ -63,8 +63,8 @@ public final class ShowCommand implements Callable<Integer> {
       Line.print(details, context.out(), layout);
       return ExitCode.SUCCESS;
     }
-    List<Line> requestLines = SavedCommandTexts.render(planFile, OVERVIEW_PATH_LIMIT);
-    Line.print(planFile.renderOverview(requestLines, layout, now), context.out(), layout);
+    List<Line> argumentLines = ArgumentsRenderer.render(planFile, OVERVIEW_PATH_LIMIT);
+    Line.print(planFile.renderOverview(argumentLines, layout, now), context.out(), layout);
     try {
       if (context.ask(question, /* expectedAnswer= */ "an answer").isEmpty()) {
         Pager.showUntilQuit(context, planFile.report(), details, "q to quit", /* menuText= */ "");

@@ -45,8 +45,7 @@ record HistoryPrinter(CommandContext context, ExternalHistory history) {
     TrustFinding finding = HistoryRaftIndexCheck.check(history.storedHistory(), startPosition);
 
     context.printRaw(json ? toJson(files, next) : formatTable(files, next));
-    if (history.timeline().filesProbedSoFar().stream()
-        .allMatch(file -> file.problem().isPresent())) {
+    if (history.timeline().filesReadSoFar().stream().allMatch(file -> file.problem().isPresent())) {
       context.printStderr(history.noSnapshotMessage(context));
       return;
     }

@@ -18,7 +18,7 @@ enum ReceiptState {
   static ReceiptState read(SnapshotCatalog catalog, SnapshotName name)
       throws BucketException, InterruptedException {
     String tag =
-        catalog.bucket().readTags(name.receiptKey()).getOrDefault(RetentionTier.EXPIRY_TAG, "");
+        catalog.bucket().readTags(name.receiptKey()).getOrDefault(RetentionTier.TAG_KEY, "");
     if (RetentionTier.isTierTagValue(tag)) {
       return TAGGED_TO_EXPIRE;
     }

@@ -32,7 +32,7 @@ public final class SnapshotCommand implements Callable<Integer> {
 
   @Mixin private final BackupOptions options = new BackupOptions();
 
-  @Mixin private LegacyOptions formerOptions = new LegacyOptions();
+  @Mixin private LegacyOptions legacyOptions = new LegacyOptions();
 
   public SnapshotCommand(CommandContext context) {
     this.context = context;
@@ -40,7 +40,7 @@ public final class SnapshotCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InvalidInputException, BackupException, InterruptedException {
-    formerOptions.rejectSecretFile();
+    legacyOptions.rejectSecretFile();
     ManualBackup.LogMode logMode =
         options.hasJsonOption() && !context.isInteractive()
             ? ManualBackup.LogMode.JSON_LOG

@@ -136,7 +136,7 @@ final class StoredSnapshotVerifier {
     if (connection.catalog().isStillListed(name)) {
       output.addUnreadable(
           failedResult(name, listed.sizeBytes(), SnapshotCatalog.LISTED_BUT_404_MESSAGE));
-    } else if (wasDueToExpire(name)) {
+    } else if (wasExpectedToExpire(name)) {
       context.printStderr(
           "Skipped %s, which was due to expire, and is now gone.".formatted(name.key()));
     } else {
@@ -144,7 +144,7 @@ final class StoredSnapshotVerifier {
     }
   }
 
-  private boolean wasDueToExpire(SnapshotName name) throws IOException, InterruptedException {
+  private boolean wasExpectedToExpire(SnapshotName name) throws IOException, InterruptedException {
     return switch (ReceiptState.read(connection.catalog(), name)) {
       case TAGGED_TO_EXPIRE -> true;
       case UNTAGGED -> false;

@@ -19,7 +19,7 @@ public final class RestoreWarningTexts {
   private RestoreWarningTexts() {}
 
   public static String riskAndAdvice(TargetWarning warning) {
-    return describeRisk(warning) + "\n" + advice(warning);
+    return describeRisk(warning) + "\n" + adviceOrExplanation(warning);
   }
 
   /** Describes the risk in one line, for the plan and the result. */
@@ -88,7 +88,7 @@ public final class RestoreWarningTexts {
             .formatted(subject, version, TestedVersions.newestFor(version)));
   }
 
-  private static String advice(TargetWarning warning) {
+  private static String adviceOrExplanation(TargetWarning warning) {
     return switch (warning) {
       case TargetWarning.Downgrade _ ->
           "Upgrade the cluster first. To roll back an upgrade, use a snapshot taken before that upgrade.";
@@ -101,7 +101,7 @@ public final class RestoreWarningTexts {
               .formatted(2L * table.bytes());
       case TargetWarning.OldSealKey oldSealKey ->
           "Make sure that this key version is enabled before you confirm. The CLI's attempt to decrypt with it failed: "
-              + TerminalText.escapeLine(oldSealKey.reason());
+              + TerminalText.escapeLine(oldSealKey.decryptionError());
       case TargetWarning.SlowUpload _ ->
           "Run this command on a host near the cluster, or increase http_read_timeout and restart the nodes. The timeout doesn't apply if your proxy buffers uploads.";
       case TargetWarning.UnmeasuredUpload _ ->

@@ -150,7 +150,7 @@ public record CommandContext(
    *
    * @param typedArguments the command-line arguments, which a header doesn't repeat
    */
-  public void shortenOnTerminal(List<String> typedArguments) {
+  public void useCompactModeOnTerminal(List<String> typedArguments) {
     if (isInteractive && layouts.areMerged() && !layouts.out().isPlain()) {
       outputState.makeCompact(typedArguments);
     }
@@ -263,7 +263,8 @@ public record CommandContext(
   }
 
   /** If standard input has ended, the error suggests {@code --yes}. */
-  public boolean askOrSuggestYesOption(String question) throws IOException, InterruptedException {
+  public boolean askYesOrNoWithOptionHint(String question)
+      throws IOException, InterruptedException {
     return askYesOrNo(question, "yes or no. To confirm without a prompt, add --yes");
   }
 
@@ -334,7 +335,7 @@ public record CommandContext(
 
   /** Returns the options that select the same bucket in a command, each with a leading space. */
   public String bucketOptionsToSuggest() {
-    return stackSelection.optionToSuggest().map(" --cluster "::concat).orElse("")
+    return stackSelection.clusterToSuggest().map(" --cluster "::concat).orElse("")
         + aws.optionsToSuggest();
   }
 
@@ -352,7 +353,8 @@ public record CommandContext(
    * selects. The result collects the problems found while reading them, and starts with none.
    */
   public Environment environment() {
-    return VaultVariables.withBaoVariables(stackSelection.withClusterOption(variables));
+    return VaultVariables.withBaoVariables(
+        stackSelection.withStackVariablesIfClusterOption(variables));
   }
 
   /** Adds the token that {@code vault login} last stored, unless VAULT_TOKEN is set. */

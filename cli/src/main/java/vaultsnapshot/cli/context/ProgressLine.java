@@ -20,12 +20,12 @@ import vaultsnapshot.core.text.Amounts;
  * every second. Otherwise it prints a new line every 30 seconds.
  */
 public final class ProgressLine implements ProgressListener, AutoCloseable {
-  private static final Duration TERMINAL_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration NON_TERMINAL_INTERVAL = Duration.ofSeconds(30);
+  private static final Duration INTERACTIVE_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration NON_INTERACTIVE_INTERVAL = Duration.ofSeconds(30);
 
   private final CommandContext context;
   private final PrintStream err;
-  private final boolean isTerminal;
+  private final boolean isInteractive;
   private final InstantSource clock;
 
   private Instant stageStart = Instant.EPOCH;
@@ -35,7 +35,7 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
   public ProgressLine(CommandContext context) {
     this.context = context;
     this.err = context.err();
-    this.isTerminal = context.isInteractive();
+    this.isInteractive = context.isInteractive();
     this.clock = context.clock();
   }
 
@@ -48,7 +48,7 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
       lastPrint = now;
       return;
     }
-    if (isDue(now)) {
+    if (isTimeToPrint(now)) {
       lastPrint = now;
       print(stage + ": " + describe(bytes, sizeBytes, Duration.between(stageStart, now)));
     }
@@ -56,20 +56,20 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
 
   public synchronized void showEntryCount(String stage, int doneCount, Optional<Integer> total) {
     Instant now = clock.instant();
-    if (isDue(now)) {
+    if (isTimeToPrint(now)) {
       lastPrint = now;
       String prefix = total.isPresent() ? doneCount + " of " : "";
       print(stage + ": " + prefix + Amounts.pluralize(total.orElse(doneCount), "entry"));
     }
   }
 
-  private boolean isDue(Instant now) {
-    Duration interval = isTerminal ? TERMINAL_INTERVAL : NON_TERMINAL_INTERVAL;
+  private boolean isTimeToPrint(Instant now) {
+    Duration interval = isInteractive ? INTERACTIVE_INTERVAL : NON_INTERACTIVE_INTERVAL;
     return Duration.between(lastPrint, now).compareTo(interval) >= 0;
   }
 
   private void print(String line) {
-    if (isTerminal) {
+    if (isInteractive) {
       err.writeBytes(StatusLine.CLEAR_LINE);
       err.print(line);
       isVisible = true;

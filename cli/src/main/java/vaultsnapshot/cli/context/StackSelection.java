@@ -47,7 +47,7 @@ public final class StackSelection {
       names = "--cluster",
       paramLabel = "NAME",
       description = "Use this cluster's stack and bucket.")
-  private Optional<String> option = Optional.empty();
+  private Optional<String> clusterOption = Optional.empty();
 
   /** Looks for stack names in {@code samConfigPath}, if it is given and the file exists. */
   public StackSelection(Optional<Path> samConfigPath) {
@@ -55,12 +55,12 @@ public final class StackSelection {
   }
 
   public Optional<String> clusterOption() {
-    return option;
+    return clusterOption;
   }
 
   /** Includes a guessed cluster, because a suggested command might not be allowed to guess. */
-  Optional<String> optionToSuggest() {
-    return isStackGuessed ? stack.map(BackupStack::clusterName) : option;
+  Optional<String> clusterToSuggest() {
+    return isStackGuessed ? stack.map(BackupStack::clusterName) : clusterOption;
   }
 
   /** Returns why the Region's stack search failed. Empty if it succeeded or didn't run. */
@@ -91,7 +91,9 @@ public final class StackSelection {
   public void loadStack(CommandContext context) throws IOException {
     Environment environment = new Environment(context.variables(), new InputProblems());
     Optional<String> clusterVariable = environment.text(CLUSTER_VARIABLE);
-    if (option.isPresent() && clusterVariable.isPresent() && !option.equals(clusterVariable)) {
+    if (clusterOption.isPresent()
+        && clusterVariable.isPresent()
+        && !clusterOption.equals(clusterVariable)) {
       throw new InvalidInputException(
           "--cluster differs from CLUSTER_NAME, which is %s. Unset CLUSTER_NAME and SNAPSHOT_BUCKET, or omit --cluster"
               .formatted(clusterVariable.get()));
@@ -103,30 +105,33 @@ public final class StackSelection {
     Optional<String> bucket = environment.text(BUCKET_VARIABLE);
     if (bucket.isEmpty()) {
       lookUpStack(context, clusterVariable);
-    } else if (option.isPresent() && clusterVariable.isEmpty()) {
+    } else if (clusterOption.isPresent() && clusterVariable.isEmpty()) {
       // With CLUSTER_NAME set too, the user would have chosen this cluster's bucket explicitly.
       context.warn(
           "Warning: Using the bucket %s, because SNAPSHOT_BUCKET is set. If the cluster %s is backed up to a different bucket, unset SNAPSHOT_BUCKET."
-              .formatted(bucket.get(), option.get()));
+              .formatted(bucket.get(), clusterOption.get()));
     }
     isStackResolved = true;
   }
 
   /** Uses {@code --cluster}, or else samconfig.toml, or else a search of the Region. */
-  private void lookUpStack(CommandContext context, Optional<String> cluster) throws IOException {
+  private void lookUpStack(CommandContext context, Optional<String> clusterVariable)
+      throws IOException {
     try {
       StackFinder finder = createStackFinder(context);
       stack =
-          option.isPresent() ? Optional.of(finder.find(option)) : finder.findViaSamConfig(cluster);
+          clusterOption.isPresent()
+              ? Optional.of(finder.find(clusterOption))
+              : finder.findViaSamConfig(clusterVariable);
       if (stack.isEmpty() && mayGuessStack()) {
-        searchRegion(finder, cluster);
+        searchRegion(finder, clusterVariable);
       }
     } catch (InvalidInputException invalidInput) {
       throw new InvalidInputException(withWorkaroundHint(invalidInput));
     } catch (ExplainedException failure) {
       throw new ExplainedException(withWorkaroundHint(failure), failure);
     }
-    if (stack.isPresent() && option.isEmpty()) {
+    if (stack.isPresent() && clusterOption.isEmpty()) {
       context.printStderr(
           "Reading the snapshots of %s, from the stack %s."
               .formatted(stack.get().clusterName(), stack.get().name()));
@@ -156,9 +161,9 @@ public final class StackSelection {
    * Searches the Region for the cluster's stack. A failure isn't thrown, because the user may have
    * no stack. It is only added to the later error that SNAPSHOT_BUCKET isn't set.
    */
-  private void searchRegion(StackFinder finder, Optional<String> cluster) {
+  private void searchRegion(StackFinder finder, Optional<String> clusterVariable) {
     try {
-      stack = Optional.of(finder.find(cluster));
+      stack = Optional.of(finder.find(clusterVariable));
       isStackGuessed = true;
     } catch (InvalidInputException noSingleStack) {
       searchErrors = noSingleStack.problems();
@@ -170,7 +175,7 @@ public final class StackSelection {
   /** Returns a copy, with SNAPSHOT_BUCKET and CLUSTER_NAME from {@code --cluster} and the stack. */
   public Map<String, String> withStackVariables(Map<String, String> variables) {
     Map<String, String> merged = new HashMap<>(variables);
-    option.ifPresent(name -> merged.put(CLUSTER_VARIABLE, name));
+    clusterOption.ifPresent(name -> merged.put(CLUSTER_VARIABLE, name));
     if (stack.isPresent()) {
       merged.put(BUCKET_VARIABLE, stack.get().bucket());
       merged.put(CLUSTER_VARIABLE, stack.get().clusterName());
@@ -182,8 +187,8 @@ public final class StackSelection {
    * VAULT_ADDR can point to any Vault, and staging's data must not become production's newest
    * snapshot just because production's samconfig.toml is in the current directory.
    */
-  Map<String, String> withClusterOption(Map<String, String> variables) {
-    return option.isPresent() ? withStackVariables(variables) : variables;
+  Map<String, String> withStackVariablesIfClusterOption(Map<String, String> variables) {
+    return clusterOption.isPresent() ? withStackVariables(variables) : variables;
   }
 
   /** Advises setting ENCRYPTION_KEY to the stack's KMS key, if an upload may have needed that. */

@@ -181,10 +181,10 @@ record DiffPrinter(
       List<String> leftOut = skippedSnapshots.stream().map(Entry::name).toList();
       context.printRaw(JsonMapper.format(Json.of("intervals", rows, "leftOut", leftOut)).strip());
     } else if (context.isInteractive()) {
-      List<Instant> skipped = skippedSnapshots.stream().map(Entry::time).toList();
+      List<Instant> unreadableTimes = skippedSnapshots.stream().map(Entry::time).toList();
       Layout layout = context.layouts().out();
       context.printRaw(
-          HistoryTable.render(layout, comparisons, skipped, this::detailsOfOnlyChange));
+          HistoryTable.render(layout, comparisons, unreadableTimes, this::detailsOfOnlyChange));
     } else {
       context.printRaw(countsTable(comparisons));
       if (scope.paths().isEmpty()) {
@@ -327,8 +327,7 @@ record DiffPrinter(
           "Only the namespace %s is shown, because VAULT_NAMESPACE selects it."
               .formatted(TerminalText.escapeLine(scope.namespace())));
     }
-    if (comparisons.stream()
-        .anyMatch(comparison -> !comparison.diff().unreadableItems().isEmpty())) {
+    if (comparisons.stream().anyMatch(comparison -> !comparison.diff().damagedItems().isEmpty())) {
       return; // A path that seems unchanged may only be unreadable.
     }
     List<ChangedItem> changedItems =
@@ -401,9 +400,9 @@ record DiffPrinter(
       notes.add(
           "The first snapshot is the newer one, so the diff is reversed: + marks what was deleted. Swap the two snapshots for the usual order.");
     }
-    if (!diff.unreadableItems().isEmpty()) {
+    if (!diff.damagedItems().isEmpty()) {
       List<String> paths =
-          diff.unreadableItems().stream().map(item -> item.path()).distinct().toList();
+          diff.damagedItems().stream().map(item -> item.path()).distinct().toList();
       notes.add(
           "Not compared, because of damaged records: "
               + TerminalText.escapeLine(joinShortened(paths, ", ")));
@@ -468,7 +467,7 @@ record DiffPrinter(
   private JsonObject toJson(Comparison comparison) {
     SnapshotDiff diff = comparison.diff();
     List<JsonObject> unreadable =
-        diff.unreadableItems().stream()
+        diff.damagedItems().stream()
             .map(item ->
                 Json.of("path", item.path(), "in", item.isInCluster() ? "cluster" : "snapshot"))
             .toList();

@@ -52,13 +52,13 @@ record DiffReader(
       context.printStderr("To:   " + to.location());
       try (SnapshotPair files = SnapshotPair.unpack(context, from, to)) {
         // For --history files, the Raft index and node checks are either redundant or slow.
-        UnpackedSnapshot fromFile = files.first().skipNeighborsIfExternal();
-        UnpackedSnapshot toFile = files.second().skipNeighborsIfExternal();
+        UnpackedSnapshot fromFile = files.first().postponeNeighborChecksIfExternal();
+        UnpackedSnapshot toFile = files.second().postponeNeighborChecksIfExternal();
 
         boolean isBackwards =
             fromFile.readSealed().takenAt().isAfter(toFile.readSealed().takenAt());
         try (CheckedSnapshot newer =
-                gate.open(isBackwards ? fromFile : toFile, KeyChoice.SNAPSHOT_KEYS);
+                gate.open(isBackwards ? fromFile : toFile, KeyChoice.SEAL_OR_SPARE_KEY);
             CheckedSnapshot older = openOlder(isBackwards ? toFile : fromFile, newer.decrypted())) {
           if (isBackwards) {
             return compareUndamaged(from, newer, to, older);
@@ -76,7 +76,7 @@ record DiffReader(
     UnsealedSnapshot before =
         DamageFilter.warnAndFilter(context, from.location(), start).decrypted();
     UnsealedSnapshot after =
-        DamageFilter.warnAndFilterNext(context, to.location(), end, before).decrypted();
+        DamageFilter.warnAndFilterAgainst(context, to.location(), end, before).decrypted();
     return compare(new State(from.location(), before), new State(to.location(), after));
   }
 
@@ -88,7 +88,7 @@ record DiffReader(
         TempFile clusterFile = TempFile.createIn(context.temporaryDirectory())) {
       VaultSession cluster = ClusterLogin.openSession(context, vault);
       new PermissionCheck(cluster, RequiredCapabilities.DIFF)
-          .failIfDenied("read", PermissionCheck.SNAPSHOT_PATH);
+          .requireIfCheckable("read", PermissionCheck.SNAPSHOT_PATH);
       String address = cluster.node().address().toString();
       context.printStderr("From: " + from.location());
       context.printStderr("To:   the running cluster at " + address);
@@ -96,7 +96,7 @@ record DiffReader(
       try (UnsealedSnapshot live =
               LiveSnapshots.takeForReading(context, cluster, clusterFile, gate);
           UnpackedSnapshot fromFile = UnpackedSnapshot.unpack(context, from);
-          CheckedSnapshot start = openOlder(fromFile.skipNeighborsIfExternal(), live)) {
+          CheckedSnapshot start = openOlder(fromFile.postponeNeighborChecksIfExternal(), live)) {
         UnsealedSnapshot before =
             DamageFilter.warnAndFilter(context, from.location(), start).decrypted();
         UnsealedSnapshot after = DamageFilter.warnAndFilterLive(context, live, before);
@@ -111,7 +111,7 @@ record DiffReader(
         file,
         untrusted ->
             DamageFilter.warnAndFilter(
-                context, file.location(), gate.open(untrusted, KeyChoice.SNAPSHOT_KEYS)));
+                context, file.location(), gate.open(untrusted, KeyChoice.SEAL_OR_SPARE_KEY)));
   }
 
   /** Opens the snapshot that precedes another in a series. The result owns the file. */
@@ -120,12 +120,12 @@ record DiffReader(
     return SnapshotWithFile.decrypt(
         file,
         untrusted ->
-            DamageFilter.warnAndFilterNext(
+            DamageFilter.warnAndFilterAgainst(
                 context, file.location(), openOlder(untrusted, newer), newer));
   }
 
   /** Unlike {@link #compare}, accepts snapshots that are both older than the user's namespace. */
-  Comparison compareNeighbors(SnapshotWithFile start, SnapshotWithFile end)
+  Comparison compareConsecutive(SnapshotWithFile start, SnapshotWithFile end)
       throws IOException, InterruptedException {
     SnapshotDiff diff = filter.resolveAndDiff(start.snapshot(), end.snapshot());
     return new Comparison(
@@ -140,7 +140,7 @@ record DiffReader(
 
   private CheckedSnapshot openOlder(UntrustedSnapshot file, UnsealedSnapshot newer)
       throws IOException, InterruptedException {
-    return gate.open(file, new KeyChoice.NewerKeyringOrSnapshotKeys(newer));
+    return gate.open(file, new KeyChoice.NewerKeyringIfItFits(newer));
   }
 
   private Comparison compare(State start, State end) throws IOException, InterruptedException {

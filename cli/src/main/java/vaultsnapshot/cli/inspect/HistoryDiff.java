@@ -43,7 +43,7 @@ record HistoryDiff(CommandContext context, SnapshotHistory history, DiffReader r
     if (history.nthNewest(0).isEmpty()) {
       throw new ExplainedException(history.noSnapshotMessage(context));
     }
-    history.requireOneClusterAt(/* position= */ 0);
+    history.requireOneClusterFrom(/* position= */ 0);
     List<Entry> readable = new ArrayList<>();
     List<Entry> unreadableEntries = new ArrayList<>();
     for (int position = 0; history.nthNewest(position).isPresent(); position++) {
@@ -60,7 +60,7 @@ record HistoryDiff(CommandContext context, SnapshotHistory history, DiffReader r
       } else {
         readable.add(entry);
       }
-      boolean isBaseline = entry.time().isBefore(start) && !history.isSkippedFile(entry);
+      boolean isBaseline = entry.time().isBefore(start) && !history.isUnusableTierFile(entry);
       if (isBaseline) {
         break;
       }
@@ -100,7 +100,7 @@ record HistoryDiff(CommandContext context, SnapshotHistory history, DiffReader r
         }
         if (open.size() == 2) {
           try (SnapshotWithFile newer = open.removeFirst()) {
-            comparisons.addFirst(reader.compareNeighbors(open.getFirst(), newer));
+            comparisons.addFirst(reader.compareConsecutive(open.getFirst(), newer));
           }
         }
       }

@@ -30,7 +30,7 @@ final class HistoryTable {
       List<Comparison> comparisons,
       List<Instant> unreadableTimes,
       Function<SnapshotDiff, String> details) {
-    HistoryTable history = new HistoryTable(layout);
+    HistoryTable historyTable = new HistoryTable(layout);
     if (comparisons.isEmpty()) {
       return "No two snapshots could be compared.";
     }
@@ -39,14 +39,14 @@ final class HistoryTable {
     Instant end = comparisons.getLast().toTime();
     if (!unreadable.headSet(start).isEmpty()) {
       IntervalSummary summary = IntervalSummary.ofUnreadable(unreadable.headSet(start).size());
-      history.addOrHide(unreadable.first(), start, summary, /* details= */ "");
+      historyTable.addOrHide(unreadable.first(), start, summary, /* details= */ "");
     }
     for (Comparison comparison : comparisons) {
       long unreadableCount =
           unreadable.tailSet(comparison.fromTime()).stream()
               .takeWhile(comparison.toTime()::isAfter)
               .count();
-      history.addOrHide(
+      historyTable.addOrHide(
           comparison.fromTime(),
           comparison.toTime(),
           IntervalSummary.of(comparison.diff(), (int) unreadableCount),
@@ -54,9 +54,9 @@ final class HistoryTable {
     }
     if (!unreadable.tailSet(end).isEmpty()) {
       IntervalSummary summary = IntervalSummary.ofUnreadable(unreadable.tailSet(end).size());
-      history.addOrHide(end, unreadable.last(), summary, /* details= */ "");
+      historyTable.addOrHide(end, unreadable.last(), summary, /* details= */ "");
     }
-    return history.text();
+    return historyTable.text();
   }
 
   private void addOrHide(Instant from, Instant until, IntervalSummary summary, String details) {

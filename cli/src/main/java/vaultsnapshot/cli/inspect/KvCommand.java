@@ -124,7 +124,7 @@ public record KvCommand(CommandContext context) {
       throws IOException {
     String listedNamespace = envNamespacePrefix() + namespacePrefix;
     List<String> childNamespaces =
-        snapshot.namespacePaths().stream()
+        snapshot.namespacePathPrefixes().stream()
             .filter(path -> path.startsWith(listedNamespace) && !path.equals(listedNamespace))
             .map(path -> path.substring(envNamespacePrefix().length()))
             .toList();

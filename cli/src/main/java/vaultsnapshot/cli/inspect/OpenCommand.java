@@ -75,16 +75,16 @@ public final class OpenCommand implements Callable<Integer> {
             + " and its exit code is passed through. Without a command, the server runs until"
             + " you press Ctrl-C."
       })
-  private List<String> words = List.of();
+  private List<String> snapshotAndCommand = List.of();
 
   @Option(names = "--snapshot", paramLabel = "SNAPSHOT", description = "The same as SNAPSHOT.")
-  private Optional<String> option = Optional.empty();
+  private Optional<String> snapshotOption = Optional.empty();
 
   @Option(
       names = "--record",
       description =
           "Save COMMAND's success or failure in CloudWatch, so that 'status' shows it as the latest restore test. With --history, only print it.")
-  private boolean record;
+  private boolean recordsResult;
 
   @Mixin private final MaxAgeOption maxAge = new MaxAgeOption();
 
@@ -99,7 +99,7 @@ public final class OpenCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Arguments arguments = parseArguments();
-    if (record) {
+    if (recordsResult) {
       RestoreTestRecorder recorder = RestoreTestRecorder.forSnapshot(context, arguments.snapshot());
       return recorder.run(() -> openAndRun(arguments, Optional.of(recorder)), this::reportFailure);
     }
@@ -132,23 +132,26 @@ public final class OpenCommand implements Callable<Integer> {
     List<String> typedArguments = spec.commandLine().getParseResult().expandedArgs();
     int separatorIndex = typedArguments.indexOf("--");
     int countAfterSeparator = separatorIndex < 0 ? 0 : typedArguments.size() - separatorIndex - 1;
-    int snapshotCount = words.size() - countAfterSeparator;
+    int snapshotCount = snapshotAndCommand.size() - countAfterSeparator;
     // If -- comes first, as in "open -- FILE COMMAND", the next word is still the snapshot. This
     // allows a file name that begins with a dash.
-    if (snapshotCount == 0 && option.isEmpty() && !words.isEmpty()) {
+    if (snapshotCount == 0 && snapshotOption.isEmpty() && !snapshotAndCommand.isEmpty()) {
       snapshotCount = 1;
     }
-    List<String> command = words.subList(snapshotCount, words.size());
-    boolean needsCommand = record || separatorIndex >= 0;
+    List<String> command = snapshotAndCommand.subList(snapshotCount, snapshotAndCommand.size());
+    boolean needsCommand = recordsResult || separatorIndex >= 0;
     if (snapshotCount > 1 || (needsCommand && command.isEmpty())) {
       throw new InvalidInputException(
           "Invalid arguments",
-          (record && command.isEmpty() ? "--record needs a command to run as the test, so " : "")
+          (recordsResult && command.isEmpty()
+                  ? "--record needs a command to run as the test, so "
+                  : "")
               + "put the command after --, for example: open %snewest -- vault kv get a/b"
-                  .formatted(record ? "--record " : ""));
+                  .formatted(recordsResult ? "--record " : ""));
     }
-    Optional<String> snapshot = words.stream().limit(snapshotCount).findFirst();
-    return new Arguments(SnapshotArgument.requireValue(snapshot, option, context.clock()), command);
+    Optional<String> snapshot = snapshotAndCommand.stream().limit(snapshotCount).findFirst();
+    return new Arguments(
+        SnapshotArgument.requireValue(snapshot, snapshotOption, context.clock()), command);
   }
 
   /** Reports a typo before the snapshot is downloaded. */
@@ -167,10 +170,10 @@ public final class OpenCommand implements Callable<Integer> {
   private TemporaryServer openSnapshot(String argument, Optional<RestoreTestRecorder> recorder)
       throws IOException, InterruptedException {
     Instant deadline = Deadlines.forTransfer();
-    OnUnreadableFile onUnreadable = record ? OnUnreadableFile.FAIL : OnUnreadableFile.WARN;
+    OnUnreadableFile onUnreadable = recordsResult ? OnUnreadableFile.FAIL : OnUnreadableFile.WARN;
     try (SelectedSnapshot selected = SnapshotSelector.select(context, argument, onUnreadable)) {
       context.printStderr("Snapshot: " + selected.location());
-      if (record && !maxAge.isGiven()) {
+      if (recordsResult && !maxAge.isGiven()) {
         warnIfOld(argument, selected);
       }
       SelectedSnapshot tracked =
@@ -184,8 +187,9 @@ public final class OpenCommand implements Callable<Integer> {
       recorder.ifPresent(each -> each.trackServer(binary));
 
       try (UnpackedSnapshot file = UnpackedSnapshot.unpack(context, tracked);
-          UnsealedSnapshot source = spareKey.decrypt(context, file.skipNeighborsIfExternal())) {
-        checkRecords(source, file.location());
+          UnsealedSnapshot source =
+              spareKey.decrypt(context, file.postponeNeighborChecksIfExternal())) {
+        checkStorageRecords(source, file.location());
 
         context.printStderr("Starting a temporary server.");
         TemporaryServer server = TemporaryServer.start(binary, context.temporaryDirectory());
@@ -214,9 +218,9 @@ public final class OpenCommand implements Callable<Integer> {
   }
 
   /** Decrypts every record, because the server gets no leases and reads few others at startup. */
-  private void checkRecords(UnsealedSnapshot source, String location) throws IOException {
+  private void checkStorageRecords(UnsealedSnapshot source, String location) throws IOException {
     DecryptionScan decryptionScan = DecryptionScan.of(source);
-    if (record) {
+    if (recordsResult) {
       decryptionScan.requireIntact();
     } else if (!decryptionScan.damagedRecords().isEmpty()) {
       context.warn(DamageFilter.messageForSnapshot(location, decryptionScan.damagedRecords()));

@@ -30,8 +30,8 @@ final class PathFilter {
 
   /** Normalizes the filter's policy paths, collects {@link #corrections()}, and compares. */
   SnapshotDiff resolveAndDiff(UnsealedSnapshot before, UnsealedSnapshot after) throws IOException {
-    Set<String> namespaces = new HashSet<>(before.namespacePaths());
-    namespaces.addAll(after.namespacePaths());
+    Set<String> namespaces = new HashSet<>(before.namespacePathPrefixes());
+    namespaces.addAll(after.namespacePathPrefixes());
     paths.replaceAll(path ->
         PolicyName.normalizePolicyPath(FullPath.of(namespace, path), namespaces)
             .map(policy -> policy.relativeTo(namespace))
@@ -42,7 +42,7 @@ final class PathFilter {
 
   void requireNamespace(UnsealedSnapshot before, UnsealedSnapshot after) throws IOException {
     String prefix = FullPath.namespacePrefix(namespace);
-    if (!prefix.isEmpty() && !before.namespacePaths().contains(prefix)) {
+    if (!prefix.isEmpty() && !before.namespacePathPrefixes().contains(prefix)) {
       after.namespace(namespace); // Throws if the later snapshot lacks the namespace too.
     }
   }

@@ -49,7 +49,7 @@ final class RestoreTestRecorder {
       return new RestoreTestRecorder(context, Optional.empty());
     }
     if (SnapshotFile.findFile(snapshot).isPresent()
-        || BucketConnection.otherToolKey(snapshot).isPresent()) {
+        || BucketConnection.otherToolS3Key(snapshot).isPresent()) {
       throw new InvalidInputException(
           "--record works only with this tool's backups in S3. Choose a snapshot from 'vault-snapshot list', add --history for another tool's backups, or omit --record to run the test without saving its result");
     }

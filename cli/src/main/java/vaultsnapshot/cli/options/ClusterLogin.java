@@ -80,7 +80,7 @@ public final class ClusterLogin {
   public static VaultSession openSession(CommandContext context, VaultClient vault)
       throws IOException, InterruptedException {
     return vault.login(
-        awaitLeader(context, vault::requireActiveNode), new Login.Token(token(context)));
+        awaitLeader(context, vault::findActiveNodeOrDiagnose), new Login.Token(token(context)));
   }
 
   public static <T> T awaitLeader(CommandContext context, IoSupplier<T> search)

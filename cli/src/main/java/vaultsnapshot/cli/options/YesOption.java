@@ -26,7 +26,7 @@ public final class YesOption {
   }
 
   /** Asks even with {@code --yes}, but the end of standard input then counts as no. */
-  public boolean askEvenIfGiven(CommandContext context, String question)
+  public boolean askEvenWithYes(CommandContext context, String question)
       throws IOException, InterruptedException {
     try {
       return context.askYesOrNo(question);
@@ -46,6 +46,6 @@ public final class YesOption {
       context.print(question + " Confirmed by --yes.");
       return true;
     }
-    return context.askOrSuggestYesOption(question);
+    return context.askYesOrNoWithOptionHint(question);
   }
 }

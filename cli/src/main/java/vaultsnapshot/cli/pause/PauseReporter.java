@@ -76,7 +76,7 @@ public final class PauseReporter implements PauseRunner.Listener {
 
   @Override
   public void onBackupDeleted() throws IOException {
-    recorder.deleteRecord();
+    recorder.deleteSavedFile();
   }
 
   @Override

@@ -38,7 +38,7 @@ public final class PauseScheduleTexts {
     if (!expiring.isEmpty()) {
       lines.add(renewalWarning(expiring));
     }
-    if (!schedule.expiries().isComplete()) {
+    if (!schedule.expiries().wereAllReadable()) {
       lines.add(
           "Warning: More leases may expire during the downtime than this plan shows, because the CLI couldn't read all leases.");
     }

@@ -89,16 +89,17 @@ public final class PauseTexts {
     if (paths.isEmpty()) {
       return Optional.empty();
     }
-    String others = paths.size() == 1 ? "" : Amounts.pluralize(paths.size(), "item") + ", such as ";
+    String countPrefix =
+        paths.size() == 1 ? "" : Amounts.pluralize(paths.size(), "item") + ", such as ";
     return Optional.of(
         TerminalText.escapeLine(
             "Couldn't verify %s: your token lacks the 'read' capability, or the server didn't respond. To confirm the recovery, read %s yourself."
                 .formatted(
-                    others + paths.getFirst(), paths.size() == 1 ? "the item" : "the items")));
+                    countPrefix + paths.getFirst(), paths.size() == 1 ? "the item" : "the items")));
   }
 
   static String standbyAdvice(TargetCluster target, StandbyCheck.StandbyProblem problem) {
-    if (problem.isResponding()) {
+    if (problem.isStale()) {
       return "The node %s still rejects client requests or doesn't serve the recovered data. Restart and unseal it."
           .formatted(problem.label());
     }

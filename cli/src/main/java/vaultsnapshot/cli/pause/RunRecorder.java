@@ -112,7 +112,7 @@ public final class RunRecorder implements AutoCloseable {
   }
 
   /** Corrects "nothing was changed", because the code that threw can't know of earlier plans. */
-  public ExplainedException correctIfWritten(ExplainedException error) {
+  public ExplainedException correctNothingChangedClaim(ExplainedException error) {
     return hasSentWrites() ? NothingChangedClaim.correct(error) : error;
   }
 
@@ -124,7 +124,7 @@ public final class RunRecorder implements AutoCloseable {
   }
 
   /** Reverses {@link #saveNextToBackup}, after a pause that wrote nothing to the cluster. */
-  void deleteRecord() throws IOException {
+  void deleteSavedFile() throws IOException {
     Files.deleteIfExists(savedFile.orElseThrow());
     savedFile = Optional.empty();
     runMetadata.remove("backup");

@@ -74,10 +74,10 @@ public record PlanReport(
     /** The user passed {@code --no-backup}. */
     SKIPPED_BY_USER,
     /** The user passed {@code --no-backup}, but the pause always takes one. */
-    ONLY_IN_PAUSE,
+    FORCED_BY_PAUSE,
     NO_PERMISSION,
     TOKEN_HAS_USE_LIMIT,
-    TOKEN_LOOKUP_FAILED,
+    TOKEN_CHECK_FAILED,
     /** The active node can't be reached from this machine. */
     NO_ACTIVE_NODE
   }

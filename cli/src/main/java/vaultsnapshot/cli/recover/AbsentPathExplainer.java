@@ -27,8 +27,8 @@ final class AbsentPathExplainer {
   private final boolean mayNeedNamespaceHint;
 
   // Each reason is printed once: some may come before a search, and the rest after it.
-  private boolean hasPrintedReasons;
-  private boolean hasPrintedHints;
+  private boolean hasReportedBeforeSearch;
+  private boolean hasExplainedAll;
 
   AbsentPathExplainer(PlanExecution execution, PlanReport report, boolean hasNamespaces) {
     this.execution = execution;
@@ -48,24 +48,25 @@ final class AbsentPathExplainer {
       explainOnce(paths);
       return;
     }
-    printReasons(note -> !note.isTypoHint(), _ -> true);
-    hasPrintedReasons = true;
+    printNotesAndSnapshotAge(note -> !note.isTypoHint(), _ -> true);
+    hasReportedBeforeSearch = true;
   }
 
   /** Includes hints about possible typos, and omits anything that was already printed. */
   void explainOnce(Collection<RequestedPath> paths) {
-    if (hasPrintedHints || paths.isEmpty()) {
+    if (hasExplainedAll || paths.isEmpty()) {
       return;
     }
-    Set<String> wantedPaths = paths.stream().map(RequestedPath::path).collect(Collectors.toSet());
-    printReasons(
-        note -> !hasPrintedReasons || note.isTypoHint(),
-        skip -> wantedPaths.contains(skip.path().text()));
+    Set<String> requestedPaths =
+        paths.stream().map(RequestedPath::path).collect(Collectors.toSet());
+    printNotesAndSnapshotAge(
+        note -> !hasReportedBeforeSearch || note.isTypoHint(),
+        skip -> requestedPaths.contains(skip.path().text()));
     if (mayNeedNamespaceHint) {
       context.printStderr(
           "If the item is in a namespace, start the path with that namespace, or set VAULT_NAMESPACE.");
     }
-    hasPrintedHints = true;
+    hasExplainedAll = true;
   }
 
   /** Returns whether, apart from possible typos, the only reason is "not in the snapshot". */
@@ -75,7 +76,7 @@ final class AbsentPathExplainer {
         .allMatch(note -> note.isTypoHint() || note.is(ItemProblem.NOT_IN_SNAPSHOT));
   }
 
-  private void printReasons(Predicate<Note> noteFilter, Predicate<Skip> skipFilter) {
+  private void printNotesAndSnapshotAge(Predicate<Note> noteFilter, Predicate<Skip> skipFilter) {
     List<String> texts =
         report.plan().skipped().stream()
             .filter(skip -> skip.category() == Skip.Category.ABSENT)
@@ -87,12 +88,13 @@ final class AbsentPathExplainer {
                     .collect(Collectors.joining("\n")))
             .filter(text -> !text.isEmpty())
             .toList();
-    boolean listsAll = execution.options().showsFullLists(context);
-    List<String> shownTexts = listsAll ? texts : new ListLimit(MAX_EXPLAINED_PATHS).shorten(texts);
+    boolean showsFullLists = execution.options().showsFullLists(context);
+    List<String> shownTexts =
+        showsFullLists ? texts : new ListLimit(MAX_EXPLAINED_PATHS).shorten(texts);
     shownTexts.forEach(context::printStderr);
 
     // If backups have stopped, the newest snapshot can be older than the item.
-    if (!texts.isEmpty() && !hasPrintedReasons && execution.promptPolicy().isOnTerminal()) {
+    if (!texts.isEmpty() && !hasReportedBeforeSearch && execution.promptPolicy().isOnTerminal()) {
       Instant takenAt = report.snapshots().getFirst().takenAt();
       Instant now = context.clock().instant();
       context.printStderr(

@@ -22,7 +22,7 @@ record FieldPicker(
 
   /** Returns the missing fields. Warns if there are none, as the secret has changed since. */
   List<String> missingFieldsOrWarn() {
-    List<String> missing = FieldDiff.Edit.ADD.sensitiveNamesIn(diffs);
+    List<String> missing = FieldDiff.Edit.ADD.fieldNamesIn(diffs);
     if (missing.isEmpty()) {
       context.warn("No field is missing anymore. The secret has changed since the plan was made.");
     }
@@ -31,9 +31,9 @@ record FieldPicker(
 
   /** Returns the chosen names, or an empty list if the user goes back to the plan. */
   List<String> askForFields(String typedNames) throws IOException, InterruptedException {
-    List<String> missing = FieldDiff.Edit.ADD.sensitiveNamesIn(diffs);
+    List<String> missing = FieldDiff.Edit.ADD.fieldNamesIn(diffs);
     List<String> offered =
-        Stream.concat(missing.stream(), FieldDiff.Edit.CHANGE.sensitiveNamesIn(diffs).stream())
+        Stream.concat(missing.stream(), FieldDiff.Edit.CHANGE.fieldNamesIn(diffs).stream())
             .toList();
     if (offered.isEmpty()) {
       context.warn(
@@ -69,7 +69,7 @@ record FieldPicker(
         table.addRow(
             ShellText.quote(name), missing.contains(name) ? "missing" : "has another value"));
     context.printRaw(table.text());
-    List<String> newer = FieldDiff.Edit.REMOVE.sensitiveNamesIn(diffs);
+    List<String> newer = FieldDiff.Edit.REMOVE.fieldNamesIn(diffs);
     context.print(
         "The fields that you don't choose stay as they are now%s."
             .formatted(newer.isEmpty() ? "" : ", including " + ShellText.quoteAndJoin(newer)));

@@ -31,8 +31,9 @@ record KvSecretMenu(
     PlanExecution execution, Optional<RequestedSecret> secret, RecoveryRequest request) {
   /** The choices that fit a plan, and the hints that point to them. */
   record Entries(List<Choice> choices, List<Hint> hints) {
-    Entries withChoice(Optional<Choice> olderChoice) {
-      return new Entries(Stream.concat(choices.stream(), olderChoice.stream()).toList(), hints);
+    Entries withChoice(Optional<Choice> searchOlderChoice) {
+      return new Entries(
+          Stream.concat(choices.stream(), searchOlderChoice.stream()).toList(), hints);
     }
   }
 
@@ -41,7 +42,7 @@ record KvSecretMenu(
     secret = secret.filter(_ -> execution.mayAsk(PromptPolicy.Question.FIELDS_OR_VERSION));
   }
 
-  Entries offerFor(Plan plan) throws IOException, InterruptedException {
+  Entries entriesFor(Plan plan) throws IOException, InterruptedException {
     if (secret.isEmpty() || plan.changes().isEmpty()) {
       return new Entries(List.of(), List.of());
     }
@@ -70,8 +71,8 @@ record KvSecretMenu(
           Hint.general(
               "A later version may be good. Type v to see what each changed, and choose a version."));
     }
-    boolean isWhole = !request.kvChoice().hasFieldsOrLiveVersion();
-    if (replacesValue(change) && isWhole && RepeatedEdits.changesCustomMetadata(change)) {
+    boolean isWholeSecret = !request.kvChoice().hasFieldsOrLiveVersion();
+    if (replacesValue(change) && isWholeSecret && RepeatedEdits.changesCustomMetadata(change)) {
       hints.add(Hint.general("To keep the current custom_metadata, type f and choose the fields."));
     }
     return hints;
@@ -119,7 +120,7 @@ record KvSecretMenu(
   }
 
   private static boolean hasEdit(List<FieldDiff> fields, FieldDiff.Edit edit) {
-    return !edit.sensitiveNamesIn(fields).isEmpty();
+    return !edit.fieldNamesIn(fields).isEmpty();
   }
 
   /** Asks whether to search older snapshots, and offers the secret's versions instead. */
@@ -157,28 +158,29 @@ record KvSecretMenu(
   private Choice missingFieldsChoice() {
     String refusal =
         "The plan is unchanged, because m takes no field names. Type m alone to recover all missing fields, or f NAME to choose fields.";
-    return warningOnFailure(
+    return newChoice(
             "[m]issing fields only",
             "m|missing",
-            _ -> answerFor(fieldPicker().missingFieldsOrWarn(), /* meansAllMissing= */ true))
+            _ -> answerFor(fieldPicker().missingFieldsOrWarn(), /* wantsAllMissingFields= */ true))
         .refusingArguments(() -> execution.context().warn(refusal));
   }
 
   private Choice fieldsChoice() {
-    return warningOnFailure(
+    return newChoice(
         "[f]ields",
         "f|fields?",
-        typed -> answerFor(fieldPicker().askForFields(typed), /* meansAllMissing= */ false));
+        typed -> answerFor(fieldPicker().askForFields(typed), /* wantsAllMissingFields= */ false));
   }
 
   private Choice versionsChoice() {
-    return warningOnFailure("[v]ersions", "v|versions?", this::chooseVersion);
+    return newChoice("[v]ersions", "v|versions?", this::chooseVersion);
   }
 
   private Optional<Answer> chooseVersion(String typed) throws IOException, InterruptedException {
     RequestedSecret kvSecret = secret.orElseThrow();
     Optional<RecoveryRequest> chosen =
-        new VersionPicker(execution.context(), kvSecret.readHistory(), request.withoutAutoFields())
+        new VersionPicker(
+                execution.context(), kvSecret.readHistory(), request.withoutMissingFieldsChoice())
             .ask(typed);
     if (chosen.isPresent() && request.kvChoice().wantsAllMissingFields()) {
       chosen = kvSecret.narrowToMissingFields(chosen.get());
@@ -191,10 +193,10 @@ record KvSecretMenu(
     return chosen.map(Answer.ChosenVersion::new);
   }
 
-  private static Optional<Answer> answerFor(List<String> names, boolean meansAllMissing) {
+  private static Optional<Answer> answerFor(List<String> names, boolean wantsAllMissingFields) {
     return names.isEmpty()
         ? Optional.empty()
-        : Optional.of(new Answer.ChosenFields(names, meansAllMissing));
+        : Optional.of(new Answer.ChosenFields(names, wantsAllMissingFields));
   }
 
   private FieldPicker fieldPicker() throws IOException, InterruptedException {
@@ -206,7 +208,7 @@ record KvSecretMenu(
   }
 
   /** On a failed read it warns and asks again, because starting over needs the unseal keys. */
-  private Choice warningOnFailure(String label, String pattern, Choice.Action action) {
+  private Choice newChoice(String label, String pattern, Choice.Action action) {
     return new Choice(
         label,
         pattern,

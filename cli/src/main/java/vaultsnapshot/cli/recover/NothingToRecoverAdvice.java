@@ -132,7 +132,7 @@ final class NothingToRecoverAdvice {
       RecoverSession session, RecoveryRequest request, String location) {
     String remedy =
         SuggestedRecover.of(RecoverArguments.of(request), location, Set.of())
-            .repeatedWith()
+            .tryRepeat()
             .flatMap(session.commandRenderer()::render)
             .map("run:"::concat)
             .orElse("add --snapshot " + ShellText.quote(location));

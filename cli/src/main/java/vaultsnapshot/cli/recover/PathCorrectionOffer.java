@@ -33,7 +33,7 @@ record PathCorrectionOffer(
         ? request
         : offer(
             PathCorrections.findCorrections(
-                snapshot, connection.context().namespace(), typedPaths()));
+                snapshot, connection.context().namespace(), pathsAsTyped()));
   }
 
   /**
@@ -55,9 +55,9 @@ record PathCorrectionOffer(
     Map<String, String> typesByMount = new HashMap<>();
     mounts.stream()
         .filter(MountClient::isKvV2)
-        .forEach(engine -> typesByMount.put(engine.fullPath(), engine.typeAndVersion()));
+        .forEach(engine -> typesByMount.put(engine.fullPath(), engine.typeLabel()));
     List<PathCorrection> corrections =
-        PathCorrections.correctKvPath(typesByMount, namespace, typedPaths().getFirst())
+        PathCorrections.correctKvPath(typesByMount, namespace, pathsAsTyped().getFirst())
             .filter(correction -> !correction.correctedPath().endsWithSlash())
             .stream()
             .toList();
@@ -73,34 +73,34 @@ record PathCorrectionOffer(
     return !IoSupplier.emptyOnPermanentFailure(secret::listVersions).orElse(List.of()).isEmpty();
   }
 
-  private List<String> typedPaths() {
-    return request.argumentSelection().paths().stream()
-        .map(path -> request.displayPath(path.path()))
+  private List<String> pathsAsTyped() {
+    return request.commandLineSelection().paths().stream()
+        .map(path -> request.relativePath(path.path()))
         .toList();
   }
 
   private RecoveryRequest offer(List<PathCorrection> corrections)
       throws IOException, InterruptedException {
     CommandContext context = connection.context();
-    warnAboutOtherHosts(typedPaths());
-    Map<String, String> newPaths = new LinkedHashMap<>();
+    warnAboutOtherHosts(pathsAsTyped());
+    Map<String, String> fullPathsByTyped = new LinkedHashMap<>();
     for (PathCorrection correction : corrections) {
       if (correction.kind() == PathCorrection.Kind.SSH_CA) {
         continue; // The plan refuses this path, and suggests an undo.
       }
       if (canOffer(correction)) {
-        newPaths.put(correction.typedPath(), correction.correctedPath().text());
+        fullPathsByTyped.put(correction.typedPath(), correction.correctedPath().text());
       } else {
         context.printStderr(correction.advice(context.namespace()));
       }
     }
     List<String> displayPaths =
-        newPaths.values().stream()
+        fullPathsByTyped.values().stream()
             .distinct()
-            .map(request::displayPath)
+            .map(request::relativePath)
             .map(TerminalText::shellQuote)
             .toList();
-    if (newPaths.isEmpty()
+    if (fullPathsByTyped.isEmpty()
         || !context.askYesOrNo(
             "This command takes an item's own path, not its form in a URL, policy or API request.\nContinue with %s?"
                 .formatted(InputProblems.joinFirstTen(displayPaths, ", ")))) {
@@ -108,9 +108,9 @@ record PathCorrectionOffer(
     }
     return new RecoveryRequest(
         request.api(),
-        corrected(request.selection(), newPaths),
-        corrected(request.argumentSelection(), newPaths),
-        corrected(request.oldCredentialsSelection(), newPaths),
+        corrected(request.selection(), fullPathsByTyped),
+        corrected(request.commandLineSelection(), fullPathsByTyped),
+        corrected(request.oldCredentialsSelection(), fullPathsByTyped),
         request.kvVersion(),
         request.options(),
         request.kvChoice());
@@ -143,7 +143,7 @@ record PathCorrectionOffer(
     // --to may have derived its target.
     boolean isUnreviewed = promptPolicy.hasYesOption() || promptPolicy.hasConfirmOption();
     boolean hasTarget =
-        request.argumentSelection().paths().stream().anyMatch(RequestedPath::isRedirected);
+        request.commandLineSelection().paths().stream().anyMatch(RequestedPath::hasOtherTarget);
     boolean needsOneSecret =
         request.kvVersion().isPresent() || request.kvChoice().isLimitedToFields();
     if (isUnreviewed
@@ -154,12 +154,12 @@ record PathCorrectionOffer(
     return correction.isInNamespace(request.api().namespace());
   }
 
-  private Selection corrected(Selection selection, Map<String, String> newPaths) {
+  private Selection corrected(Selection selection, Map<String, String> fullPathsByTyped) {
     return selection.withPaths(
         selection.paths().stream()
             .map(path ->
                 path.withSourcePath(
-                    newPaths.getOrDefault(request.displayPath(path.path()), path.path())))
+                    fullPathsByTyped.getOrDefault(request.relativePath(path.path()), path.path())))
             .toList());
   }
 }

@@ -15,29 +15,29 @@ import vaultsnapshot.recovery.recover.PlannedRecover;
 import vaultsnapshot.recovery.recover.RecoveryPlan;
 import vaultsnapshot.recovery.recover.SearchContext;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
-import vaultsnapshot.recovery.search.PlanComparison;
+import vaultsnapshot.recovery.search.PlanComparer;
 import vaultsnapshot.recovery.trust.CheckResult;
 import vaultsnapshot.recovery.trust.RecoverChecks;
 import vaultsnapshot.recovery.trust.TrustCheck;
 
 /** A decrypted snapshot, and the planner's output for it, whose {@code plan()} users review. */
 record PlanFromSnapshot(
-    SnapshotWithFile opened,
-    SearchContext snapshotChoice,
+    SnapshotWithFile source,
+    SearchContext searchContext,
     RecoverChecks checks,
     PlannedRecover plannedRun)
     implements AutoCloseable {
 
   PlanFromSnapshot withPlannedRun(PlannedRecover newRun) {
-    return new PlanFromSnapshot(opened, snapshotChoice, checks, newRun);
+    return new PlanFromSnapshot(source, searchContext, checks, newRun);
   }
 
-  PlanComparison comparison() {
-    return new PlanComparison(plannedRun);
+  PlanComparer comparer() {
+    return new PlanComparer(plannedRun);
   }
 
   String location() {
-    return opened.file().location();
+    return source.file().location();
   }
 
   /** Returns whether there is no change, failure, or mount for --overwrite to move back. */
@@ -54,7 +54,7 @@ record PlanFromSnapshot(
         && plan.unchangedCount() > 0
         && plan.skipped().isEmpty()
         && plan.notices().isEmpty()
-        && opened.file().checkResults().resultOf(TrustCheck.CLUSTER_KEYS)
+        && source.file().checkResults().resultOf(TrustCheck.CLUSTER_KEYS)
             != CheckResult.UNPROVEN_CLUSTER_ID;
   }
 
@@ -65,12 +65,12 @@ record PlanFromSnapshot(
   boolean canSuggestUndo() {
     Plan plan = plannedRun.plan();
     RecoveryPlan details = plannedRun.recoveryPlan();
-    if (details.selectedPaths().stream().anyMatch(RequestedPath::isRedirected)
+    if (details.selectedPaths().stream().anyMatch(RequestedPath::hasOtherTarget)
         || plannedRun.request().kvChoice().isLimitedToFields()
         || plan.notices().stream().anyMatch(notice -> notice.is(SnapshotWarning.OTHER_CLUSTER))) {
       return false;
     }
-    return details.needsOverwrite()
+    return details.refusesForLackOfOverwrite()
         || plan.changes().stream()
             .anyMatch(change -> change.action() == PlannedChange.Action.UPDATE);
   }
@@ -88,7 +88,7 @@ record PlanFromSnapshot(
     }
     List<String> overwritten =
         plannedRun.plan().changes().stream()
-            .flatMap(change -> FieldDiff.Edit.CHANGE.sensitiveNamesIn(change.fields()).stream())
+            .flatMap(change -> FieldDiff.Edit.CHANGE.fieldNamesIn(change.fields()).stream())
             .toList();
     if (!overwritten.isEmpty()) {
       throw new ExplainedException(
@@ -99,6 +99,6 @@ record PlanFromSnapshot(
 
   @Override
   public void close() throws IOException {
-    opened.close();
+    source.close();
   }
 }

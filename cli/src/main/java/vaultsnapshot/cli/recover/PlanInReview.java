@@ -19,7 +19,7 @@ record PlanInReview(
     PlanFromSnapshot plan,
     Optional<RequestedSecret> secret,
     List<Hint> timeHints,
-    RepeatedEditHints editHints,
+    RepeatedEditHints repeatedEditHints,
     boolean hasNoOlderPlan,
     Stage stage) {
 
@@ -28,12 +28,12 @@ record PlanInReview(
   record Unseen() implements Stage {}
 
   /** The user has chosen {@code [o]lder} instead. */
-  record PassedOver(Answer.SearchOlder answer) implements Stage {}
+  record Skipped(Answer.SearchOlder answer) implements Stage {}
 
   /** The plan is empty and hasn't been shown. It will be, unless a search finds another. */
-  record EmptyNotShown(FinishedPlan outcome, ApprovalPrompt prompt) implements Stage {}
+  record Postponed(FinishedPlan finishedPlan, ApprovalPrompt prompt) implements Stage {}
 
-  record Ended(FinishedPlan outcome) implements Stage {}
+  record Ended(FinishedPlan finishedPlan) implements Stage {}
 
   static PlanInReview of(PlanFromSnapshot plan) {
     return new PlanInReview(
@@ -45,36 +45,36 @@ record PlanInReview(
         new Unseen());
   }
 
-  FinishedPlan outcome() {
+  FinishedPlan finishedPlan() {
     return switch (stage) {
-      case EmptyNotShown postponed -> postponed.outcome();
-      case Ended ended -> ended.outcome();
-      case Unseen _, PassedOver _ -> throw new IllegalStateException("The plan has no result yet");
+      case Postponed postponed -> postponed.finishedPlan();
+      case Ended ended -> ended.finishedPlan();
+      case Unseen _, Skipped _ -> throw new IllegalStateException("The plan has no result yet");
     };
   }
 
   PlanInReview withStage(Stage newStage) {
-    return new PlanInReview(plan, secret, timeHints, editHints, hasNoOlderPlan, newStage);
+    return new PlanInReview(plan, secret, timeHints, repeatedEditHints, hasNoOlderPlan, newStage);
   }
 
   /** Replaces the plan with another from the same snapshot. */
   PlanInReview withPlan(PlanFromSnapshot newPlan) {
-    return new PlanInReview(newPlan, secret, timeHints, editHints, hasNoOlderPlan, stage);
+    return new PlanInReview(newPlan, secret, timeHints, repeatedEditHints, hasNoOlderPlan, stage);
   }
 
   PlanInReview withSecret(Optional<RequestedSecret> newSecret) {
-    return new PlanInReview(plan, newSecret, timeHints, editHints, hasNoOlderPlan, stage);
+    return new PlanInReview(plan, newSecret, timeHints, repeatedEditHints, hasNoOlderPlan, stage);
   }
 
   PlanInReview withTimeHints(List<Hint> hints) {
-    return new PlanInReview(plan, secret, hints, editHints, hasNoOlderPlan, stage);
+    return new PlanInReview(plan, secret, hints, repeatedEditHints, hasNoOlderPlan, stage);
   }
 
-  PlanInReview withEditHints(RepeatedEditHints edits) {
-    return new PlanInReview(plan, secret, timeHints, edits, hasNoOlderPlan, stage);
+  PlanInReview withRepeatedEditHints(RepeatedEditHints hints) {
+    return new PlanInReview(plan, secret, timeHints, hints, hasNoOlderPlan, stage);
   }
 
   PlanInReview withNoOlderPlan() {
-    return new PlanInReview(plan, secret, timeHints, editHints, true, stage);
+    return new PlanInReview(plan, secret, timeHints, repeatedEditHints, true, stage);
   }
 }

@@ -25,26 +25,26 @@ import vaultsnapshot.recovery.trust.SameClusterGuard;
  */
 record RecoverFlow(
     RecoverSession session,
-    SnapshotOpener opener,
+    SnapshotDecryptor decryptor,
     SearchableHistory history,
-    StrayArguments strayArguments) {
+    PathHeuristics pathHeuristics) {
 
   /** Returns whether everything was recovered. */
   boolean recover(RecoveryRequest typedRequest) throws IOException, InterruptedException {
-    ExclusionCheck exclusions = ExclusionCheck.startWithCluster(typedRequest, promptPolicy());
+    ExclusionCheck exclusionCheck = ExclusionCheck.startWithCluster(typedRequest, promptPolicy());
 
     try (UnpackedSnapshot file = download()) {
       session.gate().checkRaftIndexAndNodes(file.checkResults());
       RetainedVersionOffer offer =
           new RetainedVersionOffer(session, typedRequest, file, file.readSealed().takenAt());
-      return switch (offer.offer(history.olderChoice(file.location()))) {
+      return switch (offer.offerAndApply(history.searchOlderChoice(file.location()))) {
         case RetainedVersionOffer.Ended ended ->
             ended.result().status() == RunResult.Status.COMPLETE;
         case RetainedVersionOffer.NeedsKeys needsKeys -> {
           try (CheckedSnapshot checked =
               decryptOrAdvise(file, offer.withRequest(needsKeys.request()))) {
             yield planAndWalk(
-                typedRequest, needsKeys, new SnapshotWithFile(file, checked), exclusions);
+                typedRequest, needsKeys, new SnapshotWithFile(file, checked), exclusionCheck);
           }
         }
       };
@@ -55,7 +55,7 @@ record RecoverFlow(
     CommandContext context = session.context();
     SelectedSnapshot selected = SnapshotSelector.select(context, history.snapshotArgument());
     context.printStderr(TextKind.CHOSEN_SNAPSHOT, "Reading " + selected.location());
-    return UnpackedSnapshot.unpackAndOwn(
+    return UnpackedSnapshot.unpackAndAdopt(
         selected, () -> UnpackedSnapshot.unpackAndHash(context, selected));
   }
 
@@ -63,7 +63,7 @@ record RecoverFlow(
   private CheckedSnapshot decryptOrAdvise(UnpackedSnapshot file, RetainedVersionOffer offer)
       throws IOException, InterruptedException {
     try {
-      return opener.decrypt(file);
+      return decryptor.decrypt(file);
     } catch (InputEndedException | UnavailableKeyException keysUnavailable) {
       offer.printRollbackAdvice();
       throw keysUnavailable;
@@ -74,37 +74,40 @@ record RecoverFlow(
       RecoveryRequest typedRequest,
       RetainedVersionOffer.NeedsKeys needsKeys,
       SnapshotWithFile snapshot,
-      ExclusionCheck exclusions)
+      ExclusionCheck exclusionCheck)
       throws IOException, InterruptedException {
     WalkMessages messages =
-        new WalkMessages(session, history, typedRequest, snapshot.snapshot().namespacePaths());
+        new WalkMessages(
+            session, history, typedRequest, snapshot.snapshot().namespacePathPrefixes());
     Optional<SameClusterGuard> guard = startGuardIfNeeded(snapshot);
     try {
       // Unlike the typed request, this one has the fields and corrections that the user has chosen.
       RecoveryRequest request =
           new PathCorrectionOffer(session.connection(), promptPolicy(), needsKeys.request())
               .correctPaths(snapshot.snapshot());
-      new StrayArgumentCheck(strayArguments, request, session)
-          .requireSuspectsExist(snapshot, () -> history.findOlder(snapshot.file().location()));
-      SnapshotWithFile.Decryptor guarded = unsealerFor(guard);
-      PlanFromSnapshot firstPlan = plan(request, snapshot);
+      new PathArgumentCheck(pathHeuristics, request, session)
+          .requireSuspiciousPathsExist(
+              snapshot, () -> history.findOlder(snapshot.file().location()));
+      SnapshotWithFile.Decryptor guarded = guardedDecryptor(guard);
+      PlanFromSnapshot firstPlan = makeFirstPlan(request, snapshot);
       try (SnapshotWalk walk =
-          new SnapshotWalk(session, history, guarded, messages, exclusions, request, firstPlan)) {
-        return walk.run(needsKeys.olderSearch());
+          new SnapshotWalk(
+              session, history, guarded, messages, exclusionCheck, request, firstPlan)) {
+        return walk.run(needsKeys.searchOlderAnswer());
       }
     } finally {
       guard.ifPresent(SameClusterGuard::close);
     }
   }
 
-  private PlanFromSnapshot plan(RecoveryRequest request, SnapshotWithFile snapshot)
+  private PlanFromSnapshot makeFirstPlan(RecoveryRequest request, SnapshotWithFile snapshot)
       throws IOException, InterruptedException {
     // Accept a saved plan's exclusions even if they match nothing in this snapshot. If the plan
     // was saved during a search of older snapshots, they may match only in a newer one.
     Set<String> knownExclusions =
         promptPolicy().appliesSavedPlan() ? request.selection().exclusions() : Set.of();
-    SearchContext search = new SearchContext(/* isChosenByUser= */ true, knownExclusions);
-    return session.plan(request, DroppedPaths.NOTHING, snapshot, search);
+    SearchContext searchContext = new SearchContext(/* isFirstSnapshot= */ true, knownExclusions);
+    return session.makePlan(request, DroppedPaths.NOTHING, snapshot, searchContext);
   }
 
   /** Another tool's history can mix clusters, so a search must stay with the first snapshot's. */
@@ -118,11 +121,12 @@ record RecoverFlow(
         session.gate().newSameClusterGuard(first.file().readSealed(), first.snapshot()));
   }
 
-  private SnapshotWithFile.Decryptor unsealerFor(Optional<SameClusterGuard> guard) {
+  private SnapshotWithFile.Decryptor guardedDecryptor(Optional<SameClusterGuard> guard) {
     if (guard.isEmpty()) {
-      return opener::decrypt;
+      return decryptor::decrypt;
     }
-    return file -> guard.get().open(file, opener.hasUsedClusterKeys(), () -> opener.decrypt(file));
+    return file ->
+        guard.get().open(file, decryptor.hasUsedClusterKeys(), () -> decryptor.decrypt(file));
   }
 
   private PromptPolicy promptPolicy() {

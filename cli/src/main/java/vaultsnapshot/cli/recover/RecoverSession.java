@@ -51,7 +51,7 @@ import vaultsnapshot.recovery.trust.SnapshotGate;
  */
 record RecoverSession(
     PlanExecution execution, PlanReport.Cluster targetCluster, CurrentClusterReader clusterReader) {
-  record FinishedPlan(PlannedRecover run, PlanReport report, RunResult result) {
+  record FinishedPlan(PlannedRecover plannedRun, PlanReport report, RunResult result) {
     /** Returns whether the plan was declined or blocked. No search is offered then. */
     boolean isStopped() {
       return result.status() == Status.CANCELLED
@@ -60,7 +60,7 @@ record RecoverSession(
     }
 
     /** Computes the status again without the absent paths, which an older snapshot may have. */
-    boolean isComplete() {
+    boolean isCompleteExceptAbsent() {
       List<Skip> skips =
           result.unresolved().stream()
               .filter(skip -> skip.category() != Skip.Category.ABSENT)
@@ -71,18 +71,18 @@ record RecoverSession(
 
     /** Returns the paths that the snapshot lacks. The result has no skip for excluded ones. */
     List<RequestedPath> absentPaths() {
-      Set<FullPath> remainingPaths =
+      Set<FullPath> unresolvedPaths =
           result.unresolved().stream().map(Skip::path).collect(Collectors.toSet());
-      return run.recoveryPlan().absentPaths().stream()
-          .filter(path -> remainingPaths.contains(new FullPath(path.path())))
+      return plannedRun.recoveryPlan().absentPaths().stream()
+          .filter(path -> unresolvedPaths.contains(new FullPath(path.path())))
           .toList();
     }
   }
 
   /** A plan as it stood after any exclusions at the approval prompt, and what became of it. */
-  record ReviewedPlan(ReviewableRecover plan, ReviewOutcome outcome) {
+  record ReviewedPlan(ReviewableRecover reviewable, ReviewOutcome outcome) {
     FinishedPlan finishedWith(RunResult result) {
-      return new FinishedPlan(plan.planned(), plan.report(Optional.empty()), result);
+      return new FinishedPlan(reviewable.planned(), reviewable.report(Optional.empty()), result);
     }
   }
 
@@ -98,7 +98,7 @@ record RecoverSession(
     return connection().commandRenderer();
   }
 
-  Suggester suggestionsFor(SuggestedRecover command) {
+  Suggester suggesterFor(SuggestedRecover command) {
     return Suggester.of(
         commandRenderer(), command, List.of(), /* canSuggestInteractiveUndo= */ false);
   }
@@ -107,17 +107,20 @@ record RecoverSession(
     return execution.context();
   }
 
-  PlanFromSnapshot plan(
-      RecoveryRequest request, DroppedPaths dropped, SnapshotWithFile source, SearchContext search)
+  PlanFromSnapshot makePlan(
+      RecoveryRequest request,
+      DroppedPaths dropped,
+      SnapshotWithFile source,
+      SearchContext searchContext)
       throws IOException, InterruptedException {
     RecoverChecks checks =
         RecoverChecks.checkClusterId(gate(), source.checked(), targetCluster.id());
     UnsealedSnapshot snapshot = source.snapshot();
     RecoverProgress progress =
-        new RecoverProgress(context(), source.file(), search.isChosenByUser());
-    PlannedRecover run =
+        new RecoverProgress(context(), source.file(), searchContext.isFirstSnapshot());
+    PlannedRecover plannedRun =
         PlannedRecover.planFor(
-            new PlannedRecover.Inputs(snapshot, clusterReader, search, progress),
+            new PlannedRecover.Inputs(snapshot, clusterReader, searchContext, progress),
             // A saved plan already has its exclusions under their names in the snapshot.
             execution.savedPlan().isPresent()
                 ? request
@@ -125,8 +128,8 @@ record RecoverSession(
             dropped,
             // The planner adds these to the plan's notices, and offers no pause if there are any.
             checks.otherClusterWarnings());
-    checkKeysIfRead(source);
-    return new PlanFromSnapshot(source, search, checks, run);
+    checkKeysIfClusterWasRead(source);
+    return new PlanFromSnapshot(source, searchContext, checks, plannedRun);
   }
 
   /** Returns whether a snapshot has an item at or under a path, by planning only that path. */
@@ -149,35 +152,42 @@ record RecoverSession(
             clusterReader,
             SearchContext.duringSearch(Set.of()),
             new RecoverProgress(context(), source.file(), /* showsCount= */ false));
-    PlannedRecover run = PlannedRecover.planFor(inputs, request, DroppedPaths.NOTHING, List.of());
-    return run.recoveryPlan().absentPaths().isEmpty() && !run.hasRefusedPrefix();
+    PlannedRecover plannedRun =
+        PlannedRecover.planFor(inputs, request, DroppedPaths.NOTHING, List.of());
+    return plannedRun.recoveryPlan().absentPaths().isEmpty() && !plannedRun.hasRefusedPrefix();
   }
 
   ReviewedPlan reviewAndApply(
       PlanFromSnapshot plan,
-      Optional<Choice> olderChoice,
+      Optional<Choice> searchOlderChoice,
       KvSecretMenu menu,
-      PassedOverItems passedOver,
-      RepeatedEditHints editHints,
+      ItemsOfSkippedPlans itemsOfSkippedPlans,
+      RepeatedEditHints repeatedEditHints,
       List<Hint> hints)
       throws IOException, InterruptedException {
     PlanFromSnapshot finalPlan = plan.withPlannedRun(withNeededOptions(plan.plannedRun()));
     finalPlan.requireFieldsStillMissing();
     // With more options, the plan may have needed the cluster's keys.
-    checkKeysIfRead(finalPlan.opened());
+    checkKeysIfClusterWasRead(finalPlan.source());
     ReviewableRecover reviewable =
-        toReviewable(finalPlan, olderChoice.isPresent(), passedOver, editHints, hints);
+        toReviewable(
+            finalPlan,
+            searchOlderChoice.isPresent(),
+            itemsOfSkippedPlans,
+            repeatedEditHints,
+            hints);
     ReviewOutcome review;
     if (execution.savedPlan().isPresent()) {
-      review = new ReviewOutcome.Finished(execution.run(reviewable));
+      review = new ReviewOutcome.Finished(execution.execute(reviewable));
     } else {
       ApprovalPrompt prompt = execution.promptFor(reviewable);
-      KvSecretMenu.Entries entries = menu.offerFor(reviewable.plan()).withChoice(olderChoice);
+      KvSecretMenu.Entries entries =
+          menu.entriesFor(reviewable.plan()).withChoice(searchOlderChoice);
       prompt.addChoices(entries.choices(), entries.hints());
       review =
-          plan.snapshotChoice().isChosenByUser()
+          plan.searchContext().isFirstSnapshot()
               ? execution.reviewAndApply(prompt)
-              : RetryAdvice.reviewAndApply(execution, prompt);
+              : ReviewWithRetryAdvice.reviewAndApply(execution, prompt);
       // The user may have excluded paths at the prompt.
       reviewable = (ReviewableRecover) prompt.reviewableRun();
     }
@@ -194,29 +204,30 @@ record RecoverSession(
     return execution.promptFor(
         toReviewable(
             emptyPlan,
-            /* hasHistory= */ true,
-            new PassedOverItems(),
+            /* canSuggestInteractiveUndo= */ true,
+            new ItemsOfSkippedPlans(),
             RepeatedEditHints.NONE,
             List.of()));
   }
 
   String textOf(Note notice, PlanFromSnapshot plan) {
-    PlannedRecover run = plan.plannedRun();
-    RecoverArguments arguments = RecoverArguments.of(run.request());
+    PlannedRecover plannedRun = plan.plannedRun();
+    RecoverArguments arguments = RecoverArguments.of(plannedRun.request());
     Suggester suggester =
-        suggestionsFor(SuggestedRecover.of(arguments, plan.location(), run.droppedPaths().all()));
+        suggesterFor(
+            SuggestedRecover.of(arguments, plan.location(), plannedRun.droppedPaths().all()));
     return new NoteRenderer(PlanReport.Operation.RECOVER, suggester, notice.pathAt(0), notice)
         .text();
   }
 
   private ReviewableRecover toReviewable(
       PlanFromSnapshot plan,
-      boolean hasHistory,
-      PassedOverItems passedOver,
-      RepeatedEditHints editHints,
+      boolean canSuggestInteractiveUndo,
+      ItemsOfSkippedPlans itemsOfSkippedPlans,
+      RepeatedEditHints repeatedEditHints,
       List<Hint> hints)
       throws IOException, InterruptedException {
-    SnapshotWithFile source = plan.opened();
+    SnapshotWithFile source = plan.source();
     Optional<Plan> savedPlan = execution.savedPlan().map(file -> file.approvedPlan().plan());
     PlanWarnings warnings = plan.checks().checkPlan(plan.plannedRun().plan(), savedPlan);
     return new ReviewableRecover(
@@ -227,42 +238,48 @@ record RecoverSession(
             warnings,
             source.takenAt(),
             targetCluster.storedNameOf(source),
-            hasHistory,
-            passedOver,
-            editHints,
+            canSuggestInteractiveUndo,
+            itemsOfSkippedPlans,
+            repeatedEditHints,
             hints),
         plan.plannedRun());
   }
 
   private PlannedRecover withNeededOptions(PlannedRecover originalRun)
       throws IOException, InterruptedException {
-    PlannedRecover run = originalRun;
-    if (execution.mayAsk(Question.ASSUME_OVERWRITE) && run.recoveryPlan().needsOverwrite()) {
+    PlannedRecover plannedRun = originalRun;
+    if (execution.mayAsk(Question.ASSUME_OVERWRITE)
+        && plannedRun.recoveryPlan().refusesForLackOfOverwrite()) {
       PlannedRecover overwriting =
-          run.replanWithOption(RecoverOption.OVERWRITE_NAMED, PlanNotice.OVERWRITE_ASSUMED.note());
-      run = overwriting.plan().changes().equals(run.plan().changes()) ? run : overwriting;
+          plannedRun.replanWithOption(
+              RecoverOption.OVERWRITE_NAMED, PlanNotice.OVERWRITE_ASSUMED.note());
+      plannedRun =
+          overwriting.plan().changes().equals(plannedRun.plan().changes())
+              ? plannedRun
+              : overwriting;
     }
-    if (run.pauseWouldKeepIds()
+    if (plannedRun.pauseWouldKeepIds()
         && execution.mayAsk(Question.PAUSE_TO_KEEP_IDS)
-        && askToKeepIds(run)) {
-      run = run.replanWithOption(RecoverOption.EXACT);
+        && askToKeepIds(plannedRun)) {
+      plannedRun = plannedRun.replanWithOption(RecoverOption.EXACT);
     }
-    return run;
+    return plannedRun;
   }
 
   /**
    * Checks the snapshot's keys against the cluster's, if planning has read them. That takes an
    * administrator, so they aren't read just for this check.
    */
-  private void checkKeysIfRead(SnapshotWithFile source) throws IOException, InterruptedException {
+  private void checkKeysIfClusterWasRead(SnapshotWithFile source)
+      throws IOException, InterruptedException {
     if (clusterReader.hasSnapshot()) {
       gate().compareClusterKeys(source.checked(), clusterReader.get().snapshot());
     }
   }
 
-  private boolean askToKeepIds(PlannedRecover run) throws IOException, InterruptedException {
+  private boolean askToKeepIds(PlannedRecover plannedRun) throws IOException, InterruptedException {
     List<String> paths =
-        run.recoveryPlan().pathsGettingNewIds().stream()
+        plannedRun.recoveryPlan().pathsGettingNewIds().stream()
             .map(path -> TerminalText.shellQuote(path.relativeTo(context().namespace())))
             .toList();
     return context()

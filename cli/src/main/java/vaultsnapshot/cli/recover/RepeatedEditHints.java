@@ -50,10 +50,12 @@ record RepeatedEditHints(
       try (SnapshotWithFile snapshot =
           SnapshotWithFile.decrypt(
               UnpackedSnapshot.unpack(session.context(), history.snapshotOf(nextEntry.get())),
-              file -> session.gate().openUncheckedForAdvice(file, newerPlan.opened().snapshot()))) {
-        PlannedRecover run = plan.plannedRun();
+              file -> session.gate().openUncheckedForAdvice(file, newerPlan.source().snapshot()))) {
+        PlannedRecover plannedRun = plan.plannedRun();
         return between(
-            plan, session.plan(run.request(), run.droppedPaths(), snapshot, plan.snapshotChoice()));
+            plan,
+            session.makePlan(
+                plannedRun.request(), plannedRun.droppedPaths(), snapshot, plan.searchContext()));
       }
     } catch (ExplainedException unreadable) {
       // The plan is still valid without this advice.

@@ -48,7 +48,7 @@ record RetainedVersionOffer(
   record Ended(RunResult result) implements Outcome {}
 
   /** No version was offered or accepted. The request has any fields that the user has chosen. */
-  record NeedsKeys(RecoveryRequest request, Optional<Answer.SearchOlder> olderSearch)
+  record NeedsKeys(RecoveryRequest request, Optional<Answer.SearchOlder> searchOlderAnswer)
       implements Outcome {}
 
   RetainedVersionOffer withRequest(RecoveryRequest newRequest) {
@@ -56,10 +56,11 @@ record RetainedVersionOffer(
   }
 
   /** Offers nothing unless {@link RetainedVersionFinder} accepts the request as one secret's. */
-  Outcome offer(Optional<Choice> olderChoice) throws IOException, InterruptedException {
+  Outcome offerAndApply(Optional<Choice> searchOlderChoice)
+      throws IOException, InterruptedException {
     NeedsKeys needsKeys = new NeedsKeys(request, Optional.empty());
     if (!session.execution().mayAsk(Question.RETAINED_VERSION)
-        || request.argumentSelection().paths().isEmpty()) {
+        || request.commandLineSelection().paths().isEmpty()) {
       return needsKeys;
     }
     Optional<RetainedVersion> retained = findRetainedVersion();
@@ -69,11 +70,13 @@ record RetainedVersionOffer(
     Optional<WritePlan> writePlan =
         IoSupplier.emptyOnPermanentFailure(() -> planIfExact(retained.get()))
             .orElse(Optional.empty());
-    return writePlan.isEmpty() ? needsKeys : review(retained.get(), writePlan.get(), olderChoice);
+    return writePlan.isEmpty()
+        ? needsKeys
+        : review(retained.get(), writePlan.get(), searchOlderChoice);
   }
 
   private Outcome review(
-      RetainedVersion retained, WritePlan writePlan, Optional<Choice> olderChoice)
+      RetainedVersion retained, WritePlan writePlan, Optional<Choice> searchOlderChoice)
       throws IOException, InterruptedException {
     PlanExecution execution = session.execution();
     RequestedSecret secret = RequestedSecret.of(retained.secretReader());
@@ -85,21 +88,23 @@ record RetainedVersionOffer(
     Optional<RequestedSecret> menuSecret = Optional.of(secret).filter(_ -> request.isForOneItem());
     KvSecretMenu.Entries entries =
         new KvSecretMenu(execution, menuSecret, request.withLiveVersion(retained.version()))
-            .offerFor(plan)
-            .withChoice(olderChoice);
+            .entriesFor(plan)
+            .withChoice(searchOlderChoice);
     PlanReport report = execution.addBackupAndHints(report(plan)).withAddedHints(entries.hints());
 
     return switch (ask(report, new Menu(session.context(), entries.choices()))) {
-      case Answer.ChosenFields fields -> withRequest(fields.applyTo(request)).offer(olderChoice);
+      case Answer.ChosenFields fields ->
+          withRequest(fields.applyTo(request)).offerAndApply(searchOlderChoice);
       case Answer.ChosenVersion version ->
           new Ended(
               new VersionRecovery(session, secret, Optional.empty()).recover(version.request()));
-      case Answer.SearchOlder olderAnswer -> new NeedsKeys(request, Optional.of(olderAnswer));
-      case Answer.Simple.YES -> new Ended(execution.applyWithoutSource(writePlan, report));
+      case Answer.SearchOlder searchOlderAnswer ->
+          new NeedsKeys(request, Optional.of(searchOlderAnswer));
+      case Answer.Simple.YES -> new Ended(execution.applyWithoutSnapshot(writePlan, report));
       // "No" only declines this version, and goes on to the snapshot. Quitting ends the run.
       case Answer.Simple.NO -> new NeedsKeys(request, Optional.empty());
       case Answer.Simple _ ->
-          new Ended(execution.finish(report, RunResult.of(RunResult.Status.CANCELLED)));
+          new Ended(execution.recordAndPrint(report, RunResult.of(RunResult.Status.CANCELLED)));
     };
   }
 
@@ -109,15 +114,15 @@ record RetainedVersionOffer(
     if (!request.kvChoice().isLimitedToFields()) {
       return retained.plan();
     }
-    PlannedLiveVersion run =
+    PlannedLiveVersion plannedRun =
         PlannedLiveVersion.planFor(
             request.withLiveVersion(retained.version()), retained.secretReader());
     boolean isExact =
-        run.plan().changes().stream()
+        plannedRun.plan().changes().stream()
             .flatMap(change -> change.notes().stream())
             .filter(note -> note.is(SideEffect.MAY_ROUND_NUMBERS))
             .allMatch(note -> Collections.disjoint(note.values(), request.kvChoice().fields()));
-    return Optional.of(run.writePlan()).filter(_ -> isExact && run.plan().canApply());
+    return Optional.of(plannedRun.writePlan()).filter(_ -> isExact && plannedRun.plan().canApply());
   }
 
   private Answer ask(PlanReport report, Menu menu) throws IOException, InterruptedException {
@@ -143,7 +148,7 @@ record RetainedVersionOffer(
       printFieldsAdvice(retained.get());
     } else if (retained.isPresent()) {
       CommandContext context = session.context();
-      String name = request.displayPath(path().text());
+      String name = request.relativePath(path().text());
       for (Note warning : retained.get().laterWriteNotes()) {
         context.warn("Warning: %s %s if you roll it back.".formatted(name, textOf(warning)));
       }
@@ -180,7 +185,7 @@ record RetainedVersionOffer(
   }
 
   private Suggester suggester() {
-    return session.suggestionsFor(
+    return session.suggesterFor(
         SuggestedRecover.of(RecoverArguments.of(request), file.location(), Set.of()));
   }
 

@@ -31,7 +31,7 @@ record ReviewableLiveVersion(RecoverSession session, PlannedLiveVersion planned)
         plan(),
         downtime,
         /* excludedPaths= */ List.of(),
-        session.suggestionsFor(SuggestedRecover.ofLiveVersion(planned.request())));
+        session.suggesterFor(SuggestedRecover.ofLiveVersion(planned.request())));
   }
 
   @Override
@@ -55,7 +55,7 @@ record ReviewableLiveVersion(RecoverSession session, PlannedLiveVersion planned)
   }
 
   @Override
-  public ReviewableRun replanExcluding(FullPath path) throws InvalidInputException {
+  public ReviewableRun replanWithExclusion(FullPath path) throws InvalidInputException {
     if (plan().changeAndFailurePaths().noneMatch(path::equals)) {
       throw RecoverArguments.exclusionOutsidePathsError();
     }

@@ -38,9 +38,9 @@ record ReviewableRecover(Inputs inputs, PlannedRecover planned) implements Revie
       PlanWarnings warnings,
       Instant takenAt,
       Optional<String> clusterName,
-      boolean hasHistory,
-      PassedOverItems passedOver,
-      RepeatedEditHints editHints,
+      boolean canSuggestInteractiveUndo,
+      ItemsOfSkippedPlans itemsOfSkippedPlans,
+      RepeatedEditHints repeatedEditHints,
       List<Hint> hints) {}
 
   @Override
@@ -49,7 +49,8 @@ record ReviewableRecover(Inputs inputs, PlannedRecover planned) implements Revie
     PlanReport.Snapshot snapshot =
         new PlanReport.Snapshot(location, inputs.file().sha256(), inputs.takenAt());
     Plan plan = inputs.warnings().addTo(plan());
-    List<Note> notices = inputs.passedOver().noticesFor(plan(), location, inputs.takenAt());
+    List<Note> notices =
+        inputs.itemsOfSkippedPlans().noticesFor(plan(), location, inputs.takenAt());
     Set<String> exclusions = planned.request().selection().exclusions();
 
     CommandRenderer commands = inputs.connection().commandRenderer();
@@ -66,9 +67,13 @@ record ReviewableRecover(Inputs inputs, PlannedRecover planned) implements Revie
             plan.plusNotices(notices),
             downtime,
             exclusions.stream().map(FullPath::new).sorted().toList(),
-            Suggester.of(commands, command, /* differingPaths= */ List.of(), inputs.hasHistory()))
+            Suggester.of(
+                commands,
+                command,
+                /* differingPaths= */ List.of(),
+                inputs.canSuggestInteractiveUndo()))
         .withAddedHints(plan().canApply() ? inputs.hints() : List.of())
-        .withAddedHints(inputs.editHints().hintsFor(plan(), location, commands));
+        .withAddedHints(inputs.repeatedEditHints().hintsFor(plan(), location, commands));
   }
 
   @Override
@@ -105,7 +110,7 @@ record ReviewableRecover(Inputs inputs, PlannedRecover planned) implements Revie
   }
 
   @Override
-  public ReviewableRun replanExcluding(FullPath path) throws IOException, InterruptedException {
+  public ReviewableRun replanWithExclusion(FullPath path) throws IOException, InterruptedException {
     RecoverArguments.requireExclusionUnderPaths(
         planned.request().selection().paths(), RequestedPath.of(path.text()));
     return new ReviewableRecover(inputs, planned.replanWithExclusion(path));

@@ -34,7 +34,7 @@ final class SearchPolicy {
   /**
    * The state that is carried from one event to the next.
    *
-   * @param pathsSeenUnchanged the paths at which an examined snapshot had nothing to recover. It
+   * @param nothingToDoPaths the paths at which an examined snapshot had nothing to recover. It
    *     isn't a failure if an older snapshot lacks such a path
    * @param hasAgreedToAbsentSearch whether the user has agreed to search older snapshots for
    *     missing paths. The question isn't repeated, because a script answers it only once
@@ -42,7 +42,7 @@ final class SearchPolicy {
    */
   record State(
       List<Search> pendingSearches,
-      Set<RequestedPath> pathsSeenUnchanged,
+      Set<RequestedPath> nothingToDoPaths,
       boolean hasAgreedToAbsentSearch,
       boolean isComplete) {
     static final State START =
@@ -65,13 +65,14 @@ final class SearchPolicy {
 
   /**
    * A plan was shown and then applied, declined or found to be empty. Under {@code
-   * prefixesNeedingOverwrite}, items differ, but none can be recovered without {@code --overwrite}.
+   * prefixesWithOnlyKeptItems}, items differ, but none can be recovered without {@code
+   * --overwrite}.
    */
   record PlanEnded(
       Result result,
       List<RequestedPath> absentPaths,
       List<RequestedPath> unchangedPaths,
-      List<RequestedPath> prefixesNeedingOverwrite,
+      List<RequestedPath> prefixesWithOnlyKeptItems,
       int nextOlderNumber)
       implements Event {}
 
@@ -125,7 +126,7 @@ final class SearchPolicy {
 
   private final PromptPolicy promptPolicy;
   private final Deque<Search> pendingSearches;
-  private final Set<RequestedPath> pathsSeenUnchanged;
+  private final Set<RequestedPath> nothingToDoPaths;
   private final List<Remark> remarks = new ArrayList<>();
   private boolean hasAgreedToAbsentSearch;
   private boolean isComplete;
@@ -133,7 +134,7 @@ final class SearchPolicy {
   private SearchPolicy(State state, PromptPolicy promptPolicy) {
     this.promptPolicy = promptPolicy;
     this.pendingSearches = new ArrayDeque<>(state.pendingSearches());
-    this.pathsSeenUnchanged = new HashSet<>(state.pathsSeenUnchanged());
+    this.nothingToDoPaths = new HashSet<>(state.nothingToDoPaths());
     this.hasAgreedToAbsentSearch = state.hasAgreedToAbsentSearch();
     this.isComplete = state.isComplete();
   }
@@ -153,7 +154,7 @@ final class SearchPolicy {
     return new Transition(
         new State(
             List.copyOf(policy.pendingSearches),
-            Set.copyOf(policy.pathsSeenUnchanged),
+            Set.copyOf(policy.nothingToDoPaths),
             policy.hasAgreedToAbsentSearch,
             policy.isComplete),
         List.copyOf(policy.remarks),
@@ -162,7 +163,7 @@ final class SearchPolicy {
 
   private Step stepAfter(Planned event) {
     pendingSearches.poll(); // Remove the search that found this plan, if there was one.
-    pathsSeenUnchanged.addAll(event.isEmpty() ? event.paths() : event.unchangedPaths());
+    nothingToDoPaths.addAll(event.isEmpty() ? event.paths() : event.unchangedPaths());
     if (event.isEmpty() && mayOfferOlderSnapshots(event.nextOlderNumber())) {
       pendingSearches.push(new Search(Reason.EMPTY_PLAN, event.paths(), event.nextOlderNumber()));
       return Step.ASK;
@@ -177,7 +178,7 @@ final class SearchPolicy {
 
   private Step stepAfter(PlanEnded event) {
     List<RequestedPath> absentPaths =
-        event.absentPaths().stream().filter(path -> !pathsSeenUnchanged.contains(path)).toList();
+        event.absentPaths().stream().filter(path -> !nothingToDoPaths.contains(path)).toList();
     if (event.result() == Result.STOPPED) {
       addRemark(RemarkKind.EXPLAIN_ABSENT, absentPaths);
       isComplete = false;
@@ -186,27 +187,29 @@ final class SearchPolicy {
     isComplete &= event.result() != Result.PARTIAL;
 
     // A path that a newer snapshot had unchanged isn't missing, even if this snapshot lacks it.
-    List<RequestedPath> matchingPaths = new ArrayList<>(event.unchangedPaths());
-    event.absentPaths().stream().filter(pathsSeenUnchanged::contains).forEach(matchingPaths::add);
+    List<RequestedPath> newNothingToDoPaths = new ArrayList<>(event.unchangedPaths());
+    event.absentPaths().stream()
+        .filter(nothingToDoPaths::contains)
+        .forEach(newNothingToDoPaths::add);
     // Under a prefix whose items only differ, an older snapshot may still have missing ones.
     if (mayOfferOlderSnapshots(event.nextOlderNumber()) && event.result() != Result.PARTIAL) {
-      matchingPaths.addAll(event.prefixesNeedingOverwrite());
+      newNothingToDoPaths.addAll(event.prefixesWithOnlyKeptItems());
     }
-    pathsSeenUnchanged.addAll(matchingPaths);
+    nothingToDoPaths.addAll(newNothingToDoPaths);
 
     // The last search that is pushed runs first, so absent paths have priority.
-    if (!matchingPaths.isEmpty()) {
+    if (!newNothingToDoPaths.isEmpty()) {
       pendingSearches.push(
-          new Search(Reason.PATHS_UNCHANGED, matchingPaths, event.nextOlderNumber()));
+          new Search(Reason.PATHS_UNCHANGED, newNothingToDoPaths, event.nextOlderNumber()));
     }
     if (!absentPaths.isEmpty()) {
       pendingSearches.push(new Search(Reason.PATHS_ABSENT, absentPaths, event.nextOlderNumber()));
     }
-    addHints(event, !matchingPaths.isEmpty() || !absentPaths.isEmpty());
+    addClosingRemarks(event, !newNothingToDoPaths.isEmpty() || !absentPaths.isEmpty());
     return stepForNextSearch();
   }
 
-  private void addHints(PlanEnded event, boolean hasMoreSearches) {
+  private void addClosingRemarks(PlanEnded event, boolean hasMoreSearches) {
     if (event.result() == Result.NOTHING_TO_DO && !promptPolicy.appliesSavedPlan()) {
       addRemark(RemarkKind.INCIDENT_MAY_BE_OLDER, List.of());
     }
@@ -221,8 +224,8 @@ final class SearchPolicy {
     }
   }
 
-  private Step stepAfter(Answered response) {
-    if (!response.isYes()) {
+  private Step stepAfter(Answered answered) {
+    if (!answered.isYes()) {
       return abandonSearch();
     }
     hasAgreedToAbsentSearch |= pendingSearches.element().reason() == Reason.PATHS_ABSENT;

@@ -37,15 +37,15 @@ final class SearchableHistory implements AutoCloseable {
   }
 
   /** Returns whether the first snapshot was selected by a time or as "newest", and not by name. */
-  boolean startsAtATime() {
+  boolean isStartSelectedByTime() {
     return SnapshotSelector.selectsByTime(snapshotArgument);
   }
 
   boolean maySearch() {
-    return !promptPolicy.needsSinglePlan() && startsAtATime();
+    return !promptPolicy.needsSinglePlan() && isStartSelectedByTime();
   }
 
-  SnapshotHistory openOnce() throws IOException, InterruptedException {
+  SnapshotHistory getOrOpen() throws IOException, InterruptedException {
     if (openedHistory.isEmpty()) {
       openedHistory = Optional.of(SnapshotHistory.open(context));
     }
@@ -54,7 +54,7 @@ final class SearchableHistory implements AutoCloseable {
 
   /** Lists the snapshots before a location, if this run may search and there are any. */
   Optional<OlderSnapshots> findOlder(String location) throws IOException, InterruptedException {
-    return maySearch() ? OlderSnapshots.before(context, openOnce(), location) : Optional.empty();
+    return maySearch() ? OlderSnapshots.before(context, getOrOpen(), location) : Optional.empty();
   }
 
   /** Lists the snapshots older than the plan's, unless a search has already exhausted them. */
@@ -64,33 +64,34 @@ final class SearchableHistory implements AutoCloseable {
   }
 
   /** Returns {@link #NO_SNAPSHOT} if none is left to search. */
-  int readNextNumber(PlanInReview current) throws IOException, InterruptedException {
-    return findOlder(current).map(SearchableHistory::firstNumberOf).orElse(NO_SNAPSHOT);
+  int readNextSnapshotNumber(PlanInReview current) throws IOException, InterruptedException {
+    return findOlder(current).map(SearchableHistory::firstSnapshotNumberOf).orElse(NO_SNAPSHOT);
   }
 
-  static int firstNumberOf(OlderSnapshots snapshots) {
+  static int firstSnapshotNumberOf(OlderSnapshots snapshots) {
     return snapshots.startPosition() + 1;
   }
 
   /** Returns this snapshot and all older ones. Numbers start at 1, and positions at 0. */
-  OlderSnapshots startingAt(int number) throws IOException, InterruptedException {
-    return new OlderSnapshots(context, openOnce(), number - 1);
+  OlderSnapshots snapshotsFrom(int snapshotNumber) throws IOException, InterruptedException {
+    return new OlderSnapshots(context, getOrOpen(), snapshotNumber - 1);
   }
 
   /** Returns the menu choice {@code [o]lder} for a prompt that precedes the first plan. */
-  Optional<Choice> olderChoice(String location) throws IOException, InterruptedException {
-    return offersOlderChoice()
-        ? new SearchOlderChoice(context, openOnce(), findOlder(location)).choice()
+  Optional<Choice> searchOlderChoice(String location) throws IOException, InterruptedException {
+    return offersSearchOlder()
+        ? new SearchOlderChoice(context, getOrOpen(), findOlder(location)).choice()
         : Optional.empty();
   }
 
-  Optional<Choice> olderChoice(PlanInReview current) throws IOException, InterruptedException {
-    return offersOlderChoice()
-        ? new SearchOlderChoice(context, openOnce(), findOlder(current)).choice()
+  Optional<Choice> searchOlderChoice(PlanInReview current)
+      throws IOException, InterruptedException {
+    return offersSearchOlder()
+        ? new SearchOlderChoice(context, getOrOpen(), findOlder(current)).choice()
         : Optional.empty();
   }
 
-  private boolean offersOlderChoice() {
+  private boolean offersSearchOlder() {
     return promptPolicy.mayAsk(Question.SEARCH_FOR_OTHER_PLAN) && maySearch();
   }
 

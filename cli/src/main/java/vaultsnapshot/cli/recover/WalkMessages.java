@@ -75,14 +75,14 @@ final class WalkMessages {
    */
   boolean canOmitPlan(Search search, PlanInReview current, RecoveryRequest request) {
     PlanFromSnapshot plan = current.plan();
-    if (!context.outputMode().isCompact() || !plan.snapshotChoice().isChosenByUser()) {
+    if (!context.outputMode().isCompact() || !plan.searchContext().isFirstSnapshot()) {
       return false;
     }
     return switch (search.reason()) {
       case EMPTY_PLAN ->
           plan.matchesCluster()
-              && current.outcome().report().hints().isEmpty()
-              && current.outcome().report().excludedPaths().isEmpty();
+              && current.finishedPlan().report().hints().isEmpty()
+              && current.finishedPlan().report().excludedPaths().isEmpty();
       case PATHS_ABSENT ->
           request.selection().paths().size() == 1
               && absenceExplainer.orElseThrow().hasNothingToExplain();
@@ -94,13 +94,14 @@ final class WalkMessages {
   String questionInsteadOfPlan(Search search, PlanInReview current)
       throws IOException, InterruptedException {
     context.outputState().drainHeaderLines();
-    Instant takenAt = current.outcome().report().snapshots().getFirst().takenAt();
+    Instant takenAt = current.finishedPlan().report().snapshots().getFirst().takenAt();
     String time = PlanTimes.formatWithAge(takenAt, context.clock().instant());
     String snapshot =
         history.snapshotArgument().equals(SnapshotSelector.NEWEST)
             ? "the newest snapshot (" + time + ")"
             : "the snapshot of " + time;
-    return texts.shortQuestion(search, history.startingAt(search.startNumber()), snapshot);
+    return texts.questionInsteadOfPlan(
+        search, history.snapshotsFrom(search.startNumber()), snapshot);
   }
 
   /** Reports any paths that the snapshot lacks, and returns the search question. */
@@ -110,8 +111,8 @@ final class WalkMessages {
       absenceExplainer.orElseThrow().reportBeforeSearch(search.paths());
     }
     // This only matters for an empty plan, where the paths that differ are passwords or keys.
-    boolean keepsCredentials = !plan.plannedRun().differingPaths().isEmpty();
-    return texts.question(search, history.startingAt(search.startNumber()), keepsCredentials);
+    boolean credentialsDiffer = !plan.plannedRun().pathsToRecover().isEmpty();
+    return texts.question(search, history.snapshotsFrom(search.startNumber()), credentialsDiffer);
   }
 
   /** Reports a search that found no plan, and returns whether it has failed or merely ended. */
@@ -148,7 +149,7 @@ final class WalkMessages {
       throws IOException, InterruptedException {
     Optional<Entry> requested = answer.snapshotAtTypedTime();
     if (requested.isPresent() && !foundPlan.location().equals(requested.get().location())) {
-      texts.reportWentFurtherBack(requested.get().time(), foundPlan.opened().takenAt());
+      texts.reportWentFurtherBack(requested.get().time(), foundPlan.source().takenAt());
     }
   }
 
@@ -162,7 +163,7 @@ final class WalkMessages {
       return List.of();
     }
     String period =
-        PlanTimes.describeInterval(foundPlan.opened().takenAt(), result.oldestNoMatchTime());
+        PlanTimes.describeInterval(foundPlan.source().takenAt(), result.oldestNoMatchTime());
     String advice =
         history.findOlder(foundPlan.location()).isPresent() ? " Type o for an earlier one." : "";
     return List.of(Hint.general("Reverts a change made %s.%s".formatted(period, advice)));
@@ -180,13 +181,14 @@ final class WalkMessages {
         }
       }
       case NO_SEARCH_IN_DRY_RUN ->
-          texts.explainNoSearchInDryRun(history.startingAt(history.readNextNumber(current)));
+          texts.explainNoSearchInDryRun(
+              history.snapshotsFrom(history.readNextSnapshotNumber(current)));
       case RESULT_OF_EMPTY_PLAN -> {
         hasFruitlessPath = true;
         suggestCheckingAccess(current.plan(), request);
         suggestPreviousVersion(current, request);
-        RecoverSession.FinishedPlan outcome = current.outcome();
-        session.execution().finish(outcome.report(), outcome.result());
+        RecoverSession.FinishedPlan finished = current.finishedPlan();
+        session.execution().recordAndPrint(finished.report(), finished.result());
       }
       case NOTHING_AT_PATHS -> {
         hasFruitlessPath = true;
@@ -205,7 +207,7 @@ final class WalkMessages {
 
   /** Points to another tool's snapshots, if ours had nothing for some path. */
   void printClosingHint() throws IOException, InterruptedException {
-    if (hasFruitlessPath && history.startsAtATime()) {
+    if (hasFruitlessPath && history.isStartSelectedByTime()) {
       ExternalHistoryHints.printHintIfAny(context);
     }
   }
@@ -234,11 +236,11 @@ final class WalkMessages {
                 Stream.of("auth/", "identity/", PolicyName.SYS_ACL_PREFIX).map(prefix::concat))
             .map(FullPath::new)
             .toList();
-    texts.suggestCheckingAccess(session.commandRenderer(), plan.opened().file(), accessPaths);
+    texts.suggestCheckingAccess(session.commandRenderer(), plan.source().file(), accessPaths);
   }
 
   private Optional<String> diffSinceCommand(PlanFromSnapshot plan) {
-    if (!plan.opened().file().isInHistory()) {
+    if (!plan.source().file().isInHistory()) {
       return Optional.empty();
     }
     List<FullPath> paths =

@@ -17,23 +17,25 @@ final class ClientSteps {
   /** Returns the step for clients that retry with a secret ID that the restore has removed. */
   static String lockoutStep(String cliProgram, CommandRenderer commands) {
     return "Stop the clients whose secret ID is newer than the snapshot, such as Vault Agent. Their failed logins lock out the whole AppRole, even for a new secret ID. Then list any lockouts, and lift each one:"
-        + commands.rootVaultLine(cliProgram, List.of("read", "-format", "json", "sys/locked-users"))
-        + commands.rootVaultLine(
+        + commands.rootNamespaceLine(
+            cliProgram, List.of("read", "-format", "json", "sys/locked-users"))
+        + commands.rootNamespaceLine(
             cliProgram, List.of("write", "-f", "sys/locked-users/MOUNT_ACCESSOR/unlock/ROLE_ID"));
   }
 
   /** Returns the steps in order. One that doesn't apply is an empty string. */
-  static List<String> steps(Optional<Consequences> known, String lockoutStep, ListLimit listLimit) {
-    if (known.isEmpty()) {
+  static List<String> steps(
+      Optional<Consequences> consequencesIfKnown, String lockoutStep, ListLimit listLimit) {
+    if (consequencesIfKnown.isEmpty()) {
       return List.of(
           lockoutStep,
           "Give new credentials to clients that can't log in again by themselves: those with a single-use secret ID or a manually created token. This includes any Vault that uses this cluster for transit auto-unseal.",
           RESTART_STEP);
     }
-    Consequences consequences = known.get();
-    List<Lease> endedLeases = consequences.lostLeases();
+    Consequences consequences = consequencesIfKnown.get();
+    List<Lease> invalidatedLeases = consequences.invalidatedLeases();
     boolean areClientsUnaffected =
-        endedLeases.isEmpty()
+        invalidatedLeases.isEmpty()
             && consequences.revertedCredentials().overdueRoles().isEmpty()
             && consequences.revertedCredentials().revertedPasswords().isEmpty()
             && consequences.secretIdChanges().rolesNeedingNewIds().isEmpty();
@@ -42,7 +44,7 @@ final class ClientSteps {
     }
     ConsequenceTexts texts = new ConsequenceTexts(consequences, /* listAll= */ false, listLimit);
     List<String> manualTokenPaths =
-        endedLeases.stream()
+        invalidatedLeases.stream()
             .filter(lease -> lease.id().startsWith("auth/token/"))
             .map(Lease::pathAndRole)
             .distinct()

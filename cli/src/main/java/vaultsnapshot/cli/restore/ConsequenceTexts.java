@@ -66,11 +66,11 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
             "Orphaned",
             formatLeases(
                 "These leases aren't in the snapshot, so Vault will never delete their database and cloud users. Revoke the leases with 'lease revoke -sync' before you restore:",
-                orphanedLeases(/* wantsTokens= */ false)),
+                forgottenLeases(/* isToken= */ false)),
             formatLeases(
                 "These tokens aren't in the snapshot and will stop working"
                     + (keepsRootTokens ? ", except for root tokens, which stay valid:" : ":"),
-                orphanedLeases(/* wantsTokens= */ true)))
+                forgottenLeases(/* isToken= */ true)))
         + row("", listAllHint());
   }
 
@@ -80,13 +80,13 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
         "Access",
         formatRisks(
             "The restore makes these access changes. Check who regains access:",
-            sortedAccessChanges().map(this::describe).toList()));
+            sortedAccessEffects().map(this::describe).toList()));
   }
 
   /** Returns a line for each risk, to repeat before the prompt. An absent risk gives "". */
   List<String> recap() {
     List<String> accessPaths =
-        sortedAccessChanges().map(change -> TerminalText.shellQuote(change.path().text())).toList();
+        sortedAccessEffects().map(change -> TerminalText.shellQuote(change.path().text())).toList();
     List<String> keys =
         consequences.revertedCredentials().lostKeys().stream()
             .map(key -> TerminalText.shellQuote(key.path()))
@@ -103,11 +103,11 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
   }
 
   /** Sorts rare kinds of item first, so that a few groups aren't hidden among many users. */
-  private Stream<Consequences.AccessEffect> sortedAccessChanges() {
+  private Stream<Consequences.AccessEffect> sortedAccessEffects() {
     Map<String, Long> counts =
-        consequences.accessChanges().stream()
+        consequences.accessEffects().stream()
             .collect(Collectors.groupingBy(ConsequenceTexts::parentOf, Collectors.counting()));
-    return consequences.accessChanges().stream()
+    return consequences.accessEffects().stream()
         .sorted(Comparator.comparingLong(change -> counts.getOrDefault(parentOf(change), 0L)));
   }
 
@@ -155,9 +155,9 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
         "These tokens were revoked or used up after the snapshot, and will be valid again:", lines);
   }
 
-  private List<Lease> orphanedLeases(boolean wantsTokens) {
+  private List<Lease> forgottenLeases(boolean isToken) {
     return consequences.leaseChanges().forgottenLeases().stream()
-        .filter(lease -> lease.isToken() == wantsTokens)
+        .filter(lease -> lease.isToken() == isToken)
         .toList();
   }
 
@@ -182,7 +182,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
 
   private String listAllHint() {
     boolean hasLeases =
-        !consequences.lostLeases().isEmpty()
+        !consequences.invalidatedLeases().isEmpty()
             || !consequences.leaseChanges().revivedTokens().isEmpty();
     return hasLeases && !listAll && listLimit.maxEntries() > 1
         ? "To list their lease IDs for 'vault lease revoke -sync', run the command with --dry-run --list-all before you restore."

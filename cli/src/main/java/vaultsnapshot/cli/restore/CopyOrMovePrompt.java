@@ -20,7 +20,7 @@ record CopyOrMovePrompt(
   /** Asks on a terminal, unless an option has decided it or the answer makes no difference. */
   RestorePurpose askIfUnknown(RestorePurpose requested) throws IOException, InterruptedException {
     RestorePurpose purpose = requested;
-    while (comparison.shouldAskCopyOrMove(purpose) && context.isInteractive()) {
+    while (comparison.isCopyOrMoveUndecided(purpose) && context.isInteractive()) {
       context.print(
           "You are about to restore %s into %s."
               .formatted(
@@ -47,7 +47,7 @@ record CopyOrMovePrompt(
 
   /** Warns if nobody has chosen: the default is a move, which harms a running source cluster. */
   static String undecidedWarning(RestorePlan plan) {
-    if (!plan.comparison().shouldAskCopyOrMove(plan.purpose())) {
+    if (!plan.comparison().isCopyOrMoveUndecided(plan.purpose())) {
       return "";
     }
     return mayBeSameCluster(plan.comparison())

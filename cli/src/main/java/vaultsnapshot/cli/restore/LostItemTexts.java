@@ -12,7 +12,7 @@ import vaultsnapshot.recovery.restore.consequences.Consequences;
 import vaultsnapshot.recovery.restore.consequences.ItemChanges;
 
 /** Describes the changes since a snapshot, which a restore reverts. */
-record LostItemTexts(ItemChanges changes, List<Consequences.AccessEffect> accessChanges) {
+record LostItemTexts(ItemChanges changes, List<Consequences.AccessEffect> accessEffects) {
 
   String planText() {
     long changeCount = changes.addedCount() + changes.changedCount() + changes.deletedCount();
@@ -51,7 +51,7 @@ record LostItemTexts(ItemChanges changes, List<Consequences.AccessEffect> access
   /** Lists whole mounts first, by size. In a tie, access changes come last: they have a row. */
   private List<String> paths() {
     Set<String> accessPaths =
-        accessChanges.stream().map(effect -> effect.path().text()).collect(Collectors.toSet());
+        accessEffects.stream().map(effect -> effect.path().text()).collect(Collectors.toSet());
     Comparator<Change> order =
         Comparator.comparingLong(LostItemTexts::itemCountOf)
             .reversed()

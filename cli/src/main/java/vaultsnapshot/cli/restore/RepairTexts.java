@@ -52,7 +52,7 @@ record RepairTexts(
       words.add("-namespace=" + namespace.substring(0, slashIndex));
     }
     words.add(namespace.substring(slashIndex + 1));
-    return renderer.rootVaultLine("bao", words);
+    return renderer.rootNamespaceLine("bao", words);
   }
 
   /**

@@ -88,9 +88,9 @@ final class RestoreTexts {
             .formatted(plan.target().advertisedAddress(), source));
     plan.impact()
         .consequences()
-        .ifPresent(known ->
+        .ifPresent(effects ->
             lines.addAll(
-                new ConsequenceTexts(known, /* listAll= */ false, ListLimit.UNLIMITED).recap()));
+                new ConsequenceTexts(effects, /* listAll= */ false, ListLimit.UNLIMITED).recap()));
     String lossText = describeLosses(plan, LostItemTexts::summary);
     lines.add(lossText.isEmpty() ? "" : "Lost: " + lossText);
     lines.add(SettingsTexts.planWarning(plan));
@@ -135,7 +135,7 @@ final class RestoreTexts {
     RestoreImpact impact = plan.impact();
     // Consequences need only the decrypted snapshot. Comparing also needs the current data.
     Optional<ConsequenceTexts> consequences =
-        impact.consequences().map(known -> new ConsequenceTexts(known, listAll, listLimit));
+        impact.consequences().map(effects -> new ConsequenceTexts(effects, listAll, listLimit));
     return consequences.map(ConsequenceTexts::accessRow).orElse("")
         + row(
             "Lost",
@@ -174,7 +174,7 @@ final class RestoreTexts {
     String failingRow = row("Failing", lines, listLimit);
 
     List<String> advice = new ArrayList<>();
-    if (check.hasUntaintedError()) {
+    if (check.hasErrorBesidesTaint()) {
       advice.add(
           "Install and register the correct plugin versions for these mounts, then restart"
               + " the active node. See its log for details.");
@@ -234,8 +234,10 @@ final class RestoreTexts {
     String laterWritesText =
         plan.impact()
             .consequences()
-            .flatMap(known ->
-                known.itemChanges().map(items -> new LostItemTexts(items, known.accessChanges())))
+            .flatMap(effects ->
+                effects
+                    .itemChanges()
+                    .map(items -> new LostItemTexts(items, effects.accessEffects())))
             .map(wording)
             .map(String::strip)
             .orElse("Everything that was written since the snapshot.");
@@ -275,7 +277,7 @@ final class RestoreTexts {
   }
 
   private static String genericLossWarnings(RestorePlan plan) {
-    return (plan.target().contents().hasNoEngines()
+    return (plan.target().contents().hasNoEnginesOrNamespaces()
             ? ""
             : "Leases that aren't in the snapshot will be lost. Revoke them before you restore, or Vault will never delete the database and cloud users that it created for them.\n")
         + (plan.purpose() == RestorePurpose.COPY ? "Secret IDs" : "Tokens and secret IDs")
@@ -356,7 +358,7 @@ final class RestoreTexts {
       return "";
     }
     return "The CLI can't unseal these nodes, because they share one api_addr. If a node is sealed after the restore, connect to its own API port and unseal it yourself. Nodes: "
-        + nodes.stream().map(NextSteps::describeNode).collect(Collectors.joining(", "));
+        + nodes.stream().map(RestoreResultTexts::describeNode).collect(Collectors.joining(", "));
   }
 
   static String selfSealedNamespacesWarning(RestorePlan plan) {

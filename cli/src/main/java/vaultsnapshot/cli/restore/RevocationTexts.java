@@ -26,10 +26,10 @@ record RevocationTexts(TargetCluster target, CommandRenderer renderer) {
    */
   List<String> revivedTokenSteps(Optional<LeaseChanges> changes, ListLimit listLimit) {
     return changes
-        .map(known ->
+        .map(leaseChanges ->
             List.of(
-                revivedRootTokensStep(known.revivedRootTokens()),
-                revivedLeasedTokensStep(known.revivedTokens(), listLimit)))
+                revivedRootTokensStep(leaseChanges.revivedRootTokens()),
+                revivedLeasedTokensStep(leaseChanges.revivedTokens(), listLimit)))
         .orElse(
             List.of(
                 "Revoke any tokens and secret IDs that you revoked after the snapshot was taken, because they are valid again."));
@@ -66,7 +66,7 @@ record RevocationTexts(TargetCluster target, CommandRenderer renderer) {
       words.add("-namespace=" + lease.namespace());
     }
     words.add(lease.id());
-    return renderer.rootVaultLine(target.vaultOrBao(), words);
+    return renderer.rootNamespaceLine(target.vaultOrBao(), words);
   }
 
   /**
@@ -100,7 +100,7 @@ record RevocationTexts(TargetCluster target, CommandRenderer renderer) {
             token.createdAt(),
             remark,
             renderer
-                .rootVaultLine(
+                .rootNamespaceLine(
                     target.vaultOrBao(), List.of("token", "revoke", "-accessor", token.accessor()))
                 .strip());
   }

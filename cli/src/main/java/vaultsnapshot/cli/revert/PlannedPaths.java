@@ -60,8 +60,9 @@ final class PlannedPaths {
 
   private static boolean selects(UndoSelection selection, FullPath path) {
     // Selecting kv/ also selects sys/mounts/kv/tune, so match a tune path by its mount too.
-    FullPath alias = new FullPath(TUNE_PATH_PATTERN.matcher(path.text()).replaceFirst("$1"));
-    ItemRef item = new ItemRef(/* id= */ path.text(), path, List.of(alias));
+    FullPath mountOrSamePath =
+        new FullPath(TUNE_PATH_PATTERN.matcher(path.text()).replaceFirst("$1"));
+    ItemRef item = new ItemRef(/* id= */ path.text(), path, List.of(mountOrSamePath));
 
     // The file doesn't say which paths are mounts, so try the path and each parent as one. The undo
     // may select something inside the path, the path itself, or the mount around it.

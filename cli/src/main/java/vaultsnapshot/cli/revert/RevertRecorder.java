@@ -34,9 +34,9 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * <p>The instructions are saved before the first write, because the process or its terminal may not
  * survive. No failure here changes the run's result.
  *
- * <p>A recorder serves one plan. Call {@link #begin}, and then pass the writes to {@link #apply}.
- * If the plan has a pause, {@code begin} does nothing, and the pause calls {@link
- * #beginWithPauseBackup} instead.
+ * <p>A recorder serves one plan. Call {@link #backUpFirst}, and then pass the writes to {@link
+ * #runWrites}. If the plan has a pause, {@code backUpFirst} does nothing, and the pause calls
+ * {@link #trySaveWithPauseBackup} instead.
  */
 public final class RevertRecorder {
   private static final String SAVED_BEFORE_WRITES_CAVEAT =
@@ -45,8 +45,8 @@ public final class RevertRecorder {
   private final CommandContext context;
   private final PlanReport report;
   private final RevertSelection selection;
-  private final ManualRevert manualRevert;
-  private final RunRecorder recorder;
+  private final RevertInstructionBuilder instructionBuilder;
+  private final RunRecorder runRecorder;
   private final RunFiles files;
 
   /** False with {@code --no-backup}. Otherwise true, even if the plan needs no backup. */
@@ -95,7 +95,7 @@ public final class RevertRecorder {
       ClusterConnection cluster,
       PlanReport report,
       Optional<SnapshotMounts> sourceMounts,
-      RunRecorder recorder,
+      RunRecorder runRecorder,
       boolean mayWriteFiles) {
     this(
         context,
@@ -104,7 +104,7 @@ public final class RevertRecorder {
             (file, activity) -> LiveSnapshots.download(context, cluster.logIn(), file, activity)),
         report,
         sourceMounts,
-        recorder,
+        runRecorder,
         mayWriteFiles);
   }
 
@@ -113,14 +113,14 @@ public final class RevertRecorder {
       RunFiles files,
       PlanReport report,
       Optional<SnapshotMounts> sourceMounts,
-      RunRecorder recorder,
+      RunRecorder runRecorder,
       boolean mayWriteFiles) {
     this.context = context;
     this.files = files;
     this.report = report;
     this.selection = new RevertSelection(context.namespace(), report.plan().changes());
-    this.manualRevert = new ManualRevert(report, sourceMounts);
-    this.recorder = recorder;
+    this.instructionBuilder = new RevertInstructionBuilder(report, sourceMounts);
+    this.runRecorder = runRecorder;
     this.mayWriteFiles = mayWriteFiles;
     this.startedAt = context.clock().instant().truncatedTo(ChronoUnit.MILLIS);
   }
@@ -142,7 +142,7 @@ public final class RevertRecorder {
    * @param mayAsk whether a person approved the plan on a terminal. A script has no answer for a
    *     further question
    */
-  public boolean begin(boolean mayAsk) throws IOException, InterruptedException {
+  public boolean backUpFirst(boolean mayAsk) throws IOException, InterruptedException {
     if (hasPause()) {
       return true;
     }
@@ -166,7 +166,7 @@ public final class RevertRecorder {
   }
 
   /** Makes a pause's backup the first snapshot. Returns whether the instructions were saved. */
-  public boolean beginWithPauseBackup(Path backup, String restoreAdvice) {
+  public boolean trySaveWithPauseBackup(Path backup, String restoreAdvice) {
     firstBackup = new Backup.OfPause(backup, restoreAdvice);
     return saveBeforeWrites();
   }
@@ -195,9 +195,9 @@ public final class RevertRecorder {
           canUndo
               ? Optional.of(undoStep(selection, /* afterSnapshot= */ Optional.empty()))
               : Optional.empty();
-      RevertInstructions instructions = manualRevert.instructionsForPlan(undoStep);
+      RevertInstructions instructions = instructionBuilder.instructionsForPlan(undoStep);
       // The commands that delete new users and roles are only added after the writes.
-      boolean needsFile = instructions.isWorthSaving() || manualRevert.createsUsersOrRoles();
+      boolean needsFile = instructions.isWorthSaving() || instructionBuilder.createsUsersOrRoles();
       if (!needsFile) {
         return false;
       }
@@ -225,7 +225,7 @@ public final class RevertRecorder {
   }
 
   /** Applies the plan, and prints how to revert it, even if it stops early. */
-  public RunResult apply(PlanRunner runner, IoSupplier<RunResult> writes)
+  public RunResult runWrites(PlanRunner runner, IoSupplier<RunResult> writes)
       throws IOException, InterruptedException {
     boolean completedNormally = false;
     try {
@@ -240,16 +240,16 @@ public final class RevertRecorder {
   /** Replaces the instructions for the whole plan with those for what was really sent. */
   void end(Writes writes) {
     Optional<RevertStep> undoStep =
-        finishBackup(selection.limitedTo(writes.sentPaths()), writes.completedNormally());
+        prepareUndoStep(selection.limitedTo(writes.sentPaths()), writes.completedNormally());
     RevertInstructions instructions =
-        manualRevert.instructionsForSentWrites(
+        instructionBuilder.instructionsForSentWrites(
             writes.sentPaths(), writes.confirmedPaths(), undoStep);
     if (instructions.isWorthSaving()) {
       endWithCommands(instructions, writes);
     } else {
       endWithoutCommands(instructions, writes);
     }
-    files.failureMessage().ifPresent(recorder::recordBackupFailure);
+    files.lastFailureMessage().ifPresent(runRecorder::recordBackupFailure);
   }
 
   private void endWithCommands(RevertInstructions instructions, Writes writes) {
@@ -257,7 +257,8 @@ public final class RevertRecorder {
 
     // If all went well, a person who knows the file doesn't need its text on the screen too.
     // ESSENTIAL is always printed, and REVERT_ADVICE only for scripts.
-    boolean wentWell = isSaved && writes.completedNormally() && files.failureMessage().isEmpty();
+    boolean wentWell =
+        isSaved && writes.completedNormally() && files.lastFailureMessage().isEmpty();
     TextKind kind = wentWell && hasShownFilePath ? TextKind.REVERT_ADVICE : TextKind.ESSENTIAL;
     instructions.forTerminal(isSaved).forEach(paragraph -> context.print(kind, paragraph));
     files
@@ -272,7 +273,7 @@ public final class RevertRecorder {
     }
 
     // After a failure, keep everything: its warning may have told the user to use the snapshot.
-    if (files.failureMessage().isEmpty()) {
+    if (files.lastFailureMessage().isEmpty()) {
       // A write that Vault refused in part may still need the snapshot.
       files.discard(/* keepsSnapshot= */ writes.hasSentAny());
       if (hasShownFilePath) {
@@ -296,14 +297,14 @@ public final class RevertRecorder {
   }
 
   /** Takes the second snapshot, and returns the {@code undo}, if it is needed and possible. */
-  private Optional<RevertStep> finishBackup(RevertSelection written, boolean completedNormally) {
+  private Optional<RevertStep> prepareUndoStep(RevertSelection written, boolean completedNormally) {
     if (snapshotBeforeRun().isEmpty() || !written.replacesData()) {
       return Optional.empty();
     }
     try {
       savePaths(written);
       RevertStep step = undoStep(written, takeSecondSnapshot(completedNormally));
-      recorder.recordRevertCommand(
+      runRecorder.recordRevertCommand(
           step.commands().getFirst().strip(), files.getOrCreateDirectory().path());
       return Optional.of(step);
     } catch (IOException failure) {

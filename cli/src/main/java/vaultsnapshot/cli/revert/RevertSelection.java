@@ -55,9 +55,9 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
         + (steps.isEmpty() ? ":" : ", first %s, and then run:".formatted(String.join(", ", steps)));
   }
 
-  private List<String> quotedPathsOf(Predicate<PlannedChange> isWanted) {
+  private List<String> quotedPathsOf(Predicate<PlannedChange> condition) {
     return changes.stream()
-        .filter(isWanted)
+        .filter(condition)
         .map(change -> ShellText.quote(change.path().relativeTo(namespace)))
         .toList();
   }
@@ -95,9 +95,9 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
   }
 
   /** Leaves out a path that can't be typed, because the command couldn't be printed with it. */
-  private Set<FullPath> typeablePathsOf(Predicate<PlannedChange> isWanted) {
+  private Set<FullPath> typeablePathsOf(Predicate<PlannedChange> condition) {
     return changes.stream()
-        .filter(isWanted)
+        .filter(condition)
         .map(change -> change.pathsToWrite().getFirst())
         .filter(path -> new CommandWords(namespace).addPath(path).toListIfUnambiguous().isPresent())
         .collect(Collectors.toSet());

@@ -41,13 +41,13 @@ public record BucketConnection(StorageSettings settings, S3Client s3) implements
   }
 
   /** Connects to the bucket and cluster of a snapshot argument, which must not be a local file. */
-  public static BucketConnection openFor(CommandContext context, String snapshot)
+  public static BucketConnection openFor(CommandContext context, String argument)
       throws IOException, InterruptedException {
-    if (isS3Uri(snapshot)) {
-      return openS3Uri(context, snapshot);
+    if (isS3Uri(argument)) {
+      return openS3Uri(context, argument);
     }
-    SnapshotArgumentErrors.requireValidIfDate(snapshot);
-    SnapshotArgumentErrors.requireNotVaultPath(context, snapshot);
+    SnapshotArgumentErrors.requireValidIfDate(argument);
+    SnapshotArgumentErrors.requireNotVaultPath(context, argument);
 
     // This makes the stack's bucket and cluster part of the variables that open() reads.
     context.stackSelection().loadStack(context);
@@ -58,18 +58,18 @@ public record BucketConnection(StorageSettings settings, S3Client s3) implements
       }
       // A connection's cluster is fixed, so use this one only to find the cluster's name.
       try (connection) {
-        return open(context, Map.of("CLUSTER_NAME", connection.findCluster(context, snapshot)));
+        return open(context, Map.of("CLUSTER_NAME", connection.findCluster(context, argument)));
       }
     } catch (InvalidInputException configError) {
-      throw SnapshotArgumentErrors.explainConfigError(context, configError, snapshot);
+      throw SnapshotArgumentErrors.explainConfigError(context, configError, argument);
     }
   }
 
-  private static BucketConnection openS3Uri(CommandContext context, String address)
+  private static BucketConnection openS3Uri(CommandContext context, String argument)
       throws InvalidInputException {
-    Matcher uri = S3_URI.matcher(address);
+    Matcher uri = S3_URI.matcher(argument);
     if (!uri.matches()) {
-      throw SnapshotArgumentErrors.unknownSnapshotError(address);
+      throw SnapshotArgumentErrors.unknownSnapshotError(argument);
     }
     Optional<String> cluster = clusterOf(uri.group("name"));
     return open(
@@ -86,28 +86,28 @@ public record BucketConnection(StorageSettings settings, S3Client s3) implements
     return open(
         context,
         Map.of(
-            "SNAPSHOT_BUCKET", folderLocation.bucket(),
+            "SNAPSHOT_BUCKET", folderLocation.s3Bucket(),
             "SNAPSHOT_PREFIX", folderLocation.s3Prefix(),
             "CLUSTER_NAME", ""));
   }
 
   /** Returns the S3 key if the argument is the S3 URI of a snapshot that another tool stored. */
-  public static Optional<String> otherToolKey(String address) {
-    Matcher uri = S3_URI.matcher(address);
+  public static Optional<String> otherToolS3Key(String argument) {
+    Matcher uri = S3_URI.matcher(argument);
     return uri.matches() && clusterOf(uri.group("name")).isEmpty()
         ? Optional.of(uri.group("key"))
         : Optional.empty();
   }
 
-  private static Optional<String> clusterOf(String key) {
-    return SnapshotName.clusterOf(key.endsWith(".snap") ? key : key + ".snap");
+  private static Optional<String> clusterOf(String name) {
+    return SnapshotName.clusterOf(name.endsWith(".snap") ? name : name + ".snap");
   }
 
-  private String findCluster(CommandContext context, String snapshot)
+  private String findCluster(CommandContext context, String argument)
       throws IOException, InterruptedException {
-    Optional<String> clusterInKey = clusterOf(snapshot);
-    if (clusterInKey.isPresent()) {
-      return clusterInKey.get();
+    Optional<String> clusterInName = clusterOf(argument);
+    if (clusterInName.isPresent()) {
+      return clusterInName.get();
     }
     String searchOutcome;
     try {
@@ -167,8 +167,8 @@ public record BucketConnection(StorageSettings settings, S3Client s3) implements
         .newS3Client(settings);
   }
 
-  static boolean isS3Uri(String text) {
-    return text.startsWith(SCHEME);
+  static boolean isS3Uri(String argument) {
+    return argument.startsWith(SCHEME);
   }
 
   /** Each call starts a new deadline, because an earlier one may have passed during a prompt. */
@@ -216,12 +216,12 @@ public record BucketConnection(StorageSettings settings, S3Client s3) implements
   }
 
   /** Parses an S3 URI or S3 key. The key may omit the cluster's prefix and {@code .snap}. */
-  public SnapshotName parseName(String text) throws InvalidInputException {
+  public SnapshotName parseName(String argument) throws InvalidInputException {
     // Of a URI, keep only the last two segments: CLUSTER/FILE.
-    String key = isS3Uri(text) ? text.replaceFirst(".*/(?=[^/]+/[^/]+$)", "") : text;
+    String name = isS3Uri(argument) ? argument.replaceFirst(".*/(?=[^/]+/[^/]+$)", "") : argument;
     return catalog()
-        .parseName(key)
-        .orElseThrow(() -> SnapshotArgumentErrors.unknownSnapshotError(text));
+        .parseName(name)
+        .orElseThrow(() -> SnapshotArgumentErrors.unknownSnapshotError(argument));
   }
 
   @Override

@@ -20,7 +20,7 @@ public final class DamageFilter {
   }
 
   /** Skips checking the records that are the same in {@code previous}, an earlier check's view. */
-  public static CheckedSnapshot warnAndFilterNext(
+  public static CheckedSnapshot warnAndFilterAgainst(
       CommandContext context, String location, CheckedSnapshot snapshot, UnsealedSnapshot previous)
       throws IOException {
     return apply(
@@ -35,11 +35,11 @@ public final class DamageFilter {
     return snapshot.withoutDamagedRecords(damage);
   }
 
-  /** Works like {@link #warnAndFilterNext}, for a fresh snapshot of the running cluster. */
+  /** Works like {@link #warnAndFilterAgainst}, for a fresh snapshot of the running cluster. */
   public static UnsealedSnapshot warnAndFilterLive(
       CommandContext context, UnsealedSnapshot fresh, UnsealedSnapshot previous)
       throws IOException {
-    DamagedRecords damage = DamagedRecords.findInLiveSnapshot(fresh, previous);
+    DamagedRecords damage = DamagedRecords.findInCluster(fresh, previous);
     if (!damage.isEmpty()) {
       context.warn(messageForCluster(damage.records()));
     }

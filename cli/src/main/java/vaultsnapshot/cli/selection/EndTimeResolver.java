@@ -34,9 +34,9 @@ public record EndTimeResolver(RawCommandLine line, CommandContext context) {
     int toIndex = line.positionalIndexes().get(1);
     String typedFrom = line.word(line.positionalIndexes().getFirst());
     String typedTo = line.word(toIndex);
-    Optional<Instant> timeOfDay = parseTimeOfDay(typedTo);
-    if (timeOfDay.isPresent() && hasDate(typedFrom)) {
-      requireCertainDate(typedFrom, toIndex, timeOfDay.get());
+    Optional<Instant> timeToday = parseAsTimeToday(typedTo);
+    if (timeToday.isPresent() && hasDate(typedFrom)) {
+      requireCertainDate(typedFrom, toIndex, timeToday.get());
     }
     UnquotedTimes.requireNoSplitTime(line, context);
     try {
@@ -44,7 +44,7 @@ public record EndTimeResolver(RawCommandLine line, CommandContext context) {
     } catch (TypeConversionException conversionFailure) {
       // A valid bare time only fails if it is in the future.
       String advice =
-          timeOfDay.isEmpty()
+          timeToday.isEmpty()
               ? ""
               : line.withoutWord(toIndex)
                   .suggestionText("To include all changes until now, omit TO:", context);
@@ -54,7 +54,7 @@ public record EndTimeResolver(RawCommandLine line, CommandContext context) {
   }
 
   /** Returns today's instant for a valid time without a date, unless a file has that name. */
-  private Optional<Instant> parseTimeOfDay(String argument) {
+  private Optional<Instant> parseAsTimeToday(String argument) {
     if (!TimeConverter.isTimeOfDay(argument) || SnapshotFile.findFile(argument).isPresent()) {
       return Optional.empty();
     }
@@ -63,7 +63,7 @@ public record EndTimeResolver(RawCommandLine line, CommandContext context) {
   }
 
   private static boolean hasDate(String argument) {
-    return TimeConverter.parseInclusiveEnd(argument).isPresent()
+    return TimeConverter.parseTimeOrDayEnd(argument).isPresent()
         && SnapshotFile.findFile(argument).isEmpty();
   }
 

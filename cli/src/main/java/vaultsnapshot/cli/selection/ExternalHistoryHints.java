@@ -126,7 +126,7 @@ public final class ExternalHistoryHints {
   private static String suggestedCommandLines(
       CommandContext context, BucketConnection connection, List<String> keys) {
     String cluster = connection.settings().cluster();
-    List<HistoryLocation> addresses =
+    List<HistoryLocation> folders =
         keys.stream()
             .map(key -> HistoryLocation.ofHistoryContaining(connection.settings().s3Url(key)))
             .distinct()
@@ -137,12 +137,12 @@ public final class ExternalHistoryHints {
                     .thenComparing(HistoryLocation::folder))
             .toList();
     CommandRenderer renderer = CommandRenderer.standalone(context.namespace());
-    return addresses.stream()
+    return folders.stream()
             .limit(MAX_SUGGESTED_HISTORIES)
             .map(
                 folderLocation -> renderer.onNewLine(argumentsWithHistory(context, folderLocation)))
             .collect(Collectors.joining())
-        + (addresses.size() > MAX_SUGGESTED_HISTORIES ? "\nThere are more such prefixes." : "");
+        + (folders.size() > MAX_SUGGESTED_HISTORIES ? "\nThere are more such prefixes." : "");
   }
 
   /** Adds {@code --history} to the typed command if it accepts that, or else to {@code list}. */
@@ -171,7 +171,7 @@ public final class ExternalHistoryHints {
     words.addAll(List.of(HistoryOption.OPTION, folderLocation.toHistoryOption()));
 
     // With --history, no stack is searched, so pass on this bucket's profile and Region.
-    Optional<AwsClients> stackAws = context.stackSelection().accountOf(folderLocation.bucket());
+    Optional<AwsClients> stackAws = context.stackSelection().accountOf(folderLocation.s3Bucket());
     Optional<String> profile =
         context.aws().profileOption().or(() -> stackAws.flatMap(AwsClients::profile));
     Optional<String> region =

@@ -12,9 +12,9 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.history.HistoryFile;
-import vaultsnapshot.recovery.history.NodeMismatch;
+import vaultsnapshot.recovery.history.NodeAddressMismatch;
 import vaultsnapshot.recovery.history.SnapshotAtTime;
-import vaultsnapshot.recovery.trust.HistoryNeighbors;
+import vaultsnapshot.recovery.trust.ExternalNeighbors;
 
 /** Selects a snapshot by its time from the history that {@code --history} names. */
 record ExternalSnapshotSelector(CommandContext context, ExternalHistory history) {
@@ -22,18 +22,18 @@ record ExternalSnapshotSelector(CommandContext context, ExternalHistory history)
       Instant cutoff, SnapshotSelector.OnUnreadableFile onUnreadableFile)
       throws IOException, InterruptedException {
     int position = positionAt(cutoff);
-    HistoryFile chosenFile = history.timeline().probeNthNewest(position).orElseThrow();
+    HistoryFile chosenFile = history.timeline().readNthNewest(position).orElseThrow();
 
     // This also reads older files. Without them, hintIfOneSnapshot below would count too few.
-    history.requireOneClusterAt(position);
+    history.requireOneClusterFrom(position);
     history.hints().describeSkippedFolders().ifPresent(context::printStderrOnce);
-    SnapshotAtTime match = SnapshotAtTime.of(history.storedHistory(), chosenFile, cutoff);
-    checkSkippedFiles(match, onUnreadableFile);
+    SnapshotAtTime selection = SnapshotAtTime.of(history.storedHistory(), chosenFile, cutoff);
+    rejectOrWarnIfSkipped(selection, onUnreadableFile);
     // Warn if a tier folder's snapshot shares no node with the last one outside the tier folders.
-    NodeMismatch.find(history.storedHistory().tierFolders(), chosenFile)
+    NodeAddressMismatch.find(history.storedHistory().referenceSnapshots(), chosenFile)
         .map(nodes ->
             TrustCheckTexts.warningText(
-                HistoryNeighbors.warningAbout(nodes, history.folderLocation())))
+                ExternalNeighbors.warningAbout(nodes, history.folderLocation())))
         .ifPresent(context::warnOnce);
     history.hints().hintIfOneSnapshot().ifPresent(context::printStderrOnce);
     return history.snapshotOf(history.entryOf(chosenFile));
@@ -42,8 +42,8 @@ record ExternalSnapshotSelector(CommandContext context, ExternalHistory history)
   /** Returns the position (0 is the newest) of the newest usable file up to a time, or throws. */
   private int positionAt(Instant cutoff) throws IOException, InterruptedException {
     Optional<HistoryFile> oldestFile = Optional.empty();
-    for (int position = 0; history.timeline().probeNthNewest(position).isPresent(); position++) {
-      HistoryFile file = history.timeline().probeNthNewest(position).orElseThrow();
+    for (int position = 0; history.timeline().readNthNewest(position).isPresent(); position++) {
+      HistoryFile file = history.timeline().readNthNewest(position).orElseThrow();
       if (file.isSelectableByTime()) {
         if (!file.takenAt().isAfter(cutoff)) {
           return position;
@@ -65,7 +65,7 @@ record ExternalSnapshotSelector(CommandContext context, ExternalHistory history)
         "No snapshot was taken at or before %s. The oldest is %s, from %s."
             .formatted(cutoff, TerminalText.escapeLine(oldest.name()), oldest.takenAt());
     long unreadableCount =
-        history.timeline().filesProbedSoFar().stream()
+        history.timeline().filesReadSoFar().stream()
             .filter(file -> file.problem().isPresent())
             .count();
     if (unreadableCount > 0) {
@@ -78,23 +78,24 @@ record ExternalSnapshotSelector(CommandContext context, ExternalHistory history)
     return new ExplainedException(message);
   }
 
-  private void checkSkippedFiles(
-      SnapshotAtTime match, SnapshotSelector.OnUnreadableFile onUnreadableFile)
+  private void rejectOrWarnIfSkipped(
+      SnapshotAtTime selection, SnapshotSelector.OnUnreadableFile onUnreadableFile)
       throws ExplainedException {
     // These skipped files may hold newer data. They can fail the command, and are named first.
-    List<HistoryFile> blockingFiles = match.possiblyNewerFiles();
+    List<HistoryFile> blockingFiles = selection.possiblyNewerFiles();
     if (onUnreadableFile == SnapshotSelector.OnUnreadableFile.FAIL && !blockingFiles.isEmpty()) {
       throw new ExplainedException(
           "No snapshot was selected, because a file that can't be read may be a better match: %s\nTo use the snapshot of %s anyway, pass this instead of the time:\n  %s"
               .formatted(
                   describeUnreadable(blockingFiles),
-                  match.snapshot().takenAt(),
-                  ShellText.quote(history.locationOf(match.snapshot()))));
+                  selection.snapshot().takenAt(),
+                  ShellText.quote(history.locationOf(selection.snapshot()))));
     }
-    if (!match.skippedFiles().isEmpty()) {
+    if (!selection.skippedFiles().isEmpty()) {
       context.warnOnce(
           "Warning: Skipped "
-              + describeUnreadable(blockingFiles.isEmpty() ? match.skippedFiles() : blockingFiles));
+              + describeUnreadable(
+                  blockingFiles.isEmpty() ? selection.skippedFiles() : blockingFiles));
     }
   }
 

@@ -46,7 +46,7 @@ public final class FutureTimeCheck {
     if (TimeConverter.parseDateTime(argument).isPresent()) {
       return TimeConverter.parseDateTime(argument).get().isAfter(now.plus(TOLERANCE));
     }
-    return TimeConverter.parseInclusiveEnd(argument).isPresent()
+    return TimeConverter.parseTimeOrDayEnd(argument).isPresent()
         && LocalDate.parse(argument).isAfter(LocalDate.ofInstant(now, EASTERNMOST_OFFSET));
   }
 

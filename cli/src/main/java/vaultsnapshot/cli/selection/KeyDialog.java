@@ -58,9 +58,9 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
       case UnsealNotice.UsedSpareKeyAgain(SealedSnapshot.Source source) ->
           "Decrypted this snapshot with the spare key and the recovery keys that you already entered. Without KMS, the snapshot can't be checked for tampering."
               + describeUploadTime(source);
-      case UnsealNotice.RecoveryKeysReplaced(String times) ->
+      case UnsealNotice.RecoveryKeysReplaced(String creationTimesText) ->
           "The cluster's recovery keys appear to have changed. Enter the ones that were valid when you ran 'vault-snapshot spare-key' (%s). When KMS is available, run that command again to switch to the current keys."
-              .formatted(times);
+              .formatted(creationTimesText);
     };
   }
 

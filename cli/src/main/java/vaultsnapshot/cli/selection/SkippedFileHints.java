@@ -34,7 +34,7 @@ public record SkippedFileHints(CommandContext context, StoredHistory history) {
     lines.add(
         "No usable snapshot found in %s."
             .formatted(TerminalText.escapeLine(history.folderLocation().toHistoryOption())));
-    history.timeline().filesProbedSoFar().stream()
+    history.timeline().filesReadSoFar().stream()
         .filter(file -> file.problem().isPresent())
         .max(Comparator.comparing(HistoryFile::storedAt))
         .ifPresent(file ->
@@ -46,11 +46,11 @@ public record SkippedFileHints(CommandContext context, StoredHistory history) {
                         CommandRenderer.of(context)
                             .onNewLine(
                                 "verify", history.folderLocation().folder() + file.name()))));
-    if (history.timeline().filesProbedSoFar().stream()
+    if (history.timeline().filesReadSoFar().stream()
         .anyMatch(HistoryFile::mayBeCompressedOrEncrypted)) {
       lines.add(UNPACK_ADVICE);
     }
-    if (history.folderLocation().isInS3() && history.timeline().filesProbedSoFar().size() == 1) {
+    if (history.folderLocation().isInS3() && history.timeline().filesReadSoFar().size() == 1) {
       lines.add(OBJECT_VERSIONS_ADVICE);
     }
     lines.addAll(describeIgnoredContent());
@@ -64,10 +64,10 @@ public record SkippedFileHints(CommandContext context, StoredHistory history) {
   /** Returns sentences about the subfolders and files that aren't part of the history. */
   public List<String> describeIgnoredContent() throws IOException, InterruptedException {
     List<String> sentences = new ArrayList<>(describeSkippedFolders().stream().toList());
-    if (history.timeline().nonSnapshotsSoFar() > 0) {
+    if (history.timeline().nonSnapshotCountSoFar() > 0) {
       sentences.add(
           "Ignored %s with neither the name nor the content of a snapshot."
-              .formatted(Amounts.pluralize(history.timeline().nonSnapshotsSoFar(), "file")));
+              .formatted(Amounts.pluralize(history.timeline().nonSnapshotCountSoFar(), "file")));
     }
     if (history.timeline().sidecarCountSoFar() > 0) {
       sentences.add(
@@ -107,7 +107,7 @@ public record SkippedFileHints(CommandContext context, StoredHistory history) {
    */
   public Optional<String> hintIfOneSnapshot() throws IOException, InterruptedException {
     List<HistoryFile> usableFiles =
-        history.timeline().filesProbedSoFar().stream()
+        history.timeline().filesReadSoFar().stream()
             .filter(HistoryFile::isSelectableByTime)
             .toList();
     if (usableFiles.isEmpty()
@@ -115,7 +115,7 @@ public record SkippedFileHints(CommandContext context, StoredHistory history) {
       return Optional.empty();
     }
     String finding =
-        history.timeline().filesProbedSoFar().stream()
+        history.timeline().filesReadSoFar().stream()
             .filter(HistoryFile::mayBeCompressedOrEncrypted)
             .min(HistoryFile.NEWEST_FIRST)
             .map(file ->

@@ -52,7 +52,7 @@ public interface SnapshotHistory extends AutoCloseable {
   Optional<String> whyNotReadable(Entry entry) throws IOException, InterruptedException;
 
   /** Returns whether an entry is unreadable and in a folder such as daily/. Searches skip it. */
-  default boolean isSkippedFile(Entry entry) {
+  default boolean isUnusableTierFile(Entry entry) {
     return false;
   }
 
@@ -74,12 +74,12 @@ public interface SnapshotHistory extends AutoCloseable {
    * Fails if the snapshot at a position (0 is the newest) and those just before it seem to be from
    * several clusters. This program's backups aren't checked here: the backup audit does that.
    */
-  default void requireOneClusterAt(int position) throws IOException, InterruptedException {}
+  default void requireOneClusterFrom(int position) throws IOException, InterruptedException {}
 
-  default OptionalInt positionOf(Predicate<Entry> isWanted)
+  default OptionalInt positionOf(Predicate<Entry> condition)
       throws IOException, InterruptedException {
     for (int position = 0; nthNewest(position).isPresent(); position++) {
-      if (isWanted.test(nthNewest(position).orElseThrow())) {
+      if (condition.test(nthNewest(position).orElseThrow())) {
         return OptionalInt.of(position);
       }
     }
@@ -129,7 +129,7 @@ public interface SnapshotHistory extends AutoCloseable {
   /** Returns the entries after the one at a location, oldest first, or none if it isn't listed. */
   default List<Entry> newerEntries(String location) throws IOException, InterruptedException {
     return entriesFrom(0, positionOf(location).orElse(0)).reversed().stream()
-        .filter(entry -> !isSkippedFile(entry))
+        .filter(entry -> !isUnusableTierFile(entry))
         .toList();
   }
 

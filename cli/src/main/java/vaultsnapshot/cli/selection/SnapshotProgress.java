@@ -23,9 +23,9 @@ public final class SnapshotProgress {
 
   ArchiveCursor startPass(UnpackedArchive archive) {
     if (showsEntryCount || isLineTaken.getAndSet(true)) {
-      return archive.openPass(_ -> {}, () -> {});
+      return archive.openCursor(_ -> {}, () -> {});
     }
-    return archive.openPass(
+    return archive.openCursor(
         line.forStage("Reading", archive.sizeBytes()),
         () -> {
           line.clear();

@@ -80,7 +80,7 @@ public final class SnapshotSelector {
    */
   public static void requireRaftArchive(CommandContext context, SelectedSnapshot selected)
       throws IOException, InterruptedException {
-    if (selected instanceof SnapshotInBucket inBucket && inBucket.hasNativeName()) {
+    if (selected instanceof SnapshotInBucket inBucket && inBucket.isNamedByThisTool()) {
       return;
     }
     Optional<ExplainedException> refusal =
@@ -122,9 +122,9 @@ public final class SnapshotSelector {
       return SnapshotFile.of(file.get());
     }
     BucketConnection connection = BucketConnection.openFor(context, argument);
-    Optional<String> otherToolsKey = BucketConnection.otherToolKey(argument);
-    return otherToolsKey.isPresent()
-        ? SnapshotInBucket.select(connection, otherToolsKey.get())
+    Optional<String> otherToolS3Key = BucketConnection.otherToolS3Key(argument);
+    return otherToolS3Key.isPresent()
+        ? SnapshotInBucket.select(connection, otherToolS3Key.get())
         : SnapshotInBucket.select(connection, resolveName(context, connection, argument).key());
   }
 
@@ -212,6 +212,6 @@ public final class SnapshotSelector {
   public static Optional<Instant> parseAsOfTime(String argument) {
     return argument.equals(NEWEST) || argument.equals("latest")
         ? Optional.of(Instant.MAX)
-        : TimeConverter.parseInclusiveEnd(argument);
+        : TimeConverter.parseTimeOrDayEnd(argument);
   }
 }

@@ -54,7 +54,7 @@ record SpareKeySearch(CommandContext context, Optional<SpareKey> givenKey)
     if (givenKey.isPresent()) {
       return new FoundSpareKeys(List.of(givenKey.get()), SPARE_KEY_FILE_ADVICE);
     }
-    if (isUnderClusterPrefix(snapshot)) {
+    if (isStoredInS3ByThisTool(snapshot)) {
       return findInBucketOf(snapshot.location());
     }
     Optional<HistoryLocation> history = context.historyOption().location();
@@ -93,11 +93,11 @@ record SpareKeySearch(CommandContext context, Optional<SpareKey> givenKey)
 
   private List<SpareKey> readAll(SpareKeyStore keyStore) throws IOException, InterruptedException {
     List<SpareKey> spareKeys = new ArrayList<>();
-    for (String key : keyStore.list()) {
+    for (String s3Key : keyStore.list()) {
       try {
-        Optional<String> text = keyStore.readText(key);
+        Optional<String> text = keyStore.readText(s3Key);
         if (text.isPresent()) {
-          spareKeys.add(SpareKey.fromJson(key, text.get()));
+          spareKeys.add(SpareKey.fromJson(s3Key, text.get()));
         }
       } catch (ExplainedException unusable) {
         context.printStderr("Skipping a spare key. " + unusable.getMessage());
@@ -106,8 +106,8 @@ record SpareKeySearch(CommandContext context, Optional<SpareKey> givenKey)
     return spareKeys;
   }
 
-  private static boolean isUnderClusterPrefix(SealedSnapshot snapshot) {
+  private static boolean isStoredInS3ByThisTool(SealedSnapshot snapshot) {
     return BucketConnection.isS3Uri(snapshot.location())
-        && BucketConnection.otherToolKey(snapshot.location()).isEmpty();
+        && BucketConnection.otherToolS3Key(snapshot.location()).isEmpty();
   }
 }

@@ -48,13 +48,13 @@ public record TrustCheckPrompts(CommandContext context, SnapshotPurpose purpose,
           SnapshotWarning.OTHER_NODES ->
           context.warnOnce(TrustCheckTexts.warningText(warning));
       // Nothing points to a forgery here, so the text isn't highlighted.
-      case SnapshotWarning.SEAL_KEY_UNCONFIRMED -> context.printStderr(recordAndFormat(warning));
-      default -> context.warn(recordAndFormat(warning));
+      case SnapshotWarning.SEAL_KEY_UNCONFIRMED -> context.printStderr(textToPrintNow(warning));
+      default -> context.warn(textToPrintNow(warning));
     }
   }
 
   /** Marks the text as printed, so the plan omits it. Unlike warnOnce, it keeps repeats. */
-  private String recordAndFormat(Note warning) {
+  private String textToPrintNow(Note warning) {
     String text = TrustCheckTexts.warningText(warning);
     context.outputState().markPrintedIfNew(text);
     return text;
@@ -71,7 +71,7 @@ public record TrustCheckPrompts(CommandContext context, SnapshotPurpose purpose,
     } else if (purpose == SnapshotPurpose.RESTORE) {
       warn(warning);
       confirmOtherSealKey(location, question);
-    } else if (!context.askYesOrNo(recordAndFormat(warning) + "\n" + question)) {
+    } else if (!context.askYesOrNo(textToPrintNow(warning) + "\n" + question)) {
       throw new ExplainedException("The snapshot wasn't used. Choose another one with --snapshot.");
     }
   }
@@ -104,7 +104,7 @@ public record TrustCheckPrompts(CommandContext context, SnapshotPurpose purpose,
   public void onSealKeyVerified(Seal seal) {
     // This demotes "Decrypting with KEY" to the plan's details. A read-only command has no plan.
     if (purpose != SnapshotPurpose.READ) {
-      context.outputState().trustSealKey(seal.keyId());
+      context.outputState().markSealKeyVerified(seal.keyId());
     }
   }
 }

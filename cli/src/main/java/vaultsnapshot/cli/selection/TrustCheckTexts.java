@@ -95,10 +95,10 @@ public final class TrustCheckTexts {
     SeveralClusters clusters = SeveralClusters.of(note);
     return "%s seems to have the snapshots of several clusters, because their Raft index keeps going down. For example, %s. %sPass a snapshot by name, or select one cluster's files by the start of their names, as in --history %s"
         .formatted(
-            TerminalText.escapeLine(clusters.history()),
+            TerminalText.escapeLine(clusters.historyOption()),
             TerminalText.escapeLine(describe(clusters.exampleDrop())),
             consequence,
-            TerminalText.shellQuote(clusters.folder() + "NAME*"));
+            TerminalText.shellQuote(clusters.historyFolder() + "NAME*"));
   }
 
   private static String doubtfulTimeMessage(IndexDrop drop) {
@@ -117,23 +117,23 @@ public final class TrustCheckTexts {
         .formatted(
             TerminalText.escapeLine(nodes.snapshot()),
             TerminalText.escapeLine(nodes.earlierSnapshot()),
-            ShellText.quote(nodes.folder() + nodes.earlierSnapshot()));
+            ShellText.quote(nodes.historyFolder() + nodes.earlierSnapshot()));
   }
 
   private static String describe(OtherSealKey seal) {
     return sealKeyMessage(
         "The snapshot is encrypted with a different seal key than "
-            + (seal.areBothInS3() ? "an earlier snapshot" : "its neighbor"),
-        seal.key(),
-        (seal.areBothInS3() ? "Earlier snapshot (%s)" : "Its neighbor (%s)")
+            + (seal.isOrderKnown() ? "an earlier snapshot" : "its neighbor"),
+        seal.keyId(),
+        (seal.isOrderKnown() ? "Earlier snapshot (%s)" : "Its neighbor (%s)")
             .formatted(seal.referenceSnapshot()),
-        seal.otherKey());
+        seal.otherKeyId());
   }
 
   private static String describe(UncomparedSealKey seal) {
     return sealKeyMessage(
         "The snapshot's seal key couldn't be compared with that of earlier snapshots",
-        seal.key(),
+        seal.keyId(),
         seal.referenceSnapshot().isEmpty()
             ? "Earlier snapshots"
             : "Earlier snapshot (%s)".formatted(seal.referenceSnapshot()),
@@ -143,7 +143,7 @@ public final class TrustCheckTexts {
   private static String describe(UnconfirmedSealKey seal) {
     return "This snapshot is sealed with the key %s. Check that the cluster you backed up used this seal key; %s. If the key is unfamiliar, the snapshot may be forged, so don't use it."
         .formatted(
-            seal.key(),
+            seal.keyId(),
             seal.isInS3()
                 ? "the CLI has no earlier snapshot to confirm it"
                 : "other files in a directory can't confirm it");

@@ -20,7 +20,7 @@ import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
-import vaultsnapshot.recovery.trust.HistoryNeighbors;
+import vaultsnapshot.recovery.trust.ExternalNeighbors;
 import vaultsnapshot.recovery.trust.SnapshotCheckResults;
 import vaultsnapshot.recovery.trust.UntrustedSnapshot;
 
@@ -28,7 +28,7 @@ import vaultsnapshot.recovery.trust.UntrustedSnapshot;
  * A verified snapshot, unpacked into a temporary file. Closing it deletes the file.
  *
  * <p>The trust checks use the original's connection, so it must stay open as long as this object.
- * The caller closes the original, except after {@link #fetch} and {@link #unpackAndOwn}.
+ * The caller closes the original, except after {@link #fetch} and {@link #unpackAndAdopt}.
  */
 public final class UnpackedSnapshot implements UntrustedSnapshot, AutoCloseable {
   private final TempFile file;
@@ -61,11 +61,11 @@ public final class UnpackedSnapshot implements UntrustedSnapshot, AutoCloseable 
       throws IOException, InterruptedException {
     SelectedSnapshot selected = SnapshotSelector.select(context, argument);
     context.printStderr("Snapshot: " + selected.location());
-    return unpackAndOwn(selected, () -> unpack(context, selected));
+    return unpackAndAdopt(selected, () -> unpack(context, selected));
   }
 
   /** The result takes over closing {@code selected}. If the task fails, it is closed at once. */
-  public static UnpackedSnapshot unpackAndOwn(
+  public static UnpackedSnapshot unpackAndAdopt(
       SelectedSnapshot selected, IoSupplier<UnpackedSnapshot> unpackTask)
       throws IOException, InterruptedException {
     try {
@@ -119,7 +119,7 @@ public final class UnpackedSnapshot implements UntrustedSnapshot, AutoCloseable 
    * Keeps the gate from comparing the Raft index and nodes with those of adjacent snapshots, unless
    * the caller later asks it to. That saves requests when a command reads many snapshots.
    */
-  public UnpackedSnapshot skipNeighborChecks() {
+  public UnpackedSnapshot postponeNeighborChecks() {
     checkResults.postponeRaftIndexAndNodeChecks();
     return this;
   }
@@ -128,8 +128,8 @@ public final class UnpackedSnapshot implements UntrustedSnapshot, AutoCloseable 
    * Postpones those checks for a file of {@code --history}. Selecting by time has already checked
    * the order, and for a named file, the check would read every newer file's header.
    */
-  public UnpackedSnapshot skipNeighborsIfExternal() {
-    if (original.neighbors() instanceof HistoryNeighbors) {
+  public UnpackedSnapshot postponeNeighborChecksIfExternal() {
+    if (original.neighbors() instanceof ExternalNeighbors) {
       checkResults.postponeRaftIndexAndNodeChecks();
     }
     return this;
@@ -195,7 +195,7 @@ public final class UnpackedSnapshot implements UntrustedSnapshot, AutoCloseable 
   }
 
   private Instant takenAt(Instant archiveTime) throws InterruptedException {
-    return original instanceof SnapshotInBucket stored && stored.hasNativeName()
+    return original instanceof SnapshotInBucket stored && stored.isNamedByThisTool()
         ? stored.takenAt().orElseThrow()
         : archiveTime;
   }

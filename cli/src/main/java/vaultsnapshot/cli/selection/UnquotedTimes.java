@@ -21,7 +21,7 @@ public final class UnquotedTimes {
 
   private UnquotedTimes() {}
 
-  public static Optional<String> findRefusalMessage(RawCommandLine line, CommandContext context) {
+  public static Optional<String> findSplitTimeError(RawCommandLine line, CommandContext context) {
     OptionalInt secondHalf = findSecondHalf(line);
     if (secondHalf.isEmpty()) {
       return Optional.empty();
@@ -34,7 +34,7 @@ public final class UnquotedTimes {
 
   public static void requireNoSplitTime(RawCommandLine line, CommandContext context)
       throws InvalidInputException {
-    Optional<String> message = findRefusalMessage(line, context);
+    Optional<String> message = findSplitTimeError(line, context);
     if (message.isPresent()) {
       throw new InvalidInputException(message.get());
     }

@@ -47,10 +47,10 @@ record AccountDialog(CommandContext context, DeployTarget target) {
    */
   boolean confirmAccountIfUnexpected(String cluster, boolean dryRun)
       throws IOException, InterruptedException {
-    if (target.accountMismatch().isEmpty() && target.savedProfileIfOther().isEmpty()) {
+    if (target.possibleMismatch().isEmpty() && target.savedProfileIfOther().isEmpty()) {
       return true;
     }
-    target.accountMismatch().ifPresent(this::warnAboutAccount);
+    target.possibleMismatch().ifPresent(this::warnAboutAccount);
     target.savedProfileIfOther().ifPresent(this::warnAboutProfile);
     return dryRun
         || !context.isInteractive()
@@ -68,7 +68,7 @@ record AccountDialog(CommandContext context, DeployTarget target) {
                 target.configEnv().file()));
   }
 
-  private void warnAboutAccount(DeployTarget.AccountMismatch mismatch) {
+  private void warnAboutAccount(DeployTarget.PossibleAccountMismatch mismatch) {
     context.warn(
         "Warning: The SAM environment [%s] uses AWS account %s, but your current account is %s. This cluster's Vault credentials will be stored in your current account. To use the account of [%s], run setup with --profile %s"
             .formatted(

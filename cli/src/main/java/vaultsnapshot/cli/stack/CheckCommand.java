@@ -93,7 +93,7 @@ public final class CheckCommand implements Callable<Integer> {
       String result = problem.severity() == HealthProblem.Severity.FAILED ? "failed" : "note";
       context.print(result + ": " + TerminalText.escapeLine(problem.message()));
     }
-    StatusTexts.errorLines(status).forEach(error -> context.print("log: " + error));
+    StatusTexts.escapedErrorLines(status).forEach(error -> context.print("log: " + error));
     remainingStatus
         .notes()
         .forEach(note -> context.print("note: " + TerminalText.escapeLine(note)));

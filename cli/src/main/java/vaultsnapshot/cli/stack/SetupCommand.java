@@ -68,7 +68,7 @@ public final class SetupCommand implements Callable<Integer> {
       names = "--security-groups",
       paramLabel = "IDS",
       description = "Attach these security groups to the function.")
-  private Optional<String> groups = Optional.empty();
+  private Optional<String> securityGroups = Optional.empty();
 
   @Option(
       names = "--role-name",
@@ -106,7 +106,7 @@ public final class SetupCommand implements Callable<Integer> {
     SetupTexts texts = new SetupTexts(cluster, role, sam.file, settings);
     AccountDialog account = new AccountDialog(context, draft.target());
     context.print(texts.describePlan(draft, account));
-    if (draft.selectsAccount() && !account.confirmAccountIfUnexpected(cluster, dryRun)) {
+    if (draft.tiesClusterToAccount() && !account.confirmAccountIfUnexpected(cluster, dryRun)) {
       return cancel();
     }
 
@@ -150,7 +150,7 @@ public final class SetupCommand implements Callable<Integer> {
     String question =
         "Add the node addresses of %s to the stack parameter VaultAddr? Answer no if Lambda can only reach a load balancer."
             .formatted(cluster);
-    return yes.askEvenIfGiven(context, question) ? plan.withNodeAddresses() : plan;
+    return yes.askEvenWithYes(context, question) ? plan.withNodeAddresses() : plan;
   }
 
   /**
@@ -213,9 +213,9 @@ public final class SetupCommand implements Callable<Integer> {
     if (isInvalid(email, "\\w[\\w.+'%=&/-]*@[\\w.-]+")) {
       problems.add("--email", "must be a single email address, such as you@example.com");
     }
-    if (subnets.isPresent() != groups.isPresent()
+    if (subnets.isPresent() != securityGroups.isPresent()
         || isInvalid(subnets, "subnet-[0-9a-f]+(,subnet-[0-9a-f]+)*+")
-        || isInvalid(groups, "sg-[0-9a-f]+(,sg-[0-9a-f]+)*+")) {
+        || isInvalid(securityGroups, "sg-[0-9a-f]+(,sg-[0-9a-f]+)*+")) {
       problems.add(
           "--subnets and --security-groups",
           "must be used together, with IDs such as subnet-0a1b,subnet-2c3d and sg-4e5f");
@@ -231,14 +231,14 @@ public final class SetupCommand implements Callable<Integer> {
     Map<String, String> parameters = new LinkedHashMap<>();
     email.ifPresent(value -> parameters.put("AlarmEmail", value));
     subnets.ifPresent(value -> parameters.put("SubnetIds", value));
-    groups.ifPresent(value -> parameters.put("SecurityGroupIds", value));
+    securityGroups.ifPresent(value -> parameters.put("SecurityGroupIds", value));
     return parameters;
   }
 
   private void warnIfRegionDiffers(SamConfigEnv configEnv) throws InvalidInputException {
     // In the samconfig.toml that the release ships, the secret ARN's Region is a placeholder.
     Optional<String> savedRegion =
-        configEnv.isFilledIn() ? configEnv.region() : configEnv.setting("region");
+        configEnv.isSetUp() ? configEnv.region() : configEnv.setting("region");
     if (savedRegion.isEmpty()) {
       return;
     }

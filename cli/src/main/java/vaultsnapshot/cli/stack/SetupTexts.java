@@ -114,7 +114,7 @@ record SetupTexts(String cluster, String role, Path samFile, VaultSettings vault
         context.printStderr("Warning: " + address + " " + advice);
       }
     });
-    plan.sharedAddresses().entrySet().stream()
+    plan.otherEnvsByAddress().entrySet().stream()
         .findFirst()
         .ifPresent(sharedAddress ->
             context.printStderr(

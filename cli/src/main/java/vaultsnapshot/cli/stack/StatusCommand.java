@@ -57,7 +57,9 @@ public final class StatusCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     boolean healthy =
-        since.isPresent() ? showHistory(requireValidFirstDay(since.get())) : showStatus();
+        since.isPresent()
+            ? showAndCheckHistory(requireValidFirstDay(since.get()))
+            : showAndCheckStatus();
     return healthy ? ExitCode.SUCCESS : ExitCode.PROBLEM_FOUND;
   }
 
@@ -83,13 +85,13 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   /** Returns whether all clusters are healthy. */
-  private boolean showStatus() throws IOException, InterruptedException {
-    FoundStacks search = searchStacks();
+  private boolean showAndCheckStatus() throws IOException, InterruptedException {
+    FoundStacks found = searchStacks();
     List<BackupStatus> statuses = new ArrayList<>();
-    for (BackupStack stack : search.stacks()) {
-      statuses.add(readStatus(context, stack, findPeerStacks(stack, search)));
+    for (BackupStack stack : found.stacks()) {
+      statuses.add(readStatus(context, stack, findOtherStacks(stack, found)));
     }
-    statuses.addAll(search.missingStacks());
+    statuses.addAll(found.missingStacks());
     boolean healthy = !statuses.isEmpty() && statuses.stream().allMatch(BackupStatus::isHealthy);
     if (json) {
       context.printRaw(StatusTexts.json(statuses, healthy));
@@ -107,22 +109,22 @@ public final class StatusCommand implements Callable<Integer> {
    * Returns the stacks to check for this one's cluster name, which would make them share metrics.
    * With {@code --cluster}, the search may have found only the stack that samconfig.toml names.
    */
-  private List<BackupStack> findPeerStacks(BackupStack stack, FoundStacks search) {
+  private List<BackupStack> findOtherStacks(BackupStack stack, FoundStacks found) {
     try {
       return context.stackSelection().clusterOption().isPresent()
           ? BackupStack.findAll(stack.aws())
-          : search.stacks();
+          : found.stacks();
     } catch (ExplainedException ignored) {
       return List.of(); // The other stacks are only needed for a note.
     }
   }
 
   /** Returns whether every cluster has a history without gaps. */
-  private boolean showHistory(LocalDate firstDay) throws IOException {
-    FoundStacks search = searchStacks();
-    List<BackupStatus> unknownClusters = new ArrayList<>(search.missingStacks());
+  private boolean showAndCheckHistory(LocalDate firstDay) throws IOException {
+    FoundStacks found = searchStacks();
+    List<BackupStatus> unknownClusters = new ArrayList<>(found.missingStacks());
     List<HealthHistory> histories = new ArrayList<>();
-    for (BackupStack stack : search.stacks()) {
+    for (BackupStack stack : found.stacks()) {
       try {
         histories.add(HealthHistory.read(stack, firstDay, context.clock().instant()));
       } catch (ExplainedException failure) {
@@ -155,13 +157,13 @@ public final class StatusCommand implements Callable<Integer> {
       BackupStack stack = finder.find(context.stackSelection().clusterOption());
       return new FoundStacks(List.of(stack), List.of(), List.of(stack.aws().region()));
     }
-    FoundStacks search = FoundStacks.find(finder, context.environment().text("AWS_REGION"));
-    if (search.stacks().isEmpty() && search.missingStacks().isEmpty()) {
+    FoundStacks found = FoundStacks.find(finder, context.environment().text("AWS_REGION"));
+    if (found.stacks().isEmpty() && found.missingStacks().isEmpty()) {
       context.printStderr(
           "No backup stack was found in %s. Check the Region and your AWS profile. To list snapshots without a stack, set SNAPSHOT_BUCKET and CLUSTER_NAME and run 'vault-snapshot list'. To check another tool's backups, run 'vault-snapshot verify --max-age 26h --history LOCATION'."
-              .formatted(String.join(", ", search.regions())));
+              .formatted(String.join(", ", found.regions())));
     }
-    return search;
+    return found;
   }
 
   private LocalDate requireValidFirstDay(Instant start) throws InvalidInputException {

@@ -50,14 +50,14 @@ final class StatusTexts {
         lines.add(
             TerminalText.escapeLine(clusterTitle(status, statuses) + ": " + problem.message()));
       }
-      errorLines(status)
+      escapedErrorLines(status)
           .forEach(error ->
               lines.add(TerminalText.escapeLine(clusterTitle(status, statuses)) + ": " + error));
     }
     return String.join("\n", lines);
   }
 
-  static List<String> errorLines(BackupStatus status) {
+  static List<String> escapedErrorLines(BackupStatus status) {
     return Stream.concat(
             status.lastBackup().error().map(error -> describe("backup", error)).stream(),
             status.lastAudit().error().map(error -> describe("audit", error)).stream())
@@ -91,17 +91,17 @@ final class StatusTexts {
         : "%s (%s, %s)".formatted(status.cluster(), status.stack(), status.region());
   }
 
-  private static String cell(StatusColumn health, Instant now) {
+  private static String cell(StatusColumn column, Instant now) {
     // Translate each state separately, because the alarms column can list several.
     String state =
-        Stream.of(health.label().split(", "))
+        Stream.of(column.label().split(", "))
             .map(DisplayNames::fromJsonValue)
             .collect(Collectors.joining(", "));
-    if (health.time().isEmpty()) {
+    if (column.time().isEmpty()) {
       return state;
     }
-    String ageText = formatDuration(Duration.between(health.time().get(), now)) + " ago";
-    return health.label().equals(StatusColumn.OK) ? ageText : state + ", " + ageText;
+    String ageText = formatDuration(Duration.between(column.time().get(), now)) + " ago";
+    return column.label().equals(StatusColumn.OK) ? ageText : state + ", " + ageText;
   }
 
   private static String formatDuration(Duration time) {
@@ -134,10 +134,10 @@ final class StatusTexts {
         "notes", status.notes());
   }
 
-  private static JsonObject json(StatusColumn health) {
+  private static JsonObject json(StatusColumn column) {
     return Json.of(
-        "state", health.label(),
-        "time", health.time().map(Instant::toString),
-        "error", health.error().map(JsonMapper::toObject));
+        "state", column.label(),
+        "time", column.time().map(Instant::toString),
+        "error", column.error().map(JsonMapper::toObject));
   }
 }

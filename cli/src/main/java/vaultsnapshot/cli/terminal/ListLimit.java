@@ -15,7 +15,7 @@ public record ListLimit(int maxEntries) {
   /** Leaves the rest of the screen for the progress messages of a pause or a restore. */
   public static final int MAX_RESULT_LINES = 22;
 
-  private static final int FIRST_LIMIT = 20;
+  private static final int HIGHEST_LIMIT = 20;
 
   /** Narrower terminals have to scroll, because a plan doesn't fit even with no list entries. */
   private static final int MIN_WIDTH = 80;
@@ -28,7 +28,7 @@ public record ListLimit(int maxEntries) {
       return UNLIMITED;
     }
     Layout screen = new Layout(Math.max(layout.width(), MIN_WIDTH));
-    int limit = FIRST_LIMIT;
+    int limit = HIGHEST_LIMIT;
     while (limit > 0 && screen.height(text.apply(new ListLimit(limit))) > maxLines) {
       limit = limit > 8 ? limit - 4 : limit - 1;
     }

@@ -14,12 +14,12 @@ public final class OutputState {
 
   // What the user already knows
   private List<String> typedArguments = List.of();
-  private final Set<String> trustedKeyIds = new HashSet<>();
+  private final Set<String> verifiedKeyIds = new HashSet<>();
   private final Set<String> printedWarnings = new HashSet<>();
 
   // The lines that are deferred
   private final List<String> headerLines = new ArrayList<>();
-  private final List<String> heldDetails = new ArrayList<>();
+  private final List<String> deferredDetails = new ArrayList<>();
 
   /** Switches to compact output, which doesn't repeat the values in the command line. */
   public synchronized void makeCompact(List<String> commandLine) {
@@ -38,14 +38,14 @@ public final class OutputState {
   }
 
   /** Records that the running cluster, or its earlier snapshots, have this seal key. */
-  public synchronized void trustSealKey(String keyId) {
-    trustedKeyIds.add(keyId);
+  public synchronized void markSealKeyVerified(String keyId) {
+    verifiedKeyIds.add(keyId);
   }
 
   /** A text that names an unchecked key is always shown, because it can reveal a forgery. */
   public synchronized TextKind textKindForSealKey(String name) {
     // AwsKms announces a key with these words.
-    return trustedKeyIds.stream().anyMatch(id -> name.equals("KMS key " + id))
+    return verifiedKeyIds.stream().anyMatch(id -> name.equals("KMS key " + id))
         ? TextKind.EXPLANATION
         : TextKind.ESSENTIAL;
   }
@@ -72,10 +72,10 @@ public final class OutputState {
 
   /** Defers a line until the user asks for {@code [d]etails} at the prompt. */
   public synchronized void addDetail(String line) {
-    heldDetails.add(line);
+    deferredDetails.add(line);
   }
 
-  public synchronized List<String> heldDetails() {
-    return List.copyOf(heldDetails);
+  public synchronized List<String> deferredDetails() {
+    return List.copyOf(deferredDetails);
   }
 }

@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import vaultsnapshot.core.tasks.IoSupplier;
 
 /**
- * Standard input that can defer a piped yes/no answer, so that the unseal keys after it are
- * read first. Existing scripts send their confirmation before the cluster's keys, but the CLI needs
+ * Standard input that can defer a piped yes/no answer, so that the unseal keys after it are read
+ * first. Existing scripts send their confirmation before the cluster's keys, but the CLI needs
  * those keys to build the plan that it asks them to confirm.
  */
 public final class ScriptInput extends InputStream {
@@ -22,21 +22,22 @@ public final class ScriptInput extends InputStream {
   private final PushbackInputStream in;
   private volatile boolean expectsKeys;
   private volatile boolean atLineStart = true;
-  private volatile byte[] heldAnswer = {};
+  private volatile byte[] deferredAnswer = {};
 
   public ScriptInput(InputStream in) {
     this.in = new PushbackInputStream(in, 2 * MAX_ANSWER_BYTES);
   }
 
   /** Runs a task that may read keys. A yes or no before the keys is deferred until it ends. */
-  public <T> T runDeferringAnswer(IoSupplier<T> supplier) throws IOException, InterruptedException {
+  public <T> T runDeferringPipedAnswer(IoSupplier<T> supplier)
+      throws IOException, InterruptedException {
     expectsKeys = true;
     try {
       return supplier.get();
     } finally {
       expectsKeys = false;
-      in.unread(heldAnswer);
-      heldAnswer = new byte[0];
+      in.unread(deferredAnswer);
+      deferredAnswer = new byte[0];
     }
   }
 
@@ -44,8 +45,8 @@ public final class ScriptInput extends InputStream {
   public int read() throws IOException {
     // Look for the answer at the start of every line, not only the first, because surplus keys for
     // the snapshot can precede it.
-    if (expectsKeys && atLineStart && heldAnswer.length == 0) {
-      holdNextLineIfAnswer();
+    if (expectsKeys && atLineStart && deferredAnswer.length == 0) {
+      deferNextLineIfAnswer();
     }
     int nextByte = in.read();
     atLineStart = nextByte == '\n';
@@ -66,14 +67,14 @@ public final class ScriptInput extends InputStream {
             .matches("(?i)\\s*(y|yes|n|no)\\s*");
   }
 
-  private void holdNextLineIfAnswer() throws IOException {
+  private void deferNextLineIfAnswer() throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     int nextByte = 0;
     while (nextByte != '\n' && line.size() < MAX_ANSWER_BYTES && (nextByte = in.read()) >= 0) {
       line.write(nextByte);
     }
     if (nextByte == '\n' && isYesOrNo(line.toByteArray())) {
-      heldAnswer = line.toByteArray();
+      deferredAnswer = line.toByteArray();
     } else {
       in.unread(line.toByteArray());
     }

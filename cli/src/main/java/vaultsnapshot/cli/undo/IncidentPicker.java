@@ -37,12 +37,13 @@ final class IncidentPicker {
   }
 
   /** Returns nothing if the user quits, or there is nothing to pick. */
-  Optional<UndoPeriod> pick() throws IOException, InterruptedException {
+  Optional<PeriodArguments> pick() throws IOException, InterruptedException {
     showIntervals();
     while (!intervalsWithChanges().isEmpty() || recentChanges.hasMore()) {
       String answer = context.askForLine(question(), "a row number");
-      List<UndoPeriod> periods = intervalsWithChanges().stream().map(Interval::period).toList();
-      Optional<UndoPeriod> period = parseRowRange(answer, periods);
+      List<PeriodArguments> periods =
+          intervalsWithChanges().stream().map(Interval::period).toList();
+      Optional<PeriodArguments> period = parseRowRange(answer, periods);
       if (period.isPresent() || answer.matches("(?i)q|quit")) {
         return period;
       }
@@ -64,7 +65,8 @@ final class IncidentPicker {
             .formatted(recentChanges.hasMore() ? "list [m]ore, " : "");
   }
 
-  static Optional<UndoPeriod> parseRowRange(String answer, List<UndoPeriod> periodsNewestFirst) {
+  static Optional<PeriodArguments> parseRowRange(
+      String answer, List<PeriodArguments> periodsNewestFirst) {
     Matcher rows = ROW_RANGE.matcher(answer);
     if (!rows.matches()) {
       return Optional.empty();
@@ -77,7 +79,7 @@ final class IncidentPicker {
       return Optional.empty();
     }
     return Optional.of(
-        new UndoPeriod(
+        new PeriodArguments(
             periodsNewestFirst.get(oldestRow - 1).from(),
             periodsNewestFirst.get(newestRow - 1).to()));
   }
@@ -121,11 +123,12 @@ final class IncidentPicker {
     if (rows.isEmpty()) {
       ExternalHistoryHints.printHintIfAny(context);
     }
-    if (recentChanges.countUnreadableOldest() > 0) {
+    if (recentChanges.unreadableSinceLastInterval() > 0) {
       context.warn(
           "Earlier changes are unknown, because of %s."
               .formatted(
-                  Amounts.pluralize(recentChanges.countUnreadableOldest(), "unreadable snapshot")));
+                  Amounts.pluralize(
+                      recentChanges.unreadableSinceLastInterval(), "unreadable snapshot")));
     }
   }
 }

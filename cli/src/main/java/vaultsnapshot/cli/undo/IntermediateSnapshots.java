@@ -66,7 +66,7 @@ final class IntermediateSnapshots {
             .takeWhile(entry -> !endLocation.equals(Optional.of(entry.location())))
             .toList();
     Map<String, String> locations = new TreeMap<>();
-    DeletedMountOrKey.findLastPositions(
+    DeletedMountOrKey.findLastSnapshotIndexes(
             deletedItems,
             entriesBetween.size(),
             (index, items) -> findPresentIn(history.get(), entriesBetween.get(index), items))
@@ -85,7 +85,7 @@ final class IntermediateSnapshots {
         UnsealedSnapshot snapshot =
             connection
                 .gate()
-                .open(file.skipNeighborChecks(), new KeyChoice.ClusterKeyring(freshSnapshot))
+                .open(file.postponeNeighborChecks(), new KeyChoice.ClusterKeyring(freshSnapshot))
                 .decrypted()) {
       return DeletedMountOrKey.presentIn(snapshot, items);
     } catch (ExplainedException unreadable) {

@@ -36,16 +36,16 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
   /**
    * The cluster and the snapshots that the plan was made for.
    *
-   * @param startText the FROM argument to use in suggested commands
-   * @param endText the TO argument to use in suggested commands; empty for the running cluster
+   * @param suggestedFrom the FROM argument to use in suggested commands
+   * @param suggestedTo the TO argument to use in suggested commands; empty for the running cluster
    */
   record Inputs(
       CliClusterConnection connection,
       PlanReport.Cluster target,
       Optional<String> clusterName,
-      UnpackedSnapshot fromSnapshotFile,
-      String startText,
-      Optional<String> endText,
+      UnpackedSnapshot sourceSnapshotFile,
+      String suggestedFrom,
+      Optional<String> suggestedTo,
       List<PlanReport.Snapshot> snapshots,
       PlanWarnings warnings) {}
 
@@ -73,7 +73,8 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
     }
     return Suggester.of(
         renderer,
-        SuggestedUndo.of(arguments, inputs.startText(), inputs.endText(), promptExclusions()),
+        SuggestedUndo.of(
+            arguments, inputs.suggestedFrom(), inputs.suggestedTo(), promptExclusions()),
         planned.differingPaths(),
         /* canSuggestInteractiveUndo= */ false);
   }
@@ -81,7 +82,7 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
   private List<Hint> hints() {
     List<Hint> hints = new ArrayList<>();
     VaultCommands vaultCommands = new VaultCommands(inputs.target().address());
-    for (KeptKvVersion version : planned.kvVersionsAtStart()) {
+    for (KeptKvVersion version : planned.kvVersionsBeforeWindow()) {
       vaultCommands
           .rollbackLine(version.namespace(), version.secretPath(), version.number())
           .ifPresent(command ->
@@ -107,8 +108,8 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
   private Exclusions promptExclusions() throws IOException {
     Set<FullPath> paths = planned.selection().droppedPaths().all();
     return planned.fitsExcludeOption(paths)
-        ? Exclusions.of(paths, /* promptOnlyPaths= */ Set.of())
-        : Exclusions.of(Set.of(), /* promptOnlyPaths= */ paths);
+        ? Exclusions.of(paths, /* promptExclusions= */ Set.of())
+        : Exclusions.of(Set.of(), /* promptExclusions= */ paths);
   }
 
   @Override
@@ -124,7 +125,7 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
 
   @Override
   public Optional<UnpackedSnapshot> sourceSnapshotFile() {
-    return Optional.of(inputs.fromSnapshotFile());
+    return Optional.of(inputs.sourceSnapshotFile());
   }
 
   @Override
@@ -133,7 +134,7 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
   }
 
   @Override
-  public ReviewableRun replanExcluding(FullPath path) throws IOException, InterruptedException {
+  public ReviewableRun replanWithExclusion(FullPath path) throws IOException, InterruptedException {
     UndoArguments narrowed = arguments.excluding(path);
     return new ReviewableUndo(
         inputs,

@@ -52,10 +52,10 @@ import vaultsnapshot.recovery.undo.UndoPathCheck;
 record UndoFlow(
     PlanExecution execution,
     PlanReport.Cluster cluster,
-    UndoRange range,
+    SelectedEnds ends,
     UndoArguments arguments,
     Set<String> optionalPaths,
-    PeriodErrors errors) {
+    WiderPeriodErrors errors) {
 
   private record StartSnapshot(
       SnapshotWithFile snapshotWithFile, PlanReport.Snapshot description) {}
@@ -86,7 +86,7 @@ record UndoFlow(
 
   RunResult run() throws IOException, InterruptedException {
     try (CurrentClusterReader reader = new CurrentClusterReader(connection());
-        UnpackedSnapshot file = UnpackedSnapshot.unpackAndHash(context(), range.fromSnapshot());
+        UnpackedSnapshot file = UnpackedSnapshot.unpackAndHash(context(), ends.fromSnapshot());
         CheckedSnapshot checkedSnapshot = openStart(file, reader)) {
       StartSnapshot start =
           new StartSnapshot(
@@ -114,13 +114,13 @@ record UndoFlow(
    */
   private CheckedPeriod readPeriod(StartSnapshot start, UnsealedSnapshot runningCluster)
       throws IOException, InterruptedException {
-    if (range.endTimeGap().isEmpty()) {
-      return range.toSnapshot().isPresent()
-          ? readUpToSnapshot(start, range.toSnapshot().get(), runningCluster)
+    if (ends.endTimeGap().isEmpty()) {
+      return ends.toSnapshot().isPresent()
+          ? readUpToSnapshot(start, ends.toSnapshot().get(), runningCluster)
           : readUpToNow(start, runningCluster);
     }
 
-    Optional<SnapshotGap.NextSnapshot> nextSnapshot = range.endTimeGap().get().nextSnapshot();
+    Optional<SnapshotGap.NextSnapshot> nextSnapshot = ends.endTimeGap().get().nextSnapshot();
     if (nextSnapshot.isEmpty()) {
       context()
           .printStderr(
@@ -177,7 +177,7 @@ record UndoFlow(
   private boolean mustRefuseEndTime(
       StartSnapshot start, UnsealedSnapshot end, UnsealedSnapshot runningCluster)
       throws IOException, InterruptedException {
-    return range.endTimeGap().isPresent()
+    return ends.endTimeGap().isPresent()
         && !execution.mayAsk(Question.WIDER_PERIOD)
         && !isUnchangedAroundEndTime(start, end, runningCluster);
   }
@@ -187,15 +187,15 @@ record UndoFlow(
       StartSnapshot start, UnsealedSnapshot snapshotAfter, UnsealedSnapshot runningCluster)
       throws IOException, InterruptedException {
     DiffScope scope = new DiffScope(FullPath.namespacePrefix(cluster.namespace()), "");
-    if (range.selectsSameSnapshot()) {
+    if (ends.selectsSameSnapshot()) {
       return SnapshotDiff.between(start.snapshotWithFile().snapshot(), snapshotAfter, scope)
           .items()
           .isEmpty();
     }
     try (UnpackedSnapshot file =
-            UnpackedSnapshot.unpack(context(), range.toSnapshot().orElseThrow());
+            UnpackedSnapshot.unpack(context(), ends.toSnapshot().orElseThrow());
         UnsealedSnapshot snapshotBefore =
-            open(file.skipNeighborChecks(), runningCluster).decrypted()) {
+            open(file.postponeNeighborChecks(), runningCluster).decrypted()) {
       return SnapshotDiff.between(snapshotBefore, snapshotAfter, scope).items().isEmpty();
     }
   }
@@ -203,26 +203,26 @@ record UndoFlow(
   /** Plans up to each snapshot next to the end time, to suggest only commands that work. */
   private InvalidInputException planAndBuildEndTimeError(Period period, CurrentClusterReader reader)
       throws IOException, InterruptedException {
-    Optional<ReviewableUndo> longerUndo = Optional.empty();
+    Optional<ReviewableUndo> widerUndo = Optional.empty();
     try {
-      longerUndo = Optional.of(plan(period, reader));
-      showPlanIfDryRun(longerUndo.get());
+      widerUndo = Optional.of(plan(period, reader));
+      showPlanIfDryRun(widerUndo.get());
     } catch (ExplainedException failure) {
       context().printStderr("The changes can't be planned. " + Failures.messageAsSentence(failure));
     }
     StartSnapshot start = period.start();
     return errors.endTimeError(
-        start.description().takenAt(), longerUndo, planShorterPeriod(start, reader));
+        start.description().takenAt(), widerUndo, planNarrowerPeriod(start, reader));
   }
 
   /** Plans up to the last snapshot before the end time, if that gives a plan. */
-  private Optional<ReviewableUndo> planShorterPeriod(
+  private Optional<ReviewableUndo> planNarrowerPeriod(
       StartSnapshot start, CurrentClusterReader reader) throws IOException, InterruptedException {
-    if (range.selectsSameSnapshot()) {
+    if (ends.selectsSameSnapshot()) {
       return Optional.empty();
     }
     try (UnpackedSnapshot file =
-            UnpackedSnapshot.unpackAndHash(context(), range.toSnapshot().orElseThrow());
+            UnpackedSnapshot.unpackAndHash(context(), ends.toSnapshot().orElseThrow());
         UnsealedSnapshot end = open(file, freshSnapshot(reader)).decrypted()) {
       return Optional.of(plan(periodOf(start, end, Optional.of(file)), reader));
     } catch (ExplainedException failure) {
@@ -233,12 +233,12 @@ record UndoFlow(
 
   private RunResult planAndExecute(Period period, CurrentClusterReader reader)
       throws IOException, InterruptedException {
-    Optional<EarlierRuns.UndoScope> reminderPeriod = periodForReminders(period);
+    Optional<EarlierRuns.UndoScope> reminderScope = scopeForReminders(period);
     ReviewableUndo undo;
     try {
       undo = plan(period, reader);
     } catch (InvalidInputException invalidSelection) {
-      reminderPeriod.ifPresent(scope ->
+      reminderScope.ifPresent(scope ->
           EarlierRuns.remindersWithoutCommands(context(), scope).forEach(context()::printStderr));
       informOfSnapshotsInBetween(period);
       throw invalidSelection;
@@ -247,9 +247,9 @@ record UndoFlow(
 
     // Print reminders with commands only after the last refusal. A script may run the first command
     // that a refused undo prints, and that must be the refusal's own suggestion.
-    reminderPeriod.ifPresent(
+    reminderScope.ifPresent(
         scope -> EarlierRuns.reminders(context(), scope).forEach(context()::printStderr));
-    RunResult result = execution.run(undo);
+    RunResult result = execution.execute(undo);
     if (undo.plan().changeAndFailurePaths().findAny().isEmpty()) {
       informOfSnapshotsInBetween(period);
     }
@@ -260,14 +260,14 @@ record UndoFlow(
    * Returns where to look for this CLI's earlier runs, to remind the user of their revert.txt.
    * Returns nothing if this command is itself from such a file.
    */
-  private Optional<EarlierRuns.UndoScope> periodForReminders(Period period)
+  private Optional<EarlierRuns.UndoScope> scopeForReminders(Period period)
       throws IOException, InterruptedException {
     EarlierRuns.UndoScope scope =
         new EarlierRuns.UndoScope(
             cluster.id(),
             period.start().snapshotWithFile().snapshot().takenAt(),
             period.incident().endTime(),
-            SnapshotFile.findFile(range.fromText()),
+            SnapshotFile.findFile(ends.fromText()),
             arguments.toSelection(cluster.namespace()));
     return isFromRevertFile() ? Optional.empty() : Optional.of(scope);
   }
@@ -305,7 +305,7 @@ record UndoFlow(
   }
 
   private long countSnapshotsInBetween(Period period) throws InterruptedException {
-    Optional<SnapshotHistory> history = range.fromSnapshot().history();
+    Optional<SnapshotHistory> history = ends.fromSnapshot().history();
     if (history.isEmpty()) {
       return 0;
     }
@@ -316,7 +316,7 @@ record UndoFlow(
       return history
           .get()
           .countBetween(
-              range.fromSnapshot().location(), listedEnd.orElse(period.incident().endTime()));
+              ends.fromSnapshot().location(), listedEnd.orElse(period.incident().endTime()));
     } catch (IOException listingFailure) {
       // An undo between two named snapshots must work without the permission to list them.
       return 0;
@@ -330,8 +330,8 @@ record UndoFlow(
     // the snapshot that freshSnapshot() returned, so call that again instead of keeping it.
     reader.discardSnapshotIfOutdated();
 
-    String fromArgument = suggestedFrom(period);
-    Optional<String> toArgument = suggestedTo(period);
+    String suggestedFrom = suggestedFrom(period);
+    Optional<String> suggestedTo = suggestedTo(period);
     PlannedUndo plannedUndo = planWrites(period, reader);
     SnapshotWithFile start = period.start().snapshotWithFile();
     ReviewableUndo.Inputs reviewInputs =
@@ -340,8 +340,8 @@ record UndoFlow(
             cluster,
             cluster.storedNameOf(start),
             start.file(),
-            fromArgument,
-            toArgument,
+            suggestedFrom,
+            suggestedTo,
             period.snapshots(),
             new UndoChecks(connection().gate())
                 .planWarningsFor(
@@ -367,22 +367,22 @@ record UndoFlow(
   private String suggestedFrom(Period period) {
     boolean maySelectAnotherLater =
         arguments.window().start().isEmpty()
-            && SnapshotSelector.parseAsOfTime(range.fromText()).isPresent();
+            && SnapshotSelector.parseAsOfTime(ends.fromText()).isPresent();
     return maySelectAnotherLater
         ? period.start().description().takenAt().toString()
-        : range.fromText();
+        : ends.fromText();
   }
 
   /** Returns TO for suggested commands: the typed time, or else the snapshot at the end. */
   private Optional<String> suggestedTo(Period period) {
-    return arguments.window().end().isPresent() ? range.toText() : period.endLocation();
+    return arguments.window().end().isPresent() ? ends.toText() : period.endLocation();
   }
 
   private PlannedUndo planWrites(Period period, CurrentClusterReader reader)
       throws IOException, InterruptedException {
     IntermediateSnapshots later =
         new IntermediateSnapshots(
-            connection(), freshSnapshot(reader), range.fromSnapshot(), period.endLocation());
+            connection(), freshSnapshot(reader), ends.fromSnapshot(), period.endLocation());
     return PlannedUndo.planFor(
         new PlannedUndo.Inputs(
             period.incident(),
@@ -407,13 +407,13 @@ record UndoFlow(
    */
   private static UnsealedSnapshot freshSnapshot(CurrentClusterReader reader)
       throws IOException, InterruptedException {
-    return reader.readWithoutPauseCheck().snapshot();
+    return reader.readIgnoringPausePermission().snapshot();
   }
 
   private CheckedSnapshot open(UnpackedSnapshot file, UnsealedSnapshot runningCluster)
       throws IOException, InterruptedException {
     CheckedSnapshot opened = new UndoChecks(connection().gate()).checkAndOpen(file, runningCluster);
-    return DamageFilter.warnAndFilterNext(context(), file.location(), opened, runningCluster);
+    return DamageFilter.warnAndFilterAgainst(context(), file.location(), opened, runningCluster);
   }
 
   private static PlanReport.Snapshot describe(UnpackedSnapshot file, UnsealedSnapshot opened)

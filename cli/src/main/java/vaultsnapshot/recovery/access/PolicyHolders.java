@@ -29,7 +29,7 @@ import vaultsnapshot.recovery.snapshot.names.PolicyName;
 public final class PolicyHolders {
   private static final List<String> POLICY_FIELDS = AuthMethodKind.allPolicyFields();
 
-  private final Map<PolicyName, Map<String, Integer>> countsByPolicy = new HashMap<>();
+  private final Map<PolicyName, Map<String, Integer>> kindCountsByPolicy = new HashMap<>();
 
   private Optional<AccessChange.IncompleteReason> incompleteReason = Optional.empty();
 
@@ -83,7 +83,7 @@ public final class PolicyHolders {
         .map(PolicyName::new)
         .distinct()
         .forEach(policy ->
-            countsByPolicy
+            kindCountsByPolicy
                 .computeIfAbsent(policy, _ -> new TreeMap<>())
                 .merge(kindOf(name), 1, Integer::sum));
   }
@@ -103,9 +103,9 @@ public final class PolicyHolders {
     incompleteReason = Optional.of(reason);
   }
 
-  synchronized AccessChange.HolderCounts attachmentsOf(String policy) {
+  synchronized AccessChange.HolderCounts countsOf(String policy) {
     return new AccessChange.HolderCounts(
-        countsByPolicy.getOrDefault(new PolicyName(policy), Map.of()),
+        kindCountsByPolicy.getOrDefault(new PolicyName(policy), Map.of()),
         policy.equals("default")
             ? Optional.of(AccessChange.IncompleteReason.DEFAULT_POLICY)
             : incompleteReason);

@@ -19,9 +19,9 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 /**
  * Tracks the result for each item path. It is thread-safe, because a step can write in parallel.
  *
- * <p>Each write begins with {@link #markSending}. Then {@link #markSettled} and {@link
- * #markRefused} may each follow once, independently. A path counts as failed until {@link
- * #markSucceeded} was called for all of its steps, so {@link #markFailed} only adds a reason.
+ * <p>Each write begins with {@link #markSending}. Then {@link #markEffectKnown} and {@link
+ * #markWriteRefused} may each follow once, independently. A path counts as failed until {@link
+ * #markStepSucceeded} was called for all of its steps, so {@link #markFailed} only adds a reason.
  */
 final class PathOutcomes {
   private final IntConsumer progress;
@@ -35,10 +35,10 @@ final class PathOutcomes {
 
   private final Set<FullPath> changedPaths = new HashSet<>();
 
-  private final Map<FullPath, Integer> unsettledCounts = new HashMap<>();
+  private final Map<FullPath, Integer> unknownEffectCounts = new HashMap<>();
 
   private final List<Skip> skips = new ArrayList<>();
-  private boolean hasSentWrite;
+  private boolean hasSentWrites;
 
   /** For each path, the number of sent writes that Vault hasn't refused. */
   private final Map<FullPath, Integer> possibleWriteCounts = new HashMap<>();
@@ -52,17 +52,17 @@ final class PathOutcomes {
         step -> step.paths().forEach(path -> remainingStepCounts.merge(path, 1, Integer::sum)));
   }
 
-  synchronized boolean hasSentWrite() {
-    return hasSentWrite;
+  synchronized boolean hasSentWrites() {
+    return hasSentWrites;
   }
 
   synchronized void markSending(List<FullPath> paths) {
-    hasSentWrite = true;
-    paths.forEach(path -> unsettledCounts.merge(path, 1, Integer::sum));
+    hasSentWrites = true;
+    paths.forEach(path -> unknownEffectCounts.merge(path, 1, Integer::sum));
     paths.forEach(path -> possibleWriteCounts.merge(path, 1, Integer::sum));
   }
 
-  synchronized void markRefused(List<FullPath> paths) {
+  synchronized void markWriteRefused(List<FullPath> paths) {
     paths.forEach(path -> countDown(possibleWriteCounts, path));
   }
 
@@ -70,14 +70,14 @@ final class PathOutcomes {
     return Set.copyOf(possibleWriteCounts.keySet());
   }
 
-  synchronized void markSettled(List<FullPath> paths, boolean hasEffect) {
-    paths.forEach(path -> countDown(unsettledCounts, path));
+  synchronized void markEffectKnown(List<FullPath> paths, boolean hasEffect) {
+    paths.forEach(path -> countDown(unknownEffectCounts, path));
     if (hasEffect) {
       changedPaths.addAll(paths);
     }
   }
 
-  synchronized void markSucceeded(List<FullPath> paths) {
+  synchronized void markStepSucceeded(List<FullPath> paths) {
     for (FullPath path : paths) {
       countDown(remainingStepCounts, path);
       if (!remainingStepCounts.containsKey(path)) {
@@ -131,7 +131,7 @@ final class PathOutcomes {
   }
 
   private ItemProblem stateOf(FullPath path) {
-    if (unsettledCounts.containsKey(path)) {
+    if (unknownEffectCounts.containsKey(path)) {
       return ItemProblem.STATE_UNKNOWN;
     }
     return changedPaths.contains(path) ? ItemProblem.PARTLY_WRITTEN : ItemProblem.UNTOUCHED;

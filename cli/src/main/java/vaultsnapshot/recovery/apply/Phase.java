@@ -48,14 +48,14 @@ public enum Phase {
    */
   OPERATOR_ATTACH,
   /** Writes the text of the policies that {@link #OPERATOR_ATTACH} has detached. */
-  DETACHED_TEXTS,
+  POLICY_TEXTS_AFTER_DETACH,
   /**
    * Runs the checks and data writes that were denied at first, if any of them affects access, and
    * so must precede the grants below. As in the phases that they come from, they aren't blocked.
    */
-  DEFERRED_ACCESS,
+  DEFERRED_DATA_EARLY,
   /** Writes the policy texts that were denied at first, or wait for those access changes. */
-  DEFERRED_TEXTS,
+  DEFERRED_POLICY_TEXTS,
   /**
    * Adds the operator to groups early, for the later phases. A group that {@code IDENTITIES} has
    * yet to create, or to remove a policy from, waits for {@link #MEMBERSHIPS}.
@@ -70,7 +70,7 @@ public enum Phase {
   /** Adds or moves aliases, and enables entities. */
   ENABLE_LOGINS,
   /** Runs the data writes that were denied at first, if none of them changes access. */
-  DEFERRED_DATA,
+  DEFERRED_DATA_LATE,
   /** Runs the writes that could lock the operator out, and on which no other write depends. */
   OPERATOR_ACCESS_LOSS;
 
@@ -85,14 +85,20 @@ public enum Phase {
    */
   boolean canBeBlocked() {
     return switch (this) {
-      case PAUSE, PRECHECK, DATA, MOUNT_MOVES, SYS_SETTINGS, DEFERRED_ACCESS, DEFERRED_DATA ->
+      case PAUSE,
+          PRECHECK,
+          DATA,
+          MOUNT_MOVES,
+          SYS_SETTINGS,
+          DEFERRED_DATA_EARLY,
+          DEFERRED_DATA_LATE ->
           false;
       case REVOKE_ACCESS,
           ROLE_POLICY_LISTS,
           POLICY_TEXTS,
           OPERATOR_ATTACH,
-          DETACHED_TEXTS,
-          DEFERRED_TEXTS,
+          POLICY_TEXTS_AFTER_DETACH,
+          DEFERRED_POLICY_TEXTS,
           OPERATOR_MEMBERSHIPS,
           IDENTITIES,
           MEMBERSHIPS,

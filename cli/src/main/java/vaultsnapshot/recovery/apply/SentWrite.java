@@ -19,7 +19,7 @@ record SentWrite(Optional<ExplainedException> error, WriteTracker tracker) {
     return error.isEmpty() || tracker.hasAcceptedWrite();
   }
 
-  boolean mayWorkDespiteError() {
+  boolean isErrorInconclusive() {
     return tracker.hasUnknownOutcome() || error.filter(ExplainedException::canRetry).isPresent();
   }
 
@@ -27,7 +27,7 @@ record SentWrite(Optional<ExplainedException> error, WriteTracker tracker) {
     return switch (stateAfter) {
       case WriteProbe.AsWanted _ -> true;
       // The old state can come from a lagging standby, or precede a write that is on its way.
-      case WriteProbe.AsBefore _ -> !wasAnyRequestAccepted() && !tracker.mayHaveWriteInFlight();
+      case WriteProbe.NeedsWrite _ -> !wasAnyRequestAccepted() && !tracker.mayHaveWriteInFlight();
       // If a proxy sent the write twice, check-and-set may have refused only the second one.
       case WriteProbe.Drifted _ -> wasAnyRequestAccepted() || !tracker.hasCasConflict();
     };
@@ -41,11 +41,11 @@ record SentWrite(Optional<ExplainedException> error, WriteTracker tracker) {
     if (wasAnyRequestAccepted()) {
       return false;
     }
-    if (!mayWorkDespiteError()) {
+    if (!isErrorInconclusive()) {
       return true;
     }
     // A gateway may have blocked only Vault's response, so the item must still have its old state.
-    return tracker.wasRefusedByGateway() && stateAfter instanceof WriteProbe.AsBefore;
+    return tracker.wasRefusedByGateway() && stateAfter instanceof WriteProbe.NeedsWrite;
   }
 
   /** Returns what the user should know about this failed write, besides its error. */

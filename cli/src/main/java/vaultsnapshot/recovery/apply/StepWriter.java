@@ -61,19 +61,19 @@ public final class StepWriter {
    */
   public boolean tryWrite(FullPath path, WriteProbe probe)
       throws IOException, InterruptedException {
-    return tryWrite(List.of(requireListed(path)), probe);
+    return tryWrite(List.of(requireInStep(path)), probe);
   }
 
   private boolean tryWrite(List<FullPath> itemPaths, WriteProbe probe)
       throws IOException, InterruptedException {
     try {
       switch (probe.read()) {
-        case WriteProbe.AsBefore(IoRunnable write) -> writeAndReadBack(itemPaths, write, probe);
+        case WriteProbe.NeedsWrite(IoRunnable write) -> writeAndReadBack(itemPaths, write, probe);
         case WriteProbe.Drifted _ -> throw new ChangedSincePlan();
         case WriteProbe.AsWanted _ -> {}
       }
       succeededPaths.addAll(itemPaths);
-      outcomes.markSucceeded(itemPaths);
+      outcomes.markStepSucceeded(itemPaths);
       return true;
     } catch (ExplainedException failure) {
       recordFailureAndCheckForOutage(itemPaths, failure);
@@ -114,8 +114,8 @@ public final class StepWriter {
 
     // Without this mark, a failed item is reported as being in an unknown state.
     if (sent.isEffectKnown(stateAfter)) {
-      boolean hasLeftOldState = !(stateAfter instanceof WriteProbe.AsBefore);
-      outcomes.markSettled(itemPaths, hasLeftOldState);
+      boolean hasLeftOldState = !(stateAfter instanceof WriteProbe.NeedsWrite);
+      outcomes.markEffectKnown(itemPaths, hasLeftOldState);
     }
     if (stateAfter instanceof WriteProbe.AsWanted) {
       return;
@@ -124,7 +124,7 @@ public final class StepWriter {
     sent.findExplanation(stateAfter)
         .ifPresent(problem -> outcomes.addExplanation(itemPaths, problem));
     if (sent.wasRefused(stateAfter)) {
-      outcomes.markRefused(itemPaths);
+      outcomes.markWriteRefused(itemPaths);
     }
     throw sent.error().orElseGet(() -> stillDiffersError(stateAfter));
   }
@@ -149,14 +149,14 @@ public final class StepWriter {
       throws IOException, InterruptedException {
     boolean waitsAfterError = outcomes.failureCount() < MAX_FAILURES_TO_WAIT_FOR;
     try {
-      if (sent.error().isEmpty() || (waitsAfterError && sent.mayWorkDespiteError())) {
+      if (sent.error().isEmpty() || (waitsAfterError && sent.isErrorInconclusive())) {
         // The whole write may have worked, so wait for the planned state.
         if (poller.pollUntil(MAX_STANDBY_LAG, () -> probe.read() instanceof WriteProbe.AsWanted)) {
           return WriteProbe.AS_WANTED;
         }
       } else if (waitsAfterError && sent.wasAnyRequestAccepted()) {
         // Only the first requests have worked, so wait for any change.
-        poller.pollUntil(MAX_STANDBY_LAG, () -> !(probe.read() instanceof WriteProbe.AsBefore));
+        poller.pollUntil(MAX_STANDBY_LAG, () -> !(probe.read() instanceof WriteProbe.NeedsWrite));
       }
       // Polling ignores errors, so read once more to report a failing read.
       return probe.read();
@@ -186,7 +186,7 @@ public final class StepWriter {
     return allowedPaths.contains(path);
   }
 
-  public boolean failRestIfFailed(FullPath prerequisite) {
+  public boolean failIfBlockedBy(FullPath prerequisite) {
     boolean hasFailed = outcomes.hasFailed(prerequisite);
     if (hasFailed) {
       failRest(ItemProblem.BLOCKED.noteAbout(prerequisite));
@@ -197,29 +197,29 @@ public final class StepWriter {
   /** Sets the advice for an unfinished write that running the command again wouldn't repair. */
   public void setAdviceIfUnfinished(FullPath path, Note advice) {
     outcomes.setAdvice(
-        requireListed(path), new PathOutcomes.Advice(advice, /* appliesIfUntouched= */ true));
+        requireInStep(path), new PathOutcomes.Advice(advice, /* appliesIfUntouched= */ true));
   }
 
   /** Like {@link #setAdviceIfUnfinished}, but not shown if the item is known to be untouched. */
   public void setAdviceIfPartlyWritten(FullPath path, Note advice) {
     outcomes.setAdvice(
-        requireListed(path), new PathOutcomes.Advice(advice, /* appliesIfUntouched= */ false));
+        requireInStep(path), new PathOutcomes.Advice(advice, /* appliesIfUntouched= */ false));
   }
 
   public void clearAdvice(FullPath path) {
-    outcomes.clearAdvice(requireListed(path));
+    outcomes.clearAdvice(requireInStep(path));
   }
 
   /** Reports a written item that needs a manual repair before it works. Later steps still run. */
   public void reportNeedsRepair(FullPath path, String message) {
     outcomes.addSkip(
-        new Skip(requireListed(path), Skip.Category.NEEDS_REPAIR, ItemProblem.ERROR.note(message)));
+        new Skip(requireInStep(path), Skip.Category.NEEDS_REPAIR, ItemProblem.ERROR.note(message)));
   }
 
   /** Reports unrecovered parts of a written item that only showed when it was read back. */
   public void reportNotes(FullPath path, List<Note> notes) {
     if (!notes.isEmpty()) {
-      outcomes.addSkip(new Skip(requireListed(path), Skip.Category.OMITTED, notes));
+      outcomes.addSkip(new Skip(requireInStep(path), Skip.Category.OMITTED, notes));
     }
   }
 
@@ -228,7 +228,7 @@ public final class StepWriter {
         paths.stream().filter(path -> !succeededPaths.contains(path)).toList(), reason);
   }
 
-  private FullPath requireListed(FullPath path) {
+  private FullPath requireInStep(FullPath path) {
     if (!allowedPaths.contains(path)) {
       throw new IllegalArgumentException(
           "This step doesn't list " + TerminalText.escapeLine(path.text()));

@@ -21,13 +21,13 @@ final class WriteOrder {
       Comparator.comparing(WriteStep::phase).thenComparing(step -> step.lockoutRisk().isPresent());
 
   private final List<WriteStep> attachSteps;
-  private final boolean hasDeniedAccess;
+  private final boolean defersAccessChange;
 
   private WriteOrder(List<WriteStep> steps) {
     attachSteps = steps.stream().filter(step -> step.phase() == Phase.OPERATOR_ATTACH).toList();
-    hasDeniedAccess =
+    defersAccessChange =
         steps.stream()
-            .filter(step -> step.isDeniedAtStart() && step.changesAccess())
+            .filter(step -> step.isDeferred() && step.changesAccess())
             .map(WriteStep::phase)
             .anyMatch(Set.of(Phase.PRECHECK, Phase.DATA, Phase.SYS_SETTINGS)::contains);
   }
@@ -62,14 +62,15 @@ final class WriteOrder {
     if (step.phase() == Phase.POLICY_TEXTS) {
       return phaseOfPolicy(step);
     }
-    if (!step.isDeniedAtStart()) {
+    if (!step.isDeferred()) {
       return step.phase();
     }
     // A precheck counts as changing access if the change that it checks does. The denied data
     // writes all move to one phase, because they can depend on each other.
     return switch (step.phase()) {
-      case PRECHECK -> step.changesAccess() ? Phase.DEFERRED_ACCESS : Phase.PRECHECK;
-      case DATA, SYS_SETTINGS -> hasDeniedAccess ? Phase.DEFERRED_ACCESS : Phase.DEFERRED_DATA;
+      case PRECHECK -> step.changesAccess() ? Phase.DEFERRED_DATA_EARLY : Phase.PRECHECK;
+      case DATA, SYS_SETTINGS ->
+          defersAccessChange ? Phase.DEFERRED_DATA_EARLY : Phase.DEFERRED_DATA_LATE;
       case OPERATOR_MEMBERSHIPS -> Phase.MEMBERSHIPS;
       default -> step.phase();
     };
@@ -86,12 +87,12 @@ final class WriteOrder {
       return Phase.POLICY_TEXTS;
     }
     // Policies follow the deferred access changes, unless the operator may need them for those.
-    if (policyStep.isDeniedAtStart() || (hasDeniedAccess && !policyStep.couldRegainAccess())) {
-      return Phase.DEFERRED_TEXTS;
+    if (policyStep.isDeferred() || (defersAccessChange && !policyStep.mayGiveOperatorAccess())) {
+      return Phase.DEFERRED_POLICY_TEXTS;
     }
     // An attach step can also detach this policy, and then its text must wait for that.
     return attachSteps.stream().anyMatch(policyStep::mustFollow)
-        ? Phase.DETACHED_TEXTS
+        ? Phase.POLICY_TEXTS_AFTER_DETACH
         : Phase.POLICY_TEXTS;
   }
 
@@ -101,7 +102,7 @@ final class WriteOrder {
             .filter(step -> step.phase().compareTo(riskyStep.phase()) > 0)
             .filter(step ->
                 step.mustFollow(riskyStep)
-                    || (step.isDeniedAtStart() && riskyStep.couldRegainAccess()))
+                    || (step.isDeferred() && riskyStep.mayGiveOperatorAccess()))
             .map(WriteStep::phase)
             .min(Comparator.naturalOrder());
     return riskyStep.withPhase(

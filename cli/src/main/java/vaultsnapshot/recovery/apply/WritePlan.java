@@ -22,7 +22,7 @@ public final class WritePlan {
   /** The pseudo item path under which a plan lists problems with the operator's own token. */
   public static final FullPath OPERATOR_TOKEN_PATH = new FullPath("auth/token/lookup-self");
 
-  private final List<WriteStep> unorderedSteps;
+  private final List<WriteStep> plannerSteps;
   private final List<WriteStep> steps;
   private final PauseContent pauseContent;
   private final IoRunnable ping;
@@ -55,12 +55,12 @@ public final class WritePlan {
       PauseContent pauseContent,
       IoRunnable ping,
       Plan reviewPlan,
-      List<WriteStep> unorderedSteps) {
+      List<WriteStep> plannerSteps) {
     this.steps = steps;
     this.pauseContent = pauseContent;
     this.ping = ping;
     this.reviewPlan = reviewPlan;
-    this.unorderedSteps = unorderedSteps;
+    this.plannerSteps = plannerSteps;
   }
 
   /**
@@ -69,9 +69,9 @@ public final class WritePlan {
    * it. The cluster is only queried if a step changes that token's permissions.
    */
   public WritePlan avoidingLockout(OperatorRights rights) throws IOException, InterruptedException {
-    boolean mayGainAccess = unorderedSteps.stream().anyMatch(WriteStep::couldRegainAccess);
+    boolean mayGainAccess = plannerSteps.stream().anyMatch(WriteStep::mayGiveOperatorAccess);
     boolean mayLoseAccess =
-        unorderedSteps.stream()
+        plannerSteps.stream()
             .flatMap(step -> step.tokenChanges().stream())
             .anyMatch(change -> !change.isGain());
     if (!mayGainAccess && !mayLoseAccess) {
@@ -82,7 +82,7 @@ public final class WritePlan {
     // the planner's steps, because the first sort has changed the phases of some.
     List<WriteStep> orderedSteps =
         WriteOrder.sort(
-            mayGainAccess ? rights.markDeniedSteps(unorderedSteps) : unorderedSteps, policies);
+            mayGainAccess ? rights.markDeferredSteps(plannerSteps) : plannerSteps, policies);
     List<Skip> skips = new ArrayList<>(reviewPlan.skipped());
     Optional<WriteStep> lockoutStep = policies.findLockoutStep(orderedSteps);
     if (lockoutStep.isPresent()) {
@@ -103,7 +103,7 @@ public final class WritePlan {
             Skip.sortAndMerge(skips),
             reviewPlan.notices(),
             reviewPlan.unchangedCount()),
-        unorderedSteps);
+        plannerSteps);
   }
 
   /** A change that several steps share is listed once. */

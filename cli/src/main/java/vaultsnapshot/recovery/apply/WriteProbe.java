@@ -28,7 +28,7 @@ public interface WriteProbe {
    * @param write the action that writes the item. Where Vault supports check-and-set, it uses the
    *     version from this read
    */
-  record AsBefore(IoRunnable write) implements ItemState {}
+  record NeedsWrite(IoRunnable write) implements ItemState {}
 
   /**
    * The item matches neither the state that the plan saw nor the wanted state.
@@ -43,8 +43,8 @@ public interface WriteProbe {
     AtomicBoolean isAccepted = new AtomicBoolean();
     return () -> {
       ItemState itemState = isAccepted.get() ? AS_WANTED : probe.read();
-      if (itemState instanceof AsBefore(IoRunnable write)) {
-        return new AsBefore(() -> {
+      if (itemState instanceof NeedsWrite(IoRunnable write)) {
+        return new NeedsWrite(() -> {
           write.run();
           isAccepted.set(true);
         });
@@ -63,7 +63,7 @@ public interface WriteProbe {
       if (wasRead.getAndSet(true)) {
         throw new ExplainedException("Vault's API doesn't show whether the request took effect.");
       }
-      return new AsBefore(request);
+      return new NeedsWrite(request);
     });
   }
 }

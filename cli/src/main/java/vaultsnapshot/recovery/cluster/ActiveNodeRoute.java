@@ -44,7 +44,7 @@ public final class ActiveNodeRoute {
     if (SessionPinning.isPinned(session) || target.standbyAddresses().isEmpty()) {
       return Optional.of(session);
     }
-    return session.client().probeRequestBalancer(session.node())
+    return session.client().detectsPerRequestBalancing(session.node())
         ? Optional.empty()
         : Optional.of(SessionPinning.pinned(session));
   }

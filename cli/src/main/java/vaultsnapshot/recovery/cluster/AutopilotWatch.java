@@ -30,15 +30,15 @@ public final class AutopilotWatch {
 
   private final LogicalApi api;
   private final LogicalApi retryingApi;
-  private final Poller poller;
+  private final Poller time;
 
-  public AutopilotWatch(VaultSession session, Poller poller) {
+  public AutopilotWatch(VaultSession session, Poller time) {
     // Don't retry a rate-limited poll, because a delayed response says nothing about a tick's time.
     this.api =
         LogicalApi.of(session.withRateLimitWait(RateLimitWait.none()), "")
             .withTimeout(RESPONSE_TIMEOUT);
     this.retryingApi = LogicalApi.of(session, "");
-    this.poller = poller;
+    this.time = time;
   }
 
   /**
@@ -49,7 +49,7 @@ public final class AutopilotWatch {
    */
   public Optional<Instant> observeTickTime() throws InterruptedException {
     try {
-      if (probeCustomInterval()) {
+      if (detectsCustomInterval()) {
         return Optional.empty();
       }
       Optional<Instant> firstTick = awaitTick();
@@ -63,7 +63,7 @@ public final class AutopilotWatch {
           .filter(tick -> Duration.between(expectedTick, tick).abs().compareTo(TOLERANCE) < 0)
           .map(tick -> tick.isBefore(expectedTick) ? tick : expectedTick);
     } catch (IOException pollFailure) {
-      awaitRateLimitEnd();
+      readUntilNotRateLimited();
       return Optional.empty();
     }
   }
@@ -72,7 +72,7 @@ public final class AutopilotWatch {
    * Lets a retried read outlast any rate limit. The fast polling can trigger a quota's {@code
    * block_interval}, which would otherwise fail the caller's next request.
    */
-  private void awaitRateLimitEnd() throws InterruptedException {
+  private void readUntilNotRateLimited() throws InterruptedException {
     try {
       retryingApi.readResponse(STATE_PATH);
     } catch (VaultException _) {
@@ -81,7 +81,7 @@ public final class AutopilotWatch {
   }
 
   /** Returns whether ticks are known not to be 2 s apart, which saves waiting for them. */
-  private boolean probeCustomInterval() throws IOException, InterruptedException {
+  private boolean detectsCustomInterval() throws IOException, InterruptedException {
     return Json.object(api.readOrEmpty("sys/config/state/sanitized"), "storage")
         .flatMap(storage -> Json.object(storage, "raft"))
         .flatMap(raft -> Json.text(raft, "autopilot_update_interval"))
@@ -96,11 +96,11 @@ public final class AutopilotWatch {
       // index with a delete, which leaves no data behind.
       api.delete("cubbyhole/vault-snapshot-tick");
     }
-    Instant deadline = poller.clock().instant().plus(TICK_TIMEOUT);
-    while (!serversBefore.isEmpty() && poller.clock().instant().isBefore(deadline)) {
-      poller.sleeper().sleep(POLL_INTERVAL);
+    Instant deadline = time.clock().instant().plus(TICK_TIMEOUT);
+    while (!serversBefore.isEmpty() && time.clock().instant().isBefore(deadline)) {
+      time.sleeper().sleep(POLL_INTERVAL);
       if (!readServers().equals(serversBefore)) {
-        return Optional.of(poller.clock().instant());
+        return Optional.of(time.clock().instant());
       }
     }
     return Optional.empty();

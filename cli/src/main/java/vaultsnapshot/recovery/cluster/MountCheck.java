@@ -74,7 +74,7 @@ public record MountCheck(Map<String, String> errorsByMount, List<String> uncheck
   }
 
   /** Returns whether a mount fails without being tainted. The usual cause is its plugin. */
-  public boolean hasUntaintedError() {
+  public boolean hasErrorBesidesTaint() {
     return !errorsByMount.values().stream().allMatch(MountCheck::isTainted);
   }
 

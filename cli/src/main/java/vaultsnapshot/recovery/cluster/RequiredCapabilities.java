@@ -74,7 +74,7 @@ public enum RequiredCapabilities {
       """;
 
   /** Must match each path in this table that exists only in the root namespace. */
-  private static final Pattern CLUSTER_WIDE_PATH =
+  private static final Pattern ROOT_ONLY_PATH =
       Pattern.compile("sys/(storage|ha-status|config|plugins|quotas|in-flight-req|metrics|audit)");
 
   private final String rulesText;
@@ -100,7 +100,7 @@ public enum RequiredCapabilities {
     Map<String, Set<String>> rules = new LinkedHashMap<>();
     rules(mountPaths)
         .forEach((path, capabilities) -> {
-          if (!CLUSTER_WIDE_PATH.matcher(path).lookingAt()) {
+          if (!ROOT_ONLY_PATH.matcher(path).lookingAt()) {
             rules.put(namespace + path, capabilities);
           }
         });

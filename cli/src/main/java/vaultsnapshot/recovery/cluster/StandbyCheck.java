@@ -30,10 +30,10 @@ public record StandbyCheck(VaultSession session, TargetCluster target, Poller po
    * A standby that needs the user's attention.
    *
    * @param label the node's ID and address
-   * @param isResponding true if the node is still paused or has outdated data; false if it can't be
+   * @param isStale true if the node is still paused or has outdated data; false if it can't be
    *     checked, because it is sealed or unreachable, or its address is shared or untrusted
    */
-  public record StandbyProblem(String label, boolean isResponding) {}
+  public record StandbyProblem(String label, boolean isStale) {}
 
   /** A standby has caught up if it serves {@code path}, and {@code field} matches or is absent. */
   public record ExpectedValue(String namespace, String path, String field, String fieldValue) {
@@ -47,7 +47,7 @@ public record StandbyCheck(VaultSession session, TargetCluster target, Poller po
     }
   }
 
-  public List<StandbyProblem> findUnavailable() throws IOException, InterruptedException {
+  public List<StandbyProblem> findUncheckable() throws IOException, InterruptedException {
     return findProblems(List.of());
   }
 
@@ -65,9 +65,9 @@ public record StandbyCheck(VaultSession session, TargetCluster target, Poller po
           LogicalApi.of(session.withNode(session.node().withAddress(address)), "")
               .withTimeout(RESPONSE_TIMEOUT);
       if (!hasUniqueAddress || !probeUsable(address)) {
-        problems.add(new StandbyProblem(name, /* isResponding= */ false));
+        problems.add(new StandbyProblem(name, /* isStale= */ false));
       } else if (!poller.pollUntil(CATCH_UP_TIMEOUT, () -> servesExpectedValues(api, expected))) {
-        problems.add(new StandbyProblem(name, /* isResponding= */ true));
+        problems.add(new StandbyProblem(name, /* isStale= */ true));
       }
     }
     return problems;

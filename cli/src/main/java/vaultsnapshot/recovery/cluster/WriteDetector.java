@@ -52,7 +52,7 @@ public final class WriteDetector implements AutoCloseable {
   private static final Duration FAST_POLL_WINDOW = Duration.ofMillis(1_500);
 
   private final VaultSession session;
-  private final Poller poller;
+  private final Poller serverTime;
   private final NavigableMap<Instant, MetricsInterval> intervals = new ConcurrentSkipListMap<>();
   private final Thread pollingThread = Thread.ofVirtual().unstarted(this::readUntilClosed);
   private volatile Instant countingSince = Instant.MAX;
@@ -75,15 +75,15 @@ public final class WriteDetector implements AutoCloseable {
   }
 
   /** {@code serverTime} must follow the active node's clock. Get it from {@link ServerClock}. */
-  public WriteDetector(VaultSession session, Poller poller) {
+  public WriteDetector(VaultSession session, Poller serverTime) {
     this.session = session;
-    this.poller = poller;
+    this.serverTime = serverTime;
   }
 
   /** Tries the counters out, which can take as long as one metrics interval. */
-  public static Optional<UnusableReason> findUnusableReason(VaultSession session, Poller poller)
+  public static Optional<UnusableReason> findUnusableReason(VaultSession session, Poller serverTime)
       throws InterruptedException {
-    try (WriteDetector detector = new WriteDetector(session, poller)) {
+    try (WriteDetector detector = new WriteDetector(session, serverTime)) {
       detector.countingSince = detector.readAndStoreInterval().start();
       detector.sendTestRequests();
       // Poll slowly. This runs before the pause exempts sys/metrics, so fast polling could exceed
@@ -114,16 +114,16 @@ public final class WriteDetector implements AutoCloseable {
 
   private Instant awaitEndOfInterval(Duration pollDelayNearEnd)
       throws UnusableException, InterruptedException {
-    Instant lastPollAt = poller.clock().instant();
+    Instant lastPollAt = serverTime.clock().instant();
     Instant deadline = lastPollAt.plus(NEW_INTERVAL_TIMEOUT);
     Instant shownIntervalStart = readAndStoreInterval().start();
     while (lastPollAt.isBefore(deadline)) {
-      Duration timeLeft = MetricsInterval.timeUntilNextInterval(poller.clock().instant());
+      Duration timeLeft = MetricsInterval.timeUntilNextInterval(serverTime.clock().instant());
       boolean isNearBoundary =
           timeLeft.compareTo(FAST_POLL_WINDOW) < 0
               || MetricsInterval.LENGTH.minus(timeLeft).compareTo(FAST_POLL_WINDOW) < 0;
-      poller.sleeper().sleep(isNearBoundary ? pollDelayNearEnd : SLOW_POLL_DELAY);
-      Instant polledAt = poller.clock().instant();
+      serverTime.sleeper().sleep(isNearBoundary ? pollDelayNearEnd : SLOW_POLL_DELAY);
+      Instant polledAt = serverTime.clock().instant();
       if (readAndStoreInterval().start().isAfter(shownIntervalStart)) {
         return lastPollAt;
       }
@@ -138,9 +138,9 @@ public final class WriteDetector implements AutoCloseable {
    * the restore has created since.
    */
   public Map<String, Long> readCountsOfOtherClients() throws UnusableException {
-    Map<String, Long> ownCounts = new TreeMap<>(TEST_WRITE_COUNTS);
-    ownCounts.merge(MARKER_CREATE_METRIC, 1L, Long::sum);
-    return verifyAndSubtractCounts(sumCounts(), ownCounts);
+    Map<String, Long> commandCounts = new TreeMap<>(TEST_WRITE_COUNTS);
+    commandCounts.merge(MARKER_CREATE_METRIC, 1L, Long::sum);
+    return verifyAndSubtractCounts(sumCounts(), commandCounts);
   }
 
   private Map<String, Long> sumCounts() throws UnusableException {
@@ -157,9 +157,9 @@ public final class WriteDetector implements AutoCloseable {
   }
 
   private static Map<String, Long> verifyAndSubtractCounts(
-      Map<String, Long> allCounts, Map<String, Long> ownCounts) throws UnusableException {
+      Map<String, Long> allCounts, Map<String, Long> commandCounts) throws UnusableException {
     Map<String, Long> clientCounts = new TreeMap<>(allCounts);
-    ownCounts.forEach((name, count) -> clientCounts.merge(name, -count, Long::sum));
+    commandCounts.forEach((name, count) -> clientCounts.merge(name, -count, Long::sum));
     // The test's token lookup proves that the token and lease metrics aren't filtered out.
     boolean showsTokenLookup =
         allCounts.containsKey("token.lookup")
@@ -177,10 +177,10 @@ public final class WriteDetector implements AutoCloseable {
     try {
       new StatusApi(session.withTimeout(RESPONSE_TIMEOUT))
           .readIfAllowed(VaultOperation.LOOK_UP_TOKEN);
-      api.delete(ClientPause.MARKER_PATH);
-      api.write(ClientPause.MARKER_PATH, Json.of("probe", 1));
-      api.write(ClientPause.MARKER_PATH, Json.of("probe", 2));
-      api.delete(ClientPause.MARKER_PATH);
+      api.delete(ClientPause.RESTORE_MARKER_PATH);
+      api.write(ClientPause.RESTORE_MARKER_PATH, Json.of("probe", 1));
+      api.write(ClientPause.RESTORE_MARKER_PATH, Json.of("probe", 2));
+      api.delete(ClientPause.RESTORE_MARKER_PATH);
     } catch (VaultException writeFailure) {
       throw new UnusableException(UnusableReason.TEST_WRITE_DENIED);
     }

@@ -49,8 +49,8 @@ public record Difference(
    * to write (if empty, the change's path), and the diff from a replaced entity or group.
    */
   record PlanDetails(
-      Optional<KeptKvVersion> formerVersion,
-      List<FullPath> writtenPaths,
+      Optional<KeptKvVersion> keptVersion,
+      List<FullPath> pathsToWrite,
       Optional<List<FieldDiff>> diffFromReplacedItem) {
     static final PlanDetails NONE = new PlanDetails(Optional.empty(), List.of(), Optional.empty());
   }
@@ -102,7 +102,7 @@ public record Difference(
   }
 
   public static Difference ofFields(State stateIfDifferent, List<FieldDiff> fieldDiffs) {
-    return SAME.withFieldDiffs(stateIfDifferent, fieldDiffs);
+    return SAME.plusFieldDiffs(stateIfDifferent, fieldDiffs);
   }
 
   public static Difference wontWrite(Note reason) {
@@ -110,7 +110,7 @@ public record Difference(
   }
 
   /** Adds diffs, if any. A {@code SAME} state then becomes {@code stateIfDifferent}. */
-  public Difference withFieldDiffs(State stateIfDifferent, List<FieldDiff> extraDiffs) {
+  public Difference plusFieldDiffs(State stateIfDifferent, List<FieldDiff> extraDiffs) {
     return extraDiffs.isEmpty()
         ? this
         : withComparison(
@@ -120,7 +120,7 @@ public record Difference(
             remarks);
   }
 
-  public Difference withOmissions(List<Note> extraOmissions) {
+  public Difference plusOmissions(List<Note> extraOmissions) {
     return withOmissionsAndProblems(concatDistinct(omissions, extraOmissions), problems);
   }
 
@@ -128,36 +128,36 @@ public record Difference(
     return withOmissionsAndProblems(List.of(), problems);
   }
 
-  public Difference withProblems(List<Note> extraProblems) {
+  public Difference plusProblems(List<Note> extraProblems) {
     return withOmissionsAndProblems(omissions, concatDistinct(problems, extraProblems));
   }
 
   /** Adds side effects, if any. A {@code SAME} state then becomes {@code stateIfDifferent}. */
-  public Difference withRemarks(State stateIfDifferent, List<Note> extraRemarks) {
+  public Difference plusRemarks(State stateIfDifferent, List<Note> extraRemarks) {
     State newState = state == State.SAME && !extraRemarks.isEmpty() ? stateIfDifferent : state;
     return withComparison(
         newState, liveValuesHash, fieldDiffs, concatDistinct(remarks, extraRemarks));
   }
 
-  public Difference withAffectedPaths(List<FullPath> paths) {
+  public Difference plusPathsToWrite(List<FullPath> paths) {
     if (state == State.SAME) {
       return this;
     }
-    List<FullPath> allPaths = concatDistinct(details.writtenPaths, paths);
-    return with(new PlanDetails(details.formerVersion, allPaths, details.diffFromReplacedItem));
+    List<FullPath> allPaths = concatDistinct(details.pathsToWrite, paths);
+    return with(new PlanDetails(details.keptVersion, allPaths, details.diffFromReplacedItem));
   }
 
-  public Difference withFormerVersion(Optional<KeptKvVersion> version) {
-    return with(new PlanDetails(version, details.writtenPaths, details.diffFromReplacedItem));
+  public Difference withKeptVersion(Optional<KeptKvVersion> version) {
+    return with(new PlanDetails(version, details.pathsToWrite, details.diffFromReplacedItem));
   }
 
   public Difference withDiffFromReplacedItem(Optional<List<FieldDiff>> diff) {
     return diff.isEmpty()
         ? this
-        : with(new PlanDetails(details.formerVersion, details.writtenPaths, diff));
+        : with(new PlanDetails(details.keptVersion, details.pathsToWrite, diff));
   }
 
-  public Difference withFlag(WriteFlag flag) {
+  public Difference plusFlag(WriteFlag flag) {
     Set<WriteFlag> newFlags = EnumSet.of(flag);
     newFlags.addAll(flags);
     return new Difference(
@@ -167,7 +167,7 @@ public record Difference(
   public Difference withHistoryKept(boolean keepsHistory) {
     return state == State.SAME
         ? this
-        : withFlag(keepsHistory ? WriteFlag.KEEPS_HISTORY : WriteFlag.REPLACES_HISTORY);
+        : plusFlag(keepsHistory ? WriteFlag.KEEPS_HISTORY : WriteFlag.REPLACES_HISTORY);
   }
 
   /**
@@ -176,18 +176,18 @@ public record Difference(
    */
   public Difference asRecreated() {
     if (state == State.SAME) {
-      return withFlag(WriteFlag.RECREATED);
+      return plusFlag(WriteFlag.RECREATED);
     }
     return withComparison(
             state,
             liveValuesHash,
             fieldDiffs,
             concatDistinct(List.of(SideEffect.RECREATED.note()), remarks))
-        .withFlag(WriteFlag.RECREATED);
+        .plusFlag(WriteFlag.RECREATED);
   }
 
   /** Adds values to the hash. Unlike the remarks, it reveals a later edit of the same fields. */
-  public Difference withLiveStateHash(Object... liveValues) {
+  public Difference plusLiveValuesHash(Object... liveValues) {
     if (state == State.SAME) {
       return this;
     }
@@ -207,8 +207,8 @@ public record Difference(
         && remarks.equals(planned.remarks);
   }
 
-  public List<FullPath> affectedPaths() {
-    return details.writtenPaths;
+  public List<FullPath> pathsToWrite() {
+    return details.pathsToWrite;
   }
 
   public boolean hasRemark(Note.Code remark) {
@@ -232,8 +232,8 @@ public record Difference(
             : accessChange,
         needsPause,
         replacesData,
-        details.formerVersion,
-        details.writtenPaths.isEmpty() ? List.of(path) : details.writtenPaths,
+        details.keptVersion,
+        details.pathsToWrite.isEmpty() ? List.of(path) : details.pathsToWrite,
         WriteTimes.UNKNOWN,
         liveValuesHash,
         /* movedMountHash= */ Optional.empty());

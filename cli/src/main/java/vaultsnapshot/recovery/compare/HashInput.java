@@ -12,7 +12,7 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
- * Serializes values for {@link Difference#withLiveStateHash}. The MACs of saved plans cover this
+ * Serializes values for {@link Difference#plusLiveValuesHash}. The MACs of saved plans cover this
  * output, so it must never change, even if the classes that it mentions do.
  */
 final class HashInput {

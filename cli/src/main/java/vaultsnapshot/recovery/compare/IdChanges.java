@@ -10,7 +10,7 @@ import vaultsnapshot.recovery.snapshot.items.ItemRecord;
  * gains or loses. They can include AppRole role IDs, which are credentials.
  */
 public final class IdChanges {
-  public static final IdChanges NONE = between(Set.of(), Set.of());
+  public static final IdChanges NONE = ofReferences(Set.of(), Set.of());
 
   final Set<String> gainedReferences;
 
@@ -46,12 +46,12 @@ public final class IdChanges {
     this.dependencyIds = dependencyIds;
   }
 
-  public static IdChanges between(Set<String> before, Set<String> after) {
+  public static IdChanges ofReferences(Set<String> before, Set<String> after) {
     return new IdChanges(
         minus(after, before), minus(before, after), Set.of(), Set.of(), Set.of(), Set.of());
   }
 
-  public IdChanges withIdsBeforeAndAfter(Set<String> idsBefore, Set<String> idsAfter) {
+  public IdChanges withItemIds(Set<String> idsBefore, Set<String> idsAfter) {
     return new IdChanges(
         gainedReferences,
         droppedReferences,

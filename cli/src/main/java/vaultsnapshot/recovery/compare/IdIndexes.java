@@ -50,6 +50,6 @@ public final class IdIndexes {
     for (NamespacedMount mount : replacedMounts) {
       removedIds.addAll(currentIndex().idsIn(mount));
     }
-    return IdChanges.NONE.withIdsBeforeAndAfter(removedIds, olderIndex().idsIn(originalMount));
+    return IdChanges.NONE.withItemIds(removedIds, olderIndex().idsIn(originalMount));
   }
 }

@@ -25,14 +25,14 @@ public final class IdScanner {
   private IdScanner() {}
 
   /** Also finds the IDs that are embedded in texts, such as policies and templates. */
-  public static Set<String> idsIn(JsonElement value) {
+  public static Set<String> referencesIn(JsonElement value) {
     Set<String> ids = new HashSet<>();
     collectIds(value, ids);
     return ids;
   }
 
   /** Skips the item's credentials, and the ignored fields, which include its own ID. */
-  public static Set<String> idsIn(ItemRecord item) {
+  public static Set<String> referencesIn(ItemRecord item) {
     FieldRules rules = item.type().fieldRules();
     Set<String> ids = new HashSet<>();
     for (String field : item.fields().keySet()) {

@@ -14,9 +14,9 @@ public interface ItemIdLookup {
    * Returns whether an item with this ID exists in the running cluster, or empty if that can't be
    * found out.
    *
-   * @param oldOwner the item that had the ID in the snapshot being recovered from, if there was one
+   * @param oldItem the item that had the ID in the snapshot being recovered from, if there was one
    */
-  Optional<Boolean> checkExists(String id, Optional<IdentifiedItem> oldOwner)
+  Optional<Boolean> checkExists(String id, Optional<IdentifiedItem> oldItem)
       throws IOException, InterruptedException;
 
   List<Referrer> referrersOf(String id);

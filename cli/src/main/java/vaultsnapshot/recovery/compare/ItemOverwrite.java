@@ -60,7 +60,7 @@ final class ItemOverwrite {
       // The current key has only some of the old key's versions, so the write adds the others.
       Difference difference =
           overwriteDifference(settingDiffs, List.of(SideEffect.ADDS_KEY_VERSIONS.note()));
-      return new Write(difference.withFlag(Difference.WriteFlag.RECREATED), recordsToWrite());
+      return new Write(difference.plusFlag(Difference.WriteFlag.RECREATED), recordsToWrite());
     }
 
     boolean hasCredentials = !currentRecord.type().fieldRules().credentialFields().isEmpty();
@@ -127,13 +127,13 @@ final class ItemOverwrite {
         currentItem.parsedKey().isTransitKey()
             ? TransitRecords.addArchivedKeyVersions(mainRecord, currentItem)
             : List.of();
-    Map<String, byte[]> records = new TreeMap<>(currentItem.records());
+    Map<String, byte[]> records = new TreeMap<>(currentItem.contentsByKey());
     records.put(oldItem.parsedKey().storageKey(), RecordComparison.toBytes(mainRecord));
 
-    Difference difference = overwriteDifference(settingDiffs, remarks).withProblems(problems);
+    Difference difference = overwriteDifference(settingDiffs, remarks).plusProblems(problems);
     if (!boundFields.isEmpty()) {
       difference =
-          difference.withProblems(
+          difference.plusProblems(
               List.of(ItemProblem.ACCOUNT_KEPT.noteWithValues(namesInPlan(boundFields))));
     }
     List<String> unrecoveredCredentials =
@@ -143,10 +143,10 @@ final class ItemOverwrite {
     if (difference.state() == State.SAME
         && comparison.isRecreated()
         && !unrecoveredCredentials.isEmpty()) {
-      difference = difference.withOmissions(List.of(SideEffect.RECREATED.note()));
+      difference = difference.plusOmissions(List.of(SideEffect.RECREATED.note()));
     }
     return new Write(
-        difference.withOmissions(
+        difference.plusOmissions(
             MergeSkipReason.KEPT_CREDENTIALS.noteIfAny(unrecoveredCredentials)),
         records);
   }
@@ -165,7 +165,7 @@ final class ItemOverwrite {
     JsonObject current = currentItem.fields();
     return rules.credentialGroups().stream()
         .filter(group -> !rules.differingFields(group.passwordFields(), old, current).isEmpty())
-        .flatMap(group -> rules.differingFields(group.boundFields(), old, current).stream())
+        .flatMap(group -> rules.differingFields(group.accountFields(), old, current).stream())
         .distinct()
         .toList();
   }
@@ -184,7 +184,7 @@ final class ItemOverwrite {
    * the item, such as secret IDs issued since the snapshot.
    */
   private Map<String, byte[]> recordsToWrite() {
-    Map<String, byte[]> records = new TreeMap<>(oldItem.records());
+    Map<String, byte[]> records = new TreeMap<>(oldItem.contentsByKey());
     // Don't bring back secret IDs that may have expired or been used up.
     records.keySet().removeAll(oldItem.possiblySpentSecretIdKeys(currentItem));
     // Extra records, such as an OIDC key's public keys, belong to the credentials.
@@ -201,7 +201,7 @@ final class ItemOverwrite {
           .filter(key -> !records.containsKey(key))
           .forEach(keptKeys::add);
     }
-    keptKeys.forEach(key -> records.put(key, currentItem.records().get(key)));
+    keptKeys.forEach(key -> records.put(key, currentItem.contentsByKey().get(key)));
     return records;
   }
 

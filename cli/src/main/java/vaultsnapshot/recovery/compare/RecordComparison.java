@@ -97,7 +97,7 @@ public final class RecordComparison {
   }
 
   private static Write planRecreation(StoredItem oldItem) {
-    Map<String, byte[]> records = new TreeMap<>(oldItem.records());
+    Map<String, byte[]> records = new TreeMap<>(oldItem.contentsByKey());
     if (oldItem.isSettings()) {
       List<FieldDiff> diffs = FieldDiffs.between(oldItem.fieldRules(), Json.of(), oldItem.fields());
       return new Write(
@@ -127,7 +127,7 @@ public final class RecordComparison {
     }
     Map<String, JsonElement> replacedFields = new TreeMap<>(current.fields().asMap());
     replacedFields.keySet().removeAll(keptFields);
-    return write.difference().withLiveStateHash(current.id(), replacedFields);
+    return write.difference().plusLiveValuesHash(current.id(), replacedFields);
   }
 
   /** Returns the path of the item that the running cluster has, which may have been renamed. */
@@ -145,7 +145,7 @@ public final class RecordComparison {
     StoredItem current = currentItem.orElseThrow();
     String name = current.path().substring(current.path().lastIndexOf('/') + 1);
     Map<String, byte[]> records = new TreeMap<>(write.records());
-    for (Map.Entry<String, byte[]> record : current.records().entrySet()) {
+    for (Map.Entry<String, byte[]> record : current.contentsByKey().entrySet()) {
       String storageKey = record.getKey();
       byte[] content = record.getValue();
       if (storageKey.equals(current.parsedKey().storageKey()) && current.json().has("name")) {
@@ -170,13 +170,13 @@ public final class RecordComparison {
     // needs the RECREATED flag for it as well, but the user must not be told that it was recreated.
     boolean wasRecreated = write.difference().hasRemark(SideEffect.RECREATED);
     Difference difference =
-        wasRecreated ? rename.asRecreated() : rename.withFlag(Difference.WriteFlag.RECREATED);
+        wasRecreated ? rename.asRecreated() : rename.plusFlag(Difference.WriteFlag.RECREATED);
     return new RecordComparison(this, new Write(difference, records));
   }
 
   /** A deleted item's leftovers are always rewritten: the server can delete them at any time. */
   public List<RecordChange> recordChanges(String path, String mountId) {
-    Map<String, byte[]> now = currentItem.map(StoredItem::records).orElse(Map.of());
+    Map<String, byte[]> now = currentItem.map(StoredItem::contentsByKey).orElse(Map.of());
     Set<String> keys = new TreeSet<>(write.records().keySet());
     keys.addAll(now.keySet());
     return keys.stream()
@@ -192,11 +192,12 @@ public final class RecordComparison {
   }
 
   /** Returns how the write changes the item's ID, and the IDs that it refers to or depends on. */
-  public IdChanges referenceChange(NamespacedMount mount) {
+  public IdChanges idChanges(NamespacedMount mount) {
     Optional<ItemRecord> current = currentItem.flatMap(StoredItem::mainRecord);
     Optional<ItemRecord> written = oldItem.flatMap(StoredItem::mainRecord);
-    Set<String> idsBefore = idsOf(current, mount);
-    Set<String> idsAfter = new HashSet<>(revertsCredentials ? idsOf(written, mount) : idsBefore);
+    Set<String> idsBefore = vaultIdsOf(current, mount);
+    Set<String> idsAfter =
+        new HashSet<>(revertsCredentials ? vaultIdsOf(written, mount) : idsBefore);
     // An item that is stored by ID keeps that ID if its record stays, as it does in a rename.
     boolean keepsCurrentItem =
         current.isPresent()
@@ -205,16 +206,16 @@ public final class RecordComparison {
     if (keepsCurrentItem) {
       idsAfter.addAll(idsBefore);
     }
-    return IdChanges.between(
-            current.map(IdScanner::idsIn).orElse(Set.of()),
-            written.map(IdScanner::idsIn).orElse(Set.of()))
-        .withIdsBeforeAndAfter(idsBefore, idsAfter)
+    return IdChanges.ofReferences(
+            current.map(IdScanner::referencesIn).orElse(Set.of()),
+            written.map(IdScanner::referencesIn).orElse(Set.of()))
+        .withItemIds(idsBefore, idsAfter)
         .plusDependencies(
             written.map(record -> ItemDependencies.idsNeededBy(record, mount)).orElse(Set.of()))
         .withOverwrittenIds(current.map(record -> Set.of(record.id())).orElse(Set.of()));
   }
 
-  private static Set<String> idsOf(Optional<ItemRecord> item, NamespacedMount mount) {
+  private static Set<String> vaultIdsOf(Optional<ItemRecord> item, NamespacedMount mount) {
     return item.flatMap(record -> ReferenceIndex.vaultIdOf(record, mount))
         .map(Set::of)
         .orElse(Set.of());
@@ -227,7 +228,7 @@ public final class RecordComparison {
    * @param current the running cluster's records at this item's storage keys
    */
   public boolean overwritesAnotherItemsRecord(Map<String, byte[]> current) {
-    Set<String> itemKeys = currentItem.map(item -> item.records().keySet()).orElse(Set.of());
+    Set<String> itemKeys = currentItem.map(item -> item.contentsByKey().keySet()).orElse(Set.of());
     return write.records().keySet().stream()
         .filter(key -> current.containsKey(key) && !itemKeys.contains(key))
         .anyMatch(key -> !Arrays.equals(current.get(key), write.records().get(key)));
@@ -256,7 +257,7 @@ public final class RecordComparison {
 
   static Difference overwriteDifference(List<FieldDiff> diffs, List<Note> remarks) {
     return Difference.ofFields(State.WOULD_OVERWRITE, diffs)
-        .withRemarks(State.WOULD_OVERWRITE, remarks);
+        .plusRemarks(State.WOULD_OVERWRITE, remarks);
   }
 
   /** Adds remarks on credentials, which may have changed between the snapshot and the deletion. */
@@ -276,10 +277,10 @@ public final class RecordComparison {
     }
     Difference difference =
         Difference.of(State.MISSING, remarks)
-            .withFieldDiffs(
+            .plusFieldDiffs(
                 State.MISSING, FieldDiffs.forRecreatedItem(type.fieldRules(), item.fields()));
     return item.parsedKey().isTransitKey()
-        ? difference.withOmissions(List.of(OmissionReason.NEWER_KEY_VERSIONS.note()))
+        ? difference.plusOmissions(List.of(OmissionReason.NEWER_KEY_VERSIONS.note()))
         : difference;
   }
 }

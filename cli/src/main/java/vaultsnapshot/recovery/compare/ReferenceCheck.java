@@ -28,7 +28,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * references, and the {@link ItemDependencies} that stay missing.
  */
 public final class ReferenceCheck {
-  private final Function<String, Optional<IdentifiedItem>> findOldOwner;
+  private final Function<String, Optional<IdentifiedItem>> findOldItem;
   private final ItemIdLookup currentIds;
 
   private final Set<String> createdIds = new HashSet<>();
@@ -50,9 +50,9 @@ public final class ReferenceCheck {
 
   private ReferenceCheck(
       Map<String, IdChanges> changes,
-      Function<String, Optional<IdentifiedItem>> findOldOwner,
+      Function<String, Optional<IdentifiedItem>> findOldItem,
       ItemIdLookup currentIds) {
-    this.findOldOwner = findOldOwner;
+    this.findOldItem = findOldItem;
     this.currentIds = currentIds;
 
     changes.forEach((path, change) -> {
@@ -78,15 +78,15 @@ public final class ReferenceCheck {
     }
     ReferenceIndex olderIndex = indexes.olderIndex();
     ItemIdLookup currentIds = apiLookup.isPresent() ? apiLookup.get() : indexes.currentIndex();
-    return run(changes, olderIndex::ownerOf, currentIds);
+    return run(changes, olderIndex::itemWithId, currentIds);
   }
 
   static Result run(
       Map<String, IdChanges> changes,
-      Function<String, Optional<IdentifiedItem>> findOldOwner,
+      Function<String, Optional<IdentifiedItem>> findOldItem,
       ItemIdLookup currentIds)
       throws IOException, InterruptedException {
-    ReferenceCheck check = new ReferenceCheck(changes, findOldOwner, currentIds);
+    ReferenceCheck check = new ReferenceCheck(changes, findOldItem, currentIds);
     for (Map.Entry<String, IdChanges> change : changes.entrySet()) {
       check.checkGainedReferences(change.getKey(), change.getValue());
       check.checkRemovedIds(change.getKey(), change.getValue());
@@ -100,38 +100,38 @@ public final class ReferenceCheck {
     Map<FullPath, IdentifiedItem> missing = new TreeMap<>();
     for (String id : change.gainedReferences) {
       // Skip a reference that was already broken in the older snapshot, or whose target is created.
-      Optional<IdentifiedItem> owner = findOldOwner.apply(id);
-      if (owner.isEmpty() || createdIds.contains(id)) {
+      Optional<IdentifiedItem> oldItem = findOldItem.apply(id);
+      if (oldItem.isEmpty() || createdIds.contains(id)) {
         continue;
       }
-      FullPath target = new FullPath(owner.get().path());
+      FullPath target = new FullPath(oldItem.get().path());
       Optional<Boolean> targetExists =
-          removedIds.contains(id) ? Optional.of(false) : currentIds.checkExists(id, owner);
+          removedIds.contains(id) ? Optional.of(false) : currentIds.checkExists(id, oldItem);
       if (targetExists.isEmpty()) {
         addNote(unchecked, path, OmissionReason.UNCHECKED_REFERENCE.noteAbout(target));
       } else if (!targetExists.get()) {
-        missing.put(target, owner.get());
+        missing.put(target, oldItem.get());
       }
     }
     if (!missing.isEmpty() && dropsWorkingReference(change)) {
-      missing.forEach((target, owner) ->
-          addNote(refusals, path, ItemProblem.BREAKS_REFERENCE.noteAbout(target, owner.kind())));
+      missing.forEach((target, oldItem) ->
+          addNote(refusals, path, ItemProblem.BREAKS_REFERENCE.noteAbout(target, oldItem.kind())));
       return;
     }
-    missing.forEach((target, owner) ->
-        addNote(dangling, path, ItemProblem.DEAD_REFERENCE.noteAbout(target, owner.kind())));
+    missing.forEach((target, oldItem) ->
+        addNote(dangling, path, ItemProblem.DEAD_REFERENCE.noteAbout(target, oldItem.kind())));
   }
 
   /** Needs no look at the removed IDs: a dependency's ID is its name, which an overwrite keeps. */
   private void checkDependencies(String path, IdChanges change)
       throws IOException, InterruptedException {
     for (String id : new TreeSet<>(change.dependencyIds)) {
-      Optional<IdentifiedItem> owner = findOldOwner.apply(id);
-      if (owner.isEmpty() || createdIds.contains(id)) {
+      Optional<IdentifiedItem> oldItem = findOldItem.apply(id);
+      if (oldItem.isEmpty() || createdIds.contains(id)) {
         continue;
       }
-      FullPath target = new FullPath(owner.get().path());
-      Optional<Boolean> targetExists = currentIds.checkExists(id, owner);
+      FullPath target = new FullPath(oldItem.get().path());
+      Optional<Boolean> targetExists = currentIds.checkExists(id, oldItem);
       if (targetExists.isEmpty()) {
         addNote(unchecked, path, OmissionReason.UNCHECKED_REFERENCE.noteAbout(target));
       } else if (!targetExists.get()) {
@@ -143,7 +143,7 @@ public final class ReferenceCheck {
   private boolean dropsWorkingReference(IdChanges change) throws IOException, InterruptedException {
     for (String id : change.droppedReferences) {
       // A reference that can't be checked counts as working.
-      if (currentIds.checkExists(id, findOldOwner.apply(id)).orElse(true)) {
+      if (currentIds.checkExists(id, findOldItem.apply(id)).orElse(true)) {
         return true;
       }
     }

@@ -33,7 +33,7 @@ public final class ReferenceIndex implements ItemIdLookup {
   private static final List<String> SYSTEM_PREFIXES =
       List.of("policy/", "login-mfa/", "token/roles/", "external-keys/");
 
-  private final Map<String, IdentifiedItem> ownersById = new HashMap<>();
+  private final Map<String, IdentifiedItem> itemsById = new HashMap<>();
   private final Map<String, List<Referrer>> referrersById = new HashMap<>();
   private final Set<String> loginCreatedIds = new HashSet<>();
 
@@ -45,7 +45,7 @@ public final class ReferenceIndex implements ItemIdLookup {
       String prefix = mounts.storagePrefixOf(mount);
       mountsByPrefix.put(prefix, mount);
       if (mount.tableEntry().isAuthMethod() && !mount.tableEntry().isTainted()) {
-        ownersById.put(
+        itemsById.put(
             mount.accessor(),
             new IdentifiedItem(
                 IdentifiedItem.Kind.LOGIN_METHOD, mount.fullPathText(), mount, /* apiPath= */ ""));
@@ -81,7 +81,7 @@ public final class ReferenceIndex implements ItemIdLookup {
   }
 
   private void add(ItemRecord item, NamespacedMount mount) {
-    for (String id : IdScanner.idsIn(item)) {
+    for (String id : IdScanner.referencesIn(item)) {
       referrersById
           .computeIfAbsent(id, _ -> new ArrayList<>())
           .add(new Referrer(item.id(), item.path()));
@@ -89,7 +89,7 @@ public final class ReferenceIndex implements ItemIdLookup {
     if (item.isAutoCreated()) {
       loginCreatedIds.add(item.id());
     }
-    vaultIdOf(item, mount).ifPresent(id -> ownersById.put(id, toOwner(id, item, mount)));
+    vaultIdOf(item, mount).ifPresent(id -> itemsById.put(id, toIdentifiedItem(id, item, mount)));
   }
 
   /** Returns the ID by which Vault refers to an item. It can differ from {@link ItemRecord#id}. */
@@ -104,7 +104,8 @@ public final class ReferenceIndex implements ItemIdLookup {
     };
   }
 
-  private static IdentifiedItem toOwner(String id, ItemRecord item, NamespacedMount mount) {
+  private static IdentifiedItem toIdentifiedItem(
+      String id, ItemRecord item, NamespacedMount mount) {
     ParsedStorageKey parsedKey = item.parsedKey();
     return switch (item.type().format()) {
       case IDENTITIES -> {
@@ -121,13 +122,13 @@ public final class ReferenceIndex implements ItemIdLookup {
     };
   }
 
-  Optional<IdentifiedItem> ownerOf(String id) {
-    return Optional.ofNullable(ownersById.get(id));
+  Optional<IdentifiedItem> itemWithId(String id) {
+    return Optional.ofNullable(itemsById.get(id));
   }
 
   /** Returns the IDs of a mount and of all its items. */
   public Set<String> idsIn(NamespacedMount mount) {
-    return ownersById.entrySet().stream()
+    return itemsById.entrySet().stream()
         .filter(entry -> entry.getValue().mount().uuid().equals(mount.uuid()))
         .map(Map.Entry::getKey)
         .collect(Collectors.toSet());
@@ -135,8 +136,8 @@ public final class ReferenceIndex implements ItemIdLookup {
 
   /** Never returns empty, and ignores the old item, because the index has all IDs. */
   @Override
-  public Optional<Boolean> checkExists(String id, Optional<IdentifiedItem> owner) {
-    return Optional.of(ownersById.containsKey(id));
+  public Optional<Boolean> checkExists(String id, Optional<IdentifiedItem> oldItem) {
+    return Optional.of(itemsById.containsKey(id));
   }
 
   @Override

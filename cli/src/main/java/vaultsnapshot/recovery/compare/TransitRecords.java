@@ -36,7 +36,7 @@ final class TransitRecords {
         parsedKey.mountStoragePrefix()
             + parsedKey.relativeKey().replaceFirst("^policy/", "archive/");
     byte[] archive =
-        currentItem.records().getOrDefault(archiveKey, RecordComparison.toBytes(Json.of()));
+        currentItem.contentsByKey().getOrDefault(archiveKey, RecordComparison.toBytes(Json.of()));
     List<JsonObject> archived = Json.objects(StoredJson.parse(archiveKey, archive), "keys");
     JsonObject versions = Json.objectOrEmpty(mainRecord, "keys");
     // The archive starts at the oldest version that hasn't been trimmed.

@@ -14,7 +14,7 @@ enum FileFormat {
   CRLF_CONVERTED(
       "(?=" + FileFormat.TEXT_CHAR_REGEX + "*+\\x1f\\x8b\\x08)(?=.*\\r\\n)(?!.*(?<!\\r)\\n)",
       "terminal output with altered line endings, such as from 'ssh -t' or 'kubectl exec" + " -t'",
-      Kind.PACKED),
+      Kind.CONVERTIBLE),
   // After its 512-byte tar header, Consul's state.bin starts with MessagePack for LastIndex.
   CONSUL(
       "meta\\.json\\x00.*state\\.bin\\x00.{502}\\x81\\xa9LastIndex",
@@ -26,24 +26,24 @@ enum FileFormat {
       "meta\\.json\\x00(?>.*?(?=state\\.bin\\x00|SHA256SUMS|\\z))(?!SHA)",
       "a complete snapshot",
       Kind.SNAPSHOT),
-  GZIP("\\x1f\\x8b", "a gzip file", Kind.PACKED),
+  GZIP("\\x1f\\x8b", "a gzip file", Kind.CONVERTIBLE),
   // Bit 0 of the flags at offset 6 marks an encrypted member.
   ENCRYPTED_ZIP(
       "PK\\x03\\x04..[\\x01\\x03\\x09\\x0b]",
       "a password-protected zip archive",
       Kind.ENCRYPTED,
       "Unpack it."),
-  ZIP("PK\\x03\\x04", "a zip archive", Kind.PACKED),
-  TAR(".{257}ustar", "a tar archive", Kind.PACKED),
-  XZ("\\xfd7zXZ", "an xz file", Kind.PACKED, "", "xz -d"),
-  ZSTD("\\(\\xb5/\\xfd", "a zstd file", Kind.PACKED, "", "zstd -d"),
-  BZIP2("BZh[1-9]", "a bzip2 file", Kind.PACKED, "", "bzip2 -d"),
-  LZ4("\\x04\"M\\x18", "an lz4 file", Kind.PACKED, "", "lz4 -dc"),
-  SEVEN_ZIP("7z\\xbc\\xaf", "a 7-Zip archive", Kind.PACKED, "Unpack it."),
+  ZIP("PK\\x03\\x04", "a zip archive", Kind.CONVERTIBLE),
+  TAR(".{257}ustar", "a tar archive", Kind.CONVERTIBLE),
+  XZ("\\xfd7zXZ", "an xz file", Kind.CONVERTIBLE, "", "xz -d"),
+  ZSTD("\\(\\xb5/\\xfd", "a zstd file", Kind.CONVERTIBLE, "", "zstd -d"),
+  BZIP2("BZh[1-9]", "a bzip2 file", Kind.CONVERTIBLE, "", "bzip2 -d"),
+  LZ4("\\x04\"M\\x18", "an lz4 file", Kind.CONVERTIBLE, "", "lz4 -dc"),
+  SEVEN_ZIP("7z\\xbc\\xaf", "a 7-Zip archive", Kind.CONVERTIBLE, "Unpack it."),
   GIT_LFS(
       "version https://git-lfs\\.github\\.com/",
       "a pointer to a file in Git LFS",
-      Kind.PACKED,
+      Kind.CONVERTIBLE,
       "To get that file, run 'git lfs pull' in its repository."),
   // A length-prefixed protobuf message, whose first field is one of Vault's first storage keys.
   STATE_BIN(
@@ -91,13 +91,13 @@ enum FileFormat {
   GZIP_AFTER_TEXT(
       FileFormat.TEXT_CHAR_REGEX + "++(?=\\x1f\\x8b\\x08)",
       "a file with extra text at the start",
-      Kind.PACKED),
+      Kind.CONVERTIBLE),
   // Zero bytes are allowed, because PowerShell's UTF-16 has one after each ASCII character.
   BASE64(
       FileFormat.OPTIONAL_BOM
           + "\\s*[A-Za-z0-9+/][A-Za-z0-9+/\\x00]{47}[A-Za-z0-9+/=\\s\\x00]*+\\z",
       "base64 text",
-      Kind.PACKED),
+      Kind.CONVERTIBLE),
   EMPTY("\\z", "an empty file", Kind.UNRELATED, "The program that wrote it probably failed."),
   JSON(
       FileFormat.OPTIONAL_BOM + "\\s*[{\\[][\\s\\x00]*[\"{]",
@@ -148,7 +148,7 @@ enum FileFormat {
     UNUSABLE,
     ENCRYPTED,
     /** The file was compressed, archived or altered in a reversible way. */
-    PACKED,
+    CONVERTIBLE,
 
     SNAPSHOT
   }

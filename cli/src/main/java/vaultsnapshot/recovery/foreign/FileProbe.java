@@ -21,12 +21,12 @@ public sealed interface FileProbe {
    * The file can't be used as a snapshot.
    *
    * @param problem a sentence that says why
-   * @param mayWrapSnapshot whether the content suggests a snapshot, which may be packed, encrypted
-   *     or damaged
+   * @param mayContainSnapshot whether the content suggests a snapshot, which may be packed,
+   *     encrypted or damaged
    * @param startsLikeSnapshot whether the file starts with a snapshot's first member, as a
    *     truncated one does
    */
-  record Unusable(String problem, boolean mayWrapSnapshot, boolean startsLikeSnapshot)
+  record Unusable(String problem, boolean mayContainSnapshot, boolean startsLikeSnapshot)
       implements FileProbe {}
 
   /** Examines the first {@link OuterGzip#FORMAT_PROBE_BYTES} of a file, or all of a shorter one. */
@@ -44,13 +44,13 @@ public sealed interface FileProbe {
       return reader.takenAt().equals(Instant.EPOCH)
           ? unusableSnapshot("Its archive has no time. To use it anyway, pass it by name.")
           : new Snapshot(reader.takenAt(), reader.meta().index(), reader.meta().addresses());
-    } catch (IOException damage) {
-      return unusableSnapshot(Failures.messageAsSentence(damage));
+    } catch (IOException corruption) {
+      return unusableSnapshot(Failures.messageAsSentence(corruption));
     }
   }
 
   private static Unusable unusableSnapshot(String problem) {
-    return new Unusable(problem, /* mayWrapSnapshot= */ true, /* startsLikeSnapshot= */ true);
+    return new Unusable(problem, /* mayContainSnapshot= */ true, /* startsLikeSnapshot= */ true);
   }
 
   private static boolean mayHoldSnapshot(byte[] firstBytes) {
@@ -62,6 +62,6 @@ public sealed interface FileProbe {
     // A file with only a checksum looks like base64 too, so that format alone proves nothing.
     return format == FileFormat.BASE64
         ? FileFormat.isCommonWrapper(firstBytes)
-        : format.kind == FileFormat.Kind.PACKED || format.kind == FileFormat.Kind.ENCRYPTED;
+        : format.kind == FileFormat.Kind.CONVERTIBLE || format.kind == FileFormat.Kind.ENCRYPTED;
   }
 }

@@ -10,14 +10,15 @@ import vaultsnapshot.recovery.foreign.FileFormat.Kind;
 /**
  * The detected format of a file or an archive member, and how to extract its content.
  *
- * @param layers a description of each nested format, such as "a gzip file", the outermost first
+ * @param layerDescriptions a description of each nested format, such as "a gzip file", the
+ *     outermost first
  * @param kind the category of the innermost format
  * @param pipeline the commands of a shell pipeline that extracts the content; empty if there is no
  *     such pipeline
  * @param advice what the user should do if there is no pipeline
  */
 record FormatDiagnosis(
-    List<String> layers, Kind kind, Optional<List<String>> pipeline, String advice) {
+    List<String> layerDescriptions, Kind kind, Optional<List<String>> pipeline, String advice) {
   static final FormatDiagnosis SNAPSHOT =
       new FormatDiagnosis(
           List.of(FileFormat.SNAPSHOT.description), Kind.SNAPSHOT, Optional.of(List.of()), "");
@@ -39,25 +40,27 @@ record FormatDiagnosis(
 
   /** Describes one more outer layer. Add its command with {@link #prependCommands}. */
   FormatDiagnosis withOuterLayer(FileFormat layer) {
-    return new FormatDiagnosis(join(List.of(layer.description), layers), kind, pipeline, advice);
+    return new FormatDiagnosis(
+        join(List.of(layer.description), layerDescriptions), kind, pipeline, advice);
   }
 
   FormatDiagnosis prependCommands(String... commands) {
     return new FormatDiagnosis(
-        layers, kind, pipeline.map(rest -> join(List.of(commands), rest)), advice);
+        layerDescriptions, kind, pipeline.map(rest -> join(List.of(commands), rest)), advice);
   }
 
   /** Drops the pipeline of an archive from which tar or unzip might extract the wrong content. */
   FormatDiagnosis withManualUnpacking() {
     return pipeline.isEmpty()
         ? this
-        : new FormatDiagnosis(layers, kind, Optional.empty(), "Unpack the archive.");
+        : new FormatDiagnosis(layerDescriptions, kind, Optional.empty(), "Unpack the archive.");
   }
 
   /** Appends a detail in parentheses to the outermost description, such as a member's name. */
   FormatDiagnosis withDetail(String detail) {
-    List<String> newLayers = new ArrayList<>(layers);
-    newLayers.set(0, "%s (%s)".formatted(layers.getFirst(), TerminalText.escapeLine(detail)));
+    List<String> newLayers = new ArrayList<>(layerDescriptions);
+    newLayers.set(
+        0, "%s (%s)".formatted(layerDescriptions.getFirst(), TerminalText.escapeLine(detail)));
     return new FormatDiagnosis(newLayers, kind, pipeline, advice);
   }
 

@@ -72,13 +72,13 @@ record NestedFormatProbe(String newDirectory) {
           }
         }
         case BASE64 -> {
-          InputStream text = new ByteFilterInputStream(in, NestedFormatProbe::isBase64Char);
+          InputStream text = new ByteFilterInputStream(in, NestedFormatProbe::keepOnlyBase64);
           yield examineInside(format, Base64.getDecoder().wrap(text), depth)
               .prependCommands("LC_ALL=C tr -cd 'A-Za-z0-9+/='", "base64 -d");
         }
         case CRLF_CONVERTED -> {
-          ByteFilter crlfToLf = (value, next) -> value != '\r' || next != '\n';
-          yield examineInside(format, new ByteFilterInputStream(in, crlfToLf), depth)
+          ByteFilter dropCrBeforeLf = (value, next) -> value != '\r' || next != '\n';
+          yield examineInside(format, new ByteFilterInputStream(in, dropCrBeforeLf), depth)
               .prependCommands("perl -C0 -pe 's/\\r\\n/\\n/'");
         }
         case GZIP_AFTER_TEXT -> {
@@ -116,14 +116,14 @@ record NestedFormatProbe(String newDirectory) {
     try {
       ArchiveVerifier.verify(snapshot);
       return FormatDiagnosis.SNAPSHOT;
-    } catch (DamagedArchiveException damage) {
-      OptionalLong intactBytes = damage.trailingDataOffset();
+    } catch (DamagedArchiveException corruption) {
+      OptionalLong intactBytes = corruption.trailingDataOffset();
       return intactBytes.isPresent()
           ? FormatDiagnosis.SNAPSHOT
               .withDetail("followed by extra bytes")
               .prependCommands("head -c " + intactBytes.getAsLong())
           : FormatDiagnosis.ofAdvice(
-              "a snapshot", Kind.UNUSABLE, Failures.messageAsSentence(damage));
+              "a snapshot", Kind.UNUSABLE, Failures.messageAsSentence(corruption));
     }
   }
 
@@ -163,7 +163,7 @@ record NestedFormatProbe(String newDirectory) {
   }
 
   /** Drops the "=" padding, so that text after it is still decoded, as {@code base64 -d} does. */
-  private static boolean isBase64Char(int value, int unusedNext) {
+  private static boolean keepOnlyBase64(int value, int unusedNext) {
     return value == '+' || value == '/' || (value < 128 && Character.isLetterOrDigit(value));
   }
 

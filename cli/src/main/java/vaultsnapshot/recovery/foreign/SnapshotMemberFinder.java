@@ -138,7 +138,7 @@ final class SnapshotMemberFinder {
   private FormatDiagnosis diagnoseUnpackedSnapshot(String unpackCommand, String newDirectory) {
     FormatDiagnosis diagnosis = FormatDiagnosis.SNAPSHOT.withDetail("as its four files");
     if (!SAFE_MEMBER_NAME.matcher(unpackedDirectory + "state.bin").matches()) {
-      String description = diagnosis.layers().getFirst();
+      String description = diagnosis.layerDescriptions().getFirst();
       return FormatDiagnosis.ofAdvice(description, Kind.SNAPSHOT, FileFormat.WHOLE_SNAPSHOT_ADVICE);
     }
 

@@ -61,7 +61,7 @@ public final class UnusableFileAdvice {
     return "%s can't be used as a Raft snapshot. It is %s. %s"
         .formatted(
             TerminalText.escapeLine(location),
-            String.join(", which contains ", diagnosis.layers()),
+            String.join(", which contains ", diagnosis.layerDescriptions()),
             advice)
         .strip();
   }

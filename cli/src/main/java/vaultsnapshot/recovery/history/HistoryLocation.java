@@ -70,12 +70,12 @@ public record HistoryLocation(String folder, String fileNamePrefix) {
     return folder.startsWith(S3_SCHEME);
   }
 
-  public String bucket() {
+  public String s3Bucket() {
     return folder.substring(S3_SCHEME.length(), folder.indexOf('/', S3_SCHEME.length()));
   }
 
   public String s3Prefix() {
-    return folder.substring(S3_SCHEME.length() + bucket().length() + 1);
+    return folder.substring(S3_SCHEME.length() + s3Bucket().length() + 1);
   }
 
   boolean includesFile(String name) {

@@ -49,14 +49,15 @@ final class NumberedSeries {
     if (!hasHigherNumber(file)) {
       return false;
     }
-    BigInteger[] ours = numbersIn(reference);
-    BigInteger[] theirs = numbersIn(file);
-    int count = ours.length;
+    BigInteger[] referenceNumbers = numbersIn(reference);
+    BigInteger[] fileNumbers = numbersIn(file);
+    int count = referenceNumbers.length;
     int yearIndex =
-        (int) Stream.of(ours).takeWhile(number -> number.compareTo(MIN_YEAR) < 0).count();
+        (int)
+            Stream.of(referenceNumbers).takeWhile(number -> number.compareTo(MIN_YEAR) < 0).count();
     return IntStream.range(0, yearIndex)
-            .allMatch(index -> theirs[index].compareTo(ours[index]) >= 0)
-        && Arrays.compare(theirs, yearIndex, count, ours, yearIndex, count) >= 0;
+            .allMatch(index -> fileNumbers[index].compareTo(referenceNumbers[index]) >= 0)
+        && Arrays.compare(fileNumbers, yearIndex, count, referenceNumbers, yearIndex, count) >= 0;
   }
 
   /**

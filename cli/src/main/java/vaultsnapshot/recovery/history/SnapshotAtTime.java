@@ -31,16 +31,16 @@ public record SnapshotAtTime(
    */
   public static SnapshotAtTime of(StoredHistory history, HistoryFile chosen, Instant cutoff)
       throws IOException, InterruptedException {
-    List<HistoryFile> files = history.timeline().filesProbedSoFar();
-    List<HistoryFile> duplicates =
+    List<HistoryFile> files = history.timeline().filesReadSoFar();
+    List<HistoryFile> chosenAndCopies =
         files.stream().filter(file -> hasSameTimeAndIndex(file, chosen)).toList();
-    List<HistoryFile> runnersUp = new ArrayList<>(duplicates);
+    List<HistoryFile> runnersUp = new ArrayList<>(chosenAndCopies);
     runnersUp.removeIf(file -> file.sizeBytes() >= chosen.sizeBytes());
-    history.tierFolders().findChoiceOutsideTiers(chosen).ifPresent(runnersUp::add);
+    history.referenceSnapshots().findChoiceOutsideTiers(chosen).ifPresent(runnersUp::add);
 
     // Any higher number in a name is enough for a warning. Stopping a command needs more evidence:
     // that the numbers rise with time, and aren't reused.
-    List<NumberedSeries> allSeries = duplicates.stream().map(NumberedSeries::new).toList();
+    List<NumberedSeries> allSeries = chosenAndCopies.stream().map(NumberedSeries::new).toList();
     List<NumberedSeries> risingSeries =
         allSeries.stream().filter(series -> series.risesWithTime(files)).toList();
     Predicate<HistoryFile> hasHigherNumber =
@@ -54,12 +54,12 @@ public record SnapshotAtTime(
             .filter(file -> mayMatchBetter(file, chosen, runnersUp, hasHigherNumber, cutoff))
             .sorted(Comparator.comparing(HistoryFile::storedAt).reversed())
             .toList();
-    List<HistoryFile> filesForbiddingFallback =
+    List<HistoryFile> possiblyNewerFiles =
         skipped.stream()
             .filter(SnapshotAtTime::mayBeLostBackup)
             .filter(file -> mayMatchBetter(file, chosen, runnersUp, isSurelyLater, cutoff))
             .toList();
-    return new SnapshotAtTime(chosen, skipped, filesForbiddingFallback);
+    return new SnapshotAtTime(chosen, skipped, possiblyNewerFiles);
   }
 
   /**

@@ -43,12 +43,12 @@ public record EarlyDeletionSearch(SnapshotCatalog catalog) {
    * Like {@link #find}, but only for matching snapshots that are still missing. Leaves out misdated
    * ones, whose names have a future time, because the audit tells users to delete those.
    */
-  public List<String> findStillMissing(Predicate<SnapshotName> isWanted)
+  public List<String> findStillMissing(Predicate<SnapshotName> filter)
       throws IOException, InterruptedException {
     Map<SnapshotName, DeletedObject> deleted =
         new DeletionFinder(catalog).listDeletedExceptMisdated();
     Map<SnapshotName, DeletedObject> missing = new HashMap<>(deleted);
-    missing.keySet().removeIf(isWanted.negate());
+    missing.keySet().removeIf(filter.negate());
     if (missing.isEmpty()) {
       return List.of();
     }

@@ -86,7 +86,7 @@ public record NewestSnapshotFinder(SnapshotCatalog catalog, Consumer<String> not
           "\n  " + name.key() + " from " + ObjectMetadata.describeCluster(object.get());
       object.get().clusterId().ifPresent(id -> summaryByCluster.putIfAbsent(id, summary));
     }
-    requireRefusedAreOlder(refusals, newestTime);
+    warnIfOlderElseThrow(refusals, newestTime);
     // A gateway can send a 404 too, so only a new listing shows that the snapshot is gone.
     if (newest.isEmpty() && !notFound.isEmpty() && catalog.isStillListed(notFound.getFirst())) {
       throw new ExplainedException(
@@ -104,7 +104,7 @@ public record NewestSnapshotFinder(SnapshotCatalog catalog, Consumer<String> not
     return newest;
   }
 
-  private void requireRefusedAreOlder(
+  private void warnIfOlderElseThrow(
       Map<ListedSnapshot, BucketException> refusals, Instant choiceTime) throws BucketException {
     for (Map.Entry<ListedSnapshot, BucketException> each : refusals.entrySet()) {
       if (!each.getKey().wasCertainlyTakenBefore(choiceTime)) {

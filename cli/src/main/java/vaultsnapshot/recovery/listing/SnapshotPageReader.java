@@ -25,7 +25,7 @@ import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.tasks.IoSupplier;
-import vaultsnapshot.recovery.listing.SnapshotRowReader.StoredFacts;
+import vaultsnapshot.recovery.listing.PageEntryReader.StoredFacts;
 
 /**
  * Lists snapshots page by page, with details from their receipts, S3 metadata and tags, and from
@@ -61,15 +61,15 @@ public record SnapshotPageReader(
     RetentionSetting setting = matching.isEmpty() ? RetentionSetting.NONE : readSetting(listing);
     SnapshotExpiry expiry =
         new SnapshotExpiry(catalog, listing, setting.days().orElse(RetentionDays.FOREVER));
-    SnapshotRowReader rowReader =
-        new SnapshotRowReader(catalog, expiry, readLastAudit(listing), setting.labelIfNoExpiry());
+    PageEntryReader entryReader =
+        new PageEntryReader(catalog, expiry, readLastAudit(listing), setting.textIfNoExpiry());
 
     List<SnapshotPage.Entry> entries = new ArrayList<>();
     Map<ListedSnapshot, ExplainedException> failures = new LinkedHashMap<>();
     for (ListedSnapshot listed : page) {
-      Optional<StoredFacts> facts = rowReader.lookUp(listed);
+      Optional<StoredFacts> facts = entryReader.readFacts(listed);
       if (facts.isPresent()) {
-        entries.add(rowReader.readEntry(listed, facts.get()));
+        entries.add(entryReader.readEntry(listed, facts.get()));
         facts.get().failure().ifPresent(failure -> failures.put(listed, failure));
       }
     }
@@ -77,7 +77,7 @@ public record SnapshotPageReader(
     Optional<ExplainedException> newestError =
         matching.isEmpty()
             ? Optional.empty()
-            : findNewestReadError(listing, rowReader, page, failures);
+            : findNewestReadError(listing, entryReader, page, failures);
     warnOfOtherFailures(failures.values(), newestError);
     return new SnapshotPage(
         cluster,
@@ -97,10 +97,10 @@ public record SnapshotPageReader(
   }
 
   /** The snapshots' RetentionDays, and the retention to show for one that has no expiry time. */
-  private record RetentionSetting(Optional<RetentionDays> days, String labelIfNoExpiry) {
+  private record RetentionSetting(Optional<RetentionDays> days, String textIfNoExpiry) {
     static final RetentionSetting NONE = of(Optional.empty());
     static final RetentionSetting UNREADABLE =
-        new RetentionSetting(Optional.empty(), SnapshotRowReader.UNKNOWN_RETENTION);
+        new RetentionSetting(Optional.empty(), PageEntryReader.UNKNOWN_RETENTION);
 
     static RetentionSetting of(Optional<RetentionDays> days) {
       return new RetentionSetting(days, RetentionTag.KEEP_FOREVER_VALUE);
@@ -132,7 +132,7 @@ public record SnapshotPageReader(
    */
   private static Optional<ExplainedException> findNewestReadError(
       SnapshotListing listing,
-      SnapshotRowReader rowReader,
+      PageEntryReader entryReader,
       List<ListedSnapshot> page,
       Map<ListedSnapshot, ExplainedException> pageFailures)
       throws IOException, InterruptedException {
@@ -141,7 +141,7 @@ public record SnapshotPageReader(
       Optional<ExplainedException> failure =
           page.contains(newest)
               ? Optional.ofNullable(pageFailures.get(newest))
-              : rowReader.lookUp(newest).flatMap(StoredFacts::failure);
+              : entryReader.readFacts(newest).flatMap(StoredFacts::failure);
       if (failure.isPresent()) {
         return failure;
       }
@@ -162,10 +162,10 @@ public record SnapshotPageReader(
    */
   private void warnOfOtherFailures(
       Collection<ExplainedException> failures, Optional<ExplainedException> newest) {
-    Set<String> explainedLabels =
-        new HashSet<>(newest.map(SnapshotRowReader::failureLabel).stream().toList());
+    Set<String> explained =
+        new HashSet<>(newest.map(PageEntryReader::failureSummary).stream().toList());
     for (ExplainedException failure : failures) {
-      if (explainedLabels.add(SnapshotRowReader.failureLabel(failure))) {
+      if (explained.add(PageEntryReader.failureSummary(failure))) {
         warningSink.accept(
             "Warning: Not all snapshots can be read. " + Failures.messageAsSentence(failure));
       }

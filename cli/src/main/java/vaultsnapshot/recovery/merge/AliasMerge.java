@@ -35,7 +35,7 @@ final class AliasMerge {
   private final MergeInputs inputs;
   private final Set<String> recoveredMountUuids;
 
-  private final Map<String, OwnedAlias> beforeById;
+  private final Map<String, OwnedAlias> oldById;
   private final Map<String, OwnedAlias> afterById;
   private final Map<String, OwnedAlias> nowById;
 
@@ -53,12 +53,12 @@ final class AliasMerge {
       return alias.id();
     }
 
-    String nameKey() {
-      return owner.loginKey(alias);
+    String loginKey() {
+      return owner.aliasKey(alias);
     }
 
     /** Equal keys conflict: an entity can have one alias per auth method, a group one in total. */
-    String perOwnerKey() {
+    String ownerKey() {
       return owner.id() + (owner.isEntity() ? alias.mountAccessor() : "");
     }
 
@@ -70,9 +70,10 @@ final class AliasMerge {
     }
   }
 
-  private record RemainingAliases(Map<String, OwnedAlias> byName, Map<String, OwnedAlias> byOwner) {
+  private record RemainingAliases(
+      Map<String, OwnedAlias> byLogin, Map<String, OwnedAlias> byOwner) {
     List<OwnedAlias> conflictsWith(OwnedAlias alias) {
-      return Stream.of(byName.get(alias.nameKey()), byOwner.get(alias.perOwnerKey()))
+      return Stream.of(byLogin.get(alias.loginKey()), byOwner.get(alias.ownerKey()))
           .filter(Objects::nonNull)
           .distinct()
           .toList();
@@ -89,7 +90,7 @@ final class AliasMerge {
     this.selection = selection;
     this.inputs = inputs;
     this.recoveredMountUuids = recoveredMountUuids;
-    this.beforeById = aliasesIn(draft.before);
+    this.oldById = aliasesIn(draft.before);
     this.afterById = aliasesIn(draft.after);
     this.nowById = aliasesIn(draft.now);
     for (ClusterState state : List.of(inputs.before, inputs.after, inputs.now)) {
@@ -101,7 +102,7 @@ final class AliasMerge {
 
   void run() {
     decide();
-    dropBlockedReverts();
+    dropConflictingReverts();
 
     removeConflicting();
     detachFromCurrentOwners();
@@ -112,11 +113,11 @@ final class AliasMerge {
 
   private void decide() {
     for (OwnedAlias after : afterById.values()) {
-      if (draft.options.overwritesExisting() && !beforeById.containsKey(after.id())) {
+      if (draft.options.overwritesExisting() && !oldById.containsKey(after.id())) {
         decideOnAddition(after);
       }
     }
-    for (OwnedAlias old : beforeById.values()) {
+    for (OwnedAlias old : oldById.values()) {
       if (needsRevert(old)) {
         decideOnChange(old);
       }
@@ -124,8 +125,8 @@ final class AliasMerge {
   }
 
   private void decideOnAddition(OwnedAlias added) {
-    OwnedAlias current = nowById.get(added.id());
-    if (current == null
+    OwnedAlias now = nowById.get(added.id());
+    if (now == null
         || draft.before.get(added.owner().id()).isEmpty()
         || !isSelected(added)
         || replacesUnusableAlias(added)) {
@@ -133,7 +134,7 @@ final class AliasMerge {
     }
     if (isMethodExcluded(added)) {
       reportMethodLeftOut(added);
-    } else if (added.isSame(current)) {
+    } else if (added.isSame(now)) {
       idsToRemove.add(added.id());
     } else {
       draft.addSkipNote(added.owner().id(), MergeSkipReason.EDITED_LATER, List.of("aliases"));
@@ -167,17 +168,17 @@ final class AliasMerge {
    */
   private void decideOnChange(OwnedAlias old) {
     String ownerId = old.owner().id();
-    OwnedAlias current = nowById.get(old.id());
+    OwnedAlias now = nowById.get(old.id());
     if (draft.merged(ownerId).isEmpty()) {
       removeFromNewOwnerOrReport(old);
     } else if (isMethodExcluded(old) || !willHaveAuthMethod(old)) {
       reportMethodLeftOut(old);
     } else if (wasChangedAfterIncident(old)) {
       draft.addSkipNote(ownerId, MergeSkipReason.EDITED_LATER, List.of("aliases"));
-    } else if (current == null) {
+    } else if (now == null) {
       aliasesToRevert.put(old.id(), old);
     } else {
-      revertExistingOrReport(old, current);
+      revertExistingOrReport(old, now);
     }
   }
 
@@ -185,13 +186,13 @@ final class AliasMerge {
     if (afterById.containsKey(old.id())) {
       return !stillHasIncidentsEdit(old);
     }
-    return nowById.containsKey(old.id()) || wasReplacementDeleted(old);
+    return nowById.containsKey(old.id()) || wasSuccessorDeleted(old);
   }
 
-  private void revertExistingOrReport(OwnedAlias old, OwnedAlias current) {
-    String currentOwner = current.owner().id();
+  private void revertExistingOrReport(OwnedAlias old, OwnedAlias now) {
+    String currentOwner = now.owner().id();
     if (!draft.options.overwritesExisting()) {
-      reportConflict(old, current);
+      reportConflict(old, now);
     } else if (selection.mustNotWrite(draft.itemRefOf(currentOwner))) {
       draft.addSkipNote(
           old.owner().id(),
@@ -226,19 +227,19 @@ final class AliasMerge {
   }
 
   /** Returns whether the incident recreated this alias, and the new one has been deleted since. */
-  private boolean wasReplacementDeleted(OwnedAlias old) {
+  private boolean wasSuccessorDeleted(OwnedAlias old) {
     return draft.after.get(old.owner().id()).stream()
         .flatMap(owner -> owner.aliases().stream())
         .anyMatch(alias ->
             alias.accessorAndName().equals(old.alias().accessorAndName())
-                && !beforeById.containsKey(alias.id())
+                && !oldById.containsKey(alias.id())
                 && !nowById.containsKey(alias.id()));
   }
 
   /** An alias that the incident moved is selected through either its old or its new owner. */
   private boolean isChangeSelected(OwnedAlias old, @Nullable OwnedAlias after) {
     if (!draft.options.overwritesExisting()) {
-      return isSelected(old) && isPlainlyRecoverable(old);
+      return isSelected(old) && needsNoOverwrite(old);
     }
     boolean isSelected =
         isSelected(old)
@@ -248,7 +249,7 @@ final class AliasMerge {
   }
 
   /** An alias is recovered with its deleted owner, or on its own if its auth method is local. */
-  private boolean isPlainlyRecoverable(OwnedAlias old) {
+  private boolean needsNoOverwrite(OwnedAlias old) {
     String owner = old.owner().id();
     if (draft.wasDeletedByIncident(owner)) {
       return draft.merged(owner).isPresent();
@@ -276,18 +277,18 @@ final class AliasMerge {
    * Gives up reverting each alias that would conflict with an alias that stays. This repeats until
    * nothing changes, because an alias that isn't reverted can block another one.
    */
-  private void dropBlockedReverts() {
+  private void dropConflictingReverts() {
     for (boolean hasChanged = true; hasChanged; ) {
       hasChanged = false;
       RemainingAliases remaining = findRemainingAliases();
       for (OwnedAlias old : List.copyOf(aliasesToRevert.values())) {
-        Optional<OwnedAlias> blocker =
+        Optional<OwnedAlias> conflict =
             remaining.conflictsWith(old).stream()
                 .filter(conflicting -> !mayBeRemoved(conflicting))
                 .findFirst();
-        if (blocker.isPresent()) {
+        if (conflict.isPresent()) {
           aliasesToRevert.remove(old.id());
-          reportConflict(old, blocker.get());
+          reportConflict(old, conflict.get());
           hasChanged = true;
         }
       }
@@ -295,23 +296,23 @@ final class AliasMerge {
   }
 
   /** Leaves out the alias's name, which can be a secret AppRole role ID. */
-  private void reportConflict(OwnedAlias old, OwnedAlias blocker) {
+  private void reportConflict(OwnedAlias old, OwnedAlias conflict) {
     draft.addSkipNote(
         old.owner().id(),
         MergeSkipReason.ALIAS_TAKEN,
-        List.of(draft.currentPathOf(blocker.owner().id()), methodPathOf(blocker)));
+        List.of(draft.currentPathOf(conflict.owner().id()), methodPathOf(conflict)));
   }
 
   /**
-   * Removes the aliases that conflict with reverted ones. {@link #dropBlockedReverts} has left only
-   * those that may be removed. An entity that a login created for such an alias goes with it.
+   * Removes the aliases that conflict with reverted ones. {@link #dropConflictingReverts} has left
+   * only those that may be removed. An entity that a login created for such an alias goes with it.
    */
   private void removeConflicting() {
     RemainingAliases remaining = findRemainingAliases();
     for (OwnedAlias old : aliasesToRevert.values()) {
       for (OwnedAlias conflicting : remaining.conflictsWith(old)) {
         if (isUntouchedLoginEntity(conflicting.owner())) {
-          draft.removeReplacedBy(conflicting.owner().id(), old.owner().id());
+          draft.removeSuccessor(conflicting.owner().id(), old.owner().id());
         } else {
           idsToRemove.add(conflicting.id());
         }
@@ -320,37 +321,36 @@ final class AliasMerge {
   }
 
   private void detachFromCurrentOwners() {
-    for (OwnedAlias current : nowById.values()) {
-      if (isRemovedOrReverted(current)) {
-        draft.updateIfPresent(current.owner().id(), owner -> owner.withoutAlias(current.id()));
+    for (OwnedAlias now : nowById.values()) {
+      if (isRemovedOrReverted(now)) {
+        draft.updateIfPresent(now.owner().id(), owner -> owner.withoutAlias(now.id()));
       }
-      OwnedAlias old = aliasesToRevert.get(current.id());
+      OwnedAlias old = aliasesToRevert.get(now.id());
       if (old != null) {
         // The alias returns to its original entity. The server would treat that as part of the
         // current owner, as long as it is on the owner's list of merged entities.
-        List<String> mergedIds = new ArrayList<>(current.owner().mergedEntityIds());
+        List<String> mergedIds = new ArrayList<>(now.owner().mergedEntityIds());
         if (mergedIds.remove(old.owner().id())) {
-          draft.updateIfPresent(
-              current.owner().id(), owner -> owner.withMergedEntityIds(mergedIds));
+          draft.updateIfPresent(now.owner().id(), owner -> owner.withMergedEntityIds(mergedIds));
         }
       }
     }
   }
 
-  private boolean isRemovedOrReverted(OwnedAlias current) {
-    return idsToRemove.contains(current.id()) || aliasesToRevert.containsKey(current.id());
+  private boolean isRemovedOrReverted(OwnedAlias now) {
+    return idsToRemove.contains(now.id()) || aliasesToRevert.containsKey(now.id());
   }
 
   private RemainingAliases findRemainingAliases() {
-    Map<String, OwnedAlias> byName = new HashMap<>();
+    Map<String, OwnedAlias> byLogin = new HashMap<>();
     Map<String, OwnedAlias> byOwner = new HashMap<>();
-    for (OwnedAlias current : nowById.values()) {
-      if (!isRemovedOrReverted(current) && !draft.willBeRemoved(current.owner().id())) {
-        byName.put(current.nameKey(), current);
-        byOwner.put(current.perOwnerKey(), current);
+    for (OwnedAlias now : nowById.values()) {
+      if (!isRemovedOrReverted(now) && !draft.willBeRemoved(now.owner().id())) {
+        byLogin.put(now.loginKey(), now);
+        byOwner.put(now.ownerKey(), now);
       }
     }
-    return new RemainingAliases(byName, byOwner);
+    return new RemainingAliases(byLogin, byOwner);
   }
 
   /**
@@ -366,7 +366,7 @@ final class AliasMerge {
       return true;
     }
     boolean isUneditedAddition =
-        !beforeById.containsKey(conflicting.id())
+        !oldById.containsKey(conflicting.id())
             && conflicting.isSame(afterById.get(conflicting.id()));
     if (!draft.options.overwritesExisting() || !isUneditedAddition) {
       return false;

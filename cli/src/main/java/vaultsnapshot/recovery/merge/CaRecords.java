@@ -71,32 +71,32 @@ public final class CaRecords {
       return List.of();
     }
     String prefix = issuer.parsedKey().mountStoragePrefix();
-    String keyId = Json.text(issuer.fields(), "key_id").orElse("");
+    String keyUuid = Json.text(issuer.fields(), "key_id").orElse("");
     List<StoredItem> needed = new ArrayList<>();
-    StoredItem key = oldItems.get(prefix + "config/key/" + keyId);
+    StoredItem key = oldItems.get(prefix + "config/key/" + keyUuid);
     if (key != null && !laterItems.containsKey(key.id())) {
       needed.add(key);
     }
     addSettingsIfDefaultLost(
         prefix + "config/issuers", Json.text(issuer.fields(), "id").orElse(""), needed);
-    addSettingsIfDefaultLost(prefix + "config/keys", keyId, needed);
+    addSettingsIfDefaultLost(prefix + "config/keys", keyUuid, needed);
     return needed;
   }
 
   private void addSettingsIfDefaultLost(String configKey, String uuid, List<StoredItem> needed) {
     if (!uuid.isEmpty()
-        && defaultIdIn(oldItems, configKey).equals(uuid)
-        && defaultIdIn(laterItems, configKey).isEmpty()) {
+        && defaultUuidIn(oldItems, configKey).equals(uuid)
+        && defaultUuidIn(laterItems, configKey).isEmpty()) {
       needed.add(oldItems.get(configKey));
     }
   }
 
-  private static String defaultIdIn(Map<String, StoredItem> items, String configKey) {
+  private static String defaultUuidIn(Map<String, StoredItem> items, String configKey) {
     StoredItem item = items.get(configKey);
     return item == null ? "" : Json.text(item.fields(), "default").orElse("");
   }
 
-  public static Optional<String> defaultIssuerOrKeyId(StoredItem settings) {
+  public static Optional<String> storageKeyOfDefault(StoredItem settings) {
     if (!settings.parsedKey().relativeKey().matches("config/(issuers|keys)")) {
       return Optional.empty();
     }
@@ -117,8 +117,8 @@ public final class CaRecords {
    * included this deleted issuer. The server recomputes chains only when its API imports or deletes
    * an issuer, so it won't do so after a restore.
    */
-  public List<RecordChange> caChainUpdatesFor(StoredItem issuer, String path, String mountUuid)
-      throws IOException {
+  public List<RecordChange> caChainUpdatesFor(
+      StoredItem issuer, String issuerPath, String mountUuid) throws IOException {
     List<RecordChange> changes = new ArrayList<>();
     if (!isIssuer(issuer) || laterItems.containsKey(issuer.id())) {
       return changes;
@@ -135,10 +135,10 @@ public final class CaRecords {
         String key = current.parsedKey().storageKey();
         changes.add(
             new RecordChange(
-                path,
+                issuerPath,
                 mountUuid,
                 key,
-                Optional.ofNullable(current.records().get(key)),
+                Optional.ofNullable(current.contentsByKey().get(key)),
                 Optional.of(copy.toString().getBytes(UTF_8))));
       }
     }

@@ -35,11 +35,11 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
   }
 
   /** Applies only if the edit lost credentials, or changed their account's username or URL. */
-  boolean alsoRevertsCredentials(ItemRef item, StoredItem old, StoredItem after, StoredItem now) {
+  boolean revertsCredentialsOfEdit(ItemRef item, StoredItem old, StoredItem after, StoredItem now) {
     boolean wasAccountEdited =
         old.fieldRules().credentialGroups().stream()
-            .anyMatch(group -> differ(group.boundFields(), old, after));
-    return revertsCredentials(item, withoutTemporarySecretIds(old, after, now), now)
+            .anyMatch(group -> differ(group.accountFields(), old, after));
+    return mayRevertCredentials(item, withoutTemporarySecretIds(old, after, now), now)
         && (wasAccountEdited || !lostBetween(old, after).isEmpty());
   }
 
@@ -49,14 +49,14 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
    */
   private static StoredItem withoutTemporarySecretIds(
       StoredItem old, StoredItem after, StoredItem now) {
-    Set<String> destroyedKeys = new HashSet<>(allSecretIdKeys(after));
-    destroyedKeys.removeAll(old.records().keySet());
-    destroyedKeys.removeAll(now.records().keySet());
+    Set<String> destroyedKeys = new HashSet<>(secretIdStorageKeys(after));
+    destroyedKeys.removeAll(old.contentsByKey().keySet());
+    destroyedKeys.removeAll(now.contentsByKey().keySet());
     return after.withoutSecretIds(destroyedKeys);
   }
 
   /** Returns whether the user asked for the old credentials, and the mode allows them. */
-  boolean revertsCredentials(ItemRef item, StoredItem after, StoredItem now) {
+  boolean mayRevertCredentials(ItemRef item, StoredItem after, StoredItem now) {
     return selection.wantsOldCredentials(item)
         && mode.mayReplaceCredentials(wouldLoseNewerCredentials(after, now));
   }
@@ -70,14 +70,14 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
     // NAME-replaced, so the undo command that it prints lacks that option.
     return old.parsedKey().type().holdsKeyMaterial()
         ? mode.mayReplaceCredentials(/* wouldLoseNewer= */ false)
-        : revertsCredentials(item, successor, now);
+        : mayRevertCredentials(item, successor, now);
   }
 
   /**
    * Returns whether a user or role still has a password or ID that the run changed. Vault's own
    * account, such as an LDAP bind password, doesn't count, because it lets nobody log in.
    */
-  boolean stillHasRunCredential(StoredItem old, StoredItem after, StoredItem now) {
+  boolean stillHasEditedCredential(StoredItem old, StoredItem after, StoredItem now) {
     Set<String> fields = new HashSet<>(old.fieldRules().credentialFields());
     old.fieldRules()
         .credentialGroups()
@@ -100,14 +100,14 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
   /** True if credentials changed after the incident. Replaced key material is renamed, not lost. */
   private static boolean wouldLoseNewerCredentials(StoredItem after, StoredItem now) {
     Set<String> fields = new HashSet<>(after.fieldRules().credentialFields());
-    after.fieldRules().credentialGroups().forEach(group -> fields.addAll(group.boundFields()));
+    after.fieldRules().credentialGroups().forEach(group -> fields.addAll(group.accountFields()));
     return !after.parsedKey().type().holdsKeyMaterial()
         && (differ(fields, after, now)
             || !after.credentialsLostIn(now).isEmpty()
-            || !allSecretIdKeys(after).containsAll(allSecretIdKeys(now)));
+            || !secretIdStorageKeys(after).containsAll(secretIdStorageKeys(now)));
   }
 
-  static Set<String> allSecretIdKeys(StoredItem item) {
+  static Set<String> secretIdStorageKeys(StoredItem item) {
     return item.secretIdStorageKeys(_ -> true);
   }
 

@@ -37,10 +37,10 @@ final class DeletedItemMerge {
           ? MergeResult.ofUnreverted(item, MergeSkipReason.DELETED_LATER)
           : wholeItemWrite(item, mount, now, old);
     }
-    if (old.isNotRecreatedIn(now.get())) {
+    if (old.isSameInstanceAs(now.get())) {
       return mergeWithReappearedItem(item, mount, old, now.get());
     }
-    if (successor.isPresent() && successor.get().isNotRecreatedIn(now.get())) {
+    if (successor.isPresent() && successor.get().isSameInstanceAs(now.get())) {
       return mergeWithSuccessor(item, mount, old, successor.get(), now.get());
     }
     // The current item was created after the incident, so it is later work.
@@ -67,9 +67,9 @@ final class DeletedItemMerge {
         new ArrayList<>(old.fieldRules().differingFields(old.fields(), now.fields()));
     settings.removeAll(old.fieldRules().credentialFields());
     return MergeResult.NOTHING
-        .withUnrevertedDetails(
+        .withUnrevertedIfAny(
             item, MergeSkipReason.BOUND_TO_PASSWORD, MergeResult.displayNames(settings))
-        .withUnrevertedDetails(
+        .withUnrevertedIfAny(
             item,
             credentialRules.keptCredentialsReason(old),
             old.parsedKey().type().holdsKeyMaterial()
@@ -98,13 +98,14 @@ final class DeletedItemMerge {
     if (mayRevertCredentials && !lostCredentials.isEmpty()) {
       return wholeItemWrite(item, mount, Optional.of(now), old);
     }
-    return MergeResult.NOTHING.withUnrevertedDetails(
+    return MergeResult.NOTHING.withUnrevertedIfAny(
         item, credentialRules.keptCredentialsReason(old), lostCredentials);
   }
 
   private static MergeResult wholeItemWrite(
       ItemRef item, NamespacedMount mount, Optional<StoredItem> now, StoredItem old) {
     return MergeResult.ofWrite(
-        new WantedWrite.Item(item, mount, now, Optional.of(old), /* revertsCredentials= */ true));
+        new WantedWrite.OrdinaryItem(
+            item, mount, now, Optional.of(old), /* revertsCredentials= */ true));
   }
 }

@@ -21,7 +21,7 @@ public record DenyPolicies(Set<FullPath> paths) {
   static DenyPolicies afterWrites(MergeResult mergeResult, ClusterState current) {
     Map<String, StoredItem> items = new HashMap<>(current.items());
     for (WantedWrite write : mergeResult.wantedWrites()) {
-      if (write instanceof WantedWrite.Item item) {
+      if (write instanceof WantedWrite.OrdinaryItem item) {
         item.wanted().ifPresent(wanted -> items.put(wanted.id(), wanted));
       }
     }

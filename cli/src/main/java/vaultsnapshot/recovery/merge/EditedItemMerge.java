@@ -50,26 +50,26 @@ final class EditedItemMerge {
 
   /** Secret IDs that disappeared after the incident were revoked on purpose or used up. */
   private StoredItem withoutLaterRevokedIds(StoredItem old, StoredItem after) {
-    Set<String> revokedKeys = new HashSet<>(CredentialRules.allSecretIdKeys(after));
-    inputs.now.item(old.id()).ifPresent(now -> revokedKeys.removeAll(now.records().keySet()));
+    Set<String> revokedKeys = new HashSet<>(CredentialRules.secretIdStorageKeys(after));
+    inputs.now.item(old.id()).ifPresent(now -> revokedKeys.removeAll(now.contentsByKey().keySet()));
     return old.withoutSecretIds(revokedKeys);
   }
 
   /** Trimmed versions aren't recovered: nothing proves that they belong to the current key. */
   private MergeResult revertEditOfTransitKey(
       ItemRef item, NamespacedMount mount, StoredItem old, StoredItem after) {
-    Optional<StoredItem> now = inputs.now.item(old.id()).filter(old::isNotRecreatedIn);
+    Optional<StoredItem> now = inputs.now.item(old.id()).filter(old::isSameInstanceAs);
     long oldestVersion = now.map(TransitVersions::oldestStoredVersion).orElse(1L);
-    boolean isWholeKeyWanted =
+    boolean revertsWholeKey =
         selection.wantsOldCredentials(item) && !credentialRules.lostBetween(old, after).isEmpty();
-    if (isWholeKeyWanted) {
+    if (revertsWholeKey) {
       return revertEdit(item, mount, old, after);
     }
     if (TransitVersions.hasLostVersions(old, after, oldestVersion)) {
       // The note on trimmed versions replaces the general one on kept credentials.
       StoredItem trimmed = TransitVersions.withMinVersionsAtLeast(oldestVersion, old);
       return withoutKeptCredentialsNotes(revertEdit(item, mount, trimmed, after))
-          .withUnrevertedDetails(
+          .withUnrevertedIfAny(
               item, MergeSkipReason.TRIMMED, List.of(Long.toString(oldestVersion)));
     }
     // Raising min_decryption_version takes versions out of the key's record, but lowering it puts
@@ -91,7 +91,7 @@ final class EditedItemMerge {
   private MergeResult revertEdit(
       ItemRef item, NamespacedMount mount, StoredItem old, StoredItem after) {
     Optional<StoredItem> now = inputs.now.item(old.id());
-    if (now.filter(old::isNotRecreatedIn).isEmpty()) {
+    if (now.filter(old::isSameInstanceAs).isEmpty()) {
       return isSameExceptCredentials(old, after)
           ? MergeResult.NOTHING
           : MergeResult.ofUnreverted(
@@ -111,7 +111,7 @@ final class EditedItemMerge {
   /** Merges the fields, and refuses a result that would reopen access. */
   private MergeResult mergeFieldsAndCredentials(
       ItemRef item, NamespacedMount mount, StoredItem old, StoredItem after, StoredItem now) {
-    boolean revertsCredentials = credentialRules.alsoRevertsCredentials(item, old, after, now);
+    boolean revertsCredentials = credentialRules.revertsCredentialsOfEdit(item, old, after, now);
     FieldMerge.Result merged =
         old.parsedKey().belongsToAuthMethod()
             ? FieldMerge.mergeAuthItem(
@@ -129,10 +129,10 @@ final class EditedItemMerge {
     if (inputs.mode.revertsEarlierRun() && mayGrantMore(mount, now.fields(), merged.fields())) {
       List<String> revivedIds = now.accessorsRevivedSince(old);
       if (!revivedIds.isEmpty()) {
-        return MergeResult.NOTHING.withUnrevertedDetails(
+        return MergeResult.NOTHING.withUnrevertedIfAny(
             item, MergeSkipReason.BOUND_TO_REVIVED_SECRET_IDS, revivedIds);
       }
-      if (!revertsCredentials && credentialRules.stillHasRunCredential(old, after, now)) {
+      if (!revertsCredentials && credentialRules.stillHasEditedCredential(old, after, now)) {
         return MergeResult.ofUnreverted(item, MergeSkipReason.BOUND_TO_RUN_CREDENTIALS);
       }
     }
@@ -149,9 +149,9 @@ final class EditedItemMerge {
       boolean revertsCredentials,
       List<String> lostCredentials) {
     Function<StoredItem, WantedWrite> writeOf =
-        wanted ->
-            new WantedWrite.Item(
-                item, mount, Optional.of(now), Optional.of(wanted), revertsCredentials);
+        target ->
+            new WantedWrite.OrdinaryItem(
+                item, mount, Optional.of(now), Optional.of(target), revertsCredentials);
     Supplier<WantedWrite> write = () -> writeOf.apply(withFields(old, merged.fields()));
     if (revertsCredentials && !lostCredentials.isEmpty()) {
       if (old.parsedKey().type().holdsKeyMaterial()) {
@@ -167,7 +167,7 @@ final class EditedItemMerge {
     List<String> unreverted =
         lostCredentials.stream().filter(name -> !writtenFields.contains(name)).toList();
     return MergeResult.ofFieldMerge(item, merged, write)
-        .withUnrevertedDetails(item, credentialRules.keptCredentialsReason(old), unreverted);
+        .withUnrevertedIfAny(item, credentialRules.keptCredentialsReason(old), unreverted);
   }
 
   private static Set<String> serialsIn(JsonObject revocationList) {
@@ -177,10 +177,10 @@ final class EditedItemMerge {
   /** Returns whether a login gains a policy, or loses one that denies something. */
   private boolean mayGrantMore(NamespacedMount mount, JsonObject now, JsonObject merged) {
     Set<String> currentPolicies = FieldMerge.policiesIn(now);
-    Set<String> wantedPolicies = FieldMerge.policiesIn(merged);
-    return !currentPolicies.containsAll(wantedPolicies)
+    Set<String> mergedPolicies = FieldMerge.policiesIn(merged);
+    return !currentPolicies.containsAll(mergedPolicies)
         || currentPolicies.stream()
-            .filter(policy -> !wantedPolicies.contains(policy))
+            .filter(policy -> !mergedPolicies.contains(policy))
             .anyMatch(policy -> denyPolicies.contains(mount, new PolicyName(policy)));
   }
 

@@ -174,8 +174,8 @@ public final class FieldMerge {
   }
 
   private FieldMerge run(boolean revertsCredentials) {
-    Set<String> settledFields = mergeCredentials(revertsCredentials);
-    mergeSettings(settledFields);
+    Set<String> handledFields = mergeCredentials(revertsCredentials);
+    mergeSettings(handledFields);
     skipTtlsAboveMax();
     return this;
   }
@@ -185,7 +185,7 @@ public final class FieldMerge {
    * fields, and the other fields that are bound to them, such as a username or URL.
    */
   private Set<String> mergeCredentials(boolean revertsCredentials) {
-    Set<String> settledFields = new HashSet<>(rules.credentialFields());
+    Set<String> handledFields = new HashSet<>(rules.credentialFields());
     Set<String> fieldsToRevert =
         new HashSet<>(revertsCredentials ? rules.credentialFields() : Set.of());
     // A password that the incident erased, and that is still empty, is always reverted.
@@ -194,28 +194,28 @@ public final class FieldMerge {
     // A password is only valid with its username and URL. So all are reverted together, and a
     // changed password that stays keeps the others from being reverted.
     for (FieldRules.CredentialGroup group : rules.credentialGroups()) {
-      List<String> changedFields = rules.differingFields(group.boundFields(), before, after);
+      List<String> changedFields = rules.differingFields(group.accountFields(), before, after);
       boolean wasPasswordEdited = differ(group.passwordFields(), before, after);
       if (revertsCredentials && (wasPasswordEdited || !changedFields.isEmpty())) {
-        fieldsToRevert.addAll(group.boundFields());
+        fieldsToRevert.addAll(group.accountFields());
       } else {
         group.passwordFields().forEach(fieldsToRevert::remove);
         if (wasPasswordEdited || differ(group.passwordFields(), after, now)) {
-          settledFields.addAll(group.boundFields());
+          handledFields.addAll(group.accountFields());
           blockedByPassword.addAll(rules.differingFields(changedFields, before, now));
         }
       }
     }
     fieldsToRevert.addAll(erasedPasswords);
     FieldRules.copyFields(fieldsToRevert, before, merged);
-    settledFields.addAll(fieldsToRevert);
-    return settledFields;
+    handledFields.addAll(fieldsToRevert);
+    return handledFields;
   }
 
-  private void mergeSettings(Set<String> settledFields) {
+  private void mergeSettings(Set<String> handledFields) {
     Set<String> allFields = new TreeSet<>(rules.defaults().keySet());
     Stream.of(before, after, now).forEach(state -> allFields.addAll(state.keySet()));
-    allFields.removeAll(settledFields);
+    allFields.removeAll(handledFields);
     allFields.removeAll(rules.ignoredFields());
     List<String> interdependent = new ArrayList<>();
     for (String field : allFields) {

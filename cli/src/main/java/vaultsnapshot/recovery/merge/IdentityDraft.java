@@ -86,7 +86,7 @@ final class IdentityDraft {
     return changedIdentities.getOrDefault(id, now.get(id));
   }
 
-  List<Identity> all() {
+  List<Identity> allMerged() {
     return Stream.concat(now.all().stream().map(Identity::id), changedIdentities.keySet().stream())
         .distinct()
         .flatMap(id -> merged(id).stream())
@@ -106,7 +106,7 @@ final class IdentityDraft {
    * ID. Vault can leave the deleted, <i>stale</i> ID in the group, which would then seem to need no
    * write. So {@link #result} compares with the group as if it lacked that ID.
    */
-  void markLinkIfStale(Membership membership) {
+  void markMembershipIfStale(Membership membership) {
     if (!options.keepsOriginalIds() && now.get(membership.referencedId()).isEmpty()) {
       staleIdsByGroup
           .computeIfAbsent(membership.storingGroupId(), _ -> new HashSet<>())
@@ -124,7 +124,7 @@ final class IdentityDraft {
             .withParentIds(group.parentIds().stream().filter(id -> !ids.contains(id)).toList());
   }
 
-  void removeReplacedBy(String successorId, String originalId) {
+  void removeSuccessor(String successorId, String originalId) {
     changedIdentities.put(successorId, Optional.empty());
     originalIdByRemovedId.put(successorId, originalId);
   }
@@ -150,7 +150,7 @@ final class IdentityDraft {
   ItemRef itemRefOf(String id) {
     Identity earliest = before.get(id).or(() -> after.get(id)).or(() -> now.get(id)).orElseThrow();
     return ItemRef.of(id, resolveInMount(earliest.namePath()))
-        .alsoSelectedBy(after.get(id).map(each -> resolveInMount(each.namePath())));
+        .withOtherPath(after.get(id).map(each -> resolveInMount(each.namePath())));
   }
 
   FullPath resolveInMount(String name) {
@@ -179,22 +179,22 @@ final class IdentityDraft {
 
   MergedIdentities result() {
     List<WantedWrite> wantedWrites = new ArrayList<>();
-    changedIdentities.forEach((id, wanted) -> {
+    changedIdentities.forEach((id, target) -> {
       Optional<Identity> current = now.get(id).map(this::withoutStaleIds);
       boolean isUnchanged =
           current.isPresent()
-              && wanted.isPresent()
-              && current.get().diffBackFrom(wanted.get()).isSame();
+              && target.isPresent()
+              && current.get().changesFrom(target.get()).isSame();
       if (!isUnchanged) {
         ItemRef item = ItemRef.of(id, itemRefOf(originalIdByRemovedId.getOrDefault(id, id)).path());
         wantedWrites.add(
             new WantedWrite.EntityOrGroup(
-                item, identityMount, current, wanted, idsToRevertMfa.contains(id)));
+                item, identityMount, current, target, idsToRevertMfa.contains(id)));
       }
     });
     return new MergedIdentities(
         new MergeResult(wantedWrites, List.copyOf(unrevertedChanges)),
-        IdentityStore.of(all()),
+        IdentityStore.of(allMerged()),
         recreatedIdByOriginalId,
         originalIdByRemovedId);
   }

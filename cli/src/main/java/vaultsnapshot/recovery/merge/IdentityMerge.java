@@ -26,7 +26,8 @@ import vaultsnapshot.recovery.snapshot.names.PolicyName;
  * then runs {@link MembershipMerge} and {@link AliasMerge} for their memberships and aliases.
  */
 public final class IdentityMerge {
-  private static final FieldRules FIELD_RULES = FieldRules.forApiJson().markVisible("policies");
+  private static final FieldRules FIELD_RULES =
+      FieldRules.forApiJson().markVisibleAndUnordered("policies");
 
   /** If an entity's name can't be reverted, its disabled flag isn't reverted either. */
   private static final List<String> NAME_AND_DISABLED_FIELDS = List.of("name", "disabled");
@@ -60,10 +61,10 @@ public final class IdentityMerge {
       Set<String> recoveredMountUuids,
       DenyPolicies denyPolicies) {
     IdentityDraft originals = new IdentityDraft(inputs, mount, options, Map.of());
-    Map<String, String> newIdsByOldId =
+    Map<String, String> recreatedIds =
         findRecreatedIds(inputs, originals, originals.now, selection);
     while (true) {
-      IdentityDraft draft = new IdentityDraft(inputs, mount, options, Map.copyOf(newIdsByOldId));
+      IdentityDraft draft = new IdentityDraft(inputs, mount, options, Map.copyOf(recreatedIds));
       Predicate<PolicyName> hasDenyRule = policy -> denyPolicies.contains(mount.mount(), policy);
       // Memberships and aliases come second, because they depend on which identities will exist.
       if (inputs.now.hasNamespaceOf(mount)) {
@@ -78,10 +79,10 @@ public final class IdentityMerge {
       // The merge's own changes can turn an entity or group into an exact copy of a deleted one
       // with the same name. Merge again in that case, or the copy would get the original's
       // memberships only in the next run.
-      int previousCount = newIdsByOldId.size();
+      int previousCount = recreatedIds.size();
       findRecreatedIds(inputs, originals, merged.identitiesAfterMerge(), selection)
-          .forEach(newIdsByOldId::putIfAbsent);
-      if (newIdsByOldId.size() == previousCount) {
+          .forEach(recreatedIds::putIfAbsent);
+      if (recreatedIds.size() == previousCount) {
         return merged;
       }
     }
@@ -107,17 +108,17 @@ public final class IdentityMerge {
         inputs.now.activeMounts().stream()
             .map(method -> method.mount().accessor())
             .collect(Collectors.toSet());
-    Map<String, String> newIdsByOldId =
+    Map<String, String> recreatedIds =
         new HashMap<>(
-            RecreatedIdentities.findNewIdsByOldId(
+            RecreatedIdentities.findRecreatedIds(
                 originals.before,
                 current,
                 options,
                 alias -> existingAccessors.contains(alias.mountAccessor())));
-    newIdsByOldId
+    recreatedIds
         .entrySet()
         .removeIf(ids -> isRejected(ids.getKey(), ids.getValue(), originals, selection));
-    return newIdsByOldId;
+    return recreatedIds;
   }
 
   private static boolean isRejected(
@@ -203,36 +204,36 @@ public final class IdentityMerge {
   }
 
   private void revertDeletion(Identity old) {
-    Optional<Identity> incidentReplacement =
+    Optional<Identity> successorAfter =
         draft.after.findWithSameName(old).filter(this::wasAbsentBefore);
-    Optional<Identity> replacement = draft.now.findWithSameName(old).filter(this::wasAbsentBefore);
-    Optional<MergeSkipReason> conflict = findConflictReason(incidentReplacement, replacement);
+    Optional<Identity> successorNow = draft.now.findWithSameName(old).filter(this::wasAbsentBefore);
+    Optional<MergeSkipReason> conflict = findConflictReason(successorAfter, successorNow);
     if (conflict.isPresent()) {
       draft.addSkipNote(old.id(), conflict.get(), List.of());
       return;
     }
-    if (replacement.isPresent()
-        && selection.mustNotWrite(draft.itemRefOf(replacement.get().id()))) {
+    if (successorNow.isPresent()
+        && selection.mustNotWrite(draft.itemRefOf(successorNow.get().id()))) {
       return; // The successor is excluded, or the plan can't remove it.
     }
-    replacement.ifPresent(other -> draft.removeReplacedBy(other.id(), old.id()));
+    successorNow.ifPresent(other -> draft.removeSuccessor(other.id(), old.id()));
     draft.put(old.withoutAliasesAndMemberships());
     draft.markMfaReverted(old.id()); // A deleted entity has no current MFA secrets to keep.
   }
 
   /** A successor is replaced only if the incident created it, and it is unedited. */
   private Optional<MergeSkipReason> findConflictReason(
-      Optional<Identity> incidentReplacement, Optional<Identity> replacement) {
-    if (replacement.isEmpty()) {
-      return incidentReplacement
-          .filter(earlier -> draft.now.get(earlier.id()).isEmpty())
+      Optional<Identity> successorAfter, Optional<Identity> successorNow) {
+    if (successorNow.isEmpty()) {
+      return successorAfter
+          .filter(successor -> draft.now.get(successor.id()).isEmpty())
           .map(_ -> MergeSkipReason.DELETED_LATER);
     }
     if (!draft.options.replacesSameNamed()
-        || !incidentReplacement.map(Identity::id).equals(replacement.map(Identity::id))) {
+        || !successorAfter.map(Identity::id).equals(successorNow.map(Identity::id))) {
       return Optional.of(MergeSkipReason.CREATED_AGAIN);
     }
-    return replacement
+    return successorNow
         .filter(other -> isEditedLater(draft, other.id()))
         .map(_ -> MergeSkipReason.SUCCESSOR_EDITED);
   }
@@ -245,21 +246,21 @@ public final class IdentityMerge {
     Identity after = draft.after.get(id).orElseThrow();
     Identity now = draft.now.get(id).orElseThrow();
     // Deleting a member or parent isn't an edit of this entity or group.
-    Set<String> survivingLinkedIds = new HashSet<>(linkedIds(draft.after, after));
-    survivingLinkedIds.removeIf(other -> draft.now.get(other).isEmpty());
+    Set<String> survivingRelatedIds = new HashSet<>(relatedIds(draft.after, after));
+    survivingRelatedIds.removeIf(other -> draft.now.get(other).isEmpty());
     // Going back to the state after the incident would lose an MFA secret that was generated since.
     boolean hasNewMfaSecret = now.hasMfaSecretsNotIn(after);
-    ItemComparison comparison = withoutLinks(after).diffBackFrom(withoutLinks(now));
+    ItemComparison comparison = withoutMemberships(after).changesFrom(withoutMemberships(now));
     return !comparison.nonCredentialChanges().isEmpty()
         || hasNewMfaSecret
-        || !survivingLinkedIds.equals(linkedIds(draft.now, now));
+        || !survivingRelatedIds.equals(relatedIds(draft.now, now));
   }
 
-  private static Identity withoutLinks(Identity identity) {
+  private static Identity withoutMemberships(Identity identity) {
     return identity.withMemberIds(List.of()).withParentIds(List.of());
   }
 
-  private static Set<String> linkedIds(IdentityStore store, Identity identity) {
+  private static Set<String> relatedIds(IdentityStore store, Identity identity) {
     return store.directlyRelatedTo(identity).stream().map(Identity::id).collect(Collectors.toSet());
   }
 
@@ -271,7 +272,7 @@ public final class IdentityMerge {
     for (boolean hasChanged = true; hasChanged; ) {
       hasChanged = false;
       Map<String, List<Identity>> byName =
-          draft.all().stream().collect(Collectors.groupingBy(Identity::lowercasePath));
+          draft.allMerged().stream().collect(Collectors.groupingBy(Identity::lowercasePath));
       for (List<Identity> sameNamed : byName.values()) {
         Optional<Identity> nameHolder =
             sameNamed.stream().filter(this::isNameUnchanged).findFirst();

@@ -57,56 +57,58 @@ final class ItemMerge {
   }
 
   /** Takes an item from before the incident, or settings that got their first record in it. */
-  private MergeResult merge(StoredItem stored) {
+  private MergeResult merge(StoredItem candidate) {
     Optional<MountState> oldMount =
-        inputs.oldMountAtPrefix(stored.parsedKey().mountStoragePrefix());
-    if (oldMount.isEmpty() || !isSelected(stored)) {
+        inputs.oldMountAtPrefix(candidate.parsedKey().mountStoragePrefix());
+    if (oldMount.isEmpty() || !isSelected(candidate)) {
       return MergeResult.NOTHING;
     }
-    ItemRef item = refOf(stored);
-    Optional<StoredItem> after = inputs.after.item(stored.id());
-    if (stored.isSettings()) {
-      Optional<StoredItem> before = inputs.before.item(stored.id());
-      return stored.fieldRules().differingFields(fieldsOf(before), fieldsOf(after)).isEmpty()
+    ItemRef item = refOf(candidate);
+    Optional<StoredItem> after = inputs.after.item(candidate.id());
+    if (candidate.isSettings()) {
+      Optional<StoredItem> before = inputs.before.item(candidate.id());
+      return candidate.fieldRules().differingFields(fieldsOf(before), fieldsOf(after)).isEmpty()
           ? MergeResult.NOTHING
           : inputs.mergeIfMounted(
-              oldMount.get(), item, mount -> mergeSettings(item, mount, stored));
+              oldMount.get(), item, mount -> mergeSettings(item, mount, candidate));
     }
-    boolean wasDeleted = after.filter(stored::isNotRecreatedIn).isEmpty();
+    boolean wasDeleted = after.filter(candidate::isSameInstanceAs).isEmpty();
     if (wasDeleted) {
       return inputs.mergeIfMounted(
-          oldMount.get(), item, mount -> deletedItemMerge.merge(item, mount, stored));
+          oldMount.get(), item, mount -> deletedItemMerge.merge(item, mount, candidate));
     }
-    if (editedItemMerge.hasChangeToRevert(stored, after.get())) {
+    if (editedItemMerge.hasChangeToRevert(candidate, after.get())) {
       return inputs.mergeIfMounted(
-          oldMount.get(), item, mount -> editedItemMerge.merge(item, mount, stored, after.get()));
+          oldMount.get(),
+          item,
+          mount -> editedItemMerge.merge(item, mount, candidate, after.get()));
     }
     return MergeResult.NOTHING;
   }
 
-  private boolean isSelected(StoredItem stored) {
-    ItemRef item = refOf(stored);
-    return (idsForIssuers.contains(stored.id()) && !selection.mustNotWrite(item))
+  private boolean isSelected(StoredItem candidate) {
+    ItemRef item = refOf(candidate);
+    return (idsForIssuers.contains(candidate.id()) && !selection.mustNotWrite(item))
         || inputs
-            .oldMountAtPrefix(stored.parsedKey().mountStoragePrefix())
+            .oldMountAtPrefix(candidate.parsedKey().mountStoragePrefix())
             .filter(mount -> inputs.isSelected(selection, mount, item))
             .isPresent();
   }
 
-  private ItemRef refOf(StoredItem stored) {
-    return ItemRef.of(stored.mainRecord().orElseThrow())
-        .alsoSelectedBy(inputs.after.item(stored.id()).map(after -> new FullPath(after.path())));
+  private ItemRef refOf(StoredItem candidate) {
+    return ItemRef.of(candidate.mainRecord().orElseThrow())
+        .withOtherPath(inputs.after.item(candidate.id()).map(after -> new FullPath(after.path())));
   }
 
-  private MergeResult mergeSettings(ItemRef item, NamespacedMount mount, StoredItem stored) {
-    Optional<StoredItem> before = inputs.before.item(stored.id());
-    Optional<StoredItem> now = inputs.now.item(stored.id());
-    FieldRules rules = stored.fieldRules();
+  private MergeResult mergeSettings(ItemRef item, NamespacedMount mount, StoredItem candidate) {
+    Optional<StoredItem> before = inputs.before.item(candidate.id());
+    Optional<StoredItem> now = inputs.now.item(candidate.id());
+    FieldRules rules = candidate.fieldRules();
     FieldMerge.Result result =
         FieldMerge.merge(
             rules,
             fieldsOf(before),
-            fieldsOf(inputs.after.item(stored.id())),
+            fieldsOf(inputs.after.item(candidate.id())),
             fieldsOf(now),
             /* revertsCredentials= */ false);
     // Start with the defaults, because once the storage record exists, the mount reads any field
@@ -114,14 +116,16 @@ final class ItemMerge {
     JsonObject fields = rules.defaults();
     fields.asMap().putAll(result.fields().asMap());
     // If all fields are reverted, write the old record, or reset to the defaults if it had none.
-    Optional<StoredItem> wanted =
+    Optional<StoredItem> target =
         rules.differingFields(fields, fieldsOf(before)).isEmpty()
             ? before
-            : Optional.of(stored.withFields(fields));
+            : Optional.of(candidate.withFields(fields));
     return MergeResult.ofFieldMerge(
         item,
         result,
-        () -> new WantedWrite.Item(item, mount, now, wanted, /* revertsCredentials= */ false));
+        () ->
+            new WantedWrite.OrdinaryItem(
+                item, mount, now, target, /* revertsCredentials= */ false));
   }
 
   /** Skips an item stored by ID, such as a PKI issuer, if its name would still be taken. */
@@ -130,7 +134,7 @@ final class ItemMerge {
     itemWritesOf(result)
         .forEach(write -> write.current().ifPresent(item -> remainingItems.remove(item.id())));
     SuccessorFinder finder = new SuccessorFinder(/* oldItems= */ Map.of(), remainingItems);
-    for (WantedWrite.Item write : itemWritesOf(result).toList()) {
+    for (WantedWrite.OrdinaryItem write : itemWritesOf(result).toList()) {
       Optional<StoredItem> sameNamed = finder.findSameNamed(write.wantedOrCurrent());
       if (sameNamed.isPresent()) {
         return withUniqueNames(
@@ -145,9 +149,9 @@ final class ItemMerge {
     Set<String> idsAfterMerge = new HashSet<>(inputs.now.items().keySet());
     itemWritesOf(result).forEach(write -> idsAfterMerge.add(write.wantedOrCurrent().id()));
     MergeResult filtered = result;
-    for (WantedWrite.Item write : itemWritesOf(result).toList()) {
+    for (WantedWrite.OrdinaryItem write : itemWritesOf(result).toList()) {
       Optional<StoredItem> defaultItem =
-          write.wanted().flatMap(CaRecords::defaultIssuerOrKeyId).flatMap(inputs.before::item);
+          write.wanted().flatMap(CaRecords::storageKeyOfDefault).flatMap(inputs.before::item);
       if (defaultItem.isPresent() && !idsAfterMerge.contains(defaultItem.get().id())) {
         filtered =
             filtered.withWriteSkipped(
@@ -157,8 +161,8 @@ final class ItemMerge {
     return filtered;
   }
 
-  private static Stream<WantedWrite.Item> itemWritesOf(MergeResult result) {
-    return result.wantedWrites().stream().map(WantedWrite.Item.class::cast);
+  private static Stream<WantedWrite.OrdinaryItem> itemWritesOf(MergeResult result) {
+    return result.wantedWrites().stream().map(WantedWrite.OrdinaryItem.class::cast);
   }
 
   static boolean isSameExceptCredentials(StoredItem one, StoredItem other) {

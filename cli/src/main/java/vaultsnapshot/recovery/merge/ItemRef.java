@@ -24,13 +24,13 @@ public record ItemRef(String id, FullPath path, List<FullPath> otherPaths) {
     return of(record.id(), new FullPath(record.path()));
   }
 
-  ItemRef alsoSelectedBy(FullPath other) {
+  ItemRef withOtherPath(FullPath other) {
     Stream<FullPath> paths = Stream.concat(otherPaths.stream(), Stream.of(other));
     return other.equals(path) ? this : new ItemRef(id, path, paths.toList());
   }
 
-  ItemRef alsoSelectedBy(Optional<FullPath> other) {
-    return other.map(this::alsoSelectedBy).orElse(this);
+  ItemRef withOtherPath(Optional<FullPath> other) {
+    return other.map(this::withOtherPath).orElse(this);
   }
 
   Stream<FullPath> paths() {

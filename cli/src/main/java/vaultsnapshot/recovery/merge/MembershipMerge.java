@@ -71,7 +71,7 @@ final class MembershipMerge {
       }
     }
     // What a group denies depends on its merged parents, so these come last.
-    keepDenyingMemberships(now.stream().filter(this::isTakenFromAddedSide).toList());
+    keepDenyingMemberships(now.stream().filter(this::isRevertedButKeepsAddedSide).toList());
 
     memberIdsByGroup.forEach(
         (group, ids) -> draft.updateIfPresent(group, each -> each.withMemberIds(ids)));
@@ -100,7 +100,7 @@ final class MembershipMerge {
   private void revertAddition(Membership membership) {
     String storingId = membership.storingGroupId();
     String referencedId = membership.referencedId();
-    if (staysWithAddedGroup(membership) || draft.willBeRemoved(storingId)) {
+    if (isKeptWithAddedGroup(membership) || draft.willBeRemoved(storingId)) {
       return;
     }
     // The user can select the storing group or, for a subgroup, a parent that existed before the
@@ -113,7 +113,7 @@ final class MembershipMerge {
       return;
     }
 
-    if (isExcludedOrUnwritable(referencedId)) {
+    if (mustNotAffect(referencedId)) {
       reportLeftOut(storingId, referencedId);
     } else {
       editableIdsFor(membership).remove(referencedId);
@@ -122,14 +122,14 @@ final class MembershipMerge {
   }
 
   /** A group that the incident added is kept, with its entities and its added subgroups. */
-  private boolean staysWithAddedGroup(Membership membership) {
+  private boolean isKeptWithAddedGroup(Membership membership) {
     return !existedBefore(membership.groupId())
         && !existedBefore(membership.storingGroupId())
-        && !refersToRemovedSide(membership);
+        && !losesReferencedSide(membership);
   }
 
   /** An added group loses a membership only when reverting a {@code recover} or {@code undo}. */
-  private boolean refersToRemovedSide(Membership membership) {
+  private boolean losesReferencedSide(Membership membership) {
     if (!mode.revertsEarlierRun() || !draft.willBeRemoved(membership.referencedId())) {
       return false;
     }
@@ -141,7 +141,7 @@ final class MembershipMerge {
     return draft.now.policiesOfGroups(parent).stream().noneMatch(isDenyingPolicy);
   }
 
-  private boolean isTakenFromAddedSide(Membership membership) {
+  private boolean isRevertedButKeepsAddedSide(Membership membership) {
     return !remaining.contains(membership)
         && !draft.willBeRemoved(membership.referencedId())
         && (isAddedAndKept(membership.memberId()) || isAddedAndKept(membership.groupId()));
@@ -205,16 +205,16 @@ final class MembershipMerge {
     }
   }
 
-  private void revertRemovalFor(Membership membership, String selectedId, String oppositeId) {
-    if (draft.merged(oppositeId).isEmpty() || isExcludedOrUnwritable(oppositeId)) {
-      reportUnavailableSide(membership, selectedId, oppositeId);
+  private void revertRemovalFor(Membership membership, String selectedId, String otherSideId) {
+    if (draft.merged(otherSideId).isEmpty() || mustNotAffect(otherSideId)) {
+      reportUnavailableSide(membership, selectedId, otherSideId);
       return;
     }
     // Without overwriting, a membership is restored only if one of its sides is recovered.
     boolean isRequested =
-        (isOwnedBy(membership, selectedId) && draft.options.overwritesExisting())
-            || selectsOldMemberships(selectedId)
-            || selectsOldMemberships(oppositeId);
+        (countsAsPartOf(membership, selectedId) && draft.options.overwritesExisting())
+            || isSelectedWithMemberships(selectedId)
+            || isSelectedWithMemberships(otherSideId);
     if (!isRequested) {
       return;
     }
@@ -227,25 +227,25 @@ final class MembershipMerge {
     }
 
     editableIdsFor(membership).add(membership.referencedId());
-    draft.markLinkIfStale(membership);
-    if (draft.isIdOfRecreated(oppositeId)) {
+    draft.markMembershipIfStale(membership);
+    if (draft.isIdOfRecreated(otherSideId)) {
       // The membership is restored, but tell the user that its other side has a new ID.
       draft.addSkipNote(
-          selectedId, MergeSkipReason.LINKED_TO_COPY, List.of(draft.currentPathOf(oppositeId)));
+          selectedId, MergeSkipReason.LINKED_TO_COPY, List.of(draft.currentPathOf(otherSideId)));
     }
   }
 
-  private void reportUnavailableSide(Membership membership, String selectedId, String oppositeId) {
+  private void reportUnavailableSide(Membership membership, String selectedId, String otherSideId) {
     // Another entity or group may have taken the name of a side that is gone. That doesn't matter
     // if an exclusion or a conflict already explains the missing membership.
-    boolean isExplained = isExcludedOrUnwritable(oppositeId) || draft.hasFailure(oppositeId);
+    boolean isExplained = mustNotAffect(otherSideId) || draft.hasFailure(otherSideId);
     Optional<Identity> sameNamed =
-        isExplained ? Optional.empty() : draft.holderOfOldName(oppositeId);
+        isExplained ? Optional.empty() : draft.holderOfOldName(otherSideId);
     if (sameNamed.isPresent()) {
       reportReplacedSide(
-          selectedId, membership.withIdsMapped(Map.of(oppositeId, sameNamed.get().id())));
-    } else if (isOwnedBy(membership, selectedId) || selectsOldMemberships(selectedId)) {
-      reportLeftOut(selectedId, oppositeId);
+          selectedId, membership.withIdsMapped(Map.of(otherSideId, sameNamed.get().id())));
+    } else if (countsAsPartOf(membership, selectedId) || isSelectedWithMemberships(selectedId)) {
+      reportLeftOut(selectedId, otherSideId);
     }
   }
 
@@ -254,7 +254,7 @@ final class MembershipMerge {
    * group alone. A subgroup's is part of both: Vault stores it in the subgroup, but the API shows
    * and edits it on the parent.
    */
-  private static boolean isOwnedBy(Membership membership, String sideId) {
+  private static boolean countsAsPartOf(Membership membership, String sideId) {
     return membership.isMemberAGroup() || sideId.equals(membership.storingGroupId());
   }
 
@@ -263,7 +263,7 @@ final class MembershipMerge {
    * does if the incident deleted it. When overwriting, it also does for a recreated one, which an
    * interrupted run may have left without its memberships.
    */
-  private boolean selectsOldMemberships(String id) {
+  private boolean isSelectedWithMemberships(String id) {
     return isSelected(id)
         && (draft.wasDeletedByIncident(id)
             || (draft.isIdOfRecreated(id) && draft.options.overwritesExisting()));
@@ -290,9 +290,9 @@ final class MembershipMerge {
     }
   }
 
-  private void reportLeftOut(String id, String oppositeId) {
+  private void reportLeftOut(String id, String otherSideId) {
     draft.addSkipNote(
-        id, MergeSkipReason.LINK_LEFT_OUT, List.of(draft.itemRefOf(oppositeId).path().text()));
+        id, MergeSkipReason.LINK_LEFT_OUT, List.of(draft.itemRefOf(otherSideId).path().text()));
   }
 
   /** Returns whether the membership's group is its member, or is directly or indirectly in it. */
@@ -336,7 +336,7 @@ final class MembershipMerge {
     return selection.selects(draft.itemRefOf(id));
   }
 
-  private boolean isExcludedOrUnwritable(String id) {
-    return selection.isExcludedOrUnwritable(draft.itemRefOf(id));
+  private boolean mustNotAffect(String id) {
+    return selection.mustNotAffect(draft.itemRefOf(id));
   }
 }

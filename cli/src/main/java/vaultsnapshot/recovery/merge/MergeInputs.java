@@ -13,7 +13,7 @@ public final class MergeInputs {
   public final ClusterState after;
   public final ClusterState now;
   public final UndoMode mode;
-  private final Map<String, MountState> mountsByPrefix = new HashMap<>();
+  private final Map<String, MountState> oldMountsByPrefix = new HashMap<>();
 
   public MergeInputs(ClusterState before, ClusterState after, ClusterState now) {
     this(before, after, now, UndoMode.INCIDENT);
@@ -24,11 +24,11 @@ public final class MergeInputs {
     this.after = after;
     this.now = now;
     this.mode = mode;
-    before.activeMounts().forEach(mount -> mountsByPrefix.put(mount.storagePrefix(), mount));
+    before.activeMounts().forEach(mount -> oldMountsByPrefix.put(mount.storagePrefix(), mount));
   }
 
   Optional<MountState> oldMountAtPrefix(String prefix) {
-    return Optional.ofNullable(mountsByPrefix.get(prefix));
+    return Optional.ofNullable(oldMountsByPrefix.get(prefix));
   }
 
   /** Returns whether the incident deleted the mount, and it has already been recovered. */

@@ -86,7 +86,7 @@ public record MergeResult(
       ItemRef item = change.item();
       WriteTimes times = writeTimes.getOrDefault(item.path(), WriteTimes.UNKNOWN);
       boolean isEditedOutside =
-          change.reason() == MergeSkipReason.EDITED_LATER && times.areOutsideWindow();
+          change.reason() == MergeSkipReason.EDITED_LATER && times.areAllOutsideWindow();
       if (isEditedOutside && hasValue(inputs.after, item) && hasValue(inputs.now, item)) {
         List<String> details =
             times.instants().stream()
@@ -126,12 +126,12 @@ public record MergeResult(
   static MergeResult ofFieldMerge(
       ItemRef item, FieldMerge.Result result, Supplier<WantedWrite> write) {
     return (result.needsWrite() ? ofWrite(write.get()) : NOTHING)
-        .withUnrevertedDetails(item, MergeSkipReason.EDITED_LATER, displayNames(result.conflicts()))
-        .withUnrevertedDetails(
+        .withUnrevertedIfAny(item, MergeSkipReason.EDITED_LATER, displayNames(result.conflicts()))
+        .withUnrevertedIfAny(
             item, MergeSkipReason.EDITED_BESIDE, displayNames(result.relatedLaterEdits()))
-        .withUnrevertedDetails(
+        .withUnrevertedIfAny(
             item, MergeSkipReason.BOUND_TO_PASSWORD, displayNames(result.blockedByPassword()))
-        .withUnrevertedDetails(
+        .withUnrevertedIfAny(
             item, MergeSkipReason.BOUND_TO_SETTINGS, displayNames(result.policyRevertBlockers()));
   }
 
@@ -139,7 +139,7 @@ public record MergeResult(
     return fields.stream().map(FieldRules::displayName).toList();
   }
 
-  MergeResult withUnrevertedDetails(ItemRef item, MergeSkipReason reason, List<String> details) {
+  MergeResult withUnrevertedIfAny(ItemRef item, MergeSkipReason reason, List<String> details) {
     return details.isEmpty()
         ? this
         : withUnreverted(List.of(new UnrevertedChange(item, reason, details)));
@@ -148,7 +148,7 @@ public record MergeResult(
   MergeResult withWriteSkipped(WantedWrite write, MergeSkipReason reason, String detail) {
     List<WantedWrite> others = wantedWrites.stream().filter(each -> !each.equals(write)).toList();
     return new MergeResult(others, unrevertedChanges)
-        .withUnrevertedDetails(write.item(), reason, List.of(detail));
+        .withUnrevertedIfAny(write.item(), reason, List.of(detail));
   }
 
   public MergeResult withUnreverted(List<UnrevertedChange> more) {

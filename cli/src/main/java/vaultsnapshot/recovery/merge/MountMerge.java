@@ -40,9 +40,9 @@ public final class MountMerge {
             .toList();
 
     // The moves come first, because they decide which paths are free for the deleted mounts.
-    Stream<MergeResult> wantedMoves =
+    Stream<MergeResult> candidateMoves =
         mounts.stream().filter(this::needsMoveBack).map(this::revertMove);
-    MergeResult moves = withoutBlockedMoves(MergeResult.join(wantedMoves));
+    MergeResult moves = withoutBlockedMoves(MergeResult.join(candidateMoves));
 
     Set<String> movingUuids = movesByUuid(moves).keySet();
     Stream<MergeResult> recoveries =
@@ -60,7 +60,7 @@ public final class MountMerge {
   }
 
   private ItemRef refOf(MountState old) {
-    return ItemRef.of(old.uuid(), old.path()).alsoSelectedBy(pathIn(inputs.after, old));
+    return ItemRef.of(old.uuid(), old.path()).withOtherPath(pathIn(inputs.after, old));
   }
 
   private boolean isGone(MountState old) {
@@ -174,7 +174,7 @@ public final class MountMerge {
   private static MergeResult editedSuccessorConflict(
       ItemRef item, MountState old, MountState successor) {
     boolean areBothKv = isKv(old) && isKv(successor);
-    return MergeResult.NOTHING.withUnrevertedDetails(
+    return MergeResult.NOTHING.withUnrevertedIfAny(
         item,
         areBothKv ? MergeSkipReason.NEW_KV_MOUNT_EDITED : MergeSkipReason.NEW_MOUNT_EDITED,
         successor.pathsChangedLater().stream().map(FullPath::text).toList());

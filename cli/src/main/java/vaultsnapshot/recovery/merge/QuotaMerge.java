@@ -84,12 +84,12 @@ final class QuotaMerge {
    * left out.
    */
   private MergeResult missingMountResult(ItemRef item, StoredItem old, MountState oldMount) {
-    boolean limitsAnotherMount =
+    boolean outlivedItsMount =
         inputs.now.item(old.id()).isPresent()
             && inputs.after.activeMount(oldMount.uuid()).isPresent();
     return MergeResult.ofUnreverted(
         item,
-        limitsAnotherMount ? MergeSkipReason.ENGINE_DISABLED : MergeSkipReason.LINK_LEFT_OUT,
+        outlivedItsMount ? MergeSkipReason.ENGINE_DISABLED : MergeSkipReason.LINK_LEFT_OUT,
         oldMount.path().text());
   }
 

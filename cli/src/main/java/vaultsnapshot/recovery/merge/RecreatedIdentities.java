@@ -27,7 +27,7 @@ final class RecreatedIdentities {
    * @param hasAuthMethod tests whether an alias's auth method still exists. Other aliases are
    *     ignored in the comparison, because no copy can have them
    */
-  static Map<String, String> findNewIdsByOldId(
+  static Map<String, String> findRecreatedIds(
       IdentityStore before,
       IdentityStore now,
       IdentityMergeOptions options,
@@ -57,7 +57,7 @@ final class RecreatedIdentities {
         identity.isDisabled(),
         identity.aliases().stream()
             .filter(hasAuthMethod)
-            .map(identity::loginKey)
+            .map(identity::aliasKey)
             .collect(Collectors.toSet()));
   }
 

@@ -37,7 +37,7 @@ final class SecretMerge {
         inputs.after.activeMount(old.engineUuid()).map(MountState::path);
     ItemRef item =
         ItemRef.of(id, engine.path().append(old.name()))
-            .alsoSelectedBy(enginePathAfter.map(path -> path.append(old.name())));
+            .withOtherPath(enginePathAfter.map(path -> path.append(old.name())));
     Optional<SecretState> maybeAfter = inputs.after.secret(id);
     Optional<SecretState> now = inputs.now.secret(id);
     if (!inputs.isSelected(selection, engine, item)) {
@@ -70,14 +70,14 @@ final class SecretMerge {
           merged.withUnreverted(
               List.of(new UnrevertedChange(item, MergeSkipReason.EXPIRED, List.of())));
     }
-    return merged.withUnrevertedDetails(
+    return merged.withUnrevertedIfAny(
         item, MergeSkipReason.DESTROYED_VERSIONS, earlierVersionsDestroyed(old, after));
   }
 
   private static boolean wasEdited(SecretState old, SecretState after) {
     return wasScheduledForDeletion(old, after)
         || !SecretState.FIELD_RULES
-            .differingFields(old.mergeFields(), after.mergeFields())
+            .differingFields(old.comparableFields(), after.comparableFields())
             .isEmpty();
   }
 
@@ -97,7 +97,7 @@ final class SecretMerge {
           new WantedWrite.KvSecret(
               item, engine, now, old, /* revertsValue= */ hasValue(old), old.settings()));
     }
-    FieldMerge.Result result = mergeFields(old.mergeFields(), Json.of(), now.get());
+    FieldMerge.Result result = mergeFields(old.comparableFields(), Json.of(), now.get());
     return result.conflicts().isEmpty()
         ? MergeResult.ofFieldMerge(
             item, result, () -> wantedWrite(item, engine, old, now.get(), result))
@@ -126,7 +126,7 @@ final class SecretMerge {
           result.needsWrite()
               ? MergeResult.ofWrite(wantedWrite(item, engine, old, now, result))
               : MergeResult.NOTHING;
-      return merged.withUnrevertedDetails(
+      return merged.withUnrevertedIfAny(
           item, MergeSkipReason.METADATA_EDITED_AFTER_RUN, result.conflicts());
     }
 
@@ -154,23 +154,28 @@ final class SecretMerge {
   private FieldMerge.Result mergeEditedFields(SecretState old, SecretState after, SecretState now) {
     if (!hasValue(old) || after.hasExpiredSince(old)) {
       // Merge only the metadata: an added value is kept, and an expired one isn't brought back.
-      return mergeFields(withoutValue(old.mergeFields()), withoutValue(after.mergeFields()), now);
+      return mergeFields(
+          withoutValue(old.comparableFields()), withoutValue(after.comparableFields()), now);
     }
-    boolean hasRunsValueExpired =
+    boolean hasNewValueExpired =
         inputs.mode.revertsEarlierRun()
             && after.version() != old.version()
             && now.hasExpiredSince(after);
-    if (hasRunsValueExpired) {
+    if (hasNewValueExpired) {
       // Nobody deleted the value, so merge as if the run had left none. That avoids a conflict.
-      return mergeFields(old.mergeFields(), withoutValue(after.mergeFields()), now);
+      return mergeFields(old.comparableFields(), withoutValue(after.comparableFields()), now);
     }
-    return mergeFields(old.mergeFields(), after.mergeFields(), now);
+    return mergeFields(old.comparableFields(), after.comparableFields(), now);
   }
 
   private static FieldMerge.Result mergeFields(
       JsonObject before, JsonObject after, SecretState now) {
     return FieldMerge.merge(
-        SecretState.FIELD_RULES, before, after, now.mergeFields(), /* revertsCredentials= */ false);
+        SecretState.FIELD_RULES,
+        before,
+        after,
+        now.comparableFields(),
+        /* revertsCredentials= */ false);
   }
 
   /**

@@ -82,7 +82,7 @@ public record SecretState(
         && !destroyedVersions.contains(Long.toString(version));
   }
 
-  JsonObject mergeFields() {
+  JsonObject comparableFields() {
     JsonObject fields = settings.deepCopy();
     valueHash.ifPresent(value -> fields.addProperty(FieldMerge.VALUE_HASH_FIELD, value));
     return fields;

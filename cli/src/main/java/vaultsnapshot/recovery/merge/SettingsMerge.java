@@ -36,12 +36,12 @@ final class SettingsMerge {
   MergeResult run() {
     // These are KV v2 configurations, autopilot's settings, audit devices, namespaces and internal
     // records. Include those that only exist after the incident: new settings count as an edit.
-    Map<String, ItemRecord> specialItems = new TreeMap<>(inputs.after.customFormatItems());
-    specialItems.putAll(inputs.before.customFormatItems());
+    Map<String, ItemRecord> customFormatItems = new TreeMap<>(inputs.after.customFormatItems());
+    customFormatItems.putAll(inputs.before.customFormatItems());
     return MergeResult.join(
         Stream.concat(
             inputs.before.activeMounts().stream().map(this::mergeTuning),
-            specialItems.values().stream().map(this::mergeSpecialItem)));
+            customFormatItems.values().stream().map(this::mergeCustomFormatItem)));
   }
 
   private MergeResult mergeTuning(MountState old) {
@@ -54,9 +54,9 @@ final class SettingsMerge {
     JsonObject after = tuningOf(mountAfter.get().mount());
     ItemRef item =
         ItemRef.of("tuning " + old.uuid(), old.mount().tunePath())
-            .alsoSelectedBy(mountAfter.get().mount().tunePath())
-            .alsoSelectedBy(old.path())
-            .alsoSelectedBy(mountAfter.get().path());
+            .withOtherPath(mountAfter.get().mount().tunePath())
+            .withOtherPath(old.path())
+            .withOtherPath(mountAfter.get().path());
     if (rules.differingFields(before, after).isEmpty() || !selection.selects(item)) {
       return MergeResult.NOTHING;
     }
@@ -88,20 +88,20 @@ final class SettingsMerge {
         .flatten(UpgradeRules.withUpgradeDefaults(mount.tableEntry().json()));
   }
 
-  private MergeResult mergeSpecialItem(ItemRecord specialItem) {
-    ItemRef item = ItemRef.of(specialItem);
-    RecordType type = specialItem.type();
+  private MergeResult mergeCustomFormatItem(ItemRecord itemRecord) {
+    ItemRef item = ItemRef.of(itemRecord);
+    RecordType type = itemRecord.type();
     // Autopilot's record is outside all mounts, but its API is in sys/.
     boolean isAutopilot = type.format() == RecordFormat.AUTOPILOT;
-    String prefix = isAutopilot ? "sys/" : specialItem.parsedKey().mountStoragePrefix();
+    String prefix = isAutopilot ? "sys/" : itemRecord.parsedKey().mountStoragePrefix();
     Optional<MountState> mount = inputs.oldMountAtPrefix(prefix);
     boolean isSelected =
         mount
             .map(old -> inputs.isSelected(selection, old, item))
             .orElseGet(() -> selection.selects(item));
-    Optional<ItemRecord> before = inputs.before.customFormatItem(specialItem.id());
-    Optional<ItemRecord> after = inputs.after.customFormatItem(specialItem.id());
-    Optional<ItemRecord> now = inputs.now.customFormatItem(specialItem.id());
+    Optional<ItemRecord> before = inputs.before.customFormatItem(itemRecord.id());
+    Optional<ItemRecord> after = inputs.after.customFormatItem(itemRecord.id());
+    Optional<ItemRecord> now = inputs.now.customFormatItem(itemRecord.id());
     if (!isSelected || isSame(type, before, after) || isSame(type, before, now)) {
       return MergeResult.NOTHING;
     }

@@ -18,7 +18,7 @@ public record UnrevertedChange(ItemRef item, MergeSkipReason reason, List<String
   }
 
   public Note asNote() {
-    return reason.hasPaths()
+    return reason.hasPathsAsDetails()
         ? reason.noteAbout(details.stream().map(FullPath::new).toList())
         : reason.noteWithValues(details);
   }

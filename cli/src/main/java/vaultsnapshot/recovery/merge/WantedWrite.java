@@ -27,9 +27,9 @@ public sealed interface WantedWrite {
       case MountRecovery write -> write.original().namespace();
       case MountMove write -> write.current().namespace();
       case Settings write -> write.mount().namespace();
-      case Item write -> write.mount().namespace();
+      case OrdinaryItem write -> write.mount().namespace();
       case KvSecret write -> write.mount().namespace();
-      case EntityOrGroup write -> write.mount().mount().namespace();
+      case EntityOrGroup write -> write.mountState().mount().namespace();
       case FollowUp write -> write.mount().namespace();
       case Quota _ -> "";
     };
@@ -38,11 +38,11 @@ public sealed interface WantedWrite {
   /**
    * Recovers a deleted mount with its storage records.
    *
-   * @param occupant the mount that has since been enabled at the same path and must make room
+   * @param successor the mount that has since been enabled at the same path and must make room
    * @param waitsForMove whether the original path is free only after another mount has moved back
    */
   record MountRecovery(
-      ItemRef item, NamespacedMount original, Optional<MountState> occupant, boolean waitsForMove)
+      ItemRef item, NamespacedMount original, Optional<MountState> successor, boolean waitsForMove)
       implements WantedWrite {}
 
   record MountMove(ItemRef item, NamespacedMount current, NamespacedMount original)
@@ -76,7 +76,7 @@ public sealed interface WantedWrite {
    * @param revertsCredentials whether the item gets the passwords and keys of {@code wanted},
    *     instead of keeping its current ones
    */
-  record Item(
+  record OrdinaryItem(
       ItemRef item,
       NamespacedMount mount,
       Optional<StoredItem> current,
@@ -125,18 +125,18 @@ public sealed interface WantedWrite {
    */
   record EntityOrGroup(
       ItemRef item,
-      MountState mount,
+      MountState mountState,
       Optional<Identity> current,
       Optional<Identity> wanted,
       boolean revertsMfaSecrets)
       implements WantedWrite {
     /** Returns the path before the write, or the path at which the entity or group is recreated. */
     public FullPath currentPath() {
-      return current.map(now -> mount.path().append(now.namePath())).orElse(item.path());
+      return current.map(now -> mountState.path().append(now.namePath())).orElse(item.path());
     }
 
     public IdentityChange toIdentityChange(String shownPath) {
-      return new IdentityChange(shownPath, mount.storagePrefix(), item.id(), current, wanted);
+      return new IdentityChange(shownPath, mountState.storagePrefix(), item.id(), current, wanted);
     }
   }
 

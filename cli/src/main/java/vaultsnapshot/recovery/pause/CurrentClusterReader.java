@@ -44,7 +44,8 @@ public final class CurrentClusterReader implements IoSupplier<ClusterWithSnapsho
    * Like {@link #get}, but doesn't check that the token can pause clients. Only the call that takes
    * the snapshot checks anything, so a later {@code get} doesn't either.
    */
-  public ClusterWithSnapshot readWithoutPauseCheck() throws IOException, InterruptedException {
+  public ClusterWithSnapshot readIgnoringPausePermission()
+      throws IOException, InterruptedException {
     return read(/* checksPausePermission= */ false);
   }
 
@@ -72,7 +73,7 @@ public final class CurrentClusterReader implements IoSupplier<ClusterWithSnapsho
     Duration downloadTime = Duration.between(start, connection.clock().instant());
     UnsealedSnapshot snapshot =
         connection.decrypt(
-            () -> archive.openPass(/* onPosition= */ _ -> {}, /* onClose= */ () -> {}));
+            () -> archive.openCursor(/* onPosition= */ _ -> {}, /* onClose= */ () -> {}));
     SnapshotMounts mounts = mountsWithDamageHidden(snapshot);
     cluster =
         Optional.of(
@@ -83,7 +84,7 @@ public final class CurrentClusterReader implements IoSupplier<ClusterWithSnapsho
 
   private SnapshotMounts mountsWithDamageHidden(UnsealedSnapshot snapshot) throws IOException {
     try {
-      DamagedRecords damage = DamagedRecords.findInLiveSnapshot(snapshot);
+      DamagedRecords damage = DamagedRecords.findInCluster(snapshot);
       if (!damage.isEmpty()) {
         connection.reportDamage(damage.records());
       }

@@ -66,10 +66,10 @@ public final class ItemReadBack {
     return readBack;
   }
 
-  Result verifyAfterRestore(VaultSession session) throws IOException, InterruptedException {
+  Result verifyAfterPause(VaultSession session) throws IOException, InterruptedException {
     Map<ItemToVerify, String> problems = new ConcurrentHashMap<>();
-    Set<String> unreadPaths = new ConcurrentSkipListSet<>();
-    items.forEach(item -> unreadPaths.add(item.apiPath()));
+    Set<String> unverifiedPaths = new ConcurrentSkipListSet<>();
+    items.forEach(item -> unverifiedPaths.add(item.apiPath()));
     readAll(
         session,
         items,
@@ -78,10 +78,10 @@ public final class ItemReadBack {
           problem.ifPresent(text -> problems.put(item, text));
           // Status 405 means that the endpoint is write-only, so the item isn't unverified.
           if (problem.isPresent() || Set.of(200, 204, 405).contains(response.status())) {
-            unreadPaths.remove(item.apiPath());
+            unverifiedPaths.remove(item.apiPath());
           }
         });
-    return new Result(problems, List.copyOf(unreadPaths));
+    return new Result(problems, List.copyOf(unverifiedPaths));
   }
 
   private Optional<String> findProblemMessage(String path, VaultResponse response) {

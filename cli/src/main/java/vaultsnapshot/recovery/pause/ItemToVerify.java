@@ -69,12 +69,12 @@ public record ItemToVerify(String reportedPath, String apiPath, boolean wasMissi
    * items, but those of one type share a storage layout, so one sample is enough.
    */
   private static List<String> sampleApiPaths(
-      SnapshotMounts older, NamespacedMount mount, Set<String> omittedKeys) throws IOException {
-    String prefix = older.storagePrefixOf(mount);
+      SnapshotMounts oldMounts, NamespacedMount mount, Set<String> omittedKeys) throws IOException {
+    String prefix = oldMounts.storagePrefixOf(mount);
     String mountKind = ItemTable.mountKindOf(mount.tableEntry());
     Set<RecordType> seenTypes = new HashSet<>();
     List<String> paths = new ArrayList<>();
-    older
+    oldMounts
         .snapshot()
         .scan(
             List.of(prefix),

@@ -33,7 +33,7 @@ final class LateWriteCheck implements AutoCloseable {
   private static final Duration ROTATION_MARGIN = Duration.ofSeconds(2);
 
   private final VaultSession session;
-  private final Poller poller;
+  private final Poller serverClock;
   private final AutopilotTickGuard autopilotGuard;
   private final Duration unobservedTimeLimit;
   private final List<NamespacedMount> mounts;
@@ -48,19 +48,19 @@ final class LateWriteCheck implements AutoCloseable {
 
   LateWriteCheck(
       VaultSession session,
-      Poller poller,
+      Poller serverClock,
       AutopilotTickGuard autopilotGuard,
       NetworkSpeed network,
       List<NamespacedMount> mounts) {
     this.session = session;
-    this.poller = poller;
+    this.serverClock = serverClock;
     this.autopilotGuard = autopilotGuard;
     // Allow for the round trip that confirms the node is still the leader. Otherwise every check
     // would exceed the limit on a slow connection.
     this.unobservedTimeLimit = MAX_UNOBSERVED_TIME.plus(network.roundTrip());
     this.mounts = mounts;
-    this.inFlightRequests = new InFlightRequests(session, poller);
-    this.detector = new WriteDetector(session, poller);
+    this.inFlightRequests = new InFlightRequests(session, serverClock);
+    this.detector = new WriteDetector(session, serverClock);
   }
 
   /** Waits for a new {@code sys/metrics} interval. Take the snapshot right afterwards. */
@@ -96,7 +96,7 @@ final class LateWriteCheck implements AutoCloseable {
             ClusterActivity.ofCounters(
                 detector.readCountsOfOtherClients(),
                 mounts,
-                pendingRotationPaths(baseline),
+                possiblyRotatedPaths(baseline),
                 inFlight);
         Instant validUntil = intervalEnd.plus(unobservedTimeLimit);
         if (!activity.isQuiet() || now().isBefore(validUntil)) {
@@ -127,14 +127,14 @@ final class LateWriteCheck implements AutoCloseable {
     // Subtract this command's own write: the cubbyhole marker by which Restore detects that the
     // snapshot was applied.
     return ClusterActivity.ofRaftIndex(
-        index - baseline.raftIndex() - 1, pendingRotationPaths(baseline), inFlight);
+        index - baseline.raftIndex() - 1, possiblyRotatedPaths(baseline), inFlight);
   }
 
   private ActiveNode requireStillActive() throws IOException, InterruptedException {
     return session.withTimeout(RESPONSE_TIMEOUT).client().recheckActiveNode(session.node());
   }
 
-  private List<String> pendingRotationPaths(Baseline baseline) {
+  private List<String> possiblyRotatedPaths(Baseline baseline) {
     Instant end = now().plus(ROTATION_MARGIN);
     return baseline.rotations().stream()
         .filter(rotation -> rotation.mayHaveRunBy(end))
@@ -143,7 +143,7 @@ final class LateWriteCheck implements AutoCloseable {
   }
 
   private Instant now() {
-    return poller.clock().instant();
+    return serverClock.clock().instant();
   }
 
   @Override

@@ -59,11 +59,11 @@ public record LdapLibraries(PauseContent pauseContent, SnapshotMounts clusterMou
     Map<String, FullPath> conflicts = new HashMap<>();
     for (PauseItem library : libraries()) {
       List<String> libraryAccounts = accountsAfterPause(library);
-      accountsByOwner(library.mount())
-          .forEach((name, accounts) -> {
-            if (!name.equals(library.relativeKey())
+      allAccountsAfterPause(library.mount())
+          .forEach((relativeKey, accounts) -> {
+            if (!relativeKey.equals(library.relativeKey())
                 && !Collections.disjoint(libraryAccounts, accounts)) {
-              conflicts.put(library.path(), library.mount().path().append(name));
+              conflicts.put(library.path(), library.mount().path().append(relativeKey));
             }
           });
     }
@@ -74,19 +74,20 @@ public record LdapLibraries(PauseContent pauseContent, SnapshotMounts clusterMou
     return pauseContent.items().stream().filter(PauseItem::isLdapLibrary).toList();
   }
 
-  private Map<String, List<String>> accountsByOwner(NamespacedMount engine) throws IOException {
-    Map<String, List<String>> owners = new TreeMap<>();
+  private Map<String, List<String>> allAccountsAfterPause(NamespacedMount engine)
+      throws IOException {
+    Map<String, List<String>> accountsByKey = new TreeMap<>();
     clusterMounts
         .namespaceReaderOf(engine)
         .readJsonRecords(engine.tableEntry(), LIBRARY_OR_STATIC_ROLE)
-        .forEach((name, stored) -> owners.put(name, accountsOf(stored)));
+        .forEach((relativeKey, stored) -> accountsByKey.put(relativeKey, accountsOf(stored)));
     for (PauseItem item : pauseContent.items()) {
       if (item.mount().uuid().equals(engine.uuid())
           && LIBRARY_OR_STATIC_ROLE.matcher(item.relativeKey()).matches()) {
-        owners.put(item.relativeKey(), accountsAfterPause(item));
+        accountsByKey.put(item.relativeKey(), accountsAfterPause(item));
       }
     }
-    return owners;
+    return accountsByKey;
   }
 
   private static List<String> accountsAfterPause(PauseItem item) throws IOException {

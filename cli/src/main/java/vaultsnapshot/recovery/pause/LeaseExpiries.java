@@ -26,7 +26,7 @@ public final class LeaseExpiries {
   private final Instant takenAt;
   private final NavigableSet<Instant> expiryTimes = new TreeSet<>();
   private final NavigableMap<Instant, Map<String, Long>> renewableBySecond = new TreeMap<>();
-  private boolean isComplete = true;
+  private boolean wereAllReadable = true;
 
   LeaseExpiries(Instant takenAt) {
     this.takenAt = takenAt;
@@ -39,7 +39,7 @@ public final class LeaseExpiries {
     } catch (ExplainedException unreadable) {
       // An unreadable lease only makes the forecast incomplete. It doesn't need to stop the pause,
       // which copies lease records unchanged.
-      expiries.isComplete = false;
+      expiries.wereAllReadable = false;
     }
     return expiries;
   }
@@ -59,8 +59,8 @@ public final class LeaseExpiries {
     }
   }
 
-  public boolean isComplete() {
-    return isComplete;
+  public boolean wereAllReadable() {
+    return wereAllReadable;
   }
 
   /**
@@ -76,11 +76,11 @@ public final class LeaseExpiries {
     return countsByRole;
   }
 
-  boolean mayWriteBetween(Instant from, Instant to) {
+  boolean mayCauseWriteBetween(Instant from, Instant to) {
     return !expiryTimes.subSet(from.minus(REVOCATION_TIME), to).isEmpty();
   }
 
-  Stream<BusyTime> busyTimes() {
+  Stream<BusyTime> revocationWindows() {
     return expiryTimes.stream().map(time -> new BusyTime(time, time.plus(REVOCATION_TIME)));
   }
 }

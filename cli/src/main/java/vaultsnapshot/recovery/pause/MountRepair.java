@@ -26,7 +26,7 @@ public final class MountRepair {
     if (!plugins.isReadable()) {
       return Optional.of(ItemProblem.PLUGINS_UNREADABLE.note());
     }
-    if (mount.isAlwaysSupported() || plugins.has(Plugin.of(mount))) {
+    if (mount.needsNoCatalogEntry() || plugins.has(Plugin.of(mount))) {
       return Optional.empty();
     }
     return Optional.of(ItemProblem.PLUGIN_MISSING.note(Plugin.of(mount).displayName()));

@@ -114,27 +114,28 @@ public record PauseContent(
     return "content of a pause";
   }
 
-  public List<SecretId> revivedSecretIds(SnapshotMounts older) throws IOException {
+  public List<SecretId> revivedSecretIds(SnapshotMounts sourceMounts) throws IOException {
     Set<String> writtenKeys =
         recordChanges().stream()
             .filter(record -> record.after().isPresent())
             .map(RecordChange::key)
             .collect(Collectors.toSet());
-    Set<String> wholeMountPrefixes = appRolePrefixes(older, mounts.stream());
+    Set<String> wholeMountPrefixes = appRolePrefixes(sourceMounts, mounts.stream());
     Predicate<String> isInWholeMount =
         key ->
             wholeMountPrefixes.stream().anyMatch(key::startsWith)
                 && !omittedStorageKeys.contains(key);
-    List<String> prefixes = List.copyOf(appRolePrefixes(older, allMounts()));
+    List<String> prefixes = List.copyOf(appRolePrefixes(sourceMounts, allMounts()));
     return SecretId.readAll(
-        older.snapshot(), prefixes, isInWholeMount.or(writtenKeys::contains), Instant.now());
+        sourceMounts.snapshot(), prefixes, isInWholeMount.or(writtenKeys::contains), Instant.now());
   }
 
-  private static Set<String> appRolePrefixes(SnapshotMounts older, Stream<NamespacedMount> mounts) {
+  private static Set<String> appRolePrefixes(
+      SnapshotMounts sourceMounts, Stream<NamespacedMount> mounts) {
     return mounts
         .filter(mount -> mount.tableEntry().type().equals("approle"))
-        .flatMap(mount -> older.byUuid(mount.uuid()).stream())
-        .map(older::storagePrefixOf)
+        .flatMap(mount -> sourceMounts.byUuid(mount.uuid()).stream())
+        .map(sourceMounts::storagePrefixOf)
         .collect(Collectors.toSet());
   }
 }

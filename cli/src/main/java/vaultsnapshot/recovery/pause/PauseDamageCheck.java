@@ -18,7 +18,7 @@ public final class PauseDamageCheck {
 
   /** A pause restores the cluster's own data, so the active node would load any damage again. */
   static void requireClusterCanUnseal(ClusterWithSnapshot cluster) throws ExplainedException {
-    List<DamagedRecord> dangerous = DamagedRecords.ofView(cluster.snapshot()).unsealRisks();
+    List<DamagedRecord> dangerous = DamagedRecords.hiddenIn(cluster.snapshot()).unsealRisks();
     if (dangerous.isEmpty()) {
       return;
     }
@@ -36,18 +36,18 @@ public final class PauseDamageCheck {
   /**
    * Fails if a mount that is recovered as a whole has damaged records in the snapshot.
    *
-   * @param isWanted tests whether the item at a path is recovered with its mount. Damage that
+   * @param isRecovered tests whether the item at a path is recovered with its mount. Damage that
    *     affects only items which are left out is ignored
    */
   public static void requireIntactMounts(
-      SnapshotMounts older, PauseContent content, Predicate<String> isWanted)
+      SnapshotMounts sourceMounts, PauseContent content, Predicate<String> isRecovered)
       throws DamagedArchiveException {
-    List<String> prefixes = content.mounts().stream().map(older::storagePrefixOf).toList();
+    List<String> prefixes = content.mounts().stream().map(sourceMounts::storagePrefixOf).toList();
     List<DamagedRecord> damaged =
-        DamagedRecords.ofView(older.snapshot()).records().stream()
+        DamagedRecords.hiddenIn(sourceMounts.snapshot()).records().stream()
             .filter(record -> prefixes.stream().anyMatch(record.storageKey()::startsWith))
             .filter(record ->
-                record.risk() != DamagedRecord.Risk.ITEM_ONLY || isWanted.test(record.path()))
+                record.risk() != DamagedRecord.Risk.ITEM_ONLY || isRecovered.test(record.path()))
             .toList();
     if (damaged.isEmpty()) {
       return;

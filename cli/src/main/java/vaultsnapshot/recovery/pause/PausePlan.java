@@ -82,7 +82,7 @@ public record PausePlan(
         merge,
         new InFlightRequests(pinnedSession, poller).canList(),
         AuditDevices.describeAll(cluster.snapshot()),
-        new StandbyCheck(cluster.session(), cluster.target(), poller).findUnavailable(),
+        new StandbyCheck(cluster.session(), cluster.target(), poller).findUncheckable(),
         NamespaceWithSeal.listWithChildren(cluster.session(), cluster.target()),
         warnings,
         schedule);

@@ -120,7 +120,7 @@ public final class PauseRunner implements PauseWriter {
     }
     try (TempFile file = TempFile.createIn(connection.temporaryDirectory())) {
       UnpackedArchive content = connection.takeSnapshot(session, file);
-      SealedSnapshot sealed = new SealedSnapshot(() -> content.openPass(_ -> {}, () -> {}));
+      SealedSnapshot sealed = new SealedSnapshot(() -> content.openCursor(_ -> {}, () -> {}));
       try (UnsealedSnapshot fresh = sealed.unsealWithKeysOf(plan.cluster().snapshot())) {
         plan.snapshotMerge().requireApplicableTo(fresh);
       }
@@ -142,7 +142,7 @@ public final class PauseRunner implements PauseWriter {
     }
     // Only a standby that still responds can give clients stale data or the pause's errors.
     if (result.pauseState().mayBePaused()
-        || check.standbyProblems().stream().anyMatch(StandbyCheck.StandbyProblem::isResponding)) {
+        || check.standbyProblems().stream().anyMatch(StandbyCheck.StandbyProblem::isStale)) {
       notices.add(PlanNotice.CLUSTER_NEEDS_ATTENTION.note());
     }
     return RunResult.of(List.of(), brokenItems, notices);

@@ -35,7 +35,7 @@ public record PauseSchedule(
     List<Rotation> rotations,
     Optional<WriteDetector.UnusableReason> countersProblem,
     boolean mayLoseWrites) {
-  private static final Duration LEAD_MARGIN = Duration.ofSeconds(1);
+  private static final Duration BEGIN_MARGIN = Duration.ofSeconds(1);
 
   /** The estimated time that the server needs to check and lower one rate limit quota. */
   private static final Duration TIME_PER_QUOTA = Duration.ofMillis(50);
@@ -68,11 +68,14 @@ public record PauseSchedule(
   private static final Duration MAX_POSTPONEMENT = Duration.ofMinutes(2);
 
   static PauseSchedule of(
-      ClusterWithSnapshot cluster, VaultSession pinnedSession, NetworkSpeed network, Poller poller)
+      ClusterWithSnapshot cluster,
+      VaultSession pinnedSession,
+      NetworkSpeed network,
+      Poller localClock)
       throws IOException, InterruptedException {
     LeaseExpiries expiries = LeaseExpiries.of(cluster.snapshot());
     List<Rotation> rotations = Rotation.findAll(cluster.snapshot(), cluster.mounts());
-    Poller serverClock = ServerClock.estimate(pinnedSession, poller);
+    Poller serverClock = ServerClock.estimate(pinnedSession, localClock);
     Instant now = serverClock.clock().instant();
     Duration downloadTime = cluster.downloadTime();
     int quotaCount = cluster.rateLimits().quotasByPath().size();
@@ -95,7 +98,8 @@ public record PauseSchedule(
   }
 
   public boolean expectsExpiries() {
-    return expiries.mayWriteBetween(plannedAt, plannedAt.plus(PLAN_REVIEW_TIME).plus(quietTime()));
+    return expiries.mayCauseWriteBetween(
+        plannedAt, plannedAt.plus(PLAN_REVIEW_TIME).plus(writeFreeTime()));
   }
 
   /** The snapshot has no rotation time for these static roles, and the counters may miss them. */
@@ -115,12 +119,12 @@ public record PauseSchedule(
   public boolean wouldAbortEveryAttempt() {
     return expectsExpiries()
         && !canUseCounters()
-        && findGapStart(expiries.busyTimes(), quietTime(), plannedAt).isEmpty();
+        && findGapStart(expiries.revocationWindows(), writeFreeTime(), plannedAt).isEmpty();
   }
 
   public boolean cannotAvoidRotation() {
     Instant confirmedAt = plannedAt.plus(PLAN_REVIEW_TIME);
-    return findGapStart(rotationTimes(confirmedAt), rotationFreeTime(), confirmedAt).isEmpty();
+    return findGapStart(rotationWindows(confirmedAt), rotationFreeTime(), confirmedAt).isEmpty();
   }
 
   public int maxAttempts() {
@@ -138,7 +142,7 @@ public record PauseSchedule(
    */
   boolean usesCounters(int attempt, Instant start) {
     boolean expectsExpiry =
-        expectsExpiries() || expiries.mayWriteBetween(start, start.plus(quietTime()));
+        expectsExpiries() || expiries.mayCauseWriteBetween(start, start.plus(writeFreeTime()));
     return canUseCounters() && (expectsExpiry || attempt == maxAttempts());
   }
 
@@ -148,11 +152,13 @@ public record PauseSchedule(
    * there is no such time soon.
    */
   Instant earliestStart(Instant now) {
-    Optional<Instant> rotationFreeStart = findGapStart(rotationTimes(now), rotationFreeTime(), now);
+    Optional<Instant> rotationFreeStart =
+        findGapStart(rotationWindows(now), rotationFreeTime(), now);
     if (canUseCounters()) {
       return rotationFreeStart.orElse(now);
     }
-    return findGapStart(Stream.concat(rotationTimes(now), expiries.busyTimes()), quietTime(), now)
+    return findGapStart(
+            Stream.concat(rotationWindows(now), expiries.revocationWindows()), writeFreeTime(), now)
         .or(() -> rotationFreeStart)
         .orElse(now);
   }
@@ -165,10 +171,10 @@ public record PauseSchedule(
   public Duration expectedDowntime() {
     Duration length =
         MIN_RESTORE_TIME
-            .plus(transferTime())
+            .plus(attemptTime())
             .plus(network.timeForRoundTrips(REQUESTS_PER_STAGE + 2 * quotaCount));
     return plansToUseCounters()
-        ? length.plus(setupTime()).plus(metricsWaitTime())
+        ? length.plus(timeToBegin()).plus(metricsWaitTime())
         : length.plus(network.timeForRoundTrips(quotaCount));
   }
 
@@ -182,8 +188,8 @@ public record PauseSchedule(
    * are blocked by then. If the pause misses that start, clients stay blocked while it waits for
    * the next interval.
    */
-  Duration setupTime() {
-    return LEAD_MARGIN
+  Duration timeToBegin() {
+    return BEGIN_MARGIN
         .plus(TIME_PER_QUOTA.multipliedBy(quotaCount + ClientPause.MAX_UNPAUSE_QUOTAS))
         .plus(
             network.timeForRoundTrips(
@@ -194,7 +200,7 @@ public record PauseSchedule(
   public Duration longestDowntime() {
     Duration length = expectedDowntime();
     for (int attempt = 2; attempt <= maxAttempts(); attempt++) {
-      length = length.plus(transferTime());
+      length = length.plus(attemptTime());
       if (usesCounters(attempt, plannedAt)) {
         length = length.plus(MetricsInterval.LENGTH.multipliedBy(2));
       }
@@ -203,7 +209,7 @@ public record PauseSchedule(
   }
 
   /** Estimates how long one attempt needs to download a snapshot, rewrite it and upload it. */
-  private Duration transferTime() {
+  private Duration attemptTime() {
     return downloadTime
         .multipliedBy(DOWNLOAD_FACTOR)
         .plus(network.uploadTime().orElse(Duration.ZERO))
@@ -211,21 +217,21 @@ public record PauseSchedule(
   }
 
   /** The time from the start of the pause to the restore, plus a margin. A write in it is lost. */
-  private Duration quietTime() {
-    return transferTime().plusSeconds(2);
+  private Duration writeFreeTime() {
+    return attemptTime().plusSeconds(2);
   }
 
   /** How long no password may rotate. Using the counters adds up to two metrics intervals. */
   private Duration rotationFreeTime() {
     return plansToUseCounters()
-        ? quietTime().plus(MetricsInterval.LENGTH.multipliedBy(2))
-        : quietTime();
+        ? writeFreeTime().plus(MetricsInterval.LENGTH.multipliedBy(2))
+        : writeFreeTime();
   }
 
-  private Stream<BusyTime> rotationTimes(Instant now) {
+  private Stream<BusyTime> rotationWindows(Instant now) {
     // A gap may start up to its own length after MAX_POSTPONEMENT, so look two lengths ahead.
     Instant end = now.plus(MAX_POSTPONEMENT).plus(rotationFreeTime().multipliedBy(2));
-    return rotations.stream().flatMap(rotation -> rotation.busyTimesUntil(end));
+    return rotations.stream().flatMap(rotation -> rotation.windowsUntil(end));
   }
 
   private static Optional<Instant> findGapStart(

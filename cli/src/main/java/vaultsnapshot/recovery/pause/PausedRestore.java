@@ -112,7 +112,7 @@ public final class PausedRestore {
 
   /** The pause is always ended afterwards, unless no node can be reached. */
   public PauseResult run(Options options) {
-    Poller poller;
+    Poller serverClock;
     String tokenName;
     AutopilotTickGuard guard;
     VaultSession pinnedSession;
@@ -127,7 +127,7 @@ public final class PausedRestore {
               plan.schedule().network(),
               listener::onDeadlockGuardUnavailable,
               localClock);
-      poller = awaitStart(pinnedSession);
+      serverClock = awaitStart(pinnedSession);
     } catch (IOException | InterruptedException failure) {
       return new PauseResult(
           effect, Optional.of(failure), PauseState.NOT_PAUSED, Duration.ZERO, ClusterActivity.NONE);
@@ -136,9 +136,9 @@ public final class PausedRestore {
     String owner = "%s (token '%s')".formatted(options.user(), tokenName);
     ClientPause pause = ClientPause.of(plan.cluster().rateLimits(), owner, pausedAt);
     Runnable reportProgress = () -> listener.onStillPaused(Duration.between(pausedAt, localNow()));
-    Poller pauseClock =
+    Poller reportingServerClock =
         new Poller(
-            poller.clock(),
+            serverClock.clock(),
             duration -> {
               reportProgress.run();
               localClock.sleeper().sleep(duration);
@@ -152,13 +152,13 @@ public final class PausedRestore {
       // From here on, don't wait and retry when a request is rate limited. The quota that refuses
       // it is the pause's own, so waiting wouldn't help.
       VaultSession session = pinnedSession.withRateLimitWait(RateLimitWait.none());
-      restoreWithRetries(session, pause, guard, options, pauseClock, reportProgress);
+      restoreWithRetries(session, pause, guard, options, reportingServerClock, reportProgress);
     } catch (ClosedByInterruptException | InterruptedIOException interrupted) {
       failure = Optional.of(new InterruptedException());
     } catch (IOException | InterruptedException | RuntimeException restoreFailure) {
       failure = Optional.of(restoreFailure);
     }
-    PauseState pauseState = endPause(pause, failure, pauseClock);
+    PauseState pauseState = endPause(pause, failure, reportingServerClock);
     Duration length = Duration.between(pausedAt, localNow());
     return new PauseResult(effect, failure, pauseState, length, activity);
   }
@@ -205,8 +205,8 @@ public final class PausedRestore {
   /** Waits for the scheduled start while clients can still work. Returns the server's clock. */
   private Poller awaitStart(VaultSession pinnedSession) throws IOException, InterruptedException {
     recheckCluster(pinnedSession);
-    Poller poller = ServerClock.estimate(pinnedSession, localClock);
-    Instant now = poller.clock().instant();
+    Poller serverClock = ServerClock.estimate(pinnedSession, localClock);
+    Instant now = serverClock.clock().instant();
     Instant start = plan.schedule().earliestStart(now);
     if (start.isAfter(now)) {
       listener.onPostponed(Duration.between(now, start));
@@ -217,12 +217,12 @@ public final class PausedRestore {
       // The counters of sys/metrics tell lease expiries from other writes, but only for whole
       // intervals. Wait until just before the next interval now, while clients aren't blocked yet.
       // That needs a more exact clock than the estimate, which can be half a second off.
-      poller = ServerClock.measure(pinnedSession, localClock);
-      Instant blockedAt = poller.clock().instant().plus(plan.schedule().setupTime());
+      serverClock = ServerClock.measure(pinnedSession, localClock);
+      Instant blockedAt = serverClock.clock().instant().plus(plan.schedule().timeToBegin());
       localClock.sleeper().sleep(MetricsInterval.timeUntilNextInterval(blockedAt));
       requirePlannedQuotas(pinnedSession);
     }
-    return poller;
+    return serverClock;
   }
 
   /** Repeats the checks of the cluster, which may have changed while the user reviewed the plan. */
@@ -249,7 +249,7 @@ public final class PausedRestore {
       ClientPause pause,
       AutopilotTickGuard guard,
       Options options,
-      Poller pauseClock,
+      Poller reportingServerClock,
       Runnable reportProgress)
       throws IOException, InterruptedException {
     PauseSchedule schedule = plan.schedule();
@@ -257,17 +257,23 @@ public final class PausedRestore {
       if (attempt > 1) {
         listener.onStage(RestoreStage.RETRYING_PAUSE);
       }
-      new InFlightRequests(session, pauseClock).awaitCompletion(listener::onWaitingForRequests);
+      new InFlightRequests(session, reportingServerClock)
+          .awaitCompletion(listener::onWaitingForRequests);
       boolean mayLoseWrites = schedule.mayLoseWrites() && attempt == schedule.maxAttempts();
       // Each attempt needs a new Restore, with a new cubbyhole marker. A restore is detected by its
       // marker disappearing, and this attempt's snapshot contains the previous attempt's marker.
       Restore restore =
-          new Restore(session, plan.target(), schedule.network(), listener::onStage, pauseClock);
+          new Restore(
+              session, plan.target(), schedule.network(), listener::onStage, reportingServerClock);
       try (TempFile mergedFile = TempFile.createIn(options.temporaryDirectory());
           LateWriteCheck lateWrites =
               new LateWriteCheck(
-                  session, pauseClock, guard, schedule.network(), plan.cluster().mounts().all())) {
-        if (schedule.usesCounters(attempt, pauseClock.clock().instant())) {
+                  session,
+                  reportingServerClock,
+                  guard,
+                  schedule.network(),
+                  plan.cluster().mounts().all())) {
+        if (schedule.usesCounters(attempt, reportingServerClock.clock().instant())) {
           lateWrites.startCounting();
         }
         LateWriteCheck.Baseline baseline =
@@ -302,7 +308,7 @@ public final class PausedRestore {
               .download(
                   _ -> reportProgress.run(), archive -> new UnpackedArchive(archive, freshFile));
       SealedSnapshot sealed =
-          new SealedSnapshot(() -> content.openPass(_ -> reportProgress.run(), () -> {}));
+          new SealedSnapshot(() -> content.openCursor(_ -> reportProgress.run(), () -> {}));
       try (UnsealedSnapshot fresh = sealed.unsealWithKeysOf(plan.cluster().snapshot())) {
         // Write both files in parallel, because clients are blocked meanwhile.
         ParallelCalls.run(calls -> {
@@ -340,7 +346,8 @@ public final class PausedRestore {
   }
 
   /** Ends the pause, and keeps retrying after Ctrl-C, a lost connection, an election or a 403. */
-  private PauseState endPause(ClientPause pause, Optional<Exception> failure, Poller pauseClock) {
+  private PauseState endPause(
+      ClientPause pause, Optional<Exception> failure, Poller reportingServerClock) {
     boolean interrupted =
         Thread.interrupted() || failure.filter(InterruptedException.class::isInstance).isPresent();
     listener.onStage(
@@ -358,7 +365,7 @@ public final class PausedRestore {
     PauseState state = PauseState.UNKNOWN;
     while (localNow().isBefore(deadline)) {
       try {
-        pauseClock.sleeper().sleep(delay);
+        reportingServerClock.sleeper().sleep(delay);
         List<VaultException> denials = new ArrayList<>();
         state = pause.end(findActiveNodeApi(), denials::add);
         if (denials.isEmpty()) {

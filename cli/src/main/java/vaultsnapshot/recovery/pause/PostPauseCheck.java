@@ -78,7 +78,7 @@ public record PostPauseCheck(
       expected.add(ExpectedValue.ofMountUuid(mount));
     }
 
-    ItemReadBack.Result result = readBack.verifyAfterRestore(session);
+    ItemReadBack.Result result = readBack.verifyAfterPause(session);
     for (ItemToVerify item : plan.itemsToVerify()) {
       String reportedPath = item.reportedPath();
       // Report a failed read-back only if the item or mount has no other problem. An earlier one,
@@ -106,13 +106,13 @@ public record PostPauseCheck(
    * reload them only when they are written. Returns what the standbys should show afterwards.
    */
   private static List<ExpectedValue> refreshIdentitiesOnStandbys(
-      VaultSession session, List<PauseItem> items, Predicate<Identity> isWanted)
+      VaultSession session, List<PauseItem> items, Predicate<Identity> filter)
       throws IOException, InterruptedException {
     List<ExpectedValue> expected = new ArrayList<>();
     for (PauseItem item : items) {
       LogicalApi api = LogicalApi.of(session, item.mount().namespace());
       for (IdentityChange change : item.identityChanges()) {
-        Optional<Identity> identity = change.after().filter(isWanted);
+        Optional<Identity> identity = change.after().filter(filter);
         if (identity.isPresent()) {
           String path = item.mount().tableEntry().path() + identity.get().idPath();
           JsonObject noOpBody =

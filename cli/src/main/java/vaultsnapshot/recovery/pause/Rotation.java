@@ -88,7 +88,7 @@ public record Rotation(
    * Returns the time windows in which this rotation and the following ones can run. Each window is
    * longer than the one before, because a late rotation delays all later ones.
    */
-  Stream<BusyTime> busyTimesUntil(Instant end) {
+  Stream<BusyTime> windowsUntil(Instant end) {
     Stream<BusyTime> next =
         scheduledAt.map(time -> new BusyTime(time, time.plus(maxDelay))).stream();
     return period.compareTo(Duration.ofSeconds(1)) < 0

@@ -23,7 +23,7 @@ public sealed interface FieldDiff {
     CHANGE,
     REMOVE;
 
-    public List<String> sensitiveNamesIn(List<FieldDiff> fields) {
+    public List<String> fieldNamesIn(List<FieldDiff> fields) {
       return fields.stream()
           .filter(field -> field instanceof Sensitive secret && secret.edit() == this)
           .map(FieldDiff::name)

@@ -170,7 +170,7 @@ public enum MergeSkipReason implements Note.Code {
     return kind;
   }
 
-  public boolean hasPaths() {
+  public boolean hasPathsAsDetails() {
     return switch (this) {
       case NEW_MOUNT_EDITED,
           NEW_KV_MOUNT_EDITED,

@@ -113,7 +113,7 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
   }
 
   /** Looks for {@link SideEffect#UNCERTAIN}, the only second value that such a note can have. */
-  public boolean isUncertain() {
+  public boolean mayLoseVersion() {
     return is(SideEffect.KEEPS_VERSION) && values.size() > 1;
   }
 

@@ -12,11 +12,11 @@ public final class NoteValues {
    * The values of {@link SnapshotWarning#OTHER_SEAL_KEY}.
    *
    * @param referenceSnapshot the snapshot that has the other key
-   * @param areBothInS3 whether both snapshots are in S3, which shows that the reference snapshot is
-   *     the earlier one
+   * @param isOrderKnown whether both snapshots are in S3, which shows that the reference snapshot
+   *     is the earlier one
    */
   public record OtherSealKey(
-      String key, String referenceSnapshot, String otherKey, boolean areBothInS3) {
+      String keyId, String referenceSnapshot, String otherKeyId, boolean isOrderKnown) {
     public static OtherSealKey of(Note note) {
       return new OtherSealKey(note.valueAt(0), note.valueAt(1), note.valueAt(2), note.booleanAt(3));
     }
@@ -27,14 +27,14 @@ public final class NoteValues {
    *
    * @param referenceSnapshot the snapshot that couldn't be read; empty if the listing failed
    */
-  public record UncomparedSealKey(String key, String referenceSnapshot, String error) {
+  public record UncomparedSealKey(String keyId, String referenceSnapshot, String error) {
     public static UncomparedSealKey of(Note note) {
       return new UncomparedSealKey(note.valueAt(0), note.valueAt(1), note.valueAt(2));
     }
   }
 
   /** The values of {@link SnapshotWarning#SEAL_KEY_UNCONFIRMED}. */
-  public record UnconfirmedSealKey(String key, boolean isInS3) {
+  public record UnconfirmedSealKey(String keyId, boolean isInS3) {
     public static UnconfirmedSealKey of(Note note) {
       return new UnconfirmedSealKey(note.valueAt(0), note.booleanAt(1));
     }
@@ -48,14 +48,14 @@ public final class NoteValues {
   }
 
   /** The values of {@link SnapshotWarning#SEVERAL_CLUSTERS}. */
-  public record SeveralClusters(IndexDrop exampleDrop, String history, String folder) {
+  public record SeveralClusters(IndexDrop exampleDrop, String historyOption, String historyFolder) {
     public static SeveralClusters of(Note note) {
       return new SeveralClusters(IndexDrop.of(note), note.valueAt(4), note.valueAt(5));
     }
   }
 
   /** The values of {@link SnapshotWarning#OTHER_NODES}. */
-  public record OtherNodes(String snapshot, String earlierSnapshot, String folder) {
+  public record OtherNodes(String snapshot, String earlierSnapshot, String historyFolder) {
     public static OtherNodes of(Note note) {
       return new OtherNodes(note.valueAt(0), note.valueAt(1), note.valueAt(2));
     }

@@ -154,10 +154,10 @@ public enum SideEffect implements Note.Code {
 
   /** Returns whether Vault itself can't revert the effect. The run's backup may still do so. */
   public boolean isIrreversible() {
-    return this == LOSES_VALUE || this == DESTROYS_KEY || outlastsRevert();
+    return this == LOSES_VALUE || this == DESTROYS_KEY || backupCannotRevert();
   }
 
-  public boolean outlastsRevert() {
+  public boolean backupCannotRevert() {
     return this == DESTROYS_VERSIONS || this == EVICTS_VERSIONS || this == REVOKES_LEASES;
   }
 

@@ -20,19 +20,19 @@ import vaultsnapshot.recovery.snapshot.damage.DamagedRecords;
  */
 record DamagedItemRefusals(DamagedItems damagedItems) {
   /** Damage in either snapshot counts. Items are named by their paths in the older one. */
-  static DamagedItemRefusals of(SnapshotMounts older, Optional<SnapshotMounts> freshMounts)
+  static DamagedItemRefusals of(SnapshotMounts olderMounts, Optional<SnapshotMounts> freshMounts)
       throws IOException {
     return new DamagedItemRefusals(
         new DamagedItems(
-            older.snapshot(),
+            olderMounts.snapshot(),
             freshMounts.stream()
                 .map(SnapshotMounts::snapshot)
-                .map(DamagedRecords::ofView)
+                .map(DamagedRecords::hiddenIn)
                 .toList()));
   }
 
   /** Refuses a path before planning. {@link #refuseDamagedItems} covers items under a prefix. */
-  Optional<Route> findRefusedRoute(RequestedPath path) {
+  Optional<Route> findRefusal(RequestedPath path) {
     return damagedItems.all().stream()
         .filter(item -> item.covers(path.path()))
         .findFirst()
@@ -54,7 +54,7 @@ record DamagedItemRefusals(DamagedItems damagedItems) {
       refusedPaths.addAll(pathsNotExcluded);
       refusedPaths.removeIf(path -> !item.covers(path));
       // No planner could read the item, so record that it matches a requested or excluded path.
-      if (draft.pathMatches().trackAndIsSelected(selection, item.path())) {
+      if (draft.pathMatches().markSeenAndIsSelected(selection, item.path())) {
         refusedPaths.add(item.path());
       }
       refusedPaths.forEach(path -> draft.refuse(path, MergeSkipReason.of(item).note()));

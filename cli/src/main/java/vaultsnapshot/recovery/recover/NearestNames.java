@@ -22,7 +22,7 @@ public final class NearestNames {
           Comparator.comparingDouble(ScoredName::similarity)
               .reversed()
               .thenComparing(ScoredName::name));
-  private long candidateCount;
+  private long addedCount;
 
   private record ScoredName(String name, double similarity) {}
 
@@ -51,7 +51,7 @@ public final class NearestNames {
     if (nearest.size() > MAX_SHOWN) {
       nearest.pollLast();
     }
-    candidateCount++;
+    addedCount++;
   }
 
   private static Set<String> letterPairsIn(String name) {
@@ -62,7 +62,7 @@ public final class NearestNames {
   }
 
   boolean isEmpty() {
-    return candidateCount == 0;
+    return addedCount == 0;
   }
 
   /** Returns a note with the nearest names, and the number of names that it leaves out. */
@@ -70,6 +70,6 @@ public final class NearestNames {
     return new Note(
         ItemProblem.SIMILAR_PATHS,
         nearest.stream().map(each -> new FullPath(each.name())).toList(),
-        List.of(Long.toString(candidateCount - nearest.size())));
+        List.of(Long.toString(addedCount - nearest.size())));
   }
 }

@@ -42,9 +42,9 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
   private final Inputs inputs;
   private final RecoveryRequest request;
   private final DroppedPaths droppedPaths;
-  private final List<Note> notices;
+  private final List<Note> callerNotices;
   private final RecoveryPlan recoveryPlan;
-  private final List<Note> warnings;
+  private final List<Note> accessWarnings;
   private final UnsealedSnapshot sourceSnapshot;
   private Optional<PausePlan> pause = Optional.empty();
 
@@ -70,17 +70,17 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
       Inputs inputs,
       RecoveryRequest request,
       DroppedPaths dropped,
-      List<Note> notices,
+      List<Note> callerNotices,
       UnsealedSnapshot source,
       RecoveryPlan recoveryPlan,
-      List<Note> warnings) {
+      List<Note> accessWarnings) {
     this.inputs = inputs;
     this.request = request;
     this.droppedPaths = dropped;
-    this.notices = notices;
+    this.callerNotices = callerNotices;
     this.sourceSnapshot = source;
     this.recoveryPlan = recoveryPlan;
-    this.warnings = warnings;
+    this.accessWarnings = accessWarnings;
   }
 
   /**
@@ -88,22 +88,22 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
    * such as that the snapshot is from another cluster.
    */
   public static PlannedRecover planFor(
-      Inputs inputs, RecoveryRequest request, DroppedPaths dropped, List<Note> notices)
+      Inputs inputs, RecoveryRequest request, DroppedPaths dropped, List<Note> callerNotices)
       throws IOException, InterruptedException {
     // Checking every record of the snapshot for damage takes longer than most plans. So do it only
     // if planning runs into a damaged record, or the plan needs a pause.
     PlannedRecover first;
     try {
-      first = compare(inputs, request, dropped, notices, inputs.snapshot());
+      first = compare(inputs, request, dropped, callerNotices, inputs.snapshot());
     } catch (DamagedArchiveException damage) {
       UnsealedSnapshot view = findViewWithoutDamage(inputs).orElseThrow(() -> damage);
-      return compare(inputs, request, dropped, notices, view);
+      return compare(inputs, request, dropped, callerNotices, view);
     }
     if (!first.recoveryPlan.needsPause()) {
       return first;
     }
     Optional<UnsealedSnapshot> view = findViewWithoutDamage(inputs);
-    return view.isPresent() ? compare(inputs, request, dropped, notices, view.get()) : first;
+    return view.isPresent() ? compare(inputs, request, dropped, callerNotices, view.get()) : first;
   }
 
   private static Optional<UnsealedSnapshot> findViewWithoutDamage(Inputs inputs)
@@ -120,7 +120,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
       Inputs inputs,
       RecoveryRequest request,
       DroppedPaths dropped,
-      List<Note> notices,
+      List<Note> callerNotices,
       UnsealedSnapshot source)
       throws IOException, InterruptedException {
     try {
@@ -128,17 +128,18 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
           new RecoverPlanner(
               request, dropped, source, inputs.clusterReader(), inputs.listener().onComparing());
       RecoveryPlan recoveryPlan = planner.plan(inputs.search());
-      Plan changes = recoveryPlan.writePlan().reviewPlan();
-      List<Note> warnings =
-          new ArrayList<>(MissingPolicies.findWarnings(changes, source, request.api()));
+      Plan reviewPlan = recoveryPlan.writePlan().reviewPlan();
+      List<Note> accessWarnings =
+          new ArrayList<>(MissingPolicies.findWarnings(reviewPlan, source, request.api()));
       // This check needs the cluster's snapshot, but must not be the reason to take one.
       if (recoveryPlan.needsPause() && inputs.clusterReader().hasSnapshot()) {
-        warnings.addAll(
+        accessWarnings.addAll(
             LostRestrictingEntities.findWarnings(
-                changes, new SnapshotMounts(source), inputs.clusterReader().get().mounts()));
+                reviewPlan, new SnapshotMounts(source), inputs.clusterReader().get().mounts()));
       }
 
-      return new PlannedRecover(inputs, request, dropped, notices, source, recoveryPlan, warnings);
+      return new PlannedRecover(
+          inputs, request, dropped, callerNotices, source, recoveryPlan, accessWarnings);
     } finally {
       inputs.listener().onCompared();
     }
@@ -165,11 +166,11 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
   }
 
   public boolean impliesOverwrite() {
-    return notices.contains(PlanNotice.OVERWRITE_ASSUMED.note());
+    return callerNotices.contains(PlanNotice.OVERWRITE_ASSUMED.note());
   }
 
-  public Set<FullPath> differingPaths() {
-    return recoveryPlan.pathsNeedingAttention(request);
+  public Set<FullPath> pathsToRecover() {
+    return recoveryPlan.pathsToRecover(request);
   }
 
   public RecoveryPlan recoveryPlan() {
@@ -178,15 +179,15 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
 
   public PlannedRecover replanWithOption(RecoverOption option, Note... extraNotices)
       throws IOException, InterruptedException {
-    List<Note> allNotices = Stream.concat(notices.stream(), Stream.of(extraNotices)).toList();
+    List<Note> allNotices = Stream.concat(callerNotices.stream(), Stream.of(extraNotices)).toList();
     return planFor(inputs, request.withOption(option), droppedPaths, allNotices);
   }
 
   /** Returns whether this plan gives items new IDs that a pause ({@code --exact}) could avoid. */
   public boolean pauseWouldKeepIds() {
     boolean cannotKeepIds =
-        notices.stream().anyMatch(notice -> notice.is(SnapshotWarning.OTHER_CLUSTER))
-            || request.selection().paths().stream().anyMatch(RequestedPath::isRedirected);
+        callerNotices.stream().anyMatch(notice -> notice.is(SnapshotWarning.OTHER_CLUSTER))
+            || request.selection().paths().stream().anyMatch(RequestedPath::hasOtherTarget);
     boolean mayPauseAlready = recoveryPlan.needsPause() || request.hasOption(RecoverOption.EXACT);
     return !cannotKeepIds && !mayPauseAlready && !recoveryPlan.pathsGettingNewIds().isEmpty();
   }
@@ -201,8 +202,8 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
     return writePlan()
         .reviewPlan()
         .plusNotices(pauseWouldKeepIds() ? List.of(PlanNotice.EXACT_KEEPS_IDS.note()) : List.of())
-        .plusNotices(notices)
-        .plusNotices(warnings);
+        .plusNotices(callerNotices)
+        .plusNotices(accessWarnings);
   }
 
   @Override
@@ -231,7 +232,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
 
   @Override
   public PlannedRecover replanWithout(DroppedPaths paths) throws IOException, InterruptedException {
-    return planFor(inputs, request, droppedPaths.mergedWith(paths), notices);
+    return planFor(inputs, request, droppedPaths.mergedWith(paths), callerNotices);
   }
 
   /** Unlike {@link #replanWithout}, this acts as {@code --exclude}, which takes prefixes too. */
@@ -240,7 +241,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
     List<String> exclusions = new ArrayList<>(request.selection().exclusions());
     exclusions.add(path.text());
     Selection selection = new Selection(request.selection().paths(), exclusions);
-    return planFor(inputs, request.withSelection(selection), droppedPaths, notices);
+    return planFor(inputs, request.withSelection(selection), droppedPaths, callerNotices);
   }
 
   @Override

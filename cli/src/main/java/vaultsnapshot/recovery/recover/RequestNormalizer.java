@@ -23,32 +23,36 @@ record RequestNormalizer(SnapshotMounts oldMounts) {
   RecoveryRequest normalize(RecoveryRequest typed) throws IOException {
     return new RecoveryRequest(
         typed.api(),
-        normalize(typed.selection()),
-        normalize(typed.argumentSelection()),
-        normalize(typed.oldCredentialsSelection()),
+        normalizeSelection(typed.selection()),
+        normalizeSelection(typed.commandLineSelection()),
+        normalizeSelection(typed.oldCredentialsSelection()),
         typed.kvVersion(),
         typed.options(),
         typed.kvChoice());
   }
 
-  private Selection normalize(Selection typed) throws IOException {
-    List<RequestedPath> paths = typed.paths().stream().map(this::normalize).toList();
+  private Selection normalizeSelection(Selection typed) throws IOException {
+    List<RequestedPath> paths = typed.paths().stream().map(this::normalizeSyntax).toList();
     List<String> exclusions =
-        typed.exclusions().stream().map(path -> normalize(RequestedPath.of(path)).path()).toList();
+        typed.exclusions().stream()
+            .map(path -> normalizeSyntax(RequestedPath.of(path)).path())
+            .toList();
 
     Set<String> allPaths =
         Stream.concat(paths.stream().map(RequestedPath::path), exclusions.stream())
             .collect(Collectors.toSet());
     Map<String, String> spellings = new CanonicalPaths(oldMounts).resolve(allPaths);
-    UnaryOperator<String> respell = path -> spellings.getOrDefault(path, path);
+    UnaryOperator<String> toStoredSpelling = path -> spellings.getOrDefault(path, path);
     return new Selection(
-        paths.stream().map(path -> path.withSourcePath(respell.apply(path.path()))).toList(),
-        exclusions.stream().map(respell).toList());
+        paths.stream()
+            .map(path -> path.withSourcePath(toStoredSpelling.apply(path.path())))
+            .toList(),
+        exclusions.stream().map(toStoredSpelling).toList());
   }
 
-  private RequestedPath normalize(RequestedPath typed) {
+  private RequestedPath normalizeSyntax(RequestedPath typed) {
     String namespace = oldMounts.namespacePathOf(typed.path());
-    RequestedPath path = typed.normalizedIn(FullPath.namespacePrefix(namespace));
+    RequestedPath path = typed.normalizedInNamespace(FullPath.namespacePrefix(namespace));
     Optional<NamespacedMount> mount = oldMounts.findMountOf(path.path());
     return mount.isPresent() && Router.isMountPath(path, mount.get()) ? path.asPrefix() : path;
   }

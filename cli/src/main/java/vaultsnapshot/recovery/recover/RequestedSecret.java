@@ -107,7 +107,7 @@ public final class RequestedSecret {
   /** Narrows a request to the fields that are missing now, or returns nothing if none is. */
   public Optional<RecoveryRequest> narrowToMissingFields(RecoveryRequest request)
       throws IOException, InterruptedException {
-    List<String> missing = FieldDiff.Edit.ADD.sensitiveNamesIn(readFieldDiffs(request));
+    List<String> missing = FieldDiff.Edit.ADD.fieldNamesIn(readFieldDiffs(request));
     return missing.isEmpty()
         ? Optional.empty()
         : Optional.of(request.withFields(missing, /* wantsAllMissingFields= */ true));

@@ -5,14 +5,14 @@ import java.util.Set;
 /**
  * How the snapshot of a plan was selected.
  *
- * @param isChosenByUser false if the snapshot was reached by the automatic search through older
+ * @param isFirstSnapshot false if the snapshot was reached by the automatic search through older
  *     snapshots. The request may then contain only some of the user's paths
  * @param knownExclusions the {@code --exclude} paths that matched something in a newer snapshot,
  *     and so aren't rejected as typos if this snapshot lacks them
  */
-public record SearchContext(boolean isChosenByUser, Set<String> knownExclusions) {
+public record SearchContext(boolean isFirstSnapshot, Set<String> knownExclusions) {
 
   public static SearchContext duringSearch(Set<String> usedExclusions) {
-    return new SearchContext(/* isChosenByUser= */ false, usedExclusions);
+    return new SearchContext(/* isFirstSnapshot= */ false, usedExclusions);
   }
 }

@@ -62,10 +62,10 @@ final class UnchangedPaths {
     // A search through older snapshots may select only some of the command line's paths.
     Set<RequestedPath> selected = Set.copyOf(request.selection().paths());
     List<RequestedPath> unchangedPaths = new ArrayList<>();
-    for (RequestedPath path : request.argumentSelection().paths()) {
+    for (RequestedPath path : request.commandLineSelection().paths()) {
       if (selected.contains(path)
           && !request.selection().excludes(path.path())
-          && !isReported(path)) {
+          && !isListedOrHasNoMount(path)) {
         unchangedPaths.add(path);
       }
     }
@@ -73,7 +73,8 @@ final class UnchangedPaths {
   }
 
   /** The plan can list a path as its target, its mount, or its path after a move of the mount. */
-  private boolean isReported(RequestedPath path) throws IOException, InterruptedException {
+  private boolean isListedOrHasNoMount(RequestedPath path)
+      throws IOException, InterruptedException {
     Optional<NamespacedMount> owningMount = oldMounts.findMountOf(path.path());
     if (owningMount.isEmpty()
         || listedPathsAndParents.contains(path.target())

@@ -57,7 +57,8 @@ record WritePlanBuilder(
     ApiPlanner apiPlanner,
     List<PlannedIdentities> identities) {
 
-  WritePlan build(List<WantedWrite.Repair> repairs, List<Skip> absentSkips, List<Note> routeNotices)
+  WritePlan build(
+      List<WantedWrite.Repair> repairs, List<Skip> absentPathSkips, List<Note> extraNotices)
       throws IOException, InterruptedException {
     // These calls can take the cluster's snapshot, so they precede all tests of hasClusterSnapshot.
     RoleWrites roleWrites = findRoleWrites();
@@ -68,13 +69,13 @@ record WritePlanBuilder(
 
     // The draft is final from here on.
     PauseContent pause = roleWrites.isEmpty() ? draft.pauseContent() : PauseContent.NOTHING;
-    List<Skip> skipped = findSkipped(absentSkips, pause, roleWrites);
-    List<PlannedChange> pauseChanges = new ArrayList<>();
+    List<Skip> skipped = findSkipped(absentPathSkips, pause, roleWrites);
+    List<PlannedChange> storageChanges = new ArrayList<>();
     Map<String, PlannedChange> apiChanges = new LinkedHashMap<>();
     plannedChangesByKey(pause)
         .forEach((key, change) -> {
           if (draft.isAssignedToPause(key)) {
-            pauseChanges.add(change);
+            storageChanges.add(change);
           } else {
             apiChanges.put(key, change);
           }
@@ -82,9 +83,9 @@ record WritePlanBuilder(
 
     List<WriteStep> steps = new ArrayList<>();
     if (pause.isEmpty()) {
-      pauseChanges.forEach(role -> steps.addAll(roleWrites.steps(role)));
+      storageChanges.forEach(role -> steps.addAll(roleWrites.steps(role)));
     } else {
-      steps.add(WriteStep.ofPause(pauseChanges));
+      steps.add(WriteStep.ofPause(storageChanges));
     }
     // Repairs, such as a password rotation, make the recovered items work again.
     repairs.forEach(repair -> steps.add(repairStep(repair)));
@@ -92,11 +93,11 @@ record WritePlanBuilder(
         IoSupplier.memoize(() -> OperatorAccess.read(request.api()));
     steps.addAll(apiPlanner.steps().build(draft, apiChanges, operator));
     for (PlannedIdentities each : identitiesWrittenByApi()) {
-      steps.addAll(each.steps(apiChanges, operator.get(), request.api()));
+      steps.addAll(each.apiSteps(apiChanges, operator.get(), request.api()));
       skipped.addAll(BlockerFinder.findOperatorEntityBlockers(each.writes(), operator.get()));
     }
 
-    List<Note> notices = notices(routeNotices, pause);
+    List<Note> notices = notices(extraNotices, pause);
     WritePlan plan =
         new WritePlan(
             steps,
@@ -164,13 +165,14 @@ record WritePlanBuilder(
         .collect(Collectors.toMap(path -> path, path -> draft.differenceOf(path.text())));
   }
 
-  private List<Skip> findSkipped(List<Skip> absentSkips, PauseContent pause, RoleWrites roleWrites)
+  private List<Skip> findSkipped(
+      List<Skip> absentPathSkips, PauseContent pause, RoleWrites roleWrites)
       throws IOException, InterruptedException {
     List<Skip> skipped = new ArrayList<>(apiPlanner.skipped());
     draft
         .decisions()
         .forEach((key, decision) -> skipped.addAll(decision.skipsAt(PlanDraft.pathOf(key))));
-    skipped.addAll(absentSkips);
+    skipped.addAll(absentPathSkips);
 
     // Finding blockers needs a snapshot of the cluster, so it is limited to runs that have one.
     // Other runs rely on refuseMovesThatRiskToken.
@@ -211,8 +213,8 @@ record WritePlanBuilder(
         .collect(Collectors.toSet());
   }
 
-  private List<Note> notices(List<Note> routeNotices, PauseContent pause) {
-    List<Note> notices = new ArrayList<>(routeNotices);
+  private List<Note> notices(List<Note> extraNotices, PauseContent pause) {
+    List<Note> notices = new ArrayList<>(extraNotices);
     notices.addAll(apiPlanner.notices(draft));
     notices.addAll(PlanNotice.notesForWholeMounts(pause.mounts()));
     if (draft.decisions().values().stream()

@@ -40,15 +40,15 @@ public record AccessAfterRestore(
       RestorePayload payload,
       DecryptedSnapshots decrypted,
       Optional<TokenStatus> token,
-      RestoredLogins credentials)
+      RestoredLogins restoredLogins)
       throws IOException {
     Optional<String> operatorAccessor = token.flatMap(TokenStatus::accessor);
     boolean losesToken =
         token.isPresent()
             && !isKeptRootToken(token.get(), payload)
-            && !credentials.isValidAfterRestore(token.get());
-    Optional<List<String>> logins =
-        losesToken ? credentials.describeLoginMethods() : Optional.empty();
+            && !restoredLogins.isValidAfterRestore(token.get());
+    Optional<List<String>> loginMethods =
+        losesToken ? restoredLogins.describeLoginMethods() : Optional.empty();
 
     // The target keeps its unseal or recovery keys and root tokens only in a rewritten snapshot.
     if (!(payload instanceof RewrittenPayload rewritten)) {
@@ -58,7 +58,7 @@ public record AccessAfterRestore(
           operatorAccessor,
           /* keepsUnsealOrRecoveryKeys= */ false,
           losesToken,
-          logins);
+          loginMethods);
     }
     Collection<RootTokens.Token> rootTokens = rewritten.keptTokens().tokens();
     List<RootTokens.Token> carriedOver =
@@ -71,7 +71,7 @@ public record AccessAfterRestore(
             .filter(current -> comparison.target().seal().isShamir() || hasRecoveryKeys(current))
             .isPresent();
     return new AccessAfterRestore(
-        !rootTokens.isEmpty(), carriedOver, operatorAccessor, keepsKeys, losesToken, logins);
+        !rootTokens.isEmpty(), carriedOver, operatorAccessor, keepsKeys, losesToken, loginMethods);
   }
 
   private static boolean isKeptRootToken(TokenStatus token, RestorePayload payload) {

@@ -25,16 +25,16 @@ import vaultsnapshot.recovery.tasks.ParallelCalls;
  * (the target). A scan that can't run stops the restore only if the user asked to drop leases.
  *
  * @param snapshotScan the result of decrypting all of the snapshot's records, if that scan ran
- * @param skipReason why a scan failed. {@code DecryptedSnapshots} says why unsealing failed
+ * @param scanFailure why a scan failed. {@code DecryptedSnapshots} says why unsealing failed
  */
 public record DamagedRecordsInRestore(
     Optional<DecryptionScan> snapshotScan,
     DamagedRecords clusterDamage,
     DroppedLeases droppedLeases,
-    Optional<String> skipReason) {
+    Optional<String> scanFailure) {
   public static final String SKIP_LEASES_OPTION = "--skip-damaged-leases";
 
-  public static DamagedRecordsInRestore find(DecryptedSnapshots decrypted, boolean skipsLeases)
+  public static DamagedRecordsInRestore find(DecryptedSnapshots decrypted, boolean dropsLeases)
       throws IOException, InterruptedException {
     BestEffortChecks snapshotChecks = new BestEffortChecks();
     BestEffortChecks clusterChecks = new BestEffortChecks();
@@ -42,14 +42,14 @@ public record DamagedRecordsInRestore(
     List<DamagedRecord> clusterRecords = new ArrayList<>();
     ParallelCalls.run(calls -> {
       calls.add(() ->
-          check(decrypted.target(), clusterChecks)
+          tryScan(decrypted.target(), clusterChecks)
               .map(DecryptionScan::damagedRecords)
               .ifPresent(clusterRecords::addAll));
-      result.set(check(decrypted.source(), snapshotChecks));
+      result.set(tryScan(decrypted.source(), snapshotChecks));
     });
 
-    Optional<DecryptionScan> snapshotCheck = Objects.requireNonNull(result.get());
-    if (skipsLeases && snapshotCheck.isEmpty()) {
+    Optional<DecryptionScan> snapshotScan = Objects.requireNonNull(result.get());
+    if (dropsLeases && snapshotScan.isEmpty()) {
       throw new ExplainedException(
           "%s requires decrypting the snapshot, which failed. The cluster was not changed. %s"
               .formatted(
@@ -57,13 +57,13 @@ public record DamagedRecordsInRestore(
                   snapshotChecks.firstSkipReason().or(decrypted::skipReason).orElse("")));
     }
     return new DamagedRecordsInRestore(
-        snapshotCheck,
+        snapshotScan,
         new DamagedRecords(clusterRecords, /* isInCluster= */ true),
-        leasesAmong(skipsLeases ? snapshotCheck.orElseThrow().damagedRecords() : List.of()),
+        leasesAmong(dropsLeases ? snapshotScan.orElseThrow().damagedRecords() : List.of()),
         snapshotChecks.firstSkipReason().or(clusterChecks::firstSkipReason));
   }
 
-  private static Optional<DecryptionScan> check(
+  private static Optional<DecryptionScan> tryScan(
       Optional<UnsealedSnapshot> snapshot, BestEffortChecks checks)
       throws IOException, InterruptedException {
     return snapshot.isEmpty()
@@ -92,7 +92,7 @@ public record DamagedRecordsInRestore(
     Optional<UnsealedSnapshot> target =
         viewOf(decrypted.target(), clusterDamage, leasesAmong(clusterDamage.records()));
     return new DecryptedSnapshots(
-        source, target, decrypted.provenance(), decrypted.skipReason().or(() -> skipReason));
+        source, target, decrypted.provenance(), decrypted.skipReason().or(() -> scanFailure));
   }
 
   private static Optional<UnsealedSnapshot> viewOf(
@@ -142,7 +142,7 @@ public record DamagedRecordsInRestore(
   }
 
   /** Fails if a damaged record can seal the cluster, and the predicate accepts its storage key. */
-  public void requireNoBlockingDamage(Predicate<String> isUploaded) throws DamagedArchiveException {
+  public void requireNoUnsealRisk(Predicate<String> isUploaded) throws DamagedArchiveException {
     List<DamagedRecord> risky =
         snapshotDamage().unsealRisks().stream()
             .filter(record -> isUploaded.test(record.storageKey()))

@@ -19,7 +19,7 @@ import vaultsnapshot.vault.LogicalApi;
  * removes conflicts with those files from the payload. Most checks need the unseal keys. A check
  * that can't run never stops the restore.
  *
- * @param payload the data to upload. If that could be checked, it lacks the audit devices and
+ * @param finalPayload the data to upload. If that could be checked, it lacks the audit devices and
  *     plugins that conflict with the configuration file
  * @param declarations the audit devices and plugins in the target's configuration file; empty if
  *     the CLI couldn't read them
@@ -30,9 +30,9 @@ import vaultsnapshot.vault.LogicalApi;
  *     than the restored cluster, which limits what {@code recover} can copy from it
  */
 public record RestoreImpact(
-    RestorePayload payload,
+    RestorePayload finalPayload,
     Optional<ConfigFileDeclarations> declarations,
-    boolean isConflictFree,
+    boolean isAdaptedToConfigFile,
     Optional<Consequences> consequences,
     Optional<AccessAfterRestore> accessAfterRestore,
     ServerSettingsImpact settingsImpact,
@@ -56,7 +56,8 @@ public record RestoreImpact(
         checks
             .runOrSkip(() -> DeclarationsReader.read(api, comparison.target(), decrypted.target()))
             .flatMap(found -> found);
-    Optional<RestorePayload> conflictFree = withoutConflicts(payload, declared, decrypted, checks);
+    Optional<RestorePayload> conflictFree =
+        tryRemoveConflicts(payload, declared, decrypted, checks);
 
     Optional<Consequences> consequences = Optional.empty();
     if (decrypted.source().isPresent() && purpose != RestorePurpose.COPY) {
@@ -78,14 +79,14 @@ public record RestoreImpact(
     Optional<AccessAfterRestore> access =
         checks.runOrSkip(
             () -> AccessAfterRestore.of(comparison, payload, decrypted, token, logins));
-    RestorePayload upload = conflictFree.orElse(payload);
+    RestorePayload finalPayload = conflictFree.orElse(payload);
     ServerSettingsImpact settings =
-        ServerSettingsImpact.compare(comparison, purpose, upload, decrypted, checks);
+        ServerSettingsImpact.compare(comparison, purpose, finalPayload, decrypted, checks);
     boolean isBackupNewer =
         checks.runOrSkip(() -> isBackupVersionNewer(comparison, decrypted)).orElse(false);
 
     return new RestoreImpact(
-        upload,
+        finalPayload,
         declared,
         conflictFree.isPresent(),
         consequences,
@@ -111,7 +112,7 @@ public record RestoreImpact(
   }
 
   /** Returns nothing if conflicts with the configuration file may remain. A rewrite has none. */
-  private static Optional<RestorePayload> withoutConflicts(
+  private static Optional<RestorePayload> tryRemoveConflicts(
       RestorePayload payload,
       Optional<ConfigFileDeclarations> declarations,
       DecryptedSnapshots decrypted,
@@ -142,6 +143,6 @@ public record RestoreImpact(
   /** A conflict with the configuration file would keep every node from becoming active. */
   public boolean mayConflictWithConfigFile() {
     boolean declaresNothing = declarations.filter(ConfigFileDeclarations::isEmpty).isPresent();
-    return !isConflictFree && !declaresNothing;
+    return !isAdaptedToConfigFile && !declaresNothing;
   }
 }

@@ -64,7 +64,7 @@ record RestoredLogins(
     List<String> logins = new ArrayList<>();
     for (Mount mount : snapshot.get().namespace("").mounts()) {
       // The only auth method that is always supported is the built-in token method.
-      if (mount.isAuthMethod() && !mount.isAlwaysSupported()) {
+      if (mount.isAuthMethod() && !mount.needsNoCatalogEntry()) {
         logins.add("%s (%s)".formatted(mount.path(), mount.type()));
       }
     }

@@ -15,8 +15,8 @@ import vaultsnapshot.recovery.snapshot.edit.RootTokens;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
 
 /**
- * Restores a snapshot that is rewritten for a cluster. Afterwards, the cluster still has its
- * unseal keys and root tokens.
+ * Restores a snapshot that is rewritten for a cluster. Afterwards, the cluster still has its unseal
+ * keys and root tokens.
  *
  * @param keepsRecord tests whether the snapshot's record at a storage key is uploaded unchanged
  */

@@ -16,8 +16,8 @@ import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.edit.RewrittenArchive;
 
 /**
- * Restores a snapshot that keeps its seal. Afterwards, the cluster has the snapshot's unseal
- * keys and tokens.
+ * Restores a snapshot that keeps its seal. Afterwards, the cluster has the snapshot's unseal keys
+ * and tokens.
  *
  * @param keepsRecoveryKeys whether the CLI has ensured that the cluster's recovery keys stay valid
  * @param unsealKeys the keys for nodes that seal themselves; empty if the user didn't enter them

@@ -48,16 +48,16 @@ public record ServerSettingsImpact(
     }
     Map<String, String> lostAutopilotSettings = new TreeMap<>();
     if (decrypted.source().isPresent() && decrypted.target().isPresent()) {
-      UnsealedSnapshot snapshot = decrypted.source().get();
-      UnsealedSnapshot current = decrypted.target().get();
+      UnsealedSnapshot source = decrypted.source().get();
+      UnsealedSnapshot target = decrypted.target().get();
       checks
-          .runOrSkip(() -> AuditDevices.describeLostByRestore(snapshot, current))
+          .runOrSkip(() -> AuditDevices.describeLostByRestore(source, target))
           .filter(devices -> !devices.isEmpty())
           .map(TargetWarning.LostAuditDevices::new)
           .ifPresent(warnings::add);
       if (payload instanceof RewrittenPayload && !mayBeSameCluster(comparison)) {
         checks
-            .runOrSkip(() -> Autopilot.differingSettings(snapshot, current))
+            .runOrSkip(() -> Autopilot.differingSettings(source, target))
             .ifPresent(lostAutopilotSettings::putAll);
       }
     }
@@ -73,11 +73,11 @@ public record ServerSettingsImpact(
 
   private static boolean wasKeyRotated(ClusterComparison comparison, DecryptedSnapshots decrypted) {
     if (decrypted.source().isPresent() && decrypted.target().isPresent()) {
-      Keyring snapshotKeyring = decrypted.source().get().keyring();
-      Keyring currentKeyring = decrypted.target().get().keyring();
+      Keyring sourceKeyring = decrypted.source().get().keyring();
+      Keyring targetKeyring = decrypted.target().get().keyring();
       // A copy has unrelated keys, so its rollback reverts no rotation.
-      return !snapshotKeyring.hasAllKeysOf(currentKeyring)
-          && snapshotKeyring.sharesKeyWith(currentKeyring);
+      return !sourceKeyring.hasAllKeysOf(targetKeyring)
+          && sourceKeyring.sharesKeyWith(targetKeyring);
     }
     int term = comparison.snapshotOrigin().keyFingerprints().keyringTerm();
     return term > 0 && term < comparison.target().keyFingerprints().keyringTerm();

@@ -38,7 +38,7 @@ record LegacyPlanRules(ApprovedPlan savedPlan, PlanMacs macs, boolean isUndo) {
   boolean acceptsExclusions() {
     return isOldestFormat()
         ? savedPlan.plan().changes().stream().noneMatch(this::writesExcludedPath)
-        : hasOlderExclusionsMac();
+        : hasUnmarkedExclusionsMac();
   }
 
   private boolean writesExcludedPath(PlannedChange change) {
@@ -57,7 +57,7 @@ record LegacyPlanRules(ApprovedPlan savedPlan, PlanMacs macs, boolean isUndo) {
    * current values, or it also covers a moved mount including its deleted KV versions.
    */
   boolean acceptsMac(PlannedChange fresh) {
-    return hasUnmarkedMac(fresh)
+    return hasUnmarkedChangeMac(fresh)
         || fresh
             .movedMountHash()
             .filter(hash ->
@@ -89,12 +89,12 @@ record LegacyPlanRules(ApprovedPlan savedPlan, PlanMacs macs, boolean isUndo) {
       return fresh.action() != Action.UPDATE && predatesRoleConstraints();
     }
     if (FieldDiffs.isRadiusPolicies(field)) {
-      return hasUnmarkedMac(fresh)
+      return hasUnmarkedChangeMac(fresh)
           && (fresh.action() == Action.CREATE || listsFieldWithoutValues(saved, field));
     }
     return FieldDiffs.isGitHubPolicies(field)
         && fresh.action() == Action.CREATE
-        && hasUnmarkedMac(fresh);
+        && hasUnmarkedChangeMac(fresh);
   }
 
   /** Older files list an updated field as sensitive: its name and kind of edit, but no values. */
@@ -107,7 +107,7 @@ record LegacyPlanRules(ApprovedPlan savedPlan, PlanMacs macs, boolean isUndo) {
       matchingEdits.add(FieldDiff.Edit.REMOVE);
     }
     return matchingEdits.stream()
-        .anyMatch(edit -> edit.sensitiveNamesIn(saved.fields()).contains(fresh.name()));
+        .anyMatch(edit -> edit.fieldNamesIn(saved.fields()).contains(fresh.name()));
   }
 
   /**
@@ -129,14 +129,14 @@ record LegacyPlanRules(ApprovedPlan savedPlan, PlanMacs macs, boolean isUndo) {
   }
 
   private boolean predatesRoleConstraints() {
-    return isOldestFormat() || hasOlderExclusionsMac();
+    return isOldestFormat() || hasUnmarkedExclusionsMac();
   }
 
-  private boolean hasOlderExclusionsMac() {
+  private boolean hasUnmarkedExclusionsMac() {
     return savedPlan.matchesExclusionsMac(macs.macOfExclusions(savedPlan.excludedPaths(), NO_MARK));
   }
 
-  private boolean hasUnmarkedMac(PlannedChange fresh) {
+  private boolean hasUnmarkedChangeMac(PlannedChange fresh) {
     return savedPlan.matchesMac(fresh, macs.macOfChange(fresh.path(), fresh.liveValuesHash()));
   }
 }

@@ -28,11 +28,11 @@ public record ServerBinary(Path program, ServerVersion version) {
           "The snapshot comes from %s. This command can't open it, because that requires a licensed Vault Enterprise server."
               .formatted(snapshotVersion));
     }
-    List<ServerBinary> binary = findAll(searchPath);
+    List<ServerBinary> binaries = findAll(searchPath);
     Comparator<ServerBinary> sameProductFirst =
         Comparator.comparing(server -> server.version.isOpenBao() != snapshotVersion.isOpenBao());
     Optional<ServerBinary> usable =
-        binary.stream()
+        binaries.stream()
             // Skip Vault Enterprise, which needs a license to start.
             .filter(server -> !server.version.isEnterprise())
             // Any version of the other product passes, because it never counts as older.
@@ -42,9 +42,9 @@ public record ServerBinary(Path program, ServerVersion version) {
       return usable.get();
     }
     String found =
-        binary.isEmpty()
+        binaries.isEmpty()
             ? "neither 'vault' nor 'bao' is on your PATH"
-            : "%s is %s".formatted(binary.getFirst().program, binary.getFirst().version);
+            : "%s is %s".formatted(binaries.getFirst().program, binaries.getFirst().version);
     throw new ExplainedException(
         "Opening a snapshot requires a compatible server binary on this machine. The snapshot comes from %s, but %s. Install %s."
             .formatted(snapshotVersion, found, describeSuitableServers(snapshotVersion)));
@@ -61,14 +61,14 @@ public record ServerBinary(Path program, ServerVersion version) {
 
   private static List<ServerBinary> findAll(String searchPath)
       throws IOException, InterruptedException {
-    List<ServerBinary> servers = new ArrayList<>();
+    List<ServerBinary> binaries = new ArrayList<>();
     for (String name : List.of("bao", "vault")) {
       Optional<Path> program = findProgram(searchPath, name);
       if (program.isPresent()) {
-        identify(program.get()).ifPresent(servers::add);
+        identify(program.get()).ifPresent(binaries::add);
       }
     }
-    return servers;
+    return binaries;
   }
 
   public static Optional<Path> findProgram(String searchPath, String name) {

@@ -31,7 +31,7 @@ public record FilteredArchive(SealedSnapshot.Archive unfilteredArchive, Predicat
 
     @Override
     public Optional<byte[]> readEntry() throws IOException {
-      while (reader.nextUnder("")) {
+      while (reader.nextWithPrefix("")) {
         if (!isLeftOut.test(reader.key())) {
           return Optional.of(reader.serializedEntry());
         }

@@ -7,8 +7,8 @@ import vaultsnapshot.recovery.snapshot.storage.Keyring;
 /**
  * The keys that open a snapshot: the seal's key decrypts the root key, which decrypts the keyring.
  *
- * @param rootKeyJson the decrypted content of the entry {@value SealedSnapshot#ROOT_KEY_ENTRY},
- *     which is a JSON array with the root key
+ * @param rootKeyJson the decrypted content of the entry {@value
+ *     SealedSnapshot#SEALED_ROOT_KEY_ENTRY}, which is a JSON array with the root key
  */
 @SuppressWarnings("ArrayRecordComponent") // Keys are kept in arrays, so that they can be zeroed.
 public record KeyMaterial(SealKeys sealKeys, byte[] rootKeyJson, Keyring keyring) {

@@ -228,7 +228,7 @@ public final class NamespaceReader {
   public boolean isMountEmpty(Mount mount) throws IOException {
     String prefix = storagePrefixOf(mount);
     try (EntryReader reader = openEntryReader()) {
-      while (reader.nextUnder(prefix)) {
+      while (reader.nextWithPrefix(prefix)) {
         String relativeKey = reader.key().substring(prefix.length());
         if (!mount.initialKeysPattern().matcher(relativeKey).matches()) {
           return false;

@@ -20,9 +20,9 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.seal.SealKeys;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
+import vaultsnapshot.recovery.snapshot.storage.KeysForTestCopy;
 import vaultsnapshot.recovery.snapshot.storage.ParallelScan;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
-import vaultsnapshot.recovery.snapshot.storage.TestCopyKeys;
 
 /**
  * An unsealed snapshot: its keyring is decrypted, so its records can be read.
@@ -103,8 +103,8 @@ public record UnsealedSnapshot(
    * Returns the keys for a test copy into this cluster. They depend on its combined Shamir key, or
    * with auto-unseal on its stored recovery key, so a rekey changes them.
    */
-  public TestCopyKeys keysForTestCopy() throws IOException {
-    return new TestCopyKeys(
+  public KeysForTestCopy keysForTestCopy() throws IOException {
+    return new KeysForTestCopy(
         clusterId()
             .filter(id -> !id.isEmpty())
             .orElseThrow(() -> StoredJson.unknownFormatError(CLUSTER_INFO_KEY)),
@@ -136,7 +136,7 @@ public record UnsealedSnapshot(
   }
 
   /** Returns the path of each namespace below the root, with a trailing slash. */
-  public Set<String> namespacePaths() throws IOException {
+  public Set<String> namespacePathPrefixes() throws IOException {
     return NamespaceReader.storagePrefixesByPath(this).keySet();
   }
 
@@ -146,7 +146,7 @@ public record UnsealedSnapshot(
    */
   public String namespacePrefixOf(String baseNamespace, String path) throws IOException {
     String basePrefix = FullPath.namespacePrefix(baseNamespace);
-    return namespacePaths().stream()
+    return namespacePathPrefixes().stream()
         .filter(namespacePath ->
             namespacePath.startsWith(basePrefix) && (basePrefix + path).startsWith(namespacePath))
         .map(namespacePath -> namespacePath.substring(basePrefix.length()))
@@ -246,7 +246,7 @@ public record UnsealedSnapshot(
   private void visit(EntryReader reader, Collection<String> prefixes, Visitor visitor)
       throws IOException {
     for (String prefix : EntryReader.inArchiveOrder(prefixes)) {
-      while (reader.nextUnder(prefix)) {
+      while (reader.nextWithPrefix(prefix)) {
         String key = reader.key();
         byte[] value = reader.value();
         visitor.accept(key, () -> keyring().decrypt(key, value));

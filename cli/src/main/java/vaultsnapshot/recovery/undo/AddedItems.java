@@ -34,15 +34,15 @@ record AddedItems(List<ChangedItem> changes, MergeInputs inputs, UnsealedSnapsho
 
   /** Returns the current paths of the created items that match the selection. */
   List<FullPath> pathsSelectedBy(UndoSelection selection) throws IOException {
-    boolean revertsRun = inputs.mode.revertsEarlierRun();
+    boolean revertsEarlierRun = inputs.mode.revertsEarlierRun();
     // What a run created can still grant access, even if it is excluded from the revert.
-    UndoSelection selectionToList = revertsRun ? selection.withoutExclusions() : selection;
+    UndoSelection selectionToList = revertsEarlierRun ? selection.withNothingLeftOut() : selection;
     List<ChangedItem> createdItems =
         changes.stream()
             .filter(
                 item -> item.change().kind() == Change.Kind.ADDED && !item.change().createdAgain())
             .toList();
-    Set<String> deletedKeys = revertsRun ? findDeletedKeys(createdItems) : Set.of();
+    Set<String> deletedKeys = revertsEarlierRun ? findDeletedKeys(createdItems) : Set.of();
     Map<FullPath, Optional<FullPath>> currentIdentityPaths = currentPathsOfIdentities();
     return createdItems.stream()
         .filter(item -> !deletedKeys.contains(item.parsedKey().storageKey()))

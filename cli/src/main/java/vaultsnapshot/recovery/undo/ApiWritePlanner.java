@@ -39,7 +39,7 @@ final class ApiWritePlanner {
   private final List<WantedWrite> wantedWrites;
 
   /** By mount UUID: the reverted settings if the undo reverts them, or else the current ones. */
-  private final Map<String, JsonObject> settingsByEngine = new HashMap<>();
+  private final Map<String, JsonObject> kvSettingsByMount = new HashMap<>();
 
   ApiWritePlanner(SnapshotMounts currentMounts, List<WantedWrite> wantedWrites) {
     this.currentMounts = currentMounts;
@@ -47,7 +47,7 @@ final class ApiWritePlanner {
     for (WantedWrite write : wantedWrites) {
       if (write instanceof WantedWrite.Settings settings
           && settings.type().format() == RecordFormat.KV_SETTINGS) {
-        settingsByEngine.put(settings.mount().uuid(), settings.wanted());
+        kvSettingsByMount.put(settings.mount().uuid(), settings.wanted());
       }
     }
   }
@@ -103,10 +103,10 @@ final class ApiWritePlanner {
     // Settings aren't versioned, so changing them loses their current values.
     boolean keepsHistory = settingDiffs.isEmpty() && keepsCurrentValue(now, limits);
     return Difference.of(state, remarks)
-        .withFieldDiffs(state, fields)
+        .plusFieldDiffs(state, fields)
         .withHistoryKept(keepsHistory)
-        .withFormerVersion(rollbackVersion(secret, now, limits))
-        .withLiveStateHash(List.of(now.valueHash(), now.settings()));
+        .withKeptVersion(findKeptVersion(secret, now, limits))
+        .plusLiveValuesHash(List.of(now.valueHash(), now.settings()));
   }
 
   private static boolean hasCurrentValue(SecretState secret) {
@@ -131,7 +131,7 @@ final class ApiWritePlanner {
   private static List<Note> describeLosses(
       WantedWrite.KvSecret secret, SecretState now, KvVersionLimits limits) {
     boolean replacesValue = secret.revertsValue() && hasCurrentValue(now);
-    boolean losesValue = replacesValue && (!hasVersions(now) || limits.losesCurrentVersion());
+    boolean losesValue = replacesValue && (!hasVersions(now) || limits.likelyLosesCurrentVersion());
     List<Note> losses = new ArrayList<>();
     if (replacesValue && now.hasDeletionTime() && !secret.original().hasDeletionTime()) {
       losses.add(SideEffect.REPLACES_EXPIRING_VERSION.note());
@@ -159,7 +159,7 @@ final class ApiWritePlanner {
   }
 
   /** Returns the current version, if the user can still roll back to it after the write. */
-  private Optional<KeptKvVersion> rollbackVersion(
+  private Optional<KeptKvVersion> findKeptVersion(
       WantedWrite.KvSecret secret, SecretState now, KvVersionLimits limits)
       throws IOException, InterruptedException {
     boolean replacesVersion = secret.revertsValue() && hasVersions(now) && hasCurrentValue(now);
@@ -186,13 +186,13 @@ final class ApiWritePlanner {
   }
 
   private JsonObject loadSettingsOf(NamespacedMount engine) throws IOException {
-    if (!settingsByEngine.containsKey(engine.uuid())) {
-      settingsByEngine.put(
+    if (!kvSettingsByMount.containsKey(engine.uuid())) {
+      kvSettingsByMount.put(
           engine.uuid(),
           new KvSecretReader(currentMounts.namespaceReaderOf(engine))
               .engineSettings(engine.tableEntry()));
     }
-    return settingsByEngine.getOrDefault(engine.uuid(), Json.of());
+    return kvSettingsByMount.getOrDefault(engine.uuid(), Json.of());
   }
 
   static PlannedWrite plan(WantedWrite.Settings settings) {
@@ -221,7 +221,7 @@ final class ApiWritePlanner {
     Note note = SideEffect.UNDELETES_VERSIONS.noteWithValues(cancellation.deletionTimes().keySet());
     Difference difference = Difference.of(State.DIFFERENT, List.of(note));
     return PlannedWrite.throughApi(
-        cancellation, difference.withLiveStateHash(cancellation.deletionTimes()));
+        cancellation, difference.plusLiveValuesHash(cancellation.deletionTimes()));
   }
 
   static PlannedWrite plan(WantedWrite.Repair repair) {
@@ -240,7 +240,7 @@ final class ApiWritePlanner {
   private static Difference describeFieldChanges(
       FieldRules rules, JsonObject now, JsonObject wanted) {
     return Difference.ofFields(State.DIFFERENT, FieldDiffs.between(rules, now, wanted))
-        .withLiveStateHash(
+        .plusLiveValuesHash(
             rules.differingFields(now, wanted).stream()
                 .map(field -> rules.normalizedValue(now, field))
                 .toList());

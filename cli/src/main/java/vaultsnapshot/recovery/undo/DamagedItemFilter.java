@@ -26,15 +26,15 @@ final class DamagedItemFilter {
   private final Set<DamagedItem> allDamagedItems;
 
   DamagedItemFilter(
-      List<DamagedItem> unreadableInSnapshots,
+      List<DamagedItem> damagedInSnapshots,
       List<ChangedItem> changes,
       UnsealedSnapshot olderSnapshot,
       UnsealedSnapshot freshSnapshot)
       throws IOException {
-    itemsToReport = new LinkedHashSet<>(unreadableInSnapshots);
-    allDamagedItems = new HashSet<>(unreadableInSnapshots);
+    itemsToReport = new LinkedHashSet<>(damagedInSnapshots);
+    allDamagedItems = new HashSet<>(damagedInSnapshots);
     // The older snapshot translates the cluster's damaged records into the paths that undo uses.
-    DamagedRecords clusterDamage = DamagedRecords.ofView(freshSnapshot);
+    DamagedRecords clusterDamage = DamagedRecords.hiddenIn(freshSnapshot);
     for (DamagedItem item : new DamagedItems(olderSnapshot, List.of(clusterDamage)).all()) {
       allDamagedItems.add(item);
       if (changes.stream().anyMatch(change -> touches(change, item))) {

@@ -85,12 +85,12 @@ public final class DeletedMountOrKey {
    *     are in chronological order
    * @return by path, the index of the last snapshot that has the mount or key, if any does
    */
-  public static Map<String, Integer> findLastPositions(
+  public static Map<String, Integer> findLastSnapshotIndexes(
       List<DeletedMountOrKey> deleted, int snapshotCount, PresenceCheck check)
       throws IOException, InterruptedException {
-    Map<String, Integer> positions = new TreeMap<>();
-    binarySearch(deleted, 0, snapshotCount, check, positions);
-    return positions;
+    Map<String, Integer> indexes = new TreeMap<>();
+    binarySearch(deleted, 0, snapshotCount, check, indexes);
+    return indexes;
   }
 
   private static void binarySearch(
@@ -98,21 +98,21 @@ public final class DeletedMountOrKey {
       int start,
       int end,
       PresenceCheck check,
-      Map<String, Integer> positions)
+      Map<String, Integer> indexes)
       throws IOException, InterruptedException {
     if (deleted.isEmpty() || start >= end) {
       return;
     }
     int middle = (start + end) / 2;
     List<DeletedMountOrKey> present = check.findPresent(middle, deleted);
-    present.forEach(each -> positions.put(each.item.change().path(), middle));
-    binarySearch(present, middle + 1, end, check, positions);
+    present.forEach(each -> indexes.put(each.item.change().path(), middle));
+    binarySearch(present, middle + 1, end, check, indexes);
     binarySearch(
         deleted.stream().filter(each -> !present.contains(each)).toList(),
         start,
         middle,
         check,
-        positions);
+        indexes);
   }
 
   /** Returns the given mounts and keys that a snapshot still has. A recreated one doesn't count. */

@@ -27,7 +27,7 @@ import vaultsnapshot.vault.LogicalApi;
  * @param inputs the items that take part in the merge: before the incident, after it, and now
  */
 record FollowUpFinder(
-    SnapshotMounts olderMounts,
+    SnapshotMounts mountsBefore,
     MergeInputs inputs,
     ClusterWithSnapshot cluster,
     UndoSelection selection) {
@@ -37,7 +37,7 @@ record FollowUpFinder(
     LiveMounts liveMounts = new LiveMounts(LogicalApi.of(cluster.session(), /* namespace= */ ""));
     Set<ItemRef> revokedIssuers =
         PkiIssuerChecks.findRevoked(
-                olderMounts, olderMounts.all(), this::isSelectedAndDeleted, liveMounts)
+                mountsBefore, mountsBefore.all(), this::isSelectedAndDeleted, liveMounts)
             .keySet();
     return revokedIssuers.stream()
         .map(issuer -> new UnrevertedChange(issuer, MergeSkipReason.REVOKED, List.of()))
@@ -62,12 +62,12 @@ record FollowUpFinder(
   MergeResult findFollowUps(boolean endsNow) throws IOException, InterruptedException {
     RepairRequests repairs =
         new RepairRequests(
-            olderMounts,
+            mountsBefore,
             new LiveMounts(LogicalApi.of(cluster.session(), /* namespace= */ "")),
             Optional.of(cluster.mounts()),
             (mount, item) -> mayNeedFollowUp(mount, item, endsNow),
             role -> hasStalePassword(role, endsNow));
-    return new MergeResult(List.copyOf(repairs.find(olderMounts.all())), List.of());
+    return new MergeResult(List.copyOf(repairs.find(mountsBefore.all())), List.of());
   }
 
   private boolean mayNeedFollowUp(NamespacedMount mount, ItemRef item, boolean endsNow) {

@@ -17,7 +17,7 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.write.api.ApiComparer;
 import vaultsnapshot.recovery.write.api.LiveMounts;
 import vaultsnapshot.recovery.write.api.MountClient;
-import vaultsnapshot.recovery.write.api.ServerKinds;
+import vaultsnapshot.recovery.write.api.ServerProducts;
 import vaultsnapshot.recovery.write.api.SystemComparer;
 import vaultsnapshot.vault.LogicalApi;
 
@@ -29,7 +29,8 @@ import vaultsnapshot.vault.LogicalApi;
 record ItemProbes(
     IoSupplier<LogicalApi> apiSupplier, SnapshotMounts mountsBefore, boolean isLiveOpenBao) {
 
-  WriteProbe.ItemState probe(WantedWrite.Item item) throws IOException, InterruptedException {
+  WriteProbe.ItemState probe(WantedWrite.OrdinaryItem item)
+      throws IOException, InterruptedException {
     ParsedStorageKey parsedKey = item.wantedOrCurrent().parsedKey();
     // Determine whether the wanted item is in Vault's or OpenBao's format. If the item still
     // exists, it was merged into the running cluster's format. If it was deleted, it comes
@@ -40,7 +41,7 @@ record ItemProbes(
             : mountsBefore.namespace("").orElseThrow().isOpenBao();
     ApiComparer comparer =
         new ApiComparer(
-            requireLiveMount(item.mount()), new ServerKinds(fromOpenBao, isLiveOpenBao));
+            requireLiveMount(item.mount()), new ServerProducts(fromOpenBao, isLiveOpenBao));
     DifferenceAndWrite comparison = comparer.compare(parsedKey, item.wanted());
     boolean expectsMissingItem = item.current().isEmpty() && !item.wantedOrCurrent().isSettings();
     return classifyState(
@@ -55,7 +56,7 @@ record ItemProbes(
       throws IOException, InterruptedException {
     ApiComparer comparer =
         new ApiComparer(
-            requireLiveMount(settings.mount()), new ServerKinds(isLiveOpenBao, isLiveOpenBao));
+            requireLiveMount(settings.mount()), new ServerProducts(isLiveOpenBao, isLiveOpenBao));
     return classifyState(
         comparer.compareSettings(settings.type(), settings.mount(), settings.wanted()),
         () ->
@@ -103,7 +104,7 @@ record ItemProbes(
       return WriteProbe.AS_WANTED;
     }
     return comparison.difference().state() != Difference.State.WONT_WRITE && isUnchangedCheck.get()
-        ? new WriteProbe.AsBefore(comparison.writeAction())
+        ? new WriteProbe.NeedsWrite(comparison.writeAction())
         : WriteProbe.DRIFTED;
   }
 

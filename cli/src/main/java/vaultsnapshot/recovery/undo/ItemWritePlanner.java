@@ -49,7 +49,8 @@ final class ItemWritePlanner {
    * @param writesPoliciesInPause whether to write an ACL policy during the pause although the API
    *     could write it, because the run pauses anyway
    */
-  PlannedWrite plan(WantedWrite.Item write, boolean writesPoliciesInPause) throws IOException {
+  PlannedWrite plan(WantedWrite.OrdinaryItem write, boolean writesPoliciesInPause)
+      throws IOException {
     String path = write.item().path().text();
     RecordComparison comparison =
         new RecordComparison(write.wanted(), write.current(), write.revertsCredentials());
@@ -65,11 +66,11 @@ final class ItemWritePlanner {
         canApiWriteExactly(write) && !(writesPoliciesInPause && isUnexpiredPolicy(write));
     PauseContent content =
         usesApi ? PauseContent.NOTHING : pauseContentFor(write, path, comparison);
-    return new PlannedWrite(write, difference, content, comparison.referenceChange(write.mount()));
+    return new PlannedWrite(write, difference, content, comparison.idChanges(write.mount()));
   }
 
   /** Returns what the write changes, with the problems for which it must be refused. */
-  private Difference describe(WantedWrite.Item write, RecordComparison comparison)
+  private Difference describe(WantedWrite.OrdinaryItem write, RecordComparison comparison)
       throws IOException {
     StoredItem item = write.wantedOrCurrent();
     Difference difference = comparison.difference();
@@ -80,8 +81,8 @@ final class ItemWritePlanner {
     }
     if (item.parsedKey().type().format() == RecordFormat.APP_ROLE
         && comparison.overwritesAnotherItemsRecord(
-            currentMounts.snapshot().readRecords(item.records().keySet()))) {
-      difference = difference.withProblems(List.of(ItemProblem.ROLE_ID_TAKEN.note()));
+            currentMounts.snapshot().readRecords(item.contentsByKey().keySet()))) {
+      difference = difference.plusProblems(List.of(ItemProblem.ROLE_ID_TAKEN.note()));
     }
 
     // Refuse to recreate an expired ACL policy. Writing it would fail and block the other access
@@ -90,7 +91,7 @@ final class ItemWritePlanner {
         && Policies.isPolicy(write.namespace(), write.item().path())
         && !isUnexpiredPolicy(write)) {
       difference =
-          difference.withProblems(
+          difference.plusProblems(
               List.of(
                   ItemProblem.ERROR.note(
                       "This policy has expired, so it can't be recovered. To read it, run 'vault-snapshot open'.")));
@@ -99,14 +100,14 @@ final class ItemWritePlanner {
   }
 
   /** An expired policy is never written in a pause, because only the API write reports expiry. */
-  private static boolean isUnexpiredPolicy(WantedWrite.Item write) {
+  private static boolean isUnexpiredPolicy(WantedWrite.OrdinaryItem write) {
     return Policies.isPolicy(write.namespace(), write.item().path())
         && !write.wantedOrCurrent().mainRecord().orElseThrow().isExpiredAt(Instant.now());
   }
 
-  private static boolean canApiWriteExactly(WantedWrite.Item write) {
+  private static boolean canApiWriteExactly(WantedWrite.OrdinaryItem write) {
     StoredItem item = write.wantedOrCurrent();
-    if (!ApiComparer.canWrite(write.mount().tableEntry(), item.parsedKey())) {
+    if (!ApiComparer.supports(write.mount().tableEntry(), item.parsedKey())) {
       return false;
     }
     if (write.current().isEmpty()) {
@@ -119,7 +120,7 @@ final class ItemWritePlanner {
   }
 
   private PauseContent pauseContentFor(
-      WantedWrite.Item write, String path, RecordComparison comparison) throws IOException {
+      WantedWrite.OrdinaryItem write, String path, RecordComparison comparison) throws IOException {
     NamespacedMount mount = write.mount();
     PauseItem pauseItem = PauseItem.of(path, mount, write.wantedOrCurrent(), comparison);
     return PauseContent.of(
@@ -131,7 +132,7 @@ final class ItemWritePlanner {
    * its name. The current key may have encrypted or signed data, so it is only overwritten if it
    * has the same key material as the old one.
    */
-  private static boolean mustRenameKey(WantedWrite.Item write) {
+  private static boolean mustRenameKey(WantedWrite.OrdinaryItem write) {
     return write.wantedOrCurrent().parsedKey().type().holdsKeyMaterial()
         && write.revertsCredentials()
         && write.current().isPresent()

@@ -31,10 +31,10 @@ record KvSecretReverter(MountClient engine, StepWriter writer) {
 
   private static final List<String> WHOLE_ENGINE = List.of("");
 
-  void run(SnapshotMounts older, List<WantedWrite.KvSecret> secrets)
+  void run(SnapshotMounts mountsBefore, List<WantedWrite.KvSecret> secrets)
       throws IOException, InterruptedException {
     Map<String, WantedWrite.KvSecret> valueReverts = new HashMap<>();
-    NamespacedMount oldMount = older.byUuid(engine.uuid()).orElseThrow();
+    NamespacedMount mountBefore = mountsBefore.byUuid(engine.uuid()).orElseThrow();
     ParallelCalls.run(
         engine.api().parallelism(),
         calls -> {
@@ -46,13 +46,13 @@ record KvSecretReverter(MountClient engine, StepWriter writer) {
             }
           }
           Set<String> names = valueReverts.keySet();
-          new KvSecretReader(older.namespaceReaderOf(oldMount))
+          new KvSecretReader(mountsBefore.namespaceReaderOf(mountBefore))
               .read(
-                  oldMount.tableEntry(),
+                  mountBefore.tableEntry(),
                   names.size() < MIN_SECRETS_FOR_FULL_SCAN ? names : WHOLE_ENGINE,
                   new NewestVersionFilter(names),
                   (path, value) -> {
-                    String name = path.substring(oldMount.tableEntry().path().length());
+                    String name = path.substring(mountBefore.tableEntry().path().length());
                     WantedWrite.KvSecret secret = Objects.requireNonNull(valueReverts.get(name));
                     calls.add(() -> write(secret, () -> Optional.of(value.read())));
                   });
@@ -71,12 +71,12 @@ record KvSecretReverter(MountClient engine, StepWriter writer) {
     LiveSecret live =
         new LiveSecret(engine, secret.original().name(), /* engineConfig= */ Json.of());
     if (isAsPlanned(live, secret)) {
-      return new WriteProbe.AsBefore(() -> live.write(secret.settings(), value));
+      return new WriteProbe.NeedsWrite(() -> live.write(secret.settings(), value));
     }
     boolean isWritten =
         value.isEmpty()
             ? live.hasMetadata()
-            : live.hasValueAfter(
+            : live.hasValueInVersionAfter(
                 value.get(), secret.current().map(SecretState::version).orElse(0L));
     return isWritten && live.hasSettings(secret.settings())
         ? WriteProbe.AS_WANTED
@@ -107,7 +107,7 @@ record KvSecretReverter(MountClient engine, StepWriter writer) {
   }
 
   /** Cancels by undeleting, which recomputes a deletion time from the current settings. */
-  static WriteProbe.ItemState probeUndelete(
+  static WriteProbe.ItemState probeCancelDeletions(
       MountClient engine, WantedWrite.CancelDeletions cancellation)
       throws IOException, InterruptedException {
     JsonObject versions =
@@ -126,7 +126,7 @@ record KvSecretReverter(MountClient engine, StepWriter writer) {
             .toList();
     return scheduled.isEmpty()
         ? WriteProbe.AS_WANTED
-        : new WriteProbe.AsBefore(() ->
+        : new WriteProbe.NeedsWrite(() ->
             engine.write("undelete/" + cancellation.secretName(), Json.of("versions", scheduled)));
   }
 

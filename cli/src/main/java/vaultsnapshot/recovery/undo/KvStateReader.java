@@ -89,15 +89,15 @@ final class KvStateReader {
     // Keys from a snapshot taken before an upgrade from KV v1 don't exist in this snapshot.
     boolean seeksByKey =
         keys.size() < MIN_SECRETS_FOR_FULL_SCAN
-            && keys.stream().allMatch(key -> key.startsWith(mount.secretIndexPrefix()));
+            && keys.stream().allMatch(key -> key.startsWith(mount.secretsPrefix()));
     Instant takenAt = snapshot.takenAt();
     Map<String, KvMetadata> secretsNeedingValue = new HashMap<>();
     snapshot.scan(
-        seeksByKey ? keys : List.of(mount.secretIndexPrefix()),
+        seeksByKey ? keys : List.of(mount.secretsPrefix()),
         (key, content) -> {
           KvMetadata metadata = KvMetadata.read(key, content.read());
           if (keysByName.containsKey(metadata.name())) {
-            boolean hasValue = !metadata.isDeleted(takenAt);
+            boolean hasValue = !metadata.isDeletedOrGone(takenAt);
             addState(stateWithoutValue(metadata, hasValue));
             if (hasValue && needsValue.test(storagePrefix + metadata.name())) {
               secretsNeedingValue.put(metadata.name(), metadata);

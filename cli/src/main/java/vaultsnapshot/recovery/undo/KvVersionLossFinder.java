@@ -40,9 +40,9 @@ import vaultsnapshot.recovery.write.api.KvVersionLimits;
  */
 final class KvVersionLossFinder {
 
-  private final SnapshotMounts older;
+  private final SnapshotMounts mountsBefore;
   private final MergeInputs inputs;
-  private final SnapshotMounts fresh;
+  private final SnapshotMounts mountsNow;
   private final UndoSelection selection;
   private final Instant incidentStart;
   private final Instant now;
@@ -73,19 +73,19 @@ final class KvVersionLossFinder {
   private record RemovedRange(ItemRef item, long start, long end) {}
 
   KvVersionLossFinder(
-      SnapshotMounts older,
+      SnapshotMounts mountsBefore,
       MergeInputs inputs,
-      SnapshotMounts fresh,
+      SnapshotMounts mountsNow,
       UndoSelection selection,
       MergeResult mainMerge)
       throws IOException {
-    this.older = older;
+    this.mountsBefore = mountsBefore;
     this.inputs = inputs;
-    this.fresh = fresh;
+    this.mountsNow = mountsNow;
     this.selection = selection;
     // Start one second early, because the snapshot's time is rounded to seconds.
-    this.incidentStart = older.snapshot().takenAt().minusSeconds(1);
-    this.now = fresh.snapshot().takenAt();
+    this.incidentStart = mountsBefore.snapshot().takenAt().minusSeconds(1);
+    this.now = mountsNow.snapshot().takenAt();
     this.conflictingIds =
         mainMerge.unrevertedChanges().stream()
             .filter(change ->
@@ -98,22 +98,23 @@ final class KvVersionLossFinder {
   MergeResult find() throws IOException {
     Map<String, Map<String, LimitChange>> secretLimitsByEngine = findChangedSecretLimits();
     List<MergeResult> found = new ArrayList<>();
-    for (NamespacedMount old : older.all()) {
+    for (NamespacedMount before : mountsBefore.all()) {
       Optional<KvMount> kvMount =
-          KvMount.of(old.tableEntry(), older.namespaceReaderOf(old)).filter(KvMount::isVersioned);
-      Optional<NamespacedMount> currentMount = fresh.byUuid(old.uuid());
-      if (kvMount.isEmpty() || currentMount.isEmpty()) {
+          KvMount.of(before.tableEntry(), mountsBefore.namespaceReaderOf(before))
+              .filter(KvMount::isVersioned);
+      Optional<NamespacedMount> mountNow = mountsNow.byUuid(before.uuid());
+      if (kvMount.isEmpty() || mountNow.isEmpty()) {
         continue;
       }
-      Optional<LimitChange> changed = findChangedEngineLimits(old, kvMount.get());
+      Optional<LimitChange> changed = findChangedEngineLimits(before, kvMount.get());
       Map<String, LimitChange> secretLimits =
-          secretLimitsByEngine.getOrDefault(old.uuid(), Map.of());
+          secretLimitsByEngine.getOrDefault(before.uuid(), Map.of());
       if (changed.isPresent() || !secretLimits.isEmpty()) {
-        JsonObject currentSettings =
-            new KvSecretReader(fresh.namespaceReaderOf(currentMount.get()))
-                .engineSettings(currentMount.get().tableEntry());
-        LimitChange engineLimits = changed.orElse(LimitChange.unchanged(currentSettings));
-        found.add(scanMount(old, currentMount.get(), kvMount.get(), engineLimits, secretLimits));
+        JsonObject settingsNow =
+            new KvSecretReader(mountsNow.namespaceReaderOf(mountNow.get()))
+                .engineSettings(mountNow.get().tableEntry());
+        LimitChange engineLimits = changed.orElse(LimitChange.unchanged(settingsNow));
+        found.add(scanMount(before, mountNow.get(), kvMount.get(), engineLimits, secretLimits));
       }
     }
     return MergeResult.join(found.stream());
@@ -123,15 +124,16 @@ final class KvVersionLossFinder {
   private Map<String, Map<String, LimitChange>> findChangedSecretLimits() {
     Map<String, Map<String, LimitChange>> found = new HashMap<>();
     for (Map.Entry<String, SecretState> entry : inputs.before.secrets().entrySet()) {
-      SecretState old = entry.getValue();
-      FullPath path = older.byUuid(old.engineUuid()).orElseThrow().path().append(old.name());
+      SecretState before = entry.getValue();
+      FullPath path =
+          mountsBefore.byUuid(before.engineUuid()).orElseThrow().path().append(before.name());
       SecretState after = inputs.after.secrets().get(entry.getKey());
       if (after == null) {
         continue;
       }
-      LimitChange limits = new LimitChange(old.settings(), after.settings());
+      LimitChange limits = new LimitChange(before.settings(), after.settings());
       if (willBeReverted(limits, ItemRef.of(entry.getKey(), path))) {
-        found.computeIfAbsent(old.engineUuid(), _ -> new HashMap<>()).put(old.name(), limits);
+        found.computeIfAbsent(before.engineUuid(), _ -> new HashMap<>()).put(before.name(), limits);
       }
     }
     return found;
@@ -141,7 +143,7 @@ final class KvVersionLossFinder {
     if (inputs.after.activeMount(mount.uuid()).isEmpty()) {
       return Optional.empty();
     }
-    String id = kvMount.rootStoragePrefix() + "config";
+    String id = kvMount.entriesPrefix() + "config";
     return Optional.of(new LimitChange(settingsIn(inputs.before, id), settingsIn(inputs.after, id)))
         .filter(limits -> willBeReverted(limits, ItemRef.of(id, mount.path().append("config"))));
   }
@@ -158,36 +160,37 @@ final class KvVersionLossFinder {
 
   /** Checks every secret in one engine. {@code secretLimits} has only changed limits, by name. */
   private MergeResult scanMount(
-      NamespacedMount old,
-      NamespacedMount currentMount,
+      NamespacedMount before,
+      NamespacedMount mountNow,
       KvMount kvMount,
-      LimitChange engine,
+      LimitChange engineLimits,
       Map<String, LimitChange> secretLimits)
       throws IOException {
     List<WantedWrite> cancellations = new ArrayList<>();
     Map<String, RemovedRange> removedRanges = new HashMap<>();
-    UnsealedSnapshot snapshot = fresh.snapshot();
+    UnsealedSnapshot snapshot = mountsNow.snapshot();
     snapshot.scan(
-        List.of(kvMount.secretIndexPrefix()),
+        List.of(kvMount.secretsPrefix()),
         (key, content) -> {
           KvMetadata metadata = KvMetadata.read(key, content.read());
           String name = metadata.name();
-          ItemRef item = ItemRef.of(older.storagePrefixOf(old) + name, old.path().append(name));
-          if (selection.isExcludedOrUnwritable(item)) {
+          ItemRef item =
+              ItemRef.of(mountsBefore.storagePrefixOf(before) + name, before.path().append(name));
+          if (selection.mustNotAffect(item)) {
             return;
           }
           LimitChange limitsOfSecret =
               secretLimits.getOrDefault(name, LimitChange.unchanged(metadata.settings()));
           Map<Long, Instant> deletions =
               findDeletionsToCancel(
-                  item, metadata, limitsOfSecret, engineLimitsForExpiry(item, engine));
+                  item, metadata, limitsOfSecret, engineLimitsForExpiry(item, engineLimits));
           if (!deletions.isEmpty()) {
-            cancellations.add(new WantedWrite.CancelDeletions(item, currentMount, name, deletions));
+            cancellations.add(new WantedWrite.CancelDeletions(item, mountNow, name, deletions));
           }
-          findRemovedRange(item, metadata, limitsOfSecret, engine)
+          findRemovedRange(item, metadata, limitsOfSecret, engineLimits)
               .ifPresent(range -> removedRanges.put(key, range));
         });
-    return new MergeResult(cancellations, reportVersionsInOlderSnapshot(removedRanges));
+    return new MergeResult(cancellations, reportVersionsInSnapshot(removedRanges));
   }
 
   /**
@@ -195,20 +198,20 @@ final class KvVersionLossFinder {
    * value is reverted, that old setting is ignored, only for compatibility: existing saved plans
    * ignore it, and would be outdated if the secret gained an undelete that they don't list.
    */
-  private LimitChange engineLimitsForExpiry(ItemRef item, LimitChange engine) {
-    if (KvVersionLimits.disablesExpiry(engine.before()) && hasValueToRevert(item)) {
-      return new LimitChange(new JsonObject(), engine.after());
+  private LimitChange engineLimitsForExpiry(ItemRef item, LimitChange engineLimits) {
+    if (KvVersionLimits.disablesExpiry(engineLimits.before()) && hasValueToRevert(item)) {
+      return new LimitChange(new JsonObject(), engineLimits.after());
     }
-    return engine;
+    return engineLimits;
   }
 
   /** Returns the deletion times that the incident's shorter lifetime has set, by version. */
   private Map<Long, Instant> findDeletionsToCancel(
-      ItemRef item, KvMetadata metadata, LimitChange limitsOfSecret, LimitChange engine) {
+      ItemRef item, KvMetadata metadata, LimitChange limitsOfSecret, LimitChange engineLimits) {
     Optional<Duration> oldLifetime =
-        KvVersionLimits.versionLifetime(limitsOfSecret.before(), engine.before());
+        KvVersionLimits.versionLifetime(limitsOfSecret.before(), engineLimits.before());
     Optional<Duration> shorterLifetime =
-        KvVersionLimits.versionLifetime(limitsOfSecret.after(), engine.after())
+        KvVersionLimits.versionLifetime(limitsOfSecret.after(), engineLimits.after())
             .filter(lifetime -> oldLifetime.isEmpty() || lifetime.compareTo(oldLifetime.get()) < 0);
     if (shorterLifetime.isEmpty()) {
       return Map.of();
@@ -226,9 +229,9 @@ final class KvVersionLossFinder {
    * went from 10 to 2, a secret at version 12 has lost the versions 3 to 10.
    */
   private static Optional<RemovedRange> findRemovedRange(
-      ItemRef item, KvMetadata metadata, LimitChange limitsOfSecret, LimitChange engine) {
-    long oldLimit = KvVersionLimits.maxVersions(limitsOfSecret.before(), engine.before());
-    long newLimit = KvVersionLimits.maxVersions(limitsOfSecret.after(), engine.after());
+      ItemRef item, KvMetadata metadata, LimitChange limitsOfSecret, LimitChange engineLimits) {
+    long oldLimit = KvVersionLimits.maxVersions(limitsOfSecret.before(), engineLimits.before());
+    long newLimit = KvVersionLimits.maxVersions(limitsOfSecret.after(), engineLimits.after());
     long oldestUnderOldLimit = Math.max(1, metadata.currentVersion() - oldLimit + 1);
     if (newLimit < oldLimit && oldestUnderOldLimit < metadata.oldestVersion()) {
       return Optional.of(new RemovedRange(item, oldestUnderOldLimit, metadata.oldestVersion()));
@@ -237,13 +240,13 @@ final class KvVersionLossFinder {
   }
 
   private boolean hasValueToRevert(ItemRef item) {
-    SecretState old = inputs.before.secrets().get(item.id());
+    SecretState before = inputs.before.secrets().get(item.id());
     SecretState after = inputs.after.secrets().get(item.id());
     return selection.selects(item)
-        && old != null
+        && before != null
         && after != null
-        && old.valueHash().isPresent()
-        && !old.valueHash().equals(after.valueHash());
+        && before.valueHash().isPresent()
+        && !before.valueHash().equals(after.valueHash());
   }
 
   /**
@@ -262,10 +265,10 @@ final class KvVersionLossFinder {
   }
 
   /** Reports the removed versions that the older snapshot has. Ranges are by KV metadata key. */
-  private List<UnrevertedChange> reportVersionsInOlderSnapshot(
-      Map<String, RemovedRange> removedRanges) throws IOException {
+  private List<UnrevertedChange> reportVersionsInSnapshot(Map<String, RemovedRange> removedRanges)
+      throws IOException {
     List<UnrevertedChange> reported = new ArrayList<>();
-    UnsealedSnapshot snapshot = older.snapshot();
+    UnsealedSnapshot snapshot = mountsBefore.snapshot();
     snapshot.scan(
         removedRanges.keySet(),
         (key, content) -> {

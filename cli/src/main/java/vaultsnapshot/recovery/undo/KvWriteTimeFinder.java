@@ -32,7 +32,7 @@ final class KvWriteTimeFinder {
         // Start with only the time of the last change, so that the plan can show it even if the
         // scan below can't determine the times of all changes.
         WriteTimes lastChangeTime =
-            new WriteTimes(List.of(item.change().at().get()), /* areOutsideWindow= */ false);
+            new WriteTimes(List.of(item.change().at().get()), /* areAllOutsideWindow= */ false);
         item.fullPaths().forEach(path -> timesByPath.put(new FullPath(path), lastChangeTime));
         // A recreated secret's version numbers start again, so its metadata can't be compared.
         if (!item.change().createdAgain()) {

@@ -24,33 +24,31 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
  */
 final class LostItemFinder {
   private final SnapshotMounts mountsBefore;
-  private final StorageKeyParser olderKeyParser;
-  private final SnapshotMounts currentMounts;
-  private final Instant freshTakenAt;
-  private final Instant olderTakenAt;
+  private final StorageKeyParser keyParser;
+  private final SnapshotMounts mountsNow;
+  private final Instant timeNow;
+  private final Instant timeBefore;
 
   record LostItem(ParsedStorageKey parsedKey, String id) {}
 
-  LostItemFinder(
-      SnapshotMounts mountsBefore, StorageKeyParser olderKeyParser, SnapshotMounts currentMounts)
+  LostItemFinder(SnapshotMounts mountsBefore, StorageKeyParser keyParser, SnapshotMounts mountsNow)
       throws IOException {
     this.mountsBefore = mountsBefore;
-    this.olderKeyParser = olderKeyParser;
-    this.currentMounts = currentMounts;
-    this.freshTakenAt = currentMounts.snapshot().takenAt();
-    this.olderTakenAt = mountsBefore.snapshot().takenAt();
+    this.keyParser = keyParser;
+    this.mountsNow = mountsNow;
+    this.timeNow = mountsNow.snapshot().takenAt();
+    this.timeBefore = mountsBefore.snapshot().takenAt();
   }
 
   List<LostItem> find(ClusterState stateBefore, ClusterState stateAfter) throws IOException {
     List<LostItem> lostItems = new ArrayList<>();
-    for (MountState old : stateBefore.mounts().values()) {
-      Optional<String> oldPrefix = Optional.of(old.storagePrefix());
+    for (MountState before : stateBefore.mounts().values()) {
+      Optional<String> prefixBefore = Optional.of(before.storagePrefix());
       Optional<String> prefixAfter =
-          stateAfter.activeMount(old.uuid()).map(MountState::storagePrefix);
-      Optional<String> prefixNow =
-          currentMounts.byUuid(old.uuid()).map(currentMounts::storagePrefixOf);
-      if (!prefixAfter.equals(oldPrefix) && prefixNow.equals(oldPrefix)) {
-        lostItems.addAll(findIn(old));
+          stateAfter.activeMount(before.uuid()).map(MountState::storagePrefix);
+      Optional<String> prefixNow = mountsNow.byUuid(before.uuid()).map(mountsNow::storagePrefixOf);
+      if (!prefixAfter.equals(prefixBefore) && prefixNow.equals(prefixBefore)) {
+        lostItems.addAll(findIn(before));
       }
     }
     return lostItems;
@@ -60,13 +58,13 @@ final class LostItemFinder {
   private List<LostItem> findIn(MountState mount) throws IOException {
     List<LostItem> lostItems = new ArrayList<>();
     NamespaceReader namespace = mountsBefore.namespaceReaderOf(mount.mount());
-    try (EntryReader old = namespace.openEntryReader();
-        EntryReader freshReader = new EntryReader(currentMounts.snapshot().archive().open())) {
-      while (old.nextUnder(mount.storagePrefix())) {
+    try (EntryReader before = namespace.openEntryReader();
+        EntryReader now = new EntryReader(mountsNow.snapshot().archive().open())) {
+      while (before.nextWithPrefix(mount.storagePrefix())) {
         boolean isUnchanged =
-            freshReader.seekTo(old.key()) && Arrays.equals(old.value(), freshReader.value());
+            now.seekTo(before.key()) && Arrays.equals(before.value(), now.value());
         if (!isUnchanged) {
-          readItem(namespace, old).ifPresent(lostItems::add);
+          readItem(namespace, before).ifPresent(lostItems::add);
         }
       }
     }
@@ -76,15 +74,15 @@ final class LostItemFinder {
   /** Returns the item in the reader's record, unless it is internal or has expired by now. */
   private Optional<LostItem> readItem(NamespaceReader namespace, EntryReader reader)
       throws IOException {
-    ParsedStorageKey parsedKey = olderKeyParser.parse(reader.key());
+    ParsedStorageKey parsedKey = keyParser.parse(reader.key());
     RecordFormat format = parsedKey.type().format();
     if (!format.isUserManaged() && !format.isSettings()) {
       return Optional.empty();
     }
     // Records of these formats hold exactly one item.
     ItemRecord record =
-        RecordParser.parse(parsedKey, namespace.decrypt(reader), olderTakenAt).getFirst();
-    if (record.isExpiredAt(freshTakenAt)) {
+        RecordParser.parse(parsedKey, namespace.decrypt(reader), timeBefore).getFirst();
+    if (record.isExpiredAt(timeNow)) {
       return Optional.empty();
     }
     return Optional.of(new LostItem(parsedKey, record.id()));

@@ -76,9 +76,9 @@ public final class ManualRevertRules {
   public Optional<KeptKvVersion> findRollbackVersion(PlannedChange change) {
     return change
         .keptVersion()
-        .filter(formerVersion ->
-            !formerVersion.hasDeletionTime()
-                && isUnmoved(formerVersion.secretPath())
+        .filter(keptVersion ->
+            !keptVersion.hasDeletionTime()
+                && isUnmoved(keptVersion.secretPath())
                 && expiryChangesFor(change).isEmpty());
   }
 

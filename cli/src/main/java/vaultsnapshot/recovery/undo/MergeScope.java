@@ -34,8 +34,8 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * unchanged ones. It reads that same set from each of the three snapshots.
  *
  * <p>A read covers only the items that were added before it. So add the items first, and then call
- * {@link #readFrom} and {@link #readSecrets} for each snapshot. Whoever adds more items later must
- * read the older snapshot again.
+ * {@link #readStateWithoutSecrets} and {@link #readSecrets} for each snapshot. Whoever adds more
+ * items later must read the older snapshot again.
  */
 final class MergeScope {
   /** The merge compares these records, but never copies them from the snapshot. */
@@ -102,9 +102,10 @@ final class MergeScope {
 
   /**
    * Remembers the contents of each movable mount that took a deleted mount's path. From then on,
-   * {@link #readFrom} reports changes in them, so call this just before reading the current state.
+   * {@link #readStateWithoutSecrets} reports changes in them, so call this just before reading the
+   * current state.
    */
-  void rememberSuccessors(SnapshotMounts after) throws IOException {
+  void rememberReplacementMounts(SnapshotMounts after) throws IOException {
     Set<FullPath> freedPaths = new HashSet<>();
     for (NamespacedMount oldMount : older.all()) {
       if (after.byUuid(oldMount.uuid()).isEmpty()) {
@@ -113,7 +114,7 @@ final class MergeScope {
     }
     for (NamespacedMount mount : after.all()) {
       boolean isNew = older.byUuid(mount.uuid()).isEmpty();
-      if (isNew && freedPaths.contains(mount.path()) && MountWritePlanner.isSafeToRename(mount)) {
+      if (isNew && freedPaths.contains(mount.path()) && MountWritePlanner.isMovableEngine(mount)) {
         successorContents.put(mount.uuid(), new MountContents(after, mount));
       }
     }
@@ -174,7 +175,7 @@ final class MergeScope {
    * @param quotaPaths the path that each quota limits, as the running server reports it. Empty for
    *     a past state
    */
-  ClusterState readFrom(SnapshotMounts mounts, Map<String, FullPath> quotaPaths)
+  ClusterState readStateWithoutSecrets(SnapshotMounts mounts, Map<String, FullPath> quotaPaths)
       throws IOException {
     UnsealedSnapshot snapshot = mounts.snapshot();
     StorageKeyParser keyParser = new StorageKeyParser(snapshot);

@@ -32,8 +32,8 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
  */
 final class MountContents {
   private final String mountPath;
-  private final Map<String, ItemRecord> partsById = new HashMap<>();
-  private final Map<String, byte[]> recordHashesById = new HashMap<>();
+  private final Map<String, ItemRecord> recordsById = new HashMap<>();
+  private final Map<String, byte[]> contentHashesById = new HashMap<>();
 
   MountContents(SnapshotMounts mounts, NamespacedMount mount) throws IOException {
     mountPath = mount.fullPathText();
@@ -49,8 +49,8 @@ final class MountContents {
             byte[] bytes = content.read();
             byte[] hash = Sha256.newDigest().digest(bytes);
             for (ItemRecord record : RecordParser.parse(parsedKey, bytes, takenAt)) {
-              partsById.put(record.id(), record);
-              recordHashesById.put(record.id(), hash);
+              recordsById.put(record.id(), record);
+              contentHashesById.put(record.id(), hash);
             }
           }
         });
@@ -59,7 +59,7 @@ final class MountContents {
   /** Returns the paths of the items, relative to the mount. Settings aren't items. */
   SortedSet<String> itemPaths() {
     SortedSet<String> itemPaths = new TreeSet<>();
-    for (ItemRecord record : partsById.values()) {
+    for (ItemRecord record : recordsById.values()) {
       if (!record.type().format().isSettings()) {
         itemPaths.add(relativePathOf(record));
       }
@@ -70,19 +70,19 @@ final class MountContents {
   /** Returns what was added, changed or deleted since an earlier state, relative to the mount. */
   SortedSet<String> pathsChangedSince(MountContents earlier, Instant now) {
     SortedSet<String> changedPaths = new TreeSet<>();
-    for (ItemRecord record : partsById.values()) {
-      ItemRecord earlierRecord = earlier.partsById.get(record.id());
+    for (ItemRecord record : recordsById.values()) {
+      ItemRecord earlierRecord = earlier.recordsById.get(record.id());
       // Unlike a deletion, a KV version's expiry leaves the record as it is.
       boolean wasWritten =
           !Arrays.equals(
-              recordHashesById.get(record.id()), earlier.recordHashesById.get(record.id()));
+              contentHashesById.get(record.id()), earlier.contentHashesById.get(record.id()));
       if (earlierRecord == null
           || (wasWritten && !ItemComparison.forward(earlierRecord, record).isSame())) {
         changedPaths.add(relativePathOf(record));
       }
     }
-    for (ItemRecord earlierRecord : earlier.partsById.values()) {
-      if (!partsById.containsKey(earlierRecord.id()) && !earlierRecord.isExpiredAt(now)) {
+    for (ItemRecord earlierRecord : earlier.recordsById.values()) {
+      if (!recordsById.containsKey(earlierRecord.id()) && !earlierRecord.isExpiredAt(now)) {
         changedPaths.add(earlier.relativePathOf(earlierRecord));
       }
     }
@@ -101,7 +101,7 @@ final class MountContents {
 
   private String hashWithout(List<String> omittedFields) {
     MessageDigest digest = Sha256.newDigest();
-    for (ItemRecord record : new TreeMap<>(partsById).values()) {
+    for (ItemRecord record : new TreeMap<>(recordsById).values()) {
       JsonObject fields = record.fields().deepCopy();
       record.type().fieldRules().ignoredFields().forEach(fields::remove);
       omittedFields.forEach(fields::remove);

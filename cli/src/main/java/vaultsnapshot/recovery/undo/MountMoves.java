@@ -40,7 +40,7 @@ public record MountMoves(
         pending.add(new PendingMove(move.current(), move.original(), write.change()));
       } else if (write.wantedWrite() instanceof WantedWrite.MountRecovery mount) {
         mount
-            .occupant()
+            .successor()
             .filter(successor -> pauseContent.movedAsidePaths().containsKey(successor.uuid()))
             .ifPresent(successor -> steps.add(quotaUpdateStep(successor.mount(), write.change())));
         if (mount.waitsForMove()) {
@@ -106,7 +106,7 @@ public record MountMoves(
     if (!Remount.isMountedAt(apiSupplier.get(), currentMount)) {
       throw mountClient.changedSincePlanError();
     }
-    return new WriteProbe.AsBefore(() -> Remount.move(mountClient, target));
+    return new WriteProbe.NeedsWrite(() -> Remount.move(mountClient, target));
   }
 
   /** The pause changes only the mount table, so the rate limit quotas still have the old path. */

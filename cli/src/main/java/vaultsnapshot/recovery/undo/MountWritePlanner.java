@@ -51,37 +51,37 @@ record MountWritePlanner(
       remarks.add(SideEffect.REVOKES_LEASES.note(leaseCount));
     }
     return PlannedWrite.throughApi(
-        move, Difference.of(State.DIFFERENT, remarks).withLiveStateHash(currentMount.path()));
+        move, Difference.of(State.DIFFERENT, remarks).plusLiveValuesHash(currentMount.path()));
   }
 
   PlannedWrite plan(WantedWrite.MountRecovery write) throws IOException, InterruptedException {
     NamespacedMount original = write.original();
     List<MountItem> leftOutItems = findLeftOutItems(write);
     Difference difference = MountItem.wholeMountDifference(mountsBefore, original, leftOutItems);
-    Displacement displacement = Displacement.NONE;
-    if (write.occupant().isPresent()) {
-      MountState occupant = write.occupant().get();
-      difference = difference.asRecreated().withLiveStateHash(occupant.mount().uuid());
-      displacement = planDisplacement(occupant);
+    Displacement displacement = Displacement.NOTHING_DISPLACED;
+    if (write.successor().isPresent()) {
+      MountState successor = write.successor().get();
+      difference = difference.asRecreated().plusLiveValuesHash(successor.mount().uuid());
+      displacement = planDisplacement(successor);
     }
 
     // If another mount must move back first, this one waits at a temporary path: see MountMoves.
     NamespacedMount target = write.waitsForMove() ? MountMerge.atTemporaryPath(original) : original;
-    Set<String> omittedKeys =
+    Set<String> leftOutKeys =
         leftOutItems.stream()
             .flatMap(item -> item.storageKeys().stream())
             .collect(Collectors.toSet());
     return new PlannedWrite(
         write,
-        difference.withRemarks(/* stateIfDifferent= */ State.MISSING, displacement.remarks()),
+        difference.plusRemarks(/* stateIfDifferent= */ State.MISSING, displacement.remarks()),
         new PauseContent(
             List.of(target),
-            omittedKeys,
+            leftOutKeys,
             displacement.movedAsidePaths(),
             /* items= */ List.of(),
             /* dependentChanges= */ List.of()),
         idIndexes.idChangesForMount(original, displacement.replacedMounts()),
-        displacement.movedContentsHash());
+        displacement.movedMountHash());
   }
 
   /** What happens to the successor, which is the mount that now has a deleted mount's path. */
@@ -89,19 +89,19 @@ record MountWritePlanner(
       List<Note> remarks,
       List<NamespacedMount> replacedMounts,
       Map<String, String> movedAsidePaths,
-      Optional<MountHash> movedContentsHash) {
-    static final Displacement NONE =
+      Optional<MountHash> movedMountHash) {
+    static final Displacement NOTHING_DISPLACED =
         new Displacement(List.of(), List.of(), Map.of(), Optional.empty());
   }
 
-  private Displacement planDisplacement(MountState occupant) throws IOException {
-    NamespacedMount mount = occupant.mount();
-    if (occupant.isNewAndEmpty()) {
+  private Displacement planDisplacement(MountState successor) throws IOException {
+    NamespacedMount mount = successor.mount();
+    if (successor.isNewAndEmpty()) {
       Note remark = SideEffect.REPLACES_EMPTY_MOUNT.note(mount.tableEntry().type());
       return new Displacement(List.of(remark), List.of(mount), Map.of(), Optional.empty());
     }
     if (!mayMoveAside(mount)) {
-      return Displacement.NONE; // It stays, and BlockerFinder reports the conflict.
+      return Displacement.NOTHING_DISPLACED; // It stays, and BlockerFinder reports the conflict.
     }
 
     NamespacedMount renamed = mount.withPath(findFreePath(mount));
@@ -116,14 +116,14 @@ record MountWritePlanner(
   /** Returns the items that the user excluded, or didn't select while selecting others. */
   private List<MountItem> findLeftOutItems(WantedWrite.MountRecovery write) throws IOException {
     FullPath path = write.original().path();
-    boolean wantsAll = selection.selects(write.item());
-    if (wantsAll && !selection.excludesInside(path)) {
+    boolean selectsAll = selection.selects(write.item());
+    if (selectsAll && !selection.excludesInside(path)) {
       return List.of();
     }
-    Predicate<MountItem> isWanted =
-        each -> wantsAll || each.isMountWide() || selection.selects(each.item());
-    return MountItem.excludableIn(mountsBefore, write.original()).stream()
-        .filter(each -> selection.mustNotWrite(each.item()) || !isWanted.test(each))
+    Predicate<MountItem> isSelected =
+        each -> selectsAll || each.isMountWide() || selection.selects(each.item());
+    return MountItem.listIn(mountsBefore, write.original()).stream()
+        .filter(each -> selection.mustNotWrite(each.item()) || !isSelected.test(each))
         .toList();
   }
 
@@ -132,17 +132,17 @@ record MountWritePlanner(
    * at the old path and end up with the recovered mount.
    */
   private boolean mayMoveAside(NamespacedMount successor) throws IOException {
-    return isSafeToRename(successor) && currentMounts.countLeases(successor) == 0;
+    return isMovableEngine(successor) && currentMounts.countLeases(successor) == 0;
   }
 
-  static boolean isSafeToRename(NamespacedMount mount) {
+  static boolean isMovableEngine(NamespacedMount mount) {
     return MOVABLE_ENGINE_TYPES.contains(mount.tableEntry().type())
         && mount.tableEntry().hasNoExternalDependency();
   }
 
   /** Returns a path, such as {@code kv-replaced/}, that neither snapshot uses. */
   private String findFreePath(NamespacedMount mount) throws IOException {
-    List<String> usedPaths = new ArrayList<>(currentMounts.snapshot().namespacePaths());
+    List<String> usedPaths = new ArrayList<>(currentMounts.snapshot().namespacePathPrefixes());
     Stream.concat(currentMounts.all().stream(), mountsBefore.all().stream())
         .forEach(other -> usedPaths.add(other.fullPathText()));
     String name = mount.tableEntry().path().replaceFirst("/$", "");

@@ -48,7 +48,7 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
   private final ClusterWithSnapshot cluster;
   private final WritePlan writePlan;
   private final Plan plan;
-  private final List<KeptKvVersion> kvVersionsAtStart;
+  private final List<KeptKvVersion> kvVersionsBeforeWindow;
   private Optional<PausePlan> pause = Optional.empty();
   private Optional<List<FullPath>> cachedDifferingPaths = Optional.empty();
 
@@ -85,7 +85,8 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
     this.cluster = cluster;
     this.writePlan = writePlan;
     this.plan = plan;
-    this.kvVersionsAtStart = KvVersionsAtStart.find(inputs.incident(), plan, cluster.snapshot());
+    this.kvVersionsBeforeWindow =
+        KvVersionsBeforeWindow.find(inputs.incident(), plan, cluster.snapshot());
   }
 
   /** Plans the undo of the selected changes against a fresh snapshot of the running cluster. */
@@ -94,7 +95,7 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
     Incident incident = inputs.incident();
     UndoSelection selection = incident.renamedPaths().toOriginalPaths(requested);
     // BlockerFinder checks the permission to pause, and only if the plan needs a pause.
-    ClusterWithSnapshot cluster = inputs.clusterReader().readWithoutPauseCheck();
+    ClusterWithSnapshot cluster = inputs.clusterReader().readIgnoringPausePermission();
     WritePlan writePlan = incident.planUndo(cluster, selection, inputs.writesRolesInPause());
 
     Plan barePlan = writePlan.reviewPlan();
@@ -127,7 +128,7 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
     }
     if (incident.undoMode().revertsEarlierRun()) {
       List<SnapshotMounts> mounts = List.of(incident.mountsBefore(), cluster.mounts());
-      notices.addAll(KeptAccessWarning.warningsFor(plan, mounts));
+      notices.addAll(CreatedAccessWarning.warningsFor(plan, mounts));
     }
     if (incident.serverVersions().size() > 1) {
       notices.add(PlanNotice.SERVER_UPGRADED.noteWithValues(incident.serverVersions()));
@@ -149,8 +150,8 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
   }
 
   /** Returns the KV versions that were current at the user's start time, but are in no snapshot. */
-  public List<KeptKvVersion> kvVersionsAtStart() {
-    return kvVersionsAtStart;
+  public List<KeptKvVersion> kvVersionsBeforeWindow() {
+    return kvVersionsBeforeWindow;
   }
 
   /** Returns how the incident changed each policy that was edited again afterwards. */
@@ -202,7 +203,7 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
     if (cachedDifferingPaths.isEmpty()
         && plan.skipped().stream().anyMatch(skip -> skip.category() == Skip.Category.CONFLICT)) {
       cachedDifferingPaths =
-          Optional.of(changedOrDeletedPaths(inputs.incident().diffStartWith(cluster.snapshot())));
+          Optional.of(changedOrDeletedPaths(inputs.incident().diffSinceStart(cluster.snapshot())));
     }
     return cachedDifferingPaths.orElse(List.of());
   }
@@ -283,7 +284,7 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
   public RunResult finalResult(RunResult writeResult) throws IOException, InterruptedException {
     try (CurrentClusterReader reader = new CurrentClusterReader(inputs.connection())) {
       UndoVerdict verdict =
-          UndoVerdict.of(inputs.incident(), selection, reader.readWithoutPauseCheck());
+          UndoVerdict.of(inputs.incident(), selection, reader.readIgnoringPausePermission());
       cachedDifferingPaths = Optional.of(changedOrDeletedPaths(verdict.totalDiff()));
       return verdict.resultOf(plan, writeResult);
     } catch (ExplainedException failure) {

@@ -24,10 +24,10 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * kv/a}. An original path always means itself, because two mounts can have swapped paths.
  */
 final class RenamedPaths {
-  private final Map<FullPath, FullPath> originalPaths = new HashMap<>();
+  private final Map<FullPath, FullPath> originalByAnyPath = new HashMap<>();
 
   /** The deleted items in moved mounts, by the paths that they would have now. */
-  private final Map<FullPath, FullPath> originalByMoved = new HashMap<>();
+  private final Map<FullPath, FullPath> deletedByMovedPath = new HashMap<>();
 
   private final List<ChangedItem> changes;
 
@@ -42,20 +42,20 @@ final class RenamedPaths {
       FullPath originalPath = FullPath.of(namespace, item.change().path());
       // For an item outside the namespace, adding the namespace gives a path that it never had.
       if (item.fullPaths().contains(originalPath.text())) {
-        originalPaths.put(originalPath, originalPath);
+        originalByAnyPath.put(originalPath, originalPath);
         item.fullPaths().stream()
             .map(FullPath::new)
             // A mount's tuning also has the mount's path, but is a change of its own.
             .filter(path -> path.endsWithSlash() == originalPath.endsWithSlash())
-            .forEach(path -> originalPaths.putIfAbsent(path, originalPath));
+            .forEach(path -> originalByAnyPath.putIfAbsent(path, originalPath));
         // The command that undoes a recover or undo already has the original paths.
         if (item.change().kind() == Change.Kind.DELETED && !mode.revertsEarlierRun()) {
           findPathInMovedMount(originalPath, older, after)
-              .ifPresent(path -> originalByMoved.put(path, originalPath));
+              .ifPresent(path -> deletedByMovedPath.put(path, originalPath));
         }
       }
     }
-    originalByMoved.keySet().removeAll(originalPaths.keySet());
+    deletedByMovedPath.keySet().removeAll(originalByAnyPath.keySet());
   }
 
   private static Optional<FullPath> findPathInMovedMount(
@@ -65,37 +65,39 @@ final class RenamedPaths {
     return moved.map(state -> state.mount().pathAfterMove(item, old.orElseThrow()));
   }
 
-  Set<FullPath> movedDeletedPaths() {
-    return originalByMoved.keySet();
+  Set<FullPath> movedPathsOfDeletedItems() {
+    return deletedByMovedPath.keySet();
   }
 
   /** Translates {@code --paths}, and adds the deleted items that are named by a moved path. */
-  UndoSelection toOriginalPaths(UndoSelection typed) {
-    Set<FullPath> exactPaths = new HashSet<>();
-    typed.listedPaths().forEach(line -> exactPaths.add(originalPaths.getOrDefault(line, line)));
-    if (originalByMoved.isEmpty()) {
-      return typed.withListedAndExcluded(exactPaths, typed.exclusions());
+  UndoSelection toOriginalPaths(UndoSelection requested) {
+    Set<FullPath> listedPaths = new HashSet<>();
+    requested
+        .listedPaths()
+        .forEach(path -> listedPaths.add(originalByAnyPath.getOrDefault(path, path)));
+    if (deletedByMovedPath.isEmpty()) {
+      return requested.withListedAndExcluded(listedPaths, requested.exclusions());
     }
     // Only a --path or --exclude that matches no change as typed can mean a moved path.
     Set<FullPath> unmatchedSelections =
         unmatchedPaths(
-            typed.paths(),
+            requested.paths(),
             changes.stream()
                 .filter(item -> item.change().kind() != Change.Kind.ADDED)
-                .map(item -> FullPath.of(typed.namespace(), item.change().path())));
+                .map(item -> FullPath.of(requested.namespace(), item.change().path())));
     Set<FullPath> unmatchedExclusions =
-        unmatchedPaths(typed.exclusions(), originalPaths.keySet().stream());
-    Set<FullPath> excludedPaths = new HashSet<>(typed.exclusions());
-    originalByMoved.forEach((currentPath, originalPath) -> {
+        unmatchedPaths(requested.exclusions(), originalByAnyPath.keySet().stream());
+    Set<FullPath> excludedPaths = new HashSet<>(requested.exclusions());
+    deletedByMovedPath.forEach((currentPath, originalPath) -> {
       if (selects(unmatchedExclusions, currentPath)) {
         excludedPaths.add(originalPath);
-      } else if ((typed.listedPaths().contains(currentPath)
+      } else if ((requested.listedPaths().contains(currentPath)
               || selects(unmatchedSelections, currentPath))
-          && !selects(typed.exclusions(), currentPath)) {
-        exactPaths.add(originalPath);
+          && !selects(requested.exclusions(), currentPath)) {
+        listedPaths.add(originalPath);
       }
     });
-    return typed.withListedAndExcluded(exactPaths, excludedPaths);
+    return requested.withListedAndExcluded(listedPaths, excludedPaths);
   }
 
   private static Set<FullPath> unmatchedPaths(Set<FullPath> givenPaths, Stream<FullPath> items) {

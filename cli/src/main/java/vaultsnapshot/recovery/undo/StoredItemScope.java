@@ -82,7 +82,7 @@ final class StoredItemScope {
 
   /** The path can end in a name that only the record's content has, as in KV v2 metadata. */
   private boolean belongsToChangedItem(String path, ParsedStorageKey parsedKey) {
-    String restOfPath = path.substring(parsedKey.path().length());
-    return itemIds.contains(parsedKey.itemId(restOfPath));
+    String nameInContent = path.substring(parsedKey.path().length());
+    return itemIds.contains(parsedKey.itemId(nameInContent));
   }
 }

@@ -15,15 +15,15 @@ public final class UndoLimitations {
   private UndoLimitations() {}
 
   /** A role that the run created or replaced doesn't count: its secret IDs go with it. */
-  public static boolean revivesKeptSecretIds(PlannedChange change) {
+  public static boolean leavesSecretIdsAfterUndo(PlannedChange change) {
     return change.action() == PlannedChange.Action.UPDATE && change.revivesSecretIds();
   }
 
-  public static boolean createsKeptAccess(PlannedChange change) {
+  public static boolean leavesAccessAfterUndo(PlannedChange change) {
     return creates(change) && change.accessChange().isPresent();
   }
 
-  public static boolean createsKeptData(PlannedChange change) {
+  public static boolean leavesDataAfterUndo(PlannedChange change) {
     return creates(change) && change.accessChange().isEmpty() && !movesMountAside(change);
   }
 

@@ -35,7 +35,7 @@ public final class UndoPathCheck {
   public static void requirePathsMatchChanges(
       UndoSelection requested, Predicate<FullPath> mayBeUnchanged, Incident incident)
       throws IOException {
-    UndoSelection selection = requested.forTypoCheck(mayBeUnchanged);
+    UndoSelection selection = requested.withoutListedPathsIf(mayBeUnchanged);
     if (Stream.of(
             selection.paths(),
             selection.listedPaths(),
@@ -50,20 +50,20 @@ public final class UndoPathCheck {
       // The other options may then name any line of --paths, even one that may be unchanged.
       changedPaths.addAll(requested.listedPaths());
     }
-    Set<FullPath> selectors = withAncestors(changedPaths.stream());
-    requireKnownPaths("--path", selection.paths(), selectors, selection, incident);
-    requireNoPrefixLines(selection, changedPaths, selectors);
+    Set<FullPath> knownPrefixes = withAncestors(changedPaths.stream());
+    requireKnownPaths("--path", selection.paths(), knownPrefixes, selection, incident);
+    requireNoPrefixLines(selection, changedPaths, knownPrefixes);
     requireKnownPaths("--paths", selection.listedPaths(), changedPaths, selection, incident);
     // A run prints a command that reverts it, with a --paths file that the user may shorten. Its
     // --old-credentials can then name an item that is no longer listed, which isn't a typo.
     if (!incident.undoMode().revertsEarlierRun()) {
       requireKnownPaths(
-          "--old-credentials", selection.oldCredentialPaths(), selectors, selection, incident);
+          "--old-credentials", selection.oldCredentialPaths(), knownPrefixes, selection, incident);
     }
     // --exclude also accepts unchanged entities and groups. For example, excluding an entity keeps
     // the undo from adding it back to a group that it was removed from on purpose.
-    selectors.addAll(withAncestors(incident.identityPaths()));
-    requireKnownPaths("--exclude", selection.exclusions(), selectors, selection, incident);
+    knownPrefixes.addAll(withAncestors(incident.identityPaths()));
+    requireKnownPaths("--exclude", selection.exclusions(), knownPrefixes, selection, incident);
   }
 
   private static Set<FullPath> findChangedPaths(UndoSelection selection, Incident incident)
@@ -83,28 +83,28 @@ public final class UndoPathCheck {
                 || selection.excludesInside(mount.path())
                 || selection.oldCredentialPaths().stream().anyMatch(mount.path()::covers);
         if (namesPathInMount) {
-          MountItem.excludableIn(incident.mountsBefore(), mount)
+          MountItem.listIn(incident.mountsBefore(), mount)
               .forEach(mountItem -> changedPaths.add(mountItem.item().path()));
         }
       }
     }
-    for (DamagedItems.DamagedItem item : incident.unreadableItems()) {
+    for (DamagedItems.DamagedItem item : incident.damagedItems()) {
       changedPaths.add(new FullPath(item.path()));
       Stream.of(selection.paths(), selection.listedPaths(), selection.exclusions())
           .flatMap(Set::stream)
           .filter(path -> item.covers(path.text()))
           .forEach(changedPaths::add);
     }
-    changedPaths.addAll(incident.renamedPaths().movedDeletedPaths());
+    changedPaths.addAll(incident.renamedPaths().movedPathsOfDeletedItems());
     return changedPaths;
   }
 
   private static void requireNoPrefixLines(
-      UndoSelection selection, Set<FullPath> changedPaths, Set<FullPath> selectors)
+      UndoSelection selection, Set<FullPath> changedPaths, Set<FullPath> knownPrefixes)
       throws InvalidInputException {
     Optional<FullPath> prefix =
         selection.listedPaths().stream()
-            .filter(line -> selectors.contains(line) && !changedPaths.contains(line))
+            .filter(line -> knownPrefixes.contains(line) && !changedPaths.contains(line))
             .sorted()
             .findFirst();
     if (prefix.isPresent()) {

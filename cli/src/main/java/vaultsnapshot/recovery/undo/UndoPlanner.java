@@ -77,7 +77,7 @@ record UndoPlanner(
   }
 
   /** If there are {@code rolesInsteadOfPause}, the pause is empty. */
-  private record Routing(
+  private record FinalRoutes(
       List<PlannedWrite> writes, PauseContent pause, RoleWrites rolesInsteadOfPause) {
     Route routeOf(PlannedWrite write) {
       if (write.pauseContent().isEmpty()) {
@@ -96,12 +96,13 @@ record UndoPlanner(
     while (true) {
       MergeResult merged = merger.merge(selection.withUnwritableIds(refusedById.keySet()));
       ApiWritePlanner apiPlanner = new ApiWritePlanner(cluster.mounts(), merged.wantedWrites());
-      List<PlannedWrite> writes = router().route(merged.wantedWrites(), idIndexes, apiPlanner);
+      List<PlannedWrite> writes =
+          router().proposeRoutes(merged.wantedWrites(), idIndexes, apiPlanner);
       ReferenceCheck.Result references = checkReferences(writes, idIndexes);
       Map<String, Skip> refusals = findRefusals(writes, references);
       if (refusals.isEmpty()) {
         List<Skip> leftOut = collectSkips(refusedById.values(), merged, addedPaths);
-        return assemble(chooseRoutes(writes), apiPlanner, references, leftOut);
+        return assemble(finalizeRoutes(writes), apiPlanner, references, leftOut);
       }
       refusals.forEach(refusedById::putIfAbsent);
     }
@@ -124,40 +125,41 @@ record UndoPlanner(
    * Avoids the pause if the API can write all of its content exactly. If the undo pauses anyway, it
    * also moves policies, entities and groups into the pause, which applies them atomically.
    */
-  private Routing chooseRoutes(List<PlannedWrite> routed) throws IOException, InterruptedException {
-    RoleWrites roleWrites = findRoleWrites(routed);
+  private FinalRoutes finalizeRoutes(List<PlannedWrite> proposed)
+      throws IOException, InterruptedException {
+    RoleWrites roleWrites = findRoleWrites(proposed);
     if (!roleWrites.isEmpty()) {
-      return new Routing(routed, PauseContent.NOTHING, roleWrites);
+      return new FinalRoutes(proposed, PauseContent.NOTHING, roleWrites);
     }
 
-    boolean needsPause = routed.stream().anyMatch(write -> !write.pauseContent().isEmpty());
-    List<PlannedWrite> writes = routed;
+    boolean needsPause = proposed.stream().anyMatch(write -> !write.pauseContent().isEmpty());
+    List<PlannedWrite> writes = proposed;
     if (needsPause && cluster.pauseCanWriteAccess(older.snapshot())) {
-      writes = router().moveAccessIntoPause(routed);
+      writes = router().moveAccessIntoPause(proposed);
     }
     PauseContent pause =
         PauseContent.join(writes.stream().map(PlannedWrite::pauseContent).toList());
-    return new Routing(writes, pause, RoleWrites.NONE);
+    return new FinalRoutes(writes, pause, RoleWrites.NONE);
   }
 
   private WritePlan assemble(
-      Routing routing,
+      FinalRoutes routes,
       ApiWritePlanner apiPlanner,
       ReferenceCheck.Result references,
       List<Skip> leftOut)
       throws IOException, InterruptedException {
-    List<PlannedWrite> writes = routing.writes();
-    PauseContent pause = routing.pause();
+    List<PlannedWrite> writes = routes.writes();
+    PauseContent pause = routes.pause();
     List<Skip> skipped = new ArrayList<>(leftOut);
     if (!writes.isEmpty()) {
       skipped.addAll(findBlockers(writes, pause));
     }
-    skipped.addAll(findDeadReferences(writes, references));
+    skipped.addAll(findDanglingReferences(writes, references));
 
     IoSupplier<LogicalApi> activeNode = cluster.lazyActiveNodeApi();
     WritePlan plan =
         new WritePlan(
-            buildSteps(routing, apiPlanner, activeNode),
+            buildSteps(routes, apiPlanner, activeNode),
             pause,
             skipped,
             PlanNotice.notesForWholeMounts(pause.mounts()),
@@ -192,19 +194,19 @@ record UndoPlanner(
   }
 
   private List<WriteStep> buildSteps(
-      Routing routing, ApiWritePlanner apiPlanner, IoSupplier<LogicalApi> activeNode)
+      FinalRoutes routes, ApiWritePlanner apiPlanner, IoSupplier<LogicalApi> activeNode)
       throws IOException, InterruptedException {
-    Map<FullPath, AccessChange> access = findAccessChanges(routing);
+    Map<FullPath, AccessChange> access = findAccessChanges(routes);
     List<WriteStep> steps = new ArrayList<>();
     List<DescribedWrite<WantedWrite>> pauseWrites = new ArrayList<>();
     List<DescribedWrite<WantedWrite>> apiWrites = new ArrayList<>();
-    for (PlannedWrite write : routing.writes()) {
-      Route route = routing.routeOf(write);
+    for (PlannedWrite write : routes.writes()) {
+      Route route = routes.routeOf(write);
       PlannedChange change = describe(write, route, Optional.ofNullable(access.get(write.path())));
       switch (route) {
         case API -> apiWrites.add(new DescribedWrite<>(write.wanted(), change));
         case PAUSE -> pauseWrites.add(new DescribedWrite<>(write.wanted(), change));
-        case API_INSTEAD_OF_PAUSE -> steps.addAll(routing.rolesInsteadOfPause().steps(change));
+        case API_INSTEAD_OF_PAUSE -> steps.addAll(routes.rolesInsteadOfPause().steps(change));
       }
     }
 
@@ -215,24 +217,24 @@ record UndoPlanner(
         new UndoSteps(apiWrites, older, inputs.now, cluster, activeNode)
             .build(apiPlanner.kvSettingsByMount()));
     steps.addAll(
-        new MountMoves(activeNode, cluster, routing.pause())
+        new MountMoves(activeNode, cluster, routes.pause())
             .steps(Stream.concat(apiWrites.stream(), pauseWrites.stream()).toList()));
     return steps;
   }
 
-  private Map<FullPath, AccessChange> findAccessChanges(Routing routing)
+  private Map<FullPath, AccessChange> findAccessChanges(FinalRoutes routes)
       throws IOException, InterruptedException {
     return AccessChanges.classify(
-        routing.writes().stream().map(PlannedWrite::path).toList(),
+        routes.writes().stream().map(PlannedWrite::path).toList(),
         List.of(older, cluster.mounts()),
         namespace -> PolicyHolders.countIn(cluster.mounts(), namespace),
-        routing.pause().revivedSecretIds(older));
+        routes.pause().revivedSecretIds(older));
   }
 
   private PlannedChange describe(PlannedWrite write, Route route, Optional<AccessChange> access) {
     return write
         .difference()
-        .withAffectedPaths(List.of(currentPath(write.wanted())))
+        .plusPathsToWrite(List.of(currentPath(write.wanted())))
         .toPlannedChange(write.path(), access, /* needsPause= */ route == Route.PAUSE)
         .plusNotes(movedMountNotes(write.wanted()))
         .withMovedMountHash(write.movedMountHash());
@@ -243,7 +245,7 @@ record UndoPlanner(
     return switch (write) {
       case WantedWrite.MountMove move -> move.current().path();
       case WantedWrite.EntityOrGroup identity -> identity.currentPath();
-      case WantedWrite.Item item ->
+      case WantedWrite.OrdinaryItem item ->
           item.current()
               .map(now -> new FullPath(now.path()))
               .orElseGet(() -> pathInCurrentMount(item.mount(), write));
@@ -267,7 +269,7 @@ record UndoPlanner(
     Optional<NamespacedMount> mount =
         switch (write) {
           case WantedWrite.Settings settings -> Optional.of(settings.mount());
-          case WantedWrite.Item item -> Optional.of(item.mount());
+          case WantedWrite.OrdinaryItem item -> Optional.of(item.mount());
           case WantedWrite.KvSecret secret -> Optional.of(secret.mount());
           default -> Optional.empty();
         };
@@ -288,11 +290,11 @@ record UndoPlanner(
       switch (write.wanted()) {
         case WantedWrite.EntityOrGroup identity ->
             identities.add(identity.toIdentityChange(/* shownPath= */ ""));
-        case WantedWrite.Item item when item.current().isPresent() ->
+        case WantedWrite.OrdinaryItem item when item.current().isPresent() ->
             replacedPaths.add(write.path().text());
         case WantedWrite.MountMove move -> mountsLosingTokens.add(move.current().uuid());
         case WantedWrite.MountRecovery mount ->
-            mount.occupant().ifPresent(successor -> mountsLosingTokens.add(successor.uuid()));
+            mount.successor().ifPresent(successor -> mountsLosingTokens.add(successor.uuid()));
         default -> {}
       }
     }
@@ -313,7 +315,7 @@ record UndoPlanner(
     return ReferenceCheck.run(changes, idIndexes, Optional.empty());
   }
 
-  private static List<Skip> findDeadReferences(
+  private static List<Skip> findDanglingReferences(
       List<PlannedWrite> writes, ReferenceCheck.Result references) {
     List<Skip> skipped = new ArrayList<>();
     for (PlannedWrite write : writes) {

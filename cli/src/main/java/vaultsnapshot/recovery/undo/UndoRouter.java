@@ -33,13 +33,13 @@ import vaultsnapshot.recovery.write.IdentityRouter;
 record UndoRouter(
     SnapshotMounts older, SnapshotMounts fresh, MergeInputs inputs, UndoSelection selection) {
   /** Describes each write, in order, with a route that {@link UndoPlanner} may still change. */
-  List<PlannedWrite> route(
+  List<PlannedWrite> proposeRoutes(
       List<WantedWrite> wantedWrites, IdIndexes idIndexes, ApiWritePlanner apiPlanner)
       throws IOException, InterruptedException {
     MountWritePlanner mountPlanner = new MountWritePlanner(older, fresh, selection, idIndexes);
     ItemWritePlanner itemPlanner = new ItemWritePlanner(fresh, inputs);
     IdentityRouter router =
-        new IdentityRouter(older, fresh, wantedWrites, /* pausesAnyway= */ false);
+        new IdentityRouter(older, fresh, wantedWrites, /* writesAllInPause= */ false);
     IdentityComparer comparer =
         new IdentityComparer(
             inputs, new StorageKeyParser(older.snapshot()), new StorageKeyParser(fresh.snapshot()));
@@ -52,7 +52,7 @@ record UndoRouter(
           switch (write) {
             case WantedWrite.MountRecovery mount -> mountPlanner.plan(mount);
             case WantedWrite.MountMove move -> mountPlanner.plan(move);
-            case WantedWrite.Item item ->
+            case WantedWrite.OrdinaryItem item ->
                 itemPlanner.plan(item, /* writesPoliciesInPause= */ false);
             case WantedWrite.EntityOrGroup identity -> plan(identity, router, comparer, afterRun);
             case WantedWrite.KvSecret secret -> apiPlanner.plan(secret);
@@ -71,7 +71,7 @@ record UndoRouter(
     for (WantedWrite write : wantedWrites) {
       if (write instanceof WantedWrite.EntityOrGroup identity) {
         changes
-            .computeIfAbsent(identity.mount().storagePrefix(), _ -> new ArrayList<>())
+            .computeIfAbsent(identity.mountState().storagePrefix(), _ -> new ArrayList<>())
             .add(identity.toIdentityChange(/* shownPath= */ ""));
       }
     }
@@ -86,28 +86,28 @@ record UndoRouter(
       IdentityRouter router,
       IdentityComparer comparer,
       Map<String, IdentityStore> afterRun) {
-    IdentityStore store = Objects.requireNonNull(afterRun.get(write.mount().storagePrefix()));
+    IdentityStore store = Objects.requireNonNull(afterRun.get(write.mountState().storagePrefix()));
     Difference difference =
         comparer
             .describe(write)
             .withDiffFromReplacedItem(comparer.compareWithReplaced(write, store))
-            .withRemarks(Difference.State.DIFFERENT, comparer.externalMemberNotes(write))
-            .withRemarks(
+            .plusRemarks(Difference.State.DIFFERENT, comparer.externalMemberNotes(write))
+            .plusRemarks(
                 Difference.State.MISSING,
                 write.current().isEmpty() ? List.of(SideEffect.ORIGINAL_ID.note()) : List.of())
-            .withRemarks(Difference.State.DIFFERENT, regainedSubgroupsNotes(write, store))
-            .withAffectedPaths(affectedPaths(write));
+            .plusRemarks(Difference.State.DIFFERENT, regainedSubgroupsNotes(write, store))
+            .plusPathsToWrite(pathsToWrite(write));
     return new PlannedWrite(
         write,
         difference,
         router.pauseContentOf(write),
-        IdentityRouter.referenceChangeOf(List.of(write)));
+        IdentityRouter.idChangesOf(List.of(write)));
   }
 
   /** Vault stores these memberships in the subgroups, so the group's fields don't show them. */
   private List<Note> regainedSubgroupsNotes(
       WantedWrite.EntityOrGroup write, IdentityStore afterRun) {
-    IdentityStore current = inputs.now.identitiesIn(write.mount().storagePrefix());
+    IdentityStore current = inputs.now.identitiesIn(write.mountState().storagePrefix());
     return SideEffect.REGAINS_SUBGROUPS.noteIfAny(
         write.wanted().filter(group -> !group.isEntity()).stream()
             .flatMap(group -> afterRun.groupsGainedSince(current, group).stream())
@@ -121,12 +121,12 @@ record UndoRouter(
    * Vault leaves a deleted group's ID in its subgroups, so they need no write, but an {@code undo}
    * of this run must still select them.
    */
-  private List<FullPath> affectedPaths(WantedWrite.EntityOrGroup write) {
-    IdentityStore current = inputs.now.identitiesIn(write.mount().storagePrefix());
+  private List<FullPath> pathsToWrite(WantedWrite.EntityOrGroup write) {
+    IdentityStore current = inputs.now.identitiesIn(write.mountState().storagePrefix());
     Stream<FullPath> subgroups =
         write.wanted().filter(group -> !group.isEntity() && write.current().isEmpty()).stream()
             .flatMap(group -> current.groupsReferencing(group).stream())
-            .map(subgroup -> write.mount().path().append(subgroup.namePath()));
+            .map(subgroup -> write.mountState().path().append(subgroup.namePath()));
     return Stream.concat(Stream.of(write.currentPath()), subgroups.sorted()).toList();
   }
 
@@ -138,12 +138,13 @@ record UndoRouter(
             .filter(write -> write.pauseContent().isEmpty())
             .map(PlannedWrite::wanted)
             .toList();
-    IdentityRouter router = new IdentityRouter(older, fresh, apiWrites, /* pausesAnyway= */ true);
+    IdentityRouter router =
+        new IdentityRouter(older, fresh, apiWrites, /* writesAllInPause= */ true);
     List<PlannedWrite> rerouted = new ArrayList<>();
     for (PlannedWrite write : writes) {
       rerouted.add(
           switch (write.wanted()) {
-            case WantedWrite.Item item when write.pauseContent().isEmpty() ->
+            case WantedWrite.OrdinaryItem item when write.pauseContent().isEmpty() ->
                 itemPlanner.plan(item, /* writesPoliciesInPause= */ true);
             case WantedWrite.EntityOrGroup identity when write.pauseContent().isEmpty() ->
                 new PlannedWrite(

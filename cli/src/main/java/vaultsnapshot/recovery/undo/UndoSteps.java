@@ -82,7 +82,8 @@ public final class UndoSteps {
     writesOfType(WantedWrite.Quota.class)
         .forEach(
             quota -> addStep(Phase.SYS_SETTINGS, quota, () -> probes.probe(quota.wantedWrite())));
-    for (DescribedWrite<WantedWrite.Item> item : writesOfType(WantedWrite.Item.class)) {
+    for (DescribedWrite<WantedWrite.OrdinaryItem> item :
+        writesOfType(WantedWrite.OrdinaryItem.class)) {
       addItem(item);
     }
     writesOfType(WantedWrite.Repair.class)
@@ -125,7 +126,7 @@ public final class UndoSteps {
       List<WantedWrite.KvSecret> secrets,
       JsonObject settings)
       throws IOException, InterruptedException {
-    if (failIfConfigFailed(writer, mount)) {
+    if (failIfBlockedByConfig(writer, mount)) {
       return;
     }
     MountClient mountClient = probes.requireLiveMount(mount);
@@ -148,14 +149,14 @@ public final class UndoSteps {
                 cancellation.namespace(),
                 List.of(describedWrite.change()),
                 writer -> {
-                  if (failIfConfigFailed(writer, cancellation.mount())
-                      || writer.failRestIfFailed(cancellation.item().path())) {
+                  if (failIfBlockedByConfig(writer, cancellation.mount())
+                      || writer.failIfBlockedBy(cancellation.item().path())) {
                     // A manual undelete would also only schedule a new deletion.
                     writer.clearAdvice(cancellation.item().path());
                   } else {
                     writer.tryWrite(
                         WriteProbe.readBackOnError(() ->
-                            KvSecretReverter.probeUndelete(
+                            KvSecretReverter.probeCancelDeletions(
                                 probes.requireLiveMount(cancellation.mount()), cancellation)));
                   }
                 })
@@ -179,12 +180,12 @@ public final class UndoSteps {
   }
 
   /** If writing the engine's version limits failed, fails this step too, and returns true. */
-  private boolean failIfConfigFailed(StepWriter writer, NamespacedMount mount) {
+  private boolean failIfBlockedByConfig(StepWriter writer, NamespacedMount mount) {
     FullPath configPath = changedKvConfigs.get(mount.uuid());
-    return configPath != null && writer.failRestIfFailed(configPath);
+    return configPath != null && writer.failIfBlockedBy(configPath);
   }
 
-  private void addItem(DescribedWrite<WantedWrite.Item> item)
+  private void addItem(DescribedWrite<WantedWrite.OrdinaryItem> item)
       throws IOException, InterruptedException {
     String namespace = item.wantedWrite().namespace();
     WriteProbe probe = () -> probes.probe(item.wantedWrite());
@@ -199,10 +200,10 @@ public final class UndoSteps {
   private void addIdentities(List<DescribedWrite<WantedWrite.EntityOrGroup>> identities)
       throws IOException, InterruptedException {
     Set<FullPath> itemPaths =
-        writesOfType(WantedWrite.Item.class).stream()
+        writesOfType(WantedWrite.OrdinaryItem.class).stream()
             .map(item -> item.change().path())
             .collect(Collectors.toSet());
-    MountState mount = identities.getFirst().wantedWrite().mount();
+    MountState mount = identities.getFirst().wantedWrite().mountState();
     steps.addAll(
         new IdentitySteps(
                 mount.mount(),

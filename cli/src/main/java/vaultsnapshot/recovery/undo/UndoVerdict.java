@@ -35,32 +35,32 @@ public record UndoVerdict(MergeResult mergeResult, SnapshotDiff totalDiff) {
       throws IOException, InterruptedException {
     MergeResult mergeResult =
         incident.merge(incident.readStates(clusterAfterUndo), clusterAfterUndo, selection);
-    return new UndoVerdict(mergeResult, incident.diffStartWith(clusterAfterUndo.snapshot()));
+    return new UndoVerdict(mergeResult, incident.diffSinceStart(clusterAfterUndo.snapshot()));
   }
 
   /** Returns what the writes reported, corrected by what the snapshot taken after them shows. */
   public RunResult resultOf(Plan plan, RunResult reportedResult) {
-    Set<FullPath> stillWanted =
+    Set<FullPath> stillToWrite =
         mergeResult.wantedWrites().stream()
             .map(write -> write.item().path())
             .collect(Collectors.toSet());
-    List<Skip> unreverted = unrevertedSkips(plan, stillWanted);
+    List<Skip> unreverted = unrevertedSkips(plan, stillToWrite);
 
     // A request can take effect despite an error, so drop failures of items that no longer differ.
     Set<FullPath> differing = failedPaths(unreverted);
-    differing.addAll(stillWanted);
+    differing.addAll(stillToWrite);
     List<Skip> reported =
         reportedResult.unresolved().stream()
             .filter(
                 skip -> skip.category() != Skip.Category.FAILED || differing.contains(skip.path()))
             .toList();
 
-    List<Skip> skips = new ArrayList<>(withoutOwnConflicts(unreverted, reported, plan));
+    List<Skip> skips = new ArrayList<>(withoutExplainedConflicts(unreverted, reported, plan));
     skips.addAll(reported);
 
     // A write that is still wanted has failed, even if nothing above explains why.
-    stillWanted.removeAll(failedPaths(skips));
-    for (FullPath path : stillWanted) {
+    stillToWrite.removeAll(failedPaths(skips));
+    for (FullPath path : stillToWrite) {
       skips.add(new Skip(path, Skip.Category.FAILED, ItemProblem.STILL_DIFFERS.note()));
     }
     return RunResult.of(
@@ -71,11 +71,11 @@ public record UndoVerdict(MergeResult mergeResult, SnapshotDiff totalDiff) {
   }
 
   /** Adds the plan's refusals and needed repairs, which the repeated merge doesn't know about. */
-  private List<Skip> unrevertedSkips(Plan plan, Set<FullPath> stillWanted) {
+  private List<Skip> unrevertedSkips(Plan plan, Set<FullPath> stillToWrite) {
     List<Skip> skips = new ArrayList<>();
     mergeResult.unrevertedChanges().forEach(change -> skips.add(change.asSkip()));
     for (Skip skip : plan.failures()) {
-      if (stillWanted.contains(skip.path()) || skip.category() == Skip.Category.NEEDS_REPAIR) {
+      if (stillToWrite.contains(skip.path()) || skip.category() == Skip.Category.NEEDS_REPAIR) {
         skips.add(skip);
       }
     }
@@ -86,7 +86,8 @@ public record UndoVerdict(MergeResult mergeResult, SnapshotDiff totalDiff) {
    * Drops the new conflicts that a reported failure already explains: a partial write, which the
    * repeated merge mistakes for a later edit, or a refused check-and-set (WRITTEN_MEANWHILE).
    */
-  private static List<Skip> withoutOwnConflicts(List<Skip> skips, List<Skip> reported, Plan plan) {
+  private static List<Skip> withoutExplainedConflicts(
+      List<Skip> skips, List<Skip> reported, Plan plan) {
     Predicate<Skip> explainsConflict =
         skip ->
             skip.hasReason(ItemProblem.PARTLY_WRITTEN)

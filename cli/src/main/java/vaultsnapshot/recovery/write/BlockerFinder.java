@@ -64,7 +64,7 @@ public final class BlockerFinder {
                 new FullPath(library), ItemProblem.LIBRARY_ACCOUNT_TAKEN.noteAbout(other)));
     List<Note> tokenRisks =
         pause.isEmpty()
-            ? tokenCheck.findRevocationRisks()
+            ? tokenCheck.findRisksWithoutPause()
             : findPauseRisks(cluster, pause, tokenCheck, isReplaced);
     tokenRisks.forEach(reason -> addBlocker.accept(WritePlan.OPERATOR_TOKEN_PATH, reason));
     return blockers;
@@ -98,7 +98,7 @@ public final class BlockerFinder {
 
   private static List<FullPath> userAndRolePaths(
       SnapshotMounts snapshot, NamespacedMount authMethod) throws IOException {
-    return MountItem.excludableIn(snapshot, authMethod).stream()
+    return MountItem.listIn(snapshot, authMethod).stream()
         .filter(each -> !each.isMountWide())
         .map(each -> each.item().path())
         .sorted()

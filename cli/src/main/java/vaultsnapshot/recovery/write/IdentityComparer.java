@@ -52,17 +52,17 @@ public final class IdentityComparer {
 
   private Difference describeRemoval(WantedWrite.EntityOrGroup write, Identity removed) {
     return Difference.of(State.WOULD_OVERWRITE, List.of(removalNote(removed)))
-        .withRemarks(State.WOULD_OVERWRITE, lostPoliciesNotes(removed, write))
-        .withFlag(Difference.WriteFlag.DELETES_CURRENT)
-        .withLiveStateHash(removed.id(), removed.settings());
+        .plusRemarks(State.WOULD_OVERWRITE, lostPoliciesNotes(removed, write))
+        .plusFlag(Difference.WriteFlag.DELETES_CURRENT)
+        .plusLiveValuesHash(removed.id(), removed.settings());
   }
 
   private Difference describeRecreation(WantedWrite.EntityOrGroup write, Identity wanted) {
     List<Note> remarks =
         wanted.isDisabled() ? List.of(SideEffect.RECREATED_DISABLED.note()) : List.of();
     return Difference.MISSING
-        .withFieldDiffs(/* stateIfDifferent= */ State.MISSING, fieldDiffsOf(write))
-        .withRemarks(State.MISSING, remarks);
+        .plusFieldDiffs(/* stateIfDifferent= */ State.MISSING, fieldDiffsOf(write))
+        .plusRemarks(State.MISSING, remarks);
   }
 
   /** An edit always loses a value, because Vault keeps no history of identities. */
@@ -76,10 +76,10 @@ public final class IdentityComparer {
     JsonObject replacedValues = current.comparedFields();
     replacedValues.keySet().retainAll(sensitiveNames);
     return Difference.ofFields(State.WOULD_OVERWRITE, fields)
-        .withRemarks(
+        .plusRemarks(
             /* stateIfDifferent= */ State.WOULD_OVERWRITE,
             write.revertsMfaSecrets() ? List.of(SideEffect.REVERTS_MFA_SECRETS.note()) : List.of())
-        .withLiveStateHash(current.id(), replacedValues);
+        .plusLiveValuesHash(current.id(), replacedValues);
   }
 
   private List<FieldDiff> fieldDiffsOf(WantedWrite.EntityOrGroup write) {
@@ -91,11 +91,11 @@ public final class IdentityComparer {
     if (!changesAliasOfExternalGroup(write)) {
       return List.of();
     }
-    IdentityStore identities = inputs.now.identitiesIn(write.mount().storagePrefix());
+    IdentityStore identities = inputs.now.identitiesIn(write.mountState().storagePrefix());
     Set<String> currentMembers = write.current().map(identities::memberNames).orElse(Set.of());
     Identity wanted = identities.fillExternalMembers(write.wanted().orElseThrow());
     Set<String> futureMembers = identities.memberNames(wanted);
-    IdentityStore before = inputs.before.identitiesIn(write.mount().storagePrefix());
+    IdentityStore before = inputs.before.identitiesIn(write.mountState().storagePrefix());
     Set<String> formerMembers =
         before
             .get(wanted.id())
@@ -121,7 +121,7 @@ public final class IdentityComparer {
       return false;
     }
     return write.current().isEmpty()
-        || !write.current().get().loginKeys().equals(group.get().loginKeys());
+        || !write.current().get().aliasKeys().equals(group.get().aliasKeys());
   }
 
   private static List<String> namesNotIn(Collection<String> names, Set<String> others) {
@@ -135,7 +135,7 @@ public final class IdentityComparer {
     if (write.current().isPresent() || recreated.isEmpty()) {
       return Optional.empty();
     }
-    IdentityStore identities = inputs.now.identitiesIn(write.mount().storagePrefix());
+    IdentityStore identities = inputs.now.identitiesIn(write.mountState().storagePrefix());
     return identities
         .findWithSameName(recreated.get())
         .filter(current -> afterRun.get(current.id()).isEmpty())
@@ -145,7 +145,7 @@ public final class IdentityComparer {
   }
 
   private List<Note> lostPoliciesNotes(Identity removed, WantedWrite.EntityOrGroup write) {
-    IdentityStore before = inputs.before.identitiesIn(write.mount().storagePrefix());
+    IdentityStore before = inputs.before.identitiesIn(write.mountState().storagePrefix());
     List<String> keptPolicies =
         before.findWithSameName(removed).map(Identity::policies).orElse(List.of());
     return SideEffect.LOSES_POLICIES.noteIfAny(
@@ -171,7 +171,7 @@ public final class IdentityComparer {
     }
     Identity wanted = write.wanted().get();
     Identity current = write.current().orElseGet(() -> baselineForRecreation(wanted));
-    return wanted.diffBackFrom(current).nonCredentialChanges().stream()
+    return wanted.changesFrom(current).nonCredentialChanges().stream()
         .map(field ->
             field.withIdsReplacedByNames(
                 field.name().equals("aliases") ? this::describeAlias : id -> nameOf(write, id)))
@@ -192,7 +192,7 @@ public final class IdentityComparer {
   }
 
   private String nameOf(WantedWrite.EntityOrGroup write, String id) {
-    String prefix = write.mount().storagePrefix();
+    String prefix = write.mountState().storagePrefix();
     Optional<Identity> old = inputs.before.identitiesIn(prefix).get(id);
     return old.or(() -> inputs.now.identitiesIn(prefix).get(id)).map(Identity::name).orElse(id);
   }

@@ -21,7 +21,7 @@ record IdentityReplacement(IdentityStore currentIdentities, IdentityStore identi
   List<FieldDiff> compare(
       Identity current, Identity recovered, UnaryOperator<String> describeAlias) {
     List<FieldDiff> fields = new ArrayList<>();
-    for (FieldChange field : recovered.diffBackFrom(current).fieldChanges()) {
+    for (FieldChange field : recovered.changesFrom(current).fieldChanges()) {
       if (field.name().equals("aliases")) {
         FieldChange named = field.withIdsReplacedByNames(describeAlias);
         fields.add(new FieldDiff.ListDiff(field.name(), named.removed(), named.added()));

@@ -36,15 +36,18 @@ public final class IdentityRouter {
 
   /** A run that pauses anyway sets {@code writesAllInPause}, even for writes that need no pause. */
   public IdentityRouter(
-      SnapshotMounts older, SnapshotMounts fresh, List<WantedWrite> writes, boolean pausesAnyway)
+      SnapshotMounts older,
+      SnapshotMounts fresh,
+      List<WantedWrite> writes,
+      boolean writesAllInPause)
       throws IOException {
     this.older = older;
 
     Set<String> totpStorageKeys = new HashSet<>();
     for (WantedWrite write : writes) {
       if (write instanceof WantedWrite.EntityOrGroup identity
-          && (pausesAnyway || needsPause(identity))) {
-        prefixesWrittenInPause.add(identity.mount().storagePrefix());
+          && (writesAllInPause || needsPause(identity))) {
+        prefixesWrittenInPause.add(identity.mountState().storagePrefix());
         totpStorageKeys.addAll(totpStorageKeysOf(identity));
       }
     }
@@ -67,7 +70,7 @@ public final class IdentityRouter {
 
   /** Returns empty content if this entity or group is written through the API. */
   public PauseContent pauseContentOf(WantedWrite.EntityOrGroup write) {
-    if (!prefixesWrittenInPause.contains(write.mount().storagePrefix())) {
+    if (!prefixesWrittenInPause.contains(write.mountState().storagePrefix())) {
       return PauseContent.NOTHING;
     }
     String path = write.item().path().text();
@@ -87,7 +90,7 @@ public final class IdentityRouter {
     return PauseContent.of(
         new PauseItem(
             path,
-            write.mount().mount(),
+            write.mountState().mount(),
             /* relativeKey= */ "",
             /* loginName= */ Optional.empty(),
             /* hasOldCredentials= */ false,
@@ -108,17 +111,17 @@ public final class IdentityRouter {
   }
 
   /** Returns the IDs, and the references to IDs, that these writes together add and remove. */
-  public static IdChanges referenceChangeOf(List<WantedWrite.EntityOrGroup> writes) {
+  public static IdChanges idChangesOf(List<WantedWrite.EntityOrGroup> writes) {
     List<Identity> current = writes.stream().flatMap(write -> write.current().stream()).toList();
     List<Identity> wanted = writes.stream().flatMap(write -> write.wanted().stream()).toList();
-    return IdChanges.between(idsReferencedBy(current), idsReferencedBy(wanted))
-        .withIdsBeforeAndAfter(idsOf(current), idsOf(wanted))
+    return IdChanges.ofReferences(idsReferencedBy(current), idsReferencedBy(wanted))
+        .withItemIds(idsOf(current), idsOf(wanted))
         .withOverwrittenIds(idsOf(current));
   }
 
   private static Set<String> idsReferencedBy(List<Identity> identities) {
     return identities.stream()
-        .flatMap(each -> IdScanner.idsIn(each.toKeylessRecord()).stream())
+        .flatMap(each -> IdScanner.referencesIn(each.toRecordWithoutStorageKey()).stream())
         .collect(Collectors.toSet());
   }
 

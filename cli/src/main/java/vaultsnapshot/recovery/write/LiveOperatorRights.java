@@ -50,7 +50,7 @@ public record LiveOperatorRights(LogicalApi api, SnapshotMounts older) implement
    * They then follow the steps that may restore the token's permissions.
    */
   @Override
-  public List<WriteStep> markDeniedSteps(List<WriteStep> steps)
+  public List<WriteStep> markDeferredSteps(List<WriteStep> steps)
       throws IOException, InterruptedException {
     List<PlannedChange> changes = steps.stream().flatMap(step -> step.changes().stream()).toList();
     Map<String, List<String>> granted =
@@ -67,15 +67,15 @@ public record LiveOperatorRights(LogicalApi api, SnapshotMounts older) implement
               endpointsOf(change).anyMatch(endpoint -> isDenied(endpoint, step.phase(), granted));
       if (step.phase() != Phase.DATA) {
         markedSteps.add(
-            step.changes().stream().anyMatch(lacksCapability) ? step.asDeniedAtStart() : step);
+            step.changes().stream().anyMatch(lacksCapability) ? step.asDeferred() : step);
         continue;
       }
       FullPath firstPath = step.changes().getFirst().path();
       FullPath mount = mountPathOf(firstPath);
-      Predicate<PlannedChange> mustWait =
+      Predicate<PlannedChange> mustDefer =
           lacksCapability.or(change -> deferredItems.contains(change.path()));
-      List<PlannedChange> allowed = step.changes().stream().filter(mustWait.negate()).toList();
-      List<PlannedChange> deferred = step.changes().stream().filter(mustWait).toList();
+      List<PlannedChange> allowed = step.changes().stream().filter(mustDefer.negate()).toList();
+      List<PlannedChange> deferred = step.changes().stream().filter(mustDefer).toList();
       List<FullPath> deferredPaths = deferred.stream().map(PlannedChange::path).toList();
       if (movedPaths.stream().anyMatch(path -> path.covers(mount))) {
         // Never defer the steps in a moving mount, because they use its path from before the move.
@@ -85,7 +85,7 @@ public record LiveOperatorRights(LogicalApi api, SnapshotMounts older) implement
         // Other writes in the mount may depend on a denied one, so defer this and all later steps.
         deferredMounts.add(mount);
         defersMountItself |= firstPath.endsWithSlash(); // Only a mount's path ends in a slash.
-        markedSteps.add(step.asDeniedAtStart());
+        markedSteps.add(step.asDeferred());
       } else {
         // Split the step and defer only its denied writes. Reverting the operator's policies may
         // grant the denied writes, but take away the ones that are allowed now.
@@ -94,14 +94,13 @@ public record LiveOperatorRights(LogicalApi api, SnapshotMounts older) implement
           markedSteps.add(step.withOnlyChanges(allowed));
         }
         if (!deferred.isEmpty()) {
-          markedSteps.add(step.withOnlyChanges(deferred).asDeniedAtStart());
+          markedSteps.add(step.withOnlyChanges(deferred).asDeferred());
         }
       }
     }
     if (defersMountItself) {
       // Also defer the steps under sys/: Vault rejects a quota for a mount that isn't enabled yet.
-      markedSteps.replaceAll(
-          step -> step.phase() == Phase.SYS_SETTINGS ? step.asDeniedAtStart() : step);
+      markedSteps.replaceAll(step -> step.phase() == Phase.SYS_SETTINGS ? step.asDeferred() : step);
     }
     return markedSteps;
   }

@@ -35,7 +35,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  */
 public record MountItem(ItemRef item, Set<String> storageKeys, boolean isMountWide) {
   /** Lists the items. Salts and certificate revocations are always recovered, so aren't listed. */
-  public static List<MountItem> excludableIn(SnapshotMounts snapshot, NamespacedMount mount)
+  public static List<MountItem> listIn(SnapshotMounts snapshot, NamespacedMount mount)
       throws IOException {
     StorageKeyParser keyParser = new StorageKeyParser(snapshot.snapshot());
     Optional<KvMount> kvMount = KvMount.of(mount.tableEntry(), snapshot.namespaceReaderOf(mount));
@@ -61,7 +61,7 @@ public record MountItem(ItemRef item, Set<String> storageKeys, boolean isMountWi
             || item.parsedKey().relativeKey().startsWith("config")
             || item.parsedKey().type().format() == RecordFormat.UNKNOWN;
     ItemRef ref = ItemRef.of(item.id(), new FullPath(item.path()));
-    return new MountItem(ref, Set.copyOf(item.records().keySet()), isMountWide);
+    return new MountItem(ref, Set.copyOf(item.contentsByKey().keySet()), isMountWide);
   }
 
   /** Describes a deleted mount's recovery, with the users and roles that can log in again. */
@@ -77,7 +77,7 @@ public record MountItem(ItemRef item, Set<String> storageKeys, boolean isMountWi
       Set<MountItem> leftOutSet = Set.copyOf(leftOutItems);
       notes.addAll(
           SideEffect.WITH_ITEMS.noteIfAny(
-              excludableIn(snapshot, mount).stream()
+              listIn(snapshot, mount).stream()
                   .filter(each -> !each.isMountWide() && !leftOutSet.contains(each))
                   .map(each -> each.item().path().text().substring(mount.fullPathText().length()))
                   .toList()));
@@ -88,13 +88,13 @@ public record MountItem(ItemRef item, Set<String> storageKeys, boolean isMountWi
   private static List<MountItem> kvItemsOf(
       UnsealedSnapshot snapshot, StorageKeyParser keyParser, KvMount mount) throws IOException {
     // KV v2 derives the storage keys of a secret's versions from this salt.
-    String saltKey = mount.rootStoragePrefix() + "salt";
+    String saltKey = mount.entriesPrefix() + "salt";
     String salt =
         new String(snapshot.readRecords(Set.of(saltKey)).getOrDefault(saltKey, new byte[0]), UTF_8);
     Instant takenAt = snapshot.takenAt();
     List<MountItem> secrets = new ArrayList<>();
     snapshot.scan(
-        List.of(mount.secretIndexPrefix(), mount.rootStoragePrefix() + "config"),
+        List.of(mount.secretsPrefix(), mount.entriesPrefix() + "config"),
         (key, content) -> {
           ItemRecord record =
               RecordParser.parse(keyParser.parse(key), content.read(), takenAt).getFirst();

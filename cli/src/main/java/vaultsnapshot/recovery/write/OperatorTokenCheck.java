@@ -69,7 +69,7 @@ public final class OperatorTokenCheck {
   }
 
   /** Returns the reasons why the token would stop working in the middle of the run. */
-  List<Note> findRevocationRisks() throws IOException {
+  List<Note> findRisksWithoutPause() throws IOException {
     return withTokenAdvice(revocationRisks());
   }
 
@@ -122,13 +122,13 @@ public final class OperatorTokenCheck {
    * token still names a deleted policy, so it gains the recreated one at once.
    */
   private List<Note> findEndOfPauseRisks(
-      Set<PolicyName> currentPolicies,
+      Set<PolicyName> policiesBefore,
       Set<PolicyName> policiesAfter,
       Map<PolicyName, PolicyText> writtenPolicies)
       throws IOException {
     List<PolicyName> gained =
         policiesAfter.stream()
-            .filter(name -> writtenPolicies.containsKey(name) || !currentPolicies.contains(name))
+            .filter(name -> writtenPolicies.containsKey(name) || !policiesBefore.contains(name))
             .toList();
     if (gained.isEmpty()) {
       return List.of();
@@ -136,12 +136,12 @@ public final class OperatorTokenCheck {
     Map<PolicyName, PolicyText> texts = currentPolicyTexts(policiesAfter);
     texts.putAll(writtenPolicies);
     texts.keySet().retainAll(policiesAfter);
-    TokenAcl aclBefore = new TokenAcl(currentPolicyTexts(currentPolicies).values(), isOpenBao);
+    TokenAcl aclBefore = new TokenAcl(currentPolicyTexts(policiesBefore).values(), isOpenBao);
     TokenAcl aclAfter = new TokenAcl(texts.values(), isOpenBao);
     return gained.stream()
         .filter(texts::containsKey)
-        .filter(name ->
-            blocksEndOfPause(Objects.requireNonNull(texts.get(name)), aclBefore, aclAfter))
+        .filter(
+            name -> blocksEndOfPause(Objects.requireNonNull(texts.get(name)), aclBefore, aclAfter))
         .map(name -> ItemProblem.TOKEN_GAINS_DENIAL.note(name.text()))
         .toList();
   }
@@ -158,7 +158,7 @@ public final class OperatorTokenCheck {
 
   private boolean blocksEndOfPause(PolicyText gained, TokenAcl aclBefore, TokenAcl aclAfter) {
     for (Map.Entry<String, List<String>> requirement :
-        ClientPause.endCapabilities(rateLimits).entrySet()) {
+        ClientPause.capabilitiesToEnd(rateLimits).entrySet()) {
       String path = requirement.getKey();
       for (String capability : requirement.getValue()) {
         Set<String> sentParameters =
@@ -261,20 +261,20 @@ public final class OperatorTokenCheck {
       throws IOException {
     Identity changedEntity = after.get(entity.id()).orElseThrow();
     // Policy templates can refer to any field of the entity, so only credentials may change.
-    if (!changedEntity.diffBackFrom(entity).nonCredentialChanges().isEmpty()) {
+    if (!changedEntity.changesFrom(entity).nonCredentialChanges().isEmpty()) {
       return List.of(ItemProblem.TOKEN_ENTITY_CHANGES.note(entity.name()));
     }
-    Set<PolicyName> policiesNow = before.policiesOf(entity);
-    Set<PolicyName> policiesLater = after.policiesOf(changedEntity);
+    Set<PolicyName> inheritedBefore = before.policiesOf(entity);
+    Set<PolicyName> inheritedAfter = after.policiesOf(changedEntity);
     List<Note> risks = new ArrayList<>();
-    for (PolicyName policy : policiesNow) {
-      if (!policiesLater.contains(policy)) {
+    for (PolicyName policy : inheritedBefore) {
+      if (!inheritedAfter.contains(policy)) {
         risks.add(ItemProblem.TOKEN_LOSES_POLICY.note(policy.text()));
       }
     }
     for (PolicyName policy :
-        DenyPolicies.readWithDenyRule(policiesLater, currentMounts.namespace("").orElseThrow())) {
-      if (!policiesNow.contains(policy)) {
+        DenyPolicies.readWithDenyRule(inheritedAfter, currentMounts.namespace("").orElseThrow())) {
+      if (!inheritedBefore.contains(policy)) {
         risks.add(ItemProblem.TOKEN_GAINS_DENIAL.note(policy.text()));
       }
     }

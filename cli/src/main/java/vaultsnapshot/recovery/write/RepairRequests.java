@@ -44,29 +44,30 @@ import vaultsnapshot.vault.LogicalApi;
  * an interrupted run began.
  *
  * @param liveMounts the running cluster's mounts, as the API lists them
- * @param fresh a snapshot of the running cluster, if the run took one. Every run that can recover
- *     static roles or LDAP libraries does
+ * @param currentMounts a snapshot of the running cluster, if the run took one. Every run that can
+ *     recover static roles or LDAP libraries does
  * @param hasOutdatedPassword tests whether a static role's password in the snapshot is known to be
  *     outdated. Such a role is rotated even if it lacks the marker that a pause adds
  */
 public record RepairRequests(
-    SnapshotMounts source,
+    SnapshotMounts oldMounts,
     LiveMounts liveMounts,
-    Optional<SnapshotMounts> fresh,
+    Optional<SnapshotMounts> currentMounts,
     BiPredicate<NamespacedMount, ItemRef> isSelected,
     Predicate<StoredItem> hasOutdatedPassword) {
   private static final String ISSUER_PREFIX = "config/issuer/";
 
   public List<WantedWrite.Repair> find(Collection<NamespacedMount> mounts)
       throws IOException, InterruptedException {
-    StorageKeyParser keyParser = new StorageKeyParser(source.snapshot());
+    StorageKeyParser keyParser = new StorageKeyParser(oldMounts.snapshot());
     List<WantedWrite.Repair> repairs = new ArrayList<>();
     for (NamespacedMount oldMount : mounts) {
       if (oldMount.tableEntry().type().equals("pki")) {
         repairs.addAll(
             findCrlRebuilds(oldMount, readSelectedItems(keyParser, oldMount, ISSUER_PREFIX)));
       }
-      Optional<NamespacedMount> currentMount = fresh.flatMap(now -> findSameMount(now, oldMount));
+      Optional<NamespacedMount> currentMount =
+          currentMounts.flatMap(now -> findSameMount(now, oldMount));
       if (currentMount.isPresent() && StalePasswords.supportsRotateRole(oldMount.tableEntry())) {
         repairs.addAll(findPasswordRotations(keyParser, oldMount, currentMount.get()));
       }
@@ -78,7 +79,7 @@ public record RepairRequests(
   }
 
   private Optional<NamespacedMount> findSameMount(SnapshotMounts current, NamespacedMount old) {
-    String oldPrefix = source.storagePrefixOf(old);
+    String oldPrefix = oldMounts.storagePrefixOf(old);
     return current.byUuid(old.uuid()).filter(now -> current.storagePrefixOf(now).equals(oldPrefix));
   }
 
@@ -159,8 +160,8 @@ public record RepairRequests(
   }
 
   private Set<String> issuersWithCrl(NamespacedMount oldMount) throws IOException {
-    String key = source.storagePrefixOf(oldMount) + "crls/config";
-    byte[] record = source.snapshot().readRecords(Set.of(key)).get(key);
+    String key = oldMounts.storagePrefixOf(oldMount) + "crls/config";
+    byte[] record = oldMounts.snapshot().readRecords(Set.of(key)).get(key);
     return record == null
         ? Set.of()
         : Json.objectOrEmpty(StoredJson.parse(key, record), "issuer_id_crl_map").keySet();
@@ -170,7 +171,11 @@ public record RepairRequests(
       StorageKeyParser keyParser, NamespacedMount oldMount, NamespacedMount currentMount)
       throws IOException {
     Map<String, StoredItem> roles =
-        readItems(fresh.orElseThrow(), keyParser, currentMount, StalePasswords.STATIC_ROLE_PREFIX);
+        readItems(
+            currentMounts.orElseThrow(),
+            keyParser,
+            currentMount,
+            StalePasswords.STATIC_ROLE_PREFIX);
     List<WantedWrite.Repair> repairs = new ArrayList<>();
     readSelectedItems(keyParser, oldMount, StalePasswords.STATIC_ROLE_PREFIX)
         .forEach((name, role) -> {
@@ -188,9 +193,11 @@ public record RepairRequests(
   private List<WantedWrite.Repair> findLibraryCheckIns(
       StorageKeyParser keyParser, NamespacedMount oldMount, NamespacedMount currentMount)
       throws IOException {
-    Set<String> blockedAccounts = StalePasswords.blockedAccounts(fresh.orElseThrow(), currentMount);
+    Set<String> blockedAccounts =
+        StalePasswords.blockedAccounts(currentMounts.orElseThrow(), currentMount);
     Map<String, StoredItem> libraries =
-        readItems(fresh.orElseThrow(), keyParser, currentMount, StalePasswords.LIBRARY_PREFIX);
+        readItems(
+            currentMounts.orElseThrow(), keyParser, currentMount, StalePasswords.LIBRARY_PREFIX);
     List<WantedWrite.Repair> repairs = new ArrayList<>();
     readSelectedItems(keyParser, oldMount, StalePasswords.LIBRARY_PREFIX)
         .forEach((name, library) -> {
@@ -206,7 +213,7 @@ public record RepairRequests(
 
   private Map<String, StoredItem> readSelectedItems(
       StorageKeyParser keyParser, NamespacedMount oldMount, String prefix) throws IOException {
-    Map<String, StoredItem> items = readItems(source, keyParser, oldMount, prefix);
+    Map<String, StoredItem> items = readItems(oldMounts, keyParser, oldMount, prefix);
     items.values().removeIf(item -> !isSelected.test(oldMount, refOf(item)));
     return items;
   }

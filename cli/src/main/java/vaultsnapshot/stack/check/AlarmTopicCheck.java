@@ -56,20 +56,20 @@ public record AlarmTopicCheck(BackupStack stack) {
   public List<StackFinding> checkSubscription(boolean checksUnsubscribeLink) {
     try {
       String topic = stack.readAlarmTopicArn();
-      List<String> states = new ArrayList<>();
+      List<String> arnsOrStates = new ArrayList<>();
       boolean isUnprotected = false;
-      for (String state : listSubscriptionStates(topic)) {
+      for (String arnOrState : listArnsOrStates(topic)) {
         Map<String, String> attributes =
-            !checksUnsubscribeLink || email().isEmpty() || !isArn(state)
+            !checksUnsubscribeLink || email().isEmpty() || !isArn(arnOrState)
                 ? Map.of()
-                : readAttributes(state);
+                : readAttributes(arnOrState);
         // Check the attribute too, because LocalStack lists an ARN before the confirmation.
         boolean isPending = "true".equals(attributes.get(PENDING_CONFIRMATION));
-        states.add(isPending ? PENDING_CONFIRMATION : state);
+        arnsOrStates.add(isPending ? PENDING_CONFIRMATION : arnOrState);
         isUnprotected |=
             !isPending && "false".equals(attributes.get("ConfirmationWasAuthenticated"));
       }
-      StackFinding delivery = subscriptionFinding(email(), topic, states);
+      StackFinding delivery = subscriptionFinding(email(), topic, arnsOrStates);
       return isUnprotected ? List.of(delivery, unsubscribeLinkFinding()) : List.of(delivery);
     } catch (ExplainedException failure) {
       return List.of(lookupFailureFinding(failure));
@@ -99,7 +99,7 @@ public record AlarmTopicCheck(BackupStack stack) {
    * Lists the subscriptions of AlarmEmail, or all if it is empty. SNS gives the state of each as
    * its ARN if it is confirmed, and otherwise as {@code PendingConfirmation} or {@code Deleted}.
    */
-  private List<String> listSubscriptionStates(String topic) throws ExplainedException {
+  private List<String> listArnsOrStates(String topic) throws ExplainedException {
     return call(
         "sns:ListSubscriptionsByTopic",
         sns ->
@@ -121,8 +121,8 @@ public record AlarmTopicCheck(BackupStack stack) {
                 .attributes());
   }
 
-  StackFinding subscriptionFinding(String email, String topic, List<String> states) {
-    boolean isConfirmed = states.stream().anyMatch(AlarmTopicCheck::isArn);
+  StackFinding subscriptionFinding(String email, String topic, List<String> arnsOrStates) {
+    boolean isConfirmed = arnsOrStates.stream().anyMatch(AlarmTopicCheck::isArn);
     String text;
     if (email.isEmpty()) {
       text =
@@ -132,7 +132,7 @@ public record AlarmTopicCheck(BackupStack stack) {
               + topic;
     } else if (isConfirmed) {
       text = email + " has confirmed its subscription.";
-    } else if (states.contains(PENDING_CONFIRMATION)) {
+    } else if (arnsOrStates.contains(PENDING_CONFIRMATION)) {
       text =
           "%s won't receive alerts until the subscription is confirmed. Confirm it with the AWS CLI instead of clicking the emailed link, so that email scanners can't unsubscribe you later. Copy the Token parameter from the link in the email from AWS Notifications, and run: aws sns confirm-subscription %s --authenticate-on-unsubscribe true --topic-arn %s --token TOKEN"
               .formatted(email, stack.aws().awsCliFlags(), TerminalText.shellQuote(topic));
@@ -149,8 +149,8 @@ public record AlarmTopicCheck(BackupStack stack) {
         isConfirmed ? Result.PASSED : Result.FAILED, StackCheck.EMAIL_CHECK_NAME, text);
   }
 
-  private static boolean isArn(String state) {
-    return state.startsWith("arn:");
+  private static boolean isArn(String arnOrState) {
+    return arnOrState.startsWith("arn:");
   }
 
   private String email() {

@@ -20,7 +20,7 @@ record ParameterCheck(BackupStack stack) {
   List<StackFinding> compareWith(SamConfigEnv configEnv) {
     Map<String, String> configuredValues;
     try {
-      if (!configEnv.isFilledIn()) {
+      if (!configEnv.isSetUp()) {
         // The stack got its parameters elsewhere, for example from SAM's command line.
         return List.of();
       }

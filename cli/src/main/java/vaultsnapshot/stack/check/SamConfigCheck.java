@@ -43,7 +43,7 @@ public record SamConfigCheck(SamConfigEnv configEnv) {
 
   private Optional<StackFinding> checkSharedS3Prefix() {
     try {
-      for (SamConfigEnv other : configEnv.allFilledIn()) {
+      for (SamConfigEnv other : configEnv.envsAlreadySetUp()) {
         if (!other.stackName().equals(configEnv.stackName())
             && packageLocation(other).equals(packageLocation(configEnv))) {
           return Optional.of(

@@ -93,17 +93,17 @@ public final class SamConfigEnv {
   }
 
   public String fileText() {
-    return toml.text();
+    return toml.fileText();
   }
 
   public List<SamConfigEnv> allEnvs() {
     return toml.topLevelTableNames().stream().map(this::forEnvironment).toList();
   }
 
-  public List<SamConfigEnv> allFilledIn() throws InvalidInputException {
+  public List<SamConfigEnv> envsAlreadySetUp() throws InvalidInputException {
     List<SamConfigEnv> matches = new ArrayList<>();
     for (SamConfigEnv configEnv : allEnvs()) {
-      if (configEnv.isFilledIn()) {
+      if (configEnv.isSetUp()) {
         matches.add(configEnv);
       }
     }
@@ -111,14 +111,14 @@ public final class SamConfigEnv {
   }
 
   /** Returns whether this environment has a real secret's ARN, unlike a new one or the sample. */
-  public boolean isFilledIn() throws InvalidInputException {
+  public boolean isSetUp() throws InvalidInputException {
     String secretArn = parameter(SECRET_ARN_PARAMETER);
     // Overrides in a TOML table count even without the ARN: "sam deploy --save-params" writes such
     // a table, and drops the parameters that weren't on its command line.
     return secretArn.isEmpty() ? isTomlTable(OVERRIDES_KEY) : !hasPlaceholderSecret();
   }
 
-  public boolean identifiesStack() throws InvalidInputException {
+  public boolean namesStackClusterOrSecret() throws InvalidInputException {
     return stackName().isPresent()
         || !clusterName().isEmpty()
         || !parameter(SECRET_ARN_PARAMETER).isEmpty();
@@ -134,7 +134,7 @@ public final class SamConfigEnv {
    * in the stack's account.
    */
   public Optional<String> accountId() throws InvalidInputException {
-    if (isFilledIn()) {
+    if (isSetUp()) {
       return secretArn().flatMap(Arn::accountId);
     }
     return Stream.of(setting("role_arn").orElse(""), parameter(BOUNDARY_ARN_PARAMETER))
@@ -166,14 +166,15 @@ public final class SamConfigEnv {
   /** Returns a setting of {@code sam deploy}, such as {@code region}. */
   public Optional<String> setting(String key) {
     return settingTokens(key)
-        .map(tokens -> tokens.getFirst().text())
+        .map(tokens -> tokens.getFirst().decodedText())
         .filter(text -> !text.isEmpty());
   }
 
   /** Returns the names of this environment's settings that apply to {@code sam deploy}. */
   public List<String> settingNames() {
     return Stream.of("global", "deploy")
-        .flatMap(command -> toml.keys(List.of(environmentName, command, "parameters")).stream())
+        .flatMap(commandTable ->
+            toml.keys(List.of(environmentName, commandTable, "parameters")).stream())
         .distinct()
         .toList();
   }
@@ -192,23 +193,24 @@ public final class SamConfigEnv {
   }
 
   /** Returns {@code global} if only that table has the setting, and otherwise {@code deploy}. */
-  private String commandOf(String key) {
+  private String commandTableOf(String key) {
     return Stream.of("deploy", "global")
-        .filter(command -> toml.keys(List.of(environmentName, command, "parameters")).contains(key))
+        .filter(commandTable ->
+            toml.keys(List.of(environmentName, commandTable, "parameters")).contains(key))
         .findFirst()
         .orElse("deploy");
   }
 
   private List<String> settingPath(String key) {
-    return settingPath(commandOf(key), key);
+    return settingPath(commandTableOf(key), key);
   }
 
   private List<String> parameterPath(String name) {
     return Stream.concat(settingPath(OVERRIDES_KEY).stream(), Stream.of(name)).toList();
   }
 
-  private List<String> settingPath(String command, String key) {
-    return List.of(environmentName, command, "parameters", key);
+  private List<String> settingPath(String commandTable, String key) {
+    return List.of(environmentName, commandTable, "parameters", key);
   }
 
   /** Parses {@code parameter_overrides}. As in SAM, the last value of a repeated name wins. */
@@ -216,7 +218,7 @@ public final class SamConfigEnv {
     Map<String, String> valuesByName = new HashMap<>();
     for (Token token : overrideStrings()) {
       PARAMETER_PATTERN
-          .matcher(token.text())
+          .matcher(token.decodedText())
           .results()
           .forEach(match -> valuesByName.put(match.group(1), unquote(match.group(2))));
     }
@@ -239,7 +241,7 @@ public final class SamConfigEnv {
           "the parameter %s of [%s] can't be read. Write it as Name = \"value\"."
               .formatted(name, environmentName));
     }
-    return unquote(tokens.getFirst().text());
+    return unquote(tokens.getFirst().decodedText());
   }
 
   static String unquote(String text) {
@@ -250,7 +252,7 @@ public final class SamConfigEnv {
     List<Token> tokens = settingTokens(OVERRIDES_KEY).orElse(List.of());
     for (Token token : tokens) {
       boolean isStringOrList = token.isString() || token.isListPunctuation();
-      if (!isStringOrList || token.text().startsWith("file://")) {
+      if (!isStringOrList || token.decodedText().startsWith("file://")) {
         throw toml.lineError(token.start(), "must list the parameters as \"Name=value\"");
       }
     }
@@ -268,15 +270,15 @@ public final class SamConfigEnv {
         : withToml(toml.withNewKey(settingPath("global", key), Toml.quote(value)));
   }
 
-  public SamConfigEnv withTomlValue(String key, String source) throws InvalidInputException {
-    return withToml(toml.withValue(settingPath(key), source));
+  public SamConfigEnv withRawSetting(String key, String rawValue) throws InvalidInputException {
+    return withToml(toml.withValue(settingPath(key), rawValue));
   }
 
   /** Copies another environment's setting into the same table (global or deploy) here. */
   public SamConfigEnv withSettingFrom(String key, SamConfigEnv other) throws InvalidInputException {
     return withToml(
         toml.withValue(
-            settingPath(other.commandOf(key), key), other.rawSetting(key).orElseThrow()));
+            settingPath(other.commandTableOf(key), key), other.rawSetting(key).orElseThrow()));
   }
 
   /** Adds the {@code version} key if it is missing, because SAM requires it. */
@@ -296,7 +298,7 @@ public final class SamConfigEnv {
     }
     // Replace the last occurrence, which is the one that SAM uses.
     for (Token token : overrideStrings().reversed()) {
-      String text = token.text();
+      String text = token.decodedText();
       for (MatchResult match : PARAMETER_PATTERN.matcher(text).results().toList().reversed()) {
         if (match.group(1).equals(name)) {
           return withString(
@@ -305,11 +307,11 @@ public final class SamConfigEnv {
       }
     }
     return settingTokens(OVERRIDES_KEY).isPresent()
-        ? withAppended(name, value)
-        : withTomlValue(OVERRIDES_KEY, "[" + toml.lineBreak() + "]").withAppended(name, value);
+        ? withNewParameter(name, value)
+        : withRawSetting(OVERRIDES_KEY, "[" + toml.lineBreak() + "]").withNewParameter(name, value);
   }
 
-  private SamConfigEnv withAppended(String name, String value) throws InvalidInputException {
+  private SamConfigEnv withNewParameter(String name, String value) throws InvalidInputException {
     List<Token> tokens = settingTokens(OVERRIDES_KEY).orElseThrow();
     Token lastToken = tokens.getLast();
     boolean isSingleString = tokens.size() == 1; // Otherwise, it is a list.
@@ -318,15 +320,15 @@ public final class SamConfigEnv {
       // string. Strip a final line break, or SAM would read it as part of the previous value.
       return withString(
           lastToken,
-          lastToken.text().stripTrailing()
-              + (lastToken.text().contains("ParameterKey=")
+          lastToken.decodedText().stripTrailing()
+              + (lastToken.decodedText().contains("ParameterKey=")
                   ? " ParameterKey=%s,ParameterValue=%s".formatted(name, value)
                   : " %s=%s".formatted(name, value)));
     }
     // Insert the entry before the closing bracket. Keep any comments and whitespace in between.
     Token previousToken = tokens.get(tokens.size() - 2);
     String line = "  " + Toml.quote(name + "=" + value) + "," + toml.lineBreak();
-    String comma = List.of("[", ",").contains(previousToken.source()) ? "" : ",";
+    String comma = List.of("[", ",").contains(previousToken.rawText()) ? "" : ",";
     String gap = fileText().substring(previousToken.end(), lastToken.start());
     return withToml(
         toml.withReplacedRange(

@@ -27,7 +27,7 @@ public final class SamTags {
     Map<String, String> tags = new LinkedHashMap<>();
     for (Token token : configEnv.settingTokens(SETTING).orElse(List.of())) {
       if (token.isString()) {
-        tags.putAll(parse(token.text()).orElseThrow(() -> unreadableError(configEnv)));
+        tags.putAll(parse(token.decodedText()).orElseThrow(() -> unreadableError(configEnv)));
       } else if (!token.isListPunctuation()) {
         throw unreadableError(configEnv);
       }

@@ -44,23 +44,23 @@ public final class Toml {
       Pattern.compile("(?!ww)" + END_OF_VALUE + START_OF_VALUE);
 
   /** A string, a word, or punctuation such as a bracket. */
-  public record Token(int start, int end, String source) {
+  public record Token(int start, int end, String rawText) {
     boolean isString() {
       return kind().equals("s");
     }
 
     boolean isListPunctuation() {
-      return List.of("[", ",", "]").contains(source);
+      return List.of("[", ",", "]").contains(rawText);
     }
 
     /** Returns s for a string, w for a word, or the punctuation character itself. */
     public String kind() {
-      return source.substring(0, 1).replaceAll("[\\w+:-]", "w").replaceAll("[\"']", "s");
+      return rawText.substring(0, 1).replaceAll("[\\w+:-]", "w").replaceAll("[\"']", "s");
     }
 
     /** For a string, removes the quotes and resolves the escapes. */
-    String text() {
-      return isString() ? TomlStrings.unquote(source) : source;
+    String decodedText() {
+      return isString() ? TomlStrings.unquote(rawText) : rawText;
     }
   }
 
@@ -80,7 +80,7 @@ public final class Toml {
   }
 
   private final String fileName; // For error messages.
-  private final String text;
+  private final String fileText;
   private final Map<List<String>, List<Token>> values = new LinkedHashMap<>();
 
   /** Where new keys go in each table: the end of its last line, before the line break. */
@@ -88,7 +88,7 @@ public final class Toml {
 
   public Toml(String fileName, String fileText) throws InvalidInputException {
     this.fileName = fileName;
-    this.text = fileText;
+    this.fileText = fileText;
 
     List<String> table = List.of();
     int position = 0;
@@ -110,11 +110,11 @@ public final class Toml {
   /** Reads the tokens up to the next line break that is outside all brackets. */
   private Statement readStatement(int start) throws InvalidInputException {
     List<Token> tokens = new ArrayList<>();
-    Matcher matcher = TOKEN.matcher(text);
+    Matcher matcher = TOKEN.matcher(fileText);
     int depth = 0;
     int position = start;
-    while (position < text.length()) {
-      if (!matcher.region(position, text.length()).lookingAt()) {
+    while (position < fileText.length()) {
+      if (!matcher.region(position, fileText.length()).lookingAt()) {
         throw lineError(position, "has an unexpected character or quote, so it isn't valid TOML");
       }
       boolean isLineBreak = matcher.group("newline") != null;
@@ -173,19 +173,19 @@ public final class Toml {
   }
 
   private static Stream<String> keyNames(List<Token> key) {
-    return key.stream().filter(token -> "sw".contains(token.kind())).map(Token::text);
+    return key.stream().filter(token -> "sw".contains(token.kind())).map(Token::decodedText);
   }
 
   public static String quote(String text) {
     return TomlStrings.quote(text);
   }
 
-  String text() {
-    return text;
+  String fileText() {
+    return fileText;
   }
 
   String lineBreak() {
-    return text.contains("\r\n") ? "\r\n" : "\n";
+    return fileText.contains("\r\n") ? "\r\n" : "\n";
   }
 
   List<String> topLevelTableNames() {
@@ -210,25 +210,25 @@ public final class Toml {
   }
 
   String rawTextOf(List<Token> value) {
-    return text.substring(value.getFirst().start(), value.getLast().end());
+    return fileText.substring(value.getFirst().start(), value.getLast().end());
   }
 
   /** Replaces a key's value, or adds the key. */
-  Toml withValue(List<String> path, String source) throws InvalidInputException {
+  Toml withValue(List<String> path, String rawValue) throws InvalidInputException {
     List<Token> oldTokens = values.get(path);
     return oldTokens == null
-        ? withNewKey(path, source)
-        : withReplacedRange(oldTokens.getFirst().start(), oldTokens.getLast().end(), source);
+        ? withNewKey(path, rawValue)
+        : withReplacedRange(oldTokens.getFirst().start(), oldTokens.getLast().end(), rawValue);
   }
 
   Toml withReplacedRange(int start, int end, String replacement) throws InvalidInputException {
-    return new Toml(fileName, text.substring(0, start) + replacement + text.substring(end));
+    return new Toml(fileName, fileText.substring(0, start) + replacement + fileText.substring(end));
   }
 
   /** Adds a key that isn't there yet, and its table if that is missing too. */
-  Toml withNewKey(List<String> path, String source) throws InvalidInputException {
+  Toml withNewKey(List<String> path, String rawValue) throws InvalidInputException {
     List<String> table = path.subList(0, path.size() - 1);
-    String line = lineBreak() + path.getLast() + " = " + source;
+    String line = lineBreak() + path.getLast() + " = " + rawValue;
     Integer end = tableEnds.get(table);
     if (end != null) {
       return withReplacedRange(end, end, line);
@@ -240,8 +240,9 @@ public final class Toml {
         throw lineError(other.getValue().getFirst().start(), "must be in a table " + header);
       }
     }
-    String gap = lineBreak().repeat(text.endsWith("\n") ? 1 : 2);
-    return withReplacedRange(text.length(), text.length(), gap + header + line + lineBreak());
+    String gap = lineBreak().repeat(fileText.endsWith("\n") ? 1 : 2);
+    return withReplacedRange(
+        fileText.length(), fileText.length(), gap + header + line + lineBreak());
   }
 
   private static boolean isEitherPrefixOfOther(List<String> one, List<String> other) {
@@ -251,7 +252,7 @@ public final class Toml {
 
   InvalidInputException lineError(int position, String problem) {
     long line =
-        text.substring(0, position).chars().filter(character -> character == '\n').count() + 1;
+        fileText.substring(0, position).chars().filter(character -> character == '\n').count() + 1;
     return new InvalidInputException(
         fileName, "line %d %s. Change this line.".formatted(line, problem));
   }

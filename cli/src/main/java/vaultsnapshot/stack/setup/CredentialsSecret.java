@@ -101,15 +101,15 @@ record CredentialsSecret(AwsClients aws, String id) {
               .map(tag -> Tag.builder().key(tag.getKey()).value(tag.getValue()).build())
               .toList());
     }
-    String action =
+    String actionForErrors =
         tags.isEmpty() ? "CreateSecret" : "CreateSecret with secretsmanager:TagResource";
-    return call(action, client -> client.createSecret(request.build())).arn();
+    return call(actionForErrors, client -> client.createSecret(request.build())).arn();
   }
 
-  private <T> T call(String action, Function<SecretsManagerClient, T> request)
+  private <T> T call(String actionForErrors, Function<SecretsManagerClient, T> request)
       throws ExplainedException {
     String region = Arn.tryFromString(id).flatMap(Arn::region).orElse(aws.region());
     return new AwsClients(aws.sessions(), region, aws.profile())
-        .call(SecretsManagerClient.builder(), "secretsmanager:" + action, request);
+        .call(SecretsManagerClient.builder(), "secretsmanager:" + actionForErrors, request);
   }
 }

@@ -21,16 +21,16 @@ public final class DeployDefaults {
             .withSettingIfAbsent("stack_name", stackName)
             .withSettingIfAbsent("region", region);
     if (edited.setting("capabilities").isEmpty()) {
-      edited = edited.withTomlValue("capabilities", Toml.quote("CAPABILITY_IAM"));
+      edited = edited.withRawSetting("capabilities", Toml.quote("CAPABILITY_IAM"));
     }
     // SAM requires exactly one of s3_bucket and resolve_s3.
     edited =
-        edited.withTomlValue("resolve_s3", String.valueOf(edited.setting("s3_bucket").isEmpty()));
+        edited.withRawSetting("resolve_s3", String.valueOf(edited.setting("s3_bucket").isEmpty()));
     if (!hasUniquePrefix(edited)) {
-      edited = edited.withTomlValue("s3_prefix", Toml.quote(stackName));
+      edited = edited.withRawSetting("s3_prefix", Toml.quote(stackName));
     }
     if (edited.setting("template").isEmpty() && edited.setting("template_file").isEmpty()) {
-      edited = edited.withTomlValue("template", Toml.quote(BUILT_TEMPLATE_PATH));
+      edited = edited.withRawSetting("template", Toml.quote(BUILT_TEMPLATE_PATH));
     }
     return edited;
   }
@@ -43,7 +43,7 @@ public final class DeployDefaults {
     Optional<String> prefix = configEnv.setting("s3_prefix");
     return prefix.isPresent()
         && !prefix.get().matches("vault-snapshot(-staging)?")
-        && configEnv.allFilledIn().stream()
+        && configEnv.envsAlreadySetUp().stream()
             .noneMatch(other -> other.setting("s3_prefix").equals(prefix));
   }
 }

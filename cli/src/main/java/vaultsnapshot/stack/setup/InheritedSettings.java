@@ -30,7 +30,7 @@ public record InheritedSettings(
           "VaultAddr",
           SamConfigEnv.SECRET_ARN_PARAMETER);
 
-  private static final Set<String> CROSS_ACCOUNT_SETTINGS =
+  private static final Set<String> VALID_IN_ANY_ACCOUNT =
       Set.of(
           "capabilities",
           "template",
@@ -38,7 +38,7 @@ public record InheritedSettings(
           "confirm_changeset",
           "disable_rollback",
           "fail_on_empty_changeset");
-  private static final Set<String> REGIONAL_SETTINGS =
+  private static final Set<String> VALID_IN_ONE_REGION =
       Set.of("s3_bucket", "kms_key_id", "notification_arns", "signing_profiles");
 
   /** Why a setting isn't copied. */
@@ -62,9 +62,9 @@ public record InheritedSettings(
       if (name.equals("s3_prefix")
           || (parameterNames.contains(name) && !name.equals(SamConfigEnv.BOUNDARY_ARN_PARAMETER))) {
         result.skip(name, Reason.PER_CLUSTER);
-      } else if (!isSameAccount && !CROSS_ACCOUNT_SETTINGS.contains(name)) {
+      } else if (!isSameAccount && !VALID_IN_ANY_ACCOUNT.contains(name)) {
         result.skip(name, Reason.OTHER_ACCOUNT);
-      } else if (!isSameRegion && REGIONAL_SETTINGS.contains(name)) {
+      } else if (!isSameRegion && VALID_IN_ONE_REGION.contains(name)) {
         result.skip(name, Reason.OTHER_REGION);
       } else {
         result.copiedValues.put(name, value);
@@ -111,7 +111,7 @@ public record InheritedSettings(
 
   private static String toTomlText(List<Token> value) {
     return value.stream()
-        .map(token -> token.kind().equals(",") ? ", " : token.source())
+        .map(token -> token.kind().equals(",") ? ", " : token.rawText())
         .collect(Collectors.joining())
         .replaceFirst(", ]$", "]");
   }

@@ -21,8 +21,8 @@ import vaultsnapshot.stack.samconfig.SamConfigEnv;
  *     the ARN of a secret that doesn't exist yet
  * @param addresses the Vault addresses that the function will use
  * @param offeredAddresses the addresses of individual Vault nodes, which the user can choose to add
- * @param sharedAddresses the new stack's addresses that another SAM environment has too, with that
- *     environment's name. Setup warns that both would back up the same cluster
+ * @param otherEnvsByAddress the new stack's addresses that another SAM environment has too, with
+ *     that environment's name. Setup warns that both would back up the same cluster
  * @param hasGatewayHeaders whether the secret has HTTP headers for a gateway in front of Vault, or
  *     will be created with the user's headers
  * @param untrustedAddress the Vault address whose certificate the existing secret's CAs don't
@@ -37,7 +37,7 @@ public record SetupPlan(
     Map<String, String> changedParameters,
     List<URI> addresses,
     List<URI> offeredAddresses,
-    Map<URI, String> sharedAddresses,
+    Map<URI, String> otherEnvsByAddress,
     boolean hasSubnets,
     boolean hasGatewayHeaders,
     Optional<URI> untrustedAddress) {
@@ -62,7 +62,7 @@ public record SetupPlan(
    * Returns whether this run ties the cluster to an AWS account, by creating the Secrets Manager
    * secret or by writing a new secret ARN to samconfig.toml.
    */
-  public boolean selectsAccount() {
+  public boolean tiesClusterToAccount() {
     return secretArn.isEmpty() || changedParameters.containsKey(SamConfigEnv.SECRET_ARN_PARAMETER);
   }
 
@@ -84,7 +84,7 @@ public record SetupPlan(
         newParameters,
         all,
         /* offeredAddresses= */ List.of(),
-        sharedAddresses,
+        otherEnvsByAddress,
         hasSubnets,
         hasGatewayHeaders,
         untrustedAddress);
@@ -101,7 +101,7 @@ public record SetupPlan(
         changedParameters,
         addresses,
         offeredAddresses,
-        sharedAddresses,
+        otherEnvsByAddress,
         hasSubnets,
         /* hasGatewayHeaders= */ true,
         untrustedAddress);

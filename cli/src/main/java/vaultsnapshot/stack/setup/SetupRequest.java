@@ -26,9 +26,9 @@ public record SetupRequest(
    * Fails rather than return an environment that belongs to another cluster.
    */
   public SamConfigEnv chooseEnvironment() throws IOException {
-    SamConfigEnv defaults = SamConfigEnv.read(samConfigFile);
+    SamConfigEnv defaultEnv = SamConfigEnv.read(samConfigFile);
     List<String> matches = new ArrayList<>();
-    for (SamConfigEnv candidate : defaults.allFilledIn()) {
+    for (SamConfigEnv candidate : defaultEnv.envsAlreadySetUp()) {
       // 'sam deploy --save-params' writes a table, and can drop parameters.
       List<String> required = List.of("ClusterName", SamConfigEnv.SECRET_ARN_PARAMETER);
       if (candidate.isTomlTable(SamConfigEnv.OVERRIDES_KEY)
@@ -48,9 +48,9 @@ public record SetupRequest(
           "the environments %s have the same ClusterName. Choose one with --config-env."
               .formatted(matches));
     }
-    String newName = isTaken(defaults) ? cluster.replace('.', '-') : SamConfigEnv.DEFAULT_NAME;
+    String newName = isTaken(defaultEnv) ? cluster.replace('.', '-') : SamConfigEnv.DEFAULT_NAME;
     SamConfigEnv chosen =
-        defaults.forEnvironment(
+        defaultEnv.forEnvironment(
             environmentName.orElse(matches.isEmpty() ? newName : matches.getFirst()));
     if (!matches.contains(chosen.environmentName()) && isTaken(chosen)) {
       throw new InvalidInputException(
@@ -63,7 +63,7 @@ public record SetupRequest(
 
   /** Returns whether an environment with this one's stack name is already set up. */
   private static boolean isTaken(SamConfigEnv configEnv) throws InvalidInputException {
-    return configEnv.allFilledIn().stream()
+    return configEnv.envsAlreadySetUp().stream()
         .anyMatch(candidate -> stackNameOrDefault(candidate).equals(stackNameOrDefault(configEnv)));
   }
 

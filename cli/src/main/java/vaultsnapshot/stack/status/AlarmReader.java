@@ -33,26 +33,26 @@ record AlarmReader(
   private static final String ALARM_WITHOUT_ACTION = "AuditProblemsAlarm";
 
   StatusColumn read() throws ExplainedException {
-    Map<String, String> alarmNames = new LinkedHashMap<>();
+    Map<String, String> namesByTitle = new LinkedHashMap<>();
     // An alarm's title is its logical ID, except that the alerts and the docs call
     // ClusterTooOldAlarm TooOldAlarm.
     stack
         .readResourceIds("AWS::CloudWatch::Alarm")
-        .forEach(
-            (id, name) -> alarmNames.put(id.replace("ClusterTooOldAlarm", "TooOldAlarm"), name));
-    if (alarmNames.isEmpty()) {
+        .forEach((logicalId, name) ->
+            namesByTitle.put(logicalId.replace("ClusterTooOldAlarm", "TooOldAlarm"), name));
+    if (namesByTitle.isEmpty()) {
       throw new ExplainedException("The stack has no alarms. Deploy it again.");
     }
-    Map<String, MetricAlarm> alarms = readAlarms(alarmNames.values());
-    MetricAlarm failedEvents = alarms.get(alarmNames.getOrDefault("FailedEventsAlarm", ""));
+    Map<String, MetricAlarm> alarms = readAlarms(namesByTitle.values());
+    MetricAlarm failedEvents = alarms.get(namesByTitle.getOrDefault("FailedEventsAlarm", ""));
     boolean hasFailedRun = failedEvents != null && failedEvents.stateValue() == StateValue.ALARM;
-    List<String> states = new ArrayList<>();
+    List<String> labels = new ArrayList<>();
     List<HealthProblem> problems = new ArrayList<>();
-    for (Map.Entry<String, String> resource : alarmNames.entrySet()) {
+    for (Map.Entry<String, String> resource : namesByTitle.entrySet()) {
       String title = resource.getKey();
       MetricAlarm alarm = alarms.get(resource.getValue());
       if (alarm == null) {
-        states.add(title + " deleted");
+        labels.add(title + " deleted");
         problems.add(
             new HealthProblem(
                 Severity.WARNING,
@@ -61,20 +61,20 @@ record AlarmReader(
         continue;
       }
       if (alarm.stateValue() == StateValue.ALARM) {
-        states.add(title);
+        labels.add(title);
         Severity severity = severity(title);
         String advice = firingAdvice(title, alarm, hasFailedRun);
         problems.add(new HealthProblem(severity, title + " is firing. " + advice));
       }
       if (alarm.alarmActions().isEmpty() && !title.equals(ALARM_WITHOUT_ACTION)) {
-        states.add(title + " muted");
+        labels.add(title + " muted");
         problems.add(
             new HealthProblem(
                 Severity.WARNING,
                 "%s has no action, so it alerts no one. Add the stack's SNS topic to the alarm %s again."
                     .formatted(title, alarm.alarmName())));
       } else if (Boolean.FALSE.equals(alarm.actionsEnabled())) {
-        states.add(title + " muted");
+        labels.add(title + " muted");
         problems.add(
             new HealthProblem(
                 Severity.WARNING,
@@ -85,28 +85,28 @@ record AlarmReader(
                         TerminalText.shellQuote(alarm.alarmName()))));
       }
     }
-    List<StackFinding> findings = checkDelivery(alarmNames);
+    List<StackFinding> findings = checkDelivery(namesByTitle);
     for (StackFinding finding : findings) {
       switch (finding.result()) {
-        case FAILED -> states.add("no mail");
-        case WARNING -> states.add(StatusColumn.UNKNOWN);
+        case FAILED -> labels.add("no mail");
+        case WARNING -> labels.add(StatusColumn.UNKNOWN);
         case NOTE, NOT_TRIED, PASSED -> {}
       }
     }
-    String state = states.isEmpty() ? "none" : String.join(", ", new LinkedHashSet<>(states));
-    return new StatusColumn(state, /* time= */ Optional.empty(), problems, findings);
+    String label = labels.isEmpty() ? "none" : String.join(", ", new LinkedHashSet<>(labels));
+    return new StatusColumn(label, /* time= */ Optional.empty(), problems, findings);
   }
 
-  private List<StackFinding> checkDelivery(Map<String, String> alarmNames) {
-    List<StackFinding> findings = new ArrayList<>(new MuteRuleCheck(stack.aws()).check(alarmNames));
+  private List<StackFinding> checkDelivery(Map<String, String> namesByTitle) {
+    List<StackFinding> findings =
+        new ArrayList<>(new MuteRuleCheck(stack.aws()).check(namesByTitle));
     findings.addAll(new AlarmPublishCheck(stack).check());
     findings.addAll(
         new AlarmTopicCheck(stack).checkSubscription(/* checksUnsubscribeLink= */ false));
     return findings;
   }
 
-  private Map<String, MetricAlarm> readAlarms(Collection<String> names)
-      throws ExplainedException {
+  private Map<String, MetricAlarm> readAlarms(Collection<String> names) throws ExplainedException {
     return stack
         .aws()
         .call(

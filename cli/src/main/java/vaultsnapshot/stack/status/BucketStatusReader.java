@@ -201,9 +201,9 @@ final class BucketStatusReader {
   private StatusColumn auditHealth(Instant time, long problemCount, List<String> messages) {
     auditLog.ignoreErrorsBefore(time);
     List<HealthProblem> problems = new ArrayList<>();
-    String state = problemCount == 0 ? "passed" : Amounts.pluralize(problemCount, "problem");
+    String label = problemCount == 0 ? "passed" : Amounts.pluralize(problemCount, "problem");
     if (time.plus(MAX_AUDIT_AGE).isBefore(now)) {
-      state = "overdue";
+      label = "overdue";
       problems.add(
           new HealthProblem(
               Severity.WARNING,
@@ -220,7 +220,7 @@ final class BucketStatusReader {
         messages.isEmpty()
             ? List.of()
             : List.of(new StackFinding(Result.NOTE, "audit", startAuditAdvice()));
-    return new StatusColumn(state, Optional.of(time), problems, advice);
+    return new StatusColumn(label, Optional.of(time), problems, advice);
   }
 
   private String startAuditAdvice() {

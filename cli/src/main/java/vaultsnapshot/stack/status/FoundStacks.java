@@ -27,24 +27,25 @@ public record FoundStacks(
    */
   public static FoundStacks find(StackFinder finder, Optional<String> explicitRegion)
       throws ExplainedException {
-    Map<AwsClients, List<SamConfigEnv>> byAccount = new LinkedHashMap<>();
+    Map<AwsClients, List<SamConfigEnv>> envsByClients = new LinkedHashMap<>();
     for (SamConfigEnv configEnv : finder.environmentsWithStackName()) {
       AwsClients aws = AwsClients.of(finder.sessions(), configEnv);
       // If --region selects another Region than this environment's, skip the environment, so that
       // its stack isn't reported as missing.
       if (configEnv.setting("region").orElse(aws.region()).equals(aws.region())) {
-        byAccount.computeIfAbsent(aws, _ -> new ArrayList<>()).add(configEnv);
+        envsByClients.computeIfAbsent(aws, _ -> new ArrayList<>()).add(configEnv);
       }
     }
-    List<String> configuredRegions = byAccount.keySet().stream().map(AwsClients::region).toList();
-    if (byAccount.isEmpty()
+    List<String> configuredRegions =
+        envsByClients.keySet().stream().map(AwsClients::region).toList();
+    if (envsByClients.isEmpty()
         || (explicitRegion.isPresent() && !configuredRegions.contains(explicitRegion.get()))) {
-      byAccount.putIfAbsent(AwsClients.withoutSamConfig(finder.sessions()), List.of());
+      envsByClients.putIfAbsent(AwsClients.withoutSamConfig(finder.sessions()), List.of());
     }
     // Deduplicate the stacks by ID, because two profiles can lead to the same account.
     Map<String, BackupStack> stacks = new TreeMap<>();
     List<BackupStatus> missing = new ArrayList<>();
-    for (Map.Entry<AwsClients, List<SamConfigEnv>> entry : byAccount.entrySet()) {
+    for (Map.Entry<AwsClients, List<SamConfigEnv>> entry : envsByClients.entrySet()) {
       List<BackupStack> deployed = BackupStack.findAll(entry.getKey());
       deployed.forEach(stack -> stacks.putIfAbsent(stack.clusterName() + " " + stack.arn(), stack));
       for (SamConfigEnv configEnv : entry.getValue()) {
@@ -57,7 +58,7 @@ public record FoundStacks(
     return new FoundStacks(
         List.copyOf(stacks.values()),
         missing,
-        byAccount.keySet().stream().map(AwsClients::region).distinct().toList());
+        envsByClients.keySet().stream().map(AwsClients::region).distinct().toList());
   }
 
   private static BackupStatus missingStackStatus(

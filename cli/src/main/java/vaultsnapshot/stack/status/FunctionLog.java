@@ -72,7 +72,7 @@ final class FunctionLog {
   }
 
   /** Adds the search's result, if any. A failure is only a note, so the exit code is unchanged. */
-  StatusColumn withSearchResult(StatusColumn column) {
+  StatusColumn attachErrorTo(StatusColumn column) {
     List<StackFinding> findings = new ArrayList<>(column.findings());
     searchNote.ifPresent(text -> findings.add(new StackFinding(Result.NOTE, "log", text)));
     return new StatusColumn(

@@ -22,7 +22,7 @@ final class PlanOptionsTest {
     command.getCommandSpec().addOption(OptionSpec.builder("--new-filter").build());
     ParseResult arguments = command.parseArgs("--plan=plan.json", "--new-filter");
 
-    assertThatThrownBy(() -> options.readSavedPlan(Operation.RECOVER, arguments))
+    assertThatThrownBy(() -> options.checkOutFileAndReadPlan(Operation.RECOVER, arguments))
         .hasMessageContaining("can't be combined with --new-filter");
   }
 

@@ -356,7 +356,7 @@ final class DiffIT {
     try (UnsealedSnapshot snapshot =
             sealed.unseal(keys.stream().map(Base64.getDecoder()::decode).toList());
         EntryReader reader = new EntryReader(snapshot.archive().open())) {
-      while (reader.nextUnder("")) {
+      while (reader.nextWithPrefix("")) {
         if (Keyring.looksEncrypted(reader.value()) && !reader.key().equals("core/keyring")) {
           byte[] content = snapshot.keyring().decrypt(reader.key(), reader.value());
           Json.parseObject(new String(content, StandardCharsets.UTF_8))

@@ -39,7 +39,7 @@ final class RevertRecorderTest {
 
   @Test
   void instructionsAreSavedBeforeTheFirstWrite() throws Exception {
-    assertThat(backupOf(SECRET, "").begin(false)).isTrue();
+    assertThat(backupOf(SECRET, "").backUpFirst(false)).isTrue();
 
     assertThat(files())
         .containsExactlyInAnyOrder("before.snap", "paths", "planned.json", "revert.txt");
@@ -49,7 +49,7 @@ final class RevertRecorderTest {
   @Test
   void endedRunIsRevertedBetweenTwoSnapshots() throws Exception {
     RevertRecorder recorder = backupOf(SECRET, "");
-    recorder.begin(false);
+    recorder.backUpFirst(false);
 
     recorder.end(written(SECRET, true));
 
@@ -62,7 +62,7 @@ final class RevertRecorderTest {
   @Test
   void instructionsAreUpdatedAfterCtrlC() throws Exception {
     RevertRecorder recorder = backupOf(SECRET, "");
-    recorder.begin(false);
+    recorder.backUpFirst(false);
 
     Thread.currentThread().interrupt();
     recorder.end(written(SECRET, false));
@@ -75,7 +75,7 @@ final class RevertRecorderTest {
   void failedBackupLeavesNoSnapshotAndCanBeDeclined() throws Exception {
     downloadBreaks = true;
 
-    assertThat(backupOf(SECRET, "n\n").begin(true)).isFalse();
+    assertThat(backupOf(SECRET, "n\n").backUpFirst(true)).isFalse();
 
     assertThat(files()).isEmpty();
     assertThat(screen.toString(UTF_8)).contains("this run can't be reverted");
@@ -84,7 +84,7 @@ final class RevertRecorderTest {
   @Test
   void failedSecondSnapshotIsDeletedAndTheFirstStays() throws Exception {
     RevertRecorder recorder = backupOf(SECRET, "");
-    recorder.begin(false);
+    recorder.backUpFirst(false);
     downloadBreaks = true;
 
     recorder.end(written(SECRET, true));
@@ -97,7 +97,7 @@ final class RevertRecorderTest {
   @Test
   void runThatSentNothingLeavesNothing() throws Exception {
     RevertRecorder recorder = backupOf(SECRET, "");
-    recorder.begin(false);
+    recorder.backUpFirst(false);
 
     recorder.end(new Writes(Set.of(), Set.of(), false, true));
 
@@ -107,7 +107,7 @@ final class RevertRecorderTest {
   @Test
   void refusedWriteKeepsTheFirstSnapshot() throws Exception {
     RevertRecorder recorder = backupOf(SECRET, "");
-    recorder.begin(false);
+    recorder.backUpFirst(false);
 
     recorder.end(new Writes(Set.of(), Set.of(), true, true));
 
@@ -117,10 +117,11 @@ final class RevertRecorderTest {
   @Test
   void stoppedPauseKeepsItsOwnBackupAndTakesNoSnapshot() throws Exception {
     RevertRecorder recorder = backupOf(USER, "");
-    recorder.begin(false);
+    recorder.backUpFirst(false);
     assertThat(files()).isEmpty();
 
-    assertThat(recorder.beginWithPauseBackup(Path.of("pause.snap"), "Restore it as a last resort."))
+    assertThat(
+            recorder.trySaveWithPauseBackup(Path.of("pause.snap"), "Restore it as a last resort."))
         .isTrue();
     recorder.end(written(USER, false));
 

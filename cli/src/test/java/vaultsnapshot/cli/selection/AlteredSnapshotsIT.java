@@ -122,7 +122,7 @@ final class AlteredSnapshotsIT {
     forged
         .records()
         .compute(
-            SealedSnapshot.ROOT_KEY_ENTRY,
+            SealedSnapshot.SEALED_ROOT_KEY_ENTRY,
             (_, value) -> new SealedBlob(value).encryptNew(new byte[48], new byte[32]).bytes());
     upload(forged.writeTo(folder.resolve("root-key.snap")));
 

@@ -40,7 +40,7 @@ final class KeyPromptTest {
       KeyPrompt prompt = prompt(input, threshold);
 
       assertThat(prompt.ask(accepting(first))).isEqualTo(first.subList(0, threshold));
-      assertThat(input.runDeferringAnswer(() -> prompt.ask(accepting(second))))
+      assertThat(input.runDeferringPipedAnswer(() -> prompt.ask(accepting(second))))
           .isEqualTo(second.subList(0, threshold));
       assertThat(prompt.context().askYesOrNo("Apply?")).isTrue();
     }

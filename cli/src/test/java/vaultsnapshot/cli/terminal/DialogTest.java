@@ -8,8 +8,8 @@ final class DialogTest {
   @Test
   void onlyACheckedKeyMayLeaveTheScreen() {
     OutputState outputState = new OutputState();
-    outputState.trustSealKey("");
-    outputState.trustSealKey("arn:own");
+    outputState.markSealKeyVerified("");
+    outputState.markSealKeyVerified("arn:own");
 
     assertThat(outputState.textKindForSealKey("KMS key arn:own")).isEqualTo(TextKind.EXPLANATION);
     assertThat(outputState.textKindForSealKey("KMS key arn:forged/arn:own"))

@@ -17,7 +17,7 @@ final class ScriptInputTest {
   @ValueSource(strings = {"yes\n%s\n", "%s\nyes\n", "%s\r\nyes\r\n", " yes \r\n%s"})
   void answerMayStandBeforeOrAfterTheKeys(String lines) throws Exception {
     ScriptInput input = input(lines.formatted(KEY));
-    assertThat(input.runDeferringAnswer(() -> line(input))).isEqualTo(KEY);
+    assertThat(input.runDeferringPipedAnswer(() -> line(input))).isEqualTo(KEY);
     assertThat(line(input)).isEqualTo("yes");
   }
 
@@ -25,7 +25,7 @@ final class ScriptInputTest {
   @Test
   void nothingIsReadIfNoKeysAreNeeded() throws Exception {
     ByteArrayInputStream typed = new ByteArrayInputStream(new byte[3]);
-    assertThat(new ScriptInput(typed).runDeferringAnswer(typed::available)).isEqualTo(3);
+    assertThat(new ScriptInput(typed).runDeferringPipedAnswer(typed::available)).isEqualTo(3);
   }
 
   private static ScriptInput input(String text) {

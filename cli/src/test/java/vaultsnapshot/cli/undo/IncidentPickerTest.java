@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.support.Seed;
 
 final class IncidentPickerTest {
-  private static final List<UndoPeriod> ROWS =
+  private static final List<PeriodArguments> ROWS =
       IntStream.rangeClosed(1, 5)
-          .mapToObj(row -> new UndoPeriod("from " + row, Optional.of("to " + row)))
+          .mapToObj(row -> new PeriodArguments("from " + row, Optional.of("to " + row)))
           .toList();
 
   @Test
@@ -21,8 +21,8 @@ final class IncidentPickerTest {
     for (int i = 0; i < 200; i++) {
       int newest = random.nextInt(7);
       int oldest = newest + random.nextInt(3);
-      Optional<UndoPeriod> expected =
-          Optional.of(new UndoPeriod("from " + oldest, Optional.of("to " + newest)))
+      Optional<PeriodArguments> expected =
+          Optional.of(new PeriodArguments("from " + oldest, Optional.of("to " + newest)))
               .filter(_ -> newest >= 1 && oldest <= 5);
 
       assertThat(IncidentPicker.parseRowRange(newest + "-" + oldest, ROWS)).isEqualTo(expected);

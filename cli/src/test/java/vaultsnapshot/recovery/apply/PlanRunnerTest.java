@@ -88,7 +88,7 @@ final class PlanRunnerTest {
   private WriteProbe item(String path, Fault fault) {
     AtomicBoolean isSent = new AtomicBoolean();
     WriteProbe.ItemState pending =
-        new WriteProbe.AsBefore(() -> {
+        new WriteProbe.NeedsWrite(() -> {
           sent.add(path);
           isSent.set(true);
           switch (fault) {
@@ -163,7 +163,7 @@ final class PlanRunnerTest {
   void changeWithSeveralStepsIsShownAndCountedOnce() throws Exception {
     PlannedChange group =
         Difference.MISSING
-            .withLiveStateHash("state")
+            .plusLiveValuesHash("state")
             .toPlannedChange(new FullPath("group"), Optional.empty(), false);
     changes.put("group", group);
     WriteStep[] steps = {step(REVOKE_ACCESS, "group"), step(MEMBERSHIPS, "group")};
@@ -292,10 +292,10 @@ final class PlanRunnerTest {
             .withAccessGain(ADMIN_RIGHTS)
             .withLockoutRiskIf(true, ADMIN_HOLDERS),
         step(POLICY_TEXTS, "web"),
-        step(DATA, "pki/role").asDeniedAtStart(),
-        step(MOUNT_MOVES, "kv/").asDeniedAtStart(),
-        step(ROLE_POLICY_LISTS, "role").asDeniedAtStart(),
-        step(REVOKE_ACCESS, "intruder").asDeniedAtStart());
+        step(DATA, "pki/role").asDeferred(),
+        step(MOUNT_MOVES, "kv/").asDeferred(),
+        step(ROLE_POLICY_LISTS, "role").asDeferred(),
+        step(REVOKE_ACCESS, "intruder").asDeferred());
 
     assertThat(sent).containsExactly("intruder", "role", "kv/", "admin", "pki/role", "web");
   }
@@ -306,7 +306,7 @@ final class PlanRunnerTest {
         step(POLICY_TEXTS, "admin")
             .withAccessGain(ADMIN_RIGHTS)
             .withLockoutRiskIf(true, ADMIN_HOLDERS),
-        step(DATA, "kv/a").asDeniedAtStart(),
+        step(DATA, "kv/a").asDeferred(),
         step(ENABLE_LOGINS, "ann"));
 
     assertThat(sent).containsExactly("ann", "admin", "kv/a");
@@ -395,7 +395,7 @@ final class PlanRunnerTest {
                 DATA,
                 "",
                 change("kv/c"),
-                writer -> assertThat(writer.failRestIfFailed(new FullPath("kv/a"))).isTrue()));
+                writer -> assertThat(writer.failIfBlockedBy(new FullPath("kv/a"))).isTrue()));
 
     assertThat(lines(result))
         .containsExactly("kv/a ERROR UNTOUCHED", "kv/b ERROR UNTOUCHED", "kv/c BLOCKED UNTOUCHED");
@@ -494,9 +494,9 @@ final class PlanRunnerTest {
     run(
         step(ROLES, "role").withAccessGain(ADMIN_HOLDERS),
         step(POLICY_TEXTS, "admin").withAccessGain(ADMIN_RIGHTS),
-        step(SYS_SETTINGS, "quota").asDeniedAtStart(),
-        step(DATA, "pki/role").asDeniedAtStart(),
-        step(Phase.PRECHECK, "check").asDeniedAtStart(),
+        step(SYS_SETTINGS, "quota").asDeferred(),
+        step(DATA, "pki/role").asDeferred(),
+        step(Phase.PRECHECK, "check").asDeferred(),
         step(REVOKE_ACCESS, "intruder"));
 
     assertThat(sent).containsExactly("intruder", "check", "pki/role", "quota", "admin", "role");
@@ -506,7 +506,7 @@ final class PlanRunnerTest {
   void evenADeniedPolicyPrecedesTheOwnGroupThatGainsIt() throws Exception {
     run(
         step(Phase.OPERATOR_ATTACH, "admins").withAccessGain(ADMIN_HOLDERS),
-        step(POLICY_TEXTS, "admin").withAccessGain(ADMIN_RIGHTS).asDeniedAtStart());
+        step(POLICY_TEXTS, "admin").withAccessGain(ADMIN_RIGHTS).asDeferred());
 
     assertThat(sent).containsExactly("admin", "admins");
   }
@@ -514,10 +514,8 @@ final class PlanRunnerTest {
   /** An operator whose entity has these policies, and who may not write data yet. */
   private record Ann(Set<String> policies) implements OperatorRights {
     @Override
-    public List<WriteStep> markDeniedSteps(List<WriteStep> steps) {
-      return steps.stream()
-          .map(step -> step.phase() == DATA ? step.asDeniedAtStart() : step)
-          .toList();
+    public List<WriteStep> markDeferredSteps(List<WriteStep> steps) {
+      return steps.stream().map(step -> step.phase() == DATA ? step.asDeferred() : step).toList();
     }
 
     @Override
@@ -556,6 +554,6 @@ final class PlanRunnerTest {
 
     assertThat(plan.avoidingLockout(new Ann(Set.of())).steps())
         .extracting(WriteStep::phase)
-        .containsExactly(Phase.OPERATOR_ATTACH, Phase.DEFERRED_DATA);
+        .containsExactly(Phase.OPERATOR_ATTACH, Phase.DEFERRED_DATA_LATE);
   }
 }

@@ -130,13 +130,13 @@ final class StepWriterTest {
 
   @Test
   void prerequisiteWithoutAFailureBlocksNothing() throws Exception {
-    run(writer -> assertThat(writer.failRestIfFailed(OTHER)).isFalse());
+    run(writer -> assertThat(writer.failIfBlockedBy(OTHER)).isFalse());
   }
 
   private WriteProbe item(String responses, String afterwards) {
     AtomicBoolean isSent = new AtomicBoolean();
     WriteProbe.ItemState old =
-        new WriteProbe.AsBefore(() -> {
+        new WriteProbe.NeedsWrite(() -> {
           isSent.set(true);
           for (String response : responses.split(" ", -1)) {
             SampleResponse.valueOf(response).receive();

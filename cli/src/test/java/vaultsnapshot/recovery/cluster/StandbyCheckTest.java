@@ -31,7 +31,7 @@ final class StandbyCheckTest {
   void nodeWithoutTheEngineIsToldFromOneThatCantBeAsked() throws Exception {
     cluster.seal(2);
     assertThat(check())
-        .extracting(StandbyCheck.StandbyProblem::label, StandbyCheck.StandbyProblem::isResponding)
+        .extracting(StandbyCheck.StandbyProblem::label, StandbyCheck.StandbyProblem::isStale)
         .containsExactly(
             tuple("node1 (" + cluster.address(1) + ")", true),
             tuple("node2 (" + cluster.address(2) + ")", false));
@@ -42,7 +42,7 @@ final class StandbyCheckTest {
     cluster.data().put(ENGINE, Json.of());
     cluster.failAudit();
     assertThat(check())
-        .extracting(StandbyCheck.StandbyProblem::isResponding)
+        .extracting(StandbyCheck.StandbyProblem::isStale)
         .containsExactly(true, true);
   }
 
@@ -50,7 +50,7 @@ final class StandbyCheckTest {
   void nodeWithAnotherEngineAtThePathIsNamed() throws Exception {
     cluster.data().put(ENGINE, Json.of("uuid", "of the engine that gave way"));
     assertThat(check())
-        .extracting(StandbyCheck.StandbyProblem::isResponding)
+        .extracting(StandbyCheck.StandbyProblem::isStale)
         .containsExactly(true, true);
   }
 

@@ -21,7 +21,7 @@ final class WriteDetectorTest {
   @Test
   void checkLeavesNoMark() throws Exception {
     assertThat(check()).isEmpty();
-    assertThat(cluster.data()).doesNotContainKey(ClientPause.MARKER_PATH);
+    assertThat(cluster.data()).doesNotContainKey(ClientPause.RESTORE_MARKER_PATH);
   }
 
   @ParameterizedTest
@@ -33,7 +33,7 @@ final class WriteDetectorTest {
 
   @Test
   void missingPermissionsAreToldApart() throws Exception {
-    cluster.onWrite(ClientPause.MARKER_PATH, _ -> Optional.empty());
+    cluster.onWrite(ClientPause.RESTORE_MARKER_PATH, _ -> Optional.empty());
     assertThat(check()).hasValue(UnusableReason.TEST_WRITE_DENIED);
     cluster.hideMetrics();
     assertThat(check()).hasValue(UnusableReason.UNREADABLE);

@@ -19,9 +19,9 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 final class ReferenceCheckTest {
   private static final String GROUP = "identity/group/name/dev";
   private static final IdChanges GETS_OLD_ID =
-      IdChanges.NONE.withIdsBeforeAndAfter(Set.of("new"), Set.of("old"));
+      IdChanges.NONE.withItemIds(Set.of("new"), Set.of("old"));
   private static final IdChanges NAMES_OLD_ID_AGAIN =
-      IdChanges.between(Set.of("new"), Set.of("old"));
+      IdChanges.ofReferences(Set.of("new"), Set.of("old"));
 
   @Test
   void workingReferenceIsNotReplacedByADeadOne() throws Exception {
@@ -52,7 +52,7 @@ final class ReferenceCheckTest {
   @Test
   void missingItemComesBackWithItsDeadReferenceNamed() throws Exception {
     ReferenceCheck.Result result =
-        check(Map.of("mfa", IdChanges.between(Set.of(), Set.of("old", "never-an-id"))));
+        check(Map.of("mfa", IdChanges.ofReferences(Set.of(), Set.of("old", "never-an-id"))));
 
     assertThat(result.refusals()).isEmpty();
     assertThat(result.danglingReferences().get("mfa"))

@@ -88,8 +88,8 @@ final class CredentialRulesTest {
         new MergeInputs(
             roleWith("lost kept revoked"), roleWith("kept revoked"), roleWith("kept"), mode);
 
-    WantedWrite.Item write =
-        (WantedWrite.Item)
+    WantedWrite.OrdinaryItem write =
+        (WantedWrite.OrdinaryItem)
             MergeResult.of(inputs, SampleMerge.selection(OLD_CREDENTIALS))
                 .wantedWrites()
                 .getFirst();

@@ -151,7 +151,7 @@ typo/app/db               |                   | absent: NOT_IN_SNAPSHOT
     }
 
     @Override
-    public boolean isOlderAndLacks(NamespacedMount engine, Optional<String> record) {
+    public boolean runsOlderVersionAndLacks(NamespacedMount engine, Optional<String> record) {
       return false;
     }
   }

@@ -89,7 +89,7 @@ final class RecordOrderTest {
   private SealedSnapshot readUnpacked(byte[] archive) throws IOException {
     try (TempFile file = TempFile.createIn(folder)) {
       UnpackedArchive unpacked = new UnpackedArchive(new ByteArrayInputStream(archive), file);
-      return new SealedSnapshot(() -> unpacked.openPass(_ -> {}, () -> {}));
+      return new SealedSnapshot(() -> unpacked.openCursor(_ -> {}, () -> {}));
     }
   }
 }

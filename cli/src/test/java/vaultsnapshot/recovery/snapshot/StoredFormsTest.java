@@ -43,7 +43,7 @@ final class StoredFormsTest {
     assertThatThrownBy(
             () -> {
               snapshot.mounts();
-              snapshot.namespacePaths();
+              snapshot.namespacePathPrefixes();
               ServerVersion.lastInstalled(snapshot);
             })
         .isInstanceOf(ExplainedException.class)
@@ -58,7 +58,7 @@ final class StoredFormsTest {
     KvMount mount = KvMount.of(root.mountOf("secret/").orElseThrow(), root).orElseThrow();
     byte[] intact;
     try (EntryReader reader = root.openEntryReader()) {
-      assertThat(reader.nextUnder(mount.secretIndexPrefix())).isTrue();
+      assertThat(reader.nextWithPrefix(mount.secretsPrefix())).isTrue();
       intact = root.decrypt(reader);
     }
     Random random = new Random(1);

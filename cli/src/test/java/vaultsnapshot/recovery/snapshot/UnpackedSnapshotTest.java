@@ -71,7 +71,7 @@ final class UnpackedSnapshotTest {
       String prefix = key.substring(0, Math.max(1, key.length() - random.nextInt(3)));
       List<String> found = new ArrayList<>();
       try (EntryReader reader = new EntryReader(archive.open())) {
-        while (reader.nextUnder(prefix)) {
+        while (reader.nextWithPrefix(prefix)) {
           found.add(reader.key());
         }
       }
@@ -81,7 +81,7 @@ final class UnpackedSnapshotTest {
       ParallelScan.run(
           archive.open(),
           share -> {
-            while (share.nextUnder(prefix)) {
+            while (share.nextWithPrefix(prefix)) {
               shared.add(share.key());
             }
           });
@@ -97,7 +97,7 @@ final class UnpackedSnapshotTest {
     IOException failure = new IOException("unreadable");
     ParallelScan.Worker worker =
         share -> {
-          while (share.nextUnder("")) {
+          while (share.nextWithPrefix("")) {
             if (share.key().equals(failing)) {
               throw failure;
             }
@@ -136,7 +136,7 @@ final class UnpackedSnapshotTest {
         for (KvMount mount :
             KvMount.of(engine, root).filter(KvMount::isVersioned).stream().toList()) {
           try (EntryReader reader = root.openEntryReader()) {
-            for (; reader.nextUnder(mount.secretIndexPrefix()); compared++) {
+            for (; reader.nextWithPrefix(mount.secretsPrefix()); compared++) {
               String name = KvMetadata.read(reader.key(), root.decrypt(reader)).name();
               assertThat(KvPathCipher.of(root, mount).orElseThrow().storageKeyOf(name))
                   .as(name)
@@ -175,7 +175,7 @@ final class UnpackedSnapshotTest {
 
   private SealedSnapshot.Archive unpack(byte[] archive) throws IOException {
     UnpackedArchive unpacked = new UnpackedArchive(new ByteArrayInputStream(archive), file);
-    return () -> unpacked.openPass(_ -> reports.incrementAndGet(), () -> {});
+    return () -> unpacked.openCursor(_ -> reports.incrementAndGet(), () -> {});
   }
 
   private static byte[] entry(String key, int valueBytes) {

@@ -30,8 +30,7 @@ final class SnapshotGateTest {
       assertThat(decrypted.keyring().sharesKeyWith(intact.keyring())).isTrue();
 
       assertThatThrownBy(() ->
-              gate.open(
-                  new InterruptedCheck(), new KeyChoice.NewerKeyringOrSnapshotKeys(otherCluster)))
+              gate.open(new InterruptedCheck(), new KeyChoice.NewerKeyringIfItFits(otherCluster)))
           .isInstanceOf(InterruptedException.class);
 
       assertThat(decrypted.keyring().sharesKeyWith(intact.keyring())).isFalse();

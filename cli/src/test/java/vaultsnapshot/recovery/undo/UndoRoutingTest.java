@@ -112,7 +112,7 @@ final class UndoRoutingTest {
         SampleMerge.states("group O ops ^A; group D dev", "group A admins", "", "=");
 
     assertThat(route(inputs))
-        .flatMap(write -> write.difference().affectedPaths())
+        .flatMap(write -> write.difference().pathsToWrite())
         .map(FullPath::text)
         .containsExactly("identity/group/name/admins", "identity/group/name/ops");
   }
@@ -120,7 +120,8 @@ final class UndoRoutingTest {
   private List<PlannedWrite> route(MergeInputs inputs) throws IOException, InterruptedException {
     List<WantedWrite> wanted = MergeResult.of(inputs, everything).wantedWrites();
     return router(inputs)
-        .route(wanted, new IdIndexes(older, () -> fresh), new ApiWritePlanner(fresh, wanted));
+        .proposeRoutes(
+            wanted, new IdIndexes(older, () -> fresh), new ApiWritePlanner(fresh, wanted));
   }
 
   private UndoRouter router(MergeInputs inputs) {

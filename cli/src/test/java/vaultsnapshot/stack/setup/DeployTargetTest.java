@@ -38,7 +38,7 @@ final class DeployTargetTest {
   @Test
   void sameAccountInheritsTheDeploySettings() throws IOException {
     DeployTarget target = target(COMPANY, SHELL, Optional.of(ACCOUNT));
-    assertThat(target.accountMismatch()).isEmpty();
+    assertThat(target.possibleMismatch()).isEmpty();
     assertThat(target.inheritedSettings().orElseThrow().skippedNames())
         .isEqualTo(Map.of(Reason.PER_CLUSTER, List.of("SubnetIds")));
     assertThat(target.configEnv().fileText())
@@ -82,7 +82,7 @@ final class DeployTargetTest {
   void otherOrUnknownAccountInheritsNothing() throws IOException {
     for (Optional<String> id : List.of(Optional.of(OTHER), Optional.<String>empty())) {
       DeployTarget target = target(COMPANY, SHELL, id);
-      assertThat(target.accountMismatch().orElseThrow().accountId()).isEqualTo(ACCOUNT);
+      assertThat(target.possibleMismatch().orElseThrow().accountId()).isEqualTo(ACCOUNT);
       assertThat(target.inheritedSettings().orElseThrow().skippedNames().get(Reason.OTHER_ACCOUNT))
           .containsExactly("PermissionsBoundaryArn", "profile", "role_arn", "s3_bucket", "tags");
       assertThat(target.tags()).isEmpty();
@@ -116,10 +116,10 @@ final class DeployTargetTest {
             "role_arn = 'arn:aws:iam::444455556666:role/cfn'",
             "parameter_overrides = 'PermissionsBoundaryArn=arn:aws:iam::444455556666:policy/b'")) {
       String own = "[eu.deploy.parameters]\n" + setting;
-      assertThat(target(own, SHELL, Optional.of(OTHER)).accountMismatch()).isEmpty();
+      assertThat(target(own, SHELL, Optional.of(OTHER)).possibleMismatch()).isEmpty();
       for (String text : List.of(own, COMPANY + own)) {
-        assertThat(target(text, SHELL, Optional.of(ACCOUNT)).accountMismatch())
-            .map(DeployTarget.AccountMismatch::accountId)
+        assertThat(target(text, SHELL, Optional.of(ACCOUNT)).possibleMismatch())
+            .map(DeployTarget.PossibleAccountMismatch::accountId)
             .contains(OTHER);
       }
     }
@@ -140,7 +140,7 @@ final class DeployTargetTest {
   void awsManagedBoundaryImpliesNoAccount() throws IOException {
     String own =
         "[eu.deploy.parameters]\nparameter_overrides = 'PermissionsBoundaryArn=arn:aws:iam::aws:policy/b'";
-    assertThat(target(own, SHELL, Optional.of(ACCOUNT)).accountMismatch()).isEmpty();
+    assertThat(target(own, SHELL, Optional.of(ACCOUNT)).possibleMismatch()).isEmpty();
   }
 
   @Test

@@ -150,7 +150,7 @@ public final class SampleMerge {
       case WantedWrite.MountRecovery write ->
           join(
               "enable " + path,
-              write.occupant().map(other -> "replacing " + other.uuid()).orElse(""),
+              write.successor().map(other -> "replacing " + other.uuid()).orElse(""),
               write.waitsForMove() ? "after a move" : "");
       case WantedWrite.MountMove write ->
           "move " + write.current().fullPathText() + " to " + write.original().fullPathText();
@@ -161,7 +161,7 @@ public final class SampleMerge {
               "write " + path,
               "rate=" + write.wanted().fields().get("rate").getAsString(),
               write.targetMount().map(engine -> "for " + engine.uuid()).orElse(""));
-      case WantedWrite.Item write ->
+      case WantedWrite.OrdinaryItem write ->
           join(
               (write.current().isEmpty() ? "create " : "write ") + path,
               write.wanted().map(item -> describe(item.fields())).orElse("defaults"),

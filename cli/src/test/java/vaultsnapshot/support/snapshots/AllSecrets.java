@@ -28,6 +28,8 @@ public final class AllSecrets implements KvSecretReader.SecretSelector {
 
   @Override
   public Optional<Long> chooseVersion(KvMetadata metadata, Instant takenAt) {
-    return metadata.isDeleted(takenAt) ? Optional.empty() : Optional.of(metadata.currentVersion());
+    return metadata.isDeletedOrGone(takenAt)
+        ? Optional.empty()
+        : Optional.of(metadata.currentVersion());
   }
 }

@@ -39,7 +39,7 @@ public final class CountingArchive implements SealedSnapshot.Archive, Closeable 
 
   @Override
   public ArchiveCursor open() {
-    return new Pass(unpacked.openPass(_ -> {}, () -> {}));
+    return new Pass(unpacked.openCursor(_ -> {}, () -> {}));
   }
 
   @Override

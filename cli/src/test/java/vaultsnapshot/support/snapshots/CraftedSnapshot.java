@@ -28,7 +28,7 @@ public final class CraftedSnapshot {
     this.original = original;
     try (EntryReader reader = new EntryReader(original.archive().open())) {
       meta = Json.parseObject(reader.cursor().metaJson()).orElseThrow();
-      while (reader.nextUnder("")) {
+      while (reader.nextWithPrefix("")) {
         records.put(reader.key(), reader.value());
       }
     }
@@ -80,7 +80,8 @@ public final class CraftedSnapshot {
   /** Moves the seal's records to the places in OpenBao's design for several seals. */
   public CraftedSnapshot withMovedSeal() {
     records.put("core/seals/default/shamir-config", records.remove("core/seal-config"));
-    records.put("core/seals/default/encrypted-root", records.remove(SealedSnapshot.ROOT_KEY_ENTRY));
+    records.put(
+        "core/seals/default/encrypted-root", records.remove(SealedSnapshot.SEALED_ROOT_KEY_ENTRY));
     return this;
   }
 

@@ -21,7 +21,7 @@ public final class ForgedSnapshot {
   public ForgedSnapshot(Path original) throws IOException {
     try (EntryReader reader = new EntryReader(Files.newInputStream(original))) {
       meta = Json.parseObject(reader.cursor().metaJson()).orElseThrow();
-      while (reader.nextUnder("")) {
+      while (reader.nextWithPrefix("")) {
         records.put(reader.key(), reader.value());
       }
       reader.cursor().readSums();

@@ -81,7 +81,7 @@ public final class KvSnapshot {
           meta.toString(),
           stateBytes,
           state -> {
-            while (reader.nextUnder("")) {
+            while (reader.nextWithPrefix("")) {
               if (!removed.contains(reader.key())) {
                 state.write(entry(reader.key(), reader.value()));
               }
@@ -111,7 +111,7 @@ public final class KvSnapshot {
   }
 
   private static String salt(UnsealedSnapshot base) throws IOException {
-    String key = mount(base).rootStoragePrefix() + "salt";
+    String key = mount(base).entriesPrefix() + "salt";
     return new String(base.readRecords(Set.of(key)).get(key), UTF_8);
   }
 
@@ -120,7 +120,7 @@ public final class KvSnapshot {
     try (EntryReader reader = new EntryReader(base.archive().open())) {
       SortedMap<String, Supplier<byte[]>> entries = new TreeMap<>();
       long stateBytes = 0;
-      while (reader.nextUnder("")) {
+      while (reader.nextWithPrefix("")) {
         byte[] value = reader.value();
         entries.put(reader.key(), () -> value);
         stateBytes += entry(reader.key(), value).length;

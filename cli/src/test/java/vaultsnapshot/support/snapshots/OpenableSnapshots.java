@@ -139,8 +139,8 @@ public final class OpenableSnapshots {
   public static byte[] withOtherKmsKey(boolean inRootKey, boolean inChecksums) throws IOException {
     ByteArrayOutputStream state = new ByteArrayOutputStream();
     try (EntryReader reader = new EntryReader(new ByteArrayInputStream(read("awskms.snap")))) {
-      while (reader.nextUnder("")) {
-        boolean change = inRootKey && reader.key().equals(SealedSnapshot.ROOT_KEY_ENTRY);
+      while (reader.nextWithPrefix("")) {
+        boolean change = inRootKey && reader.key().equals(SealedSnapshot.SEALED_ROOT_KEY_ENTRY);
         byte[] key = reader.key().getBytes(StandardCharsets.UTF_8);
         state.writeBytes(SyntheticSnapshot.entry(key, otherAccount(reader.value(), change)));
       }
@@ -166,7 +166,7 @@ public final class OpenableSnapshots {
     SortedMap<String, byte[]> entries = new TreeMap<>();
     byte[] sealedSums;
     try (EntryReader reader = new EntryReader(new ByteArrayInputStream(read("snapshot.snap")))) {
-      while (reader.nextUnder("")) {
+      while (reader.nextWithPrefix("")) {
         entries.put(reader.key(), reader.value());
       }
       reader.cursor().readSums();

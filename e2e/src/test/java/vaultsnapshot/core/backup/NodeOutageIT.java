@@ -326,7 +326,9 @@ final class NodeOutageIT {
                 TestVaultClient.settings(
                     List.of(cluster.ca().certificate()), List.of(balancer.address())))) {
       probeNoticedSealedNode =
-          client.client().probeRequestBalancer(TestVaultClient.activeNode(balancer.address()));
+          client
+              .client()
+              .detectsPerRequestBalancing(TestVaultClient.activeNode(balancer.address()));
     }
   }
 

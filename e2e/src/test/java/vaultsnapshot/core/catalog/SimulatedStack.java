@@ -252,7 +252,7 @@ final class SimulatedStack {
         key, days == 0 ? Instant.MAX : last.plusDays(1).atStartOfDay().toInstant(ZoneOffset.UTC));
     withReceipt(key)
         .forEach(each ->
-            bucket.tags(each).put(RetentionTier.EXPIRY_TAG, days == 0 ? "kept" : "until-" + last));
+            bucket.tags(each).put(RetentionTier.TAG_KEY, days == 0 ? "kept" : "until-" + last));
   }
 
   List<String> withReceipt(String key) {
@@ -276,8 +276,7 @@ final class SimulatedStack {
     return bucket.keys().stream()
         .filter(key -> key.endsWith(".snap"))
         .filter(key ->
-            !RetentionTier.isTierTagValue(
-                bucket.tags(key).getOrDefault(RetentionTier.EXPIRY_TAG, "")))
+            !RetentionTier.isTierTagValue(bucket.tags(key).getOrDefault(RetentionTier.TAG_KEY, "")))
         .filter(key -> keptByUsers.getOrDefault(key, Instant.MIN).isBefore(now))
         .anyMatch(key -> ordinaryEnd(key).isBefore(now));
   }

@@ -166,7 +166,7 @@ enum StackFault {
       return;
     }
     List<String> keys = stack.withReceipt(victim.get());
-    stack.bucket.tags(keys.getFirst()).put(RetentionTier.EXPIRY_TAG, "hourly");
+    stack.bucket.tags(keys.getFirst()).put(RetentionTier.TAG_KEY, "hourly");
     requireAlert(stack, days, "expired: " + keys.getFirst());
     assertThat(stack.deletedEarly()).containsExactly(keys.getFirst());
     requireNoNewAlert(stack, 1);

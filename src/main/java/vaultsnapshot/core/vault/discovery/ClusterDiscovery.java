@@ -73,10 +73,10 @@ public final class ClusterDiscovery {
   public ServingAddress chooseAddress() throws VaultException, InterruptedException {
     NodeSurvey survey = new NodeSurvey();
     askNodes(addresses, survey);
-    addresses.stream().filter(survey::hasTimedOut).forEach(transport::tryLast);
+    addresses.stream().filter(survey::hasTimedOut).forEach(transport::deprioritize);
     survey.requireSingleCluster();
 
-    Optional<ServingAddress> unknownRoleAddress = findUnsealedAddress(survey);
+    Optional<ServingAddress> unknownRoleAddress = findUnknownRoleAddress(survey);
     if (unknownRoleAddress.isPresent()) {
       return unknownRoleAddress.get();
     }
@@ -97,7 +97,7 @@ public final class ClusterDiscovery {
    *
    * <p>If another node has revealed its role, only the first configured address is considered.
    */
-  private Optional<ServingAddress> findUnsealedAddress(NodeSurvey survey)
+  private Optional<ServingAddress> findUnknownRoleAddress(NodeSurvey survey)
       throws InterruptedException {
     List<URI> candidates = survey.nodes().isEmpty() ? addresses : List.of(addresses.getFirst());
     for (URI address : candidates) {
@@ -266,9 +266,9 @@ public final class ClusterDiscovery {
     for (NodeStatus node : survey.nodes()) {
       if (!node.leadership().isLeader() && node.leadership().leaderAddress().isPresent()) {
         String leader = node.leadership().leaderAddress().get();
-        String prefix = VaultOperation.LEADER.errorPrefix(node.address());
+        String errorPrefix = VaultOperation.LEADER.errorPrefix(node.address());
         try {
-          leaders.addAll(trustedHosts.requireTrustedRoutes(prefix, node.address(), leader));
+          leaders.addAll(trustedHosts.requireTrustedRoutes(errorPrefix, node.address(), leader));
         } catch (VaultException untrustedLeader) {
           // Behind a port forward, the fix is to forward to the leader, not to trust its address.
           if (!node.isStandbyBehindTunnel()) {

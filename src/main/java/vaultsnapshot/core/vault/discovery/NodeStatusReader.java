@@ -99,9 +99,9 @@ public record NodeStatusReader(RequestSender sender) {
   private static NodeStatus toStatus(URI address, SealStatus seal, LeaderStatus leadership)
       throws VaultException {
     if (seal.clusterId().isEmpty()) {
-      String prefix = VaultOperation.SEAL_STATUS.errorPrefix(address);
+      String errorPrefix = VaultOperation.SEAL_STATUS.errorPrefix(address);
       throw VaultException.retryable(
-          prefix + "the node reports no cluster_id yet. Try again later");
+          errorPrefix + "the node reports no cluster_id yet. Try again later");
     }
     return new NodeStatus(address, seal, seal.clusterId().get(), leadership);
   }

@@ -23,7 +23,7 @@ public final class ActiveNodePin {
   /** Empty until the first {@code sys/leader} response of an active node arrives. */
   private Optional<String> pinnedNodeIdentity = Optional.empty();
 
-  private int closesAfterCheck;
+  private int consecutiveCloseCount;
 
   /**
    * Returns whether a response of {@code sys/leader} comes from the pinned node. The first active
@@ -52,7 +52,7 @@ public final class ActiveNodePin {
    * routes each request separately, so the caller's check for that kind of load balancer covers it.
    */
   synchronized boolean needsVerification(HttpClientConnection connection) {
-    boolean hasKeepAlive = closesAfterCheck < 3;
+    boolean hasKeepAlive = consecutiveCloseCount < 3;
     return hasKeepAlive && !verifiedConnections.contains(connection);
   }
 
@@ -63,7 +63,7 @@ public final class ActiveNodePin {
   synchronized boolean verifyConnection(
       HttpClientConnection connection, JsonObject leaderJson, boolean staysOpen) {
     boolean isPinnedNode = pinOrMatch(leaderJson);
-    closesAfterCheck = isPinnedNode && !staysOpen ? closesAfterCheck + 1 : 0;
+    consecutiveCloseCount = isPinnedNode && !staysOpen ? consecutiveCloseCount + 1 : 0;
     if (isPinnedNode && staysOpen) {
       verifiedConnections.add(connection);
     }

@@ -90,7 +90,7 @@ public final class HttpTransport implements Closeable {
   private final Map<URI, Boolean> hasRespondedByAddress = new ConcurrentHashMap<>();
 
   private final Set<URI> addressesAskingForCertificate = ConcurrentHashMap.newKeySet();
-  private final Set<URI> tryLastAddresses = ConcurrentHashMap.newKeySet();
+  private final Set<URI> deprioritizedAddresses = ConcurrentHashMap.newKeySet();
 
   /** {@link OpenResponse} adds each address at which Vault itself, not a gateway, responds. */
   private final Set<URI> knownVaultAddresses = ConcurrentHashMap.newKeySet();
@@ -201,15 +201,15 @@ public final class HttpTransport implements Closeable {
   public boolean seemsUnreachable(URI address) {
     boolean wasTriedInVain = Boolean.FALSE.equals(hasRespondedByAddress.get(address));
     boolean isOnlyAdvertised = !settings.addresses().contains(address);
-    return wasTriedInVain && (isOnlyAdvertised || tryLastAddresses.contains(address));
+    return wasTriedInVain && (isOnlyAdvertised || deprioritizedAddresses.contains(address));
   }
 
   /** Lets discovery ask a configured address last, until it responds. Backups never do this. */
-  public void tryLast(URI address) {
-    tryLastAddresses.add(address);
+  public void deprioritize(URI address) {
+    deprioritizedAddresses.add(address);
   }
 
-  ConnectionProgress furthestStage(URI address) {
+  ConnectionProgress progressOf(URI address) {
     if (hasRespondedByAddress.getOrDefault(address, false)) {
       return ConnectionProgress.RESPONDED;
     }

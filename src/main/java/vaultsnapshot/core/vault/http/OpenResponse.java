@@ -75,7 +75,7 @@ public record OpenResponse(
   }
 
   /** Returns the exception for a redirect that isn't a standby's. */
-  VaultException foreignRedirectError() {
+  VaultException nonVaultRedirectError() {
     // Show only the scheme, host and port, because the rest can contain a session's secrets.
     Matcher origin = ORIGIN.matcher(header("Location").orElse(""));
     String target = origin.lookingAt() ? " to " + request.redact(origin.group()) : "";

@@ -30,31 +30,32 @@ final class RedirectChain {
 
   /** Returns the address for the next request, or throws if the redirect must not be followed. */
   URI nextAddress(OpenResponse redirect) throws VaultException {
-    URI target = redirect.status() == 308 ? permanentTarget(redirect) : checkedTarget(redirect);
+    URI target =
+        redirect.status() == 308 ? permanentRedirectTarget(redirect) : checkedTarget(redirect);
     visitedAddresses.add(target);
     return target;
   }
 
   /** A 308 comes from a gateway, so this replaces the errors that give advice about api_addr. */
-  private URI permanentTarget(OpenResponse redirect) throws VaultException {
+  private URI permanentRedirectTarget(OpenResponse redirect) throws VaultException {
     URI target;
     try {
       target = checkedTarget(redirect);
     } catch (VaultException unusableTarget) {
-      throw redirect.foreignRedirectError();
+      throw redirect.nonVaultRedirectError();
     }
     if (visitedAddresses.contains(target)) {
-      throw redirect.foreignRedirectError();
+      throw redirect.nonVaultRedirectError();
     }
     return target;
   }
 
   private URI checkedTarget(OpenResponse redirect) throws VaultException {
-    String prefix = redirect.request().operation().errorPrefix(redirect.address());
-    String leader = parseLeaderAddress(redirect);
+    String errorPrefix = redirect.request().operation().errorPrefix(redirect.address());
+    String leader = requireLeaderAddress(redirect);
     // A gateway can have one path prefix for each node, and the redirect doesn't say which is the
     // leader's. So pick a candidate that hasn't been tried yet.
-    List<URI> candidates = trustedLeaderAddresses(prefix, redirect.address(), leader);
+    List<URI> candidates = trustedLeaderAddresses(errorPrefix, redirect.address(), leader);
     URI target =
         candidates.stream()
             .filter(candidate -> !visitedAddresses.contains(candidate))
@@ -62,23 +63,23 @@ final class RedirectChain {
             .orElse(candidates.getLast());
 
     if (target.equals(redirect.address())) {
-      requireTriesLeftAtBalancer(prefix);
+      requireTriesLeftAtBalancer(errorPrefix);
     } else {
-      requireNoLoop(prefix, target, candidates);
+      requireNoLoop(errorPrefix, target, candidates);
     }
     return target;
   }
 
-  private void requireTriesLeftAtBalancer(String prefix) throws VaultException {
+  private void requireTriesLeftAtBalancer(String errorPrefix) throws VaultException {
     if (visitedAddresses.size() >= MAX_REQUESTS) {
       throw VaultException.retryable(
               "%sonly standbys respond, and they redirect back to this address. %s"
-                  .formatted(prefix, VaultErrorHints.BALANCER_ADVICE))
+                  .formatted(errorPrefix, VaultErrorHints.BALANCER_ADVICE))
           .setOutcome(Outcome.REFUSED);
     }
   }
 
-  private void requireNoLoop(String prefix, URI target, List<URI> candidates)
+  private void requireNoLoop(String errorPrefix, URI target, List<URI> candidates)
       throws VaultException {
     Set<URI> addresses = new LinkedHashSet<>(visitedAddresses);
     // The limit doesn't apply to a gateway's path prefixes, because each of them must be tried.
@@ -86,13 +87,13 @@ final class RedirectChain {
     if (addresses.contains(target) || isTooLong) {
       throw VaultException.retryable(
               "%sthe nodes redirect to each other in a loop (%s). If this persists, set api_addr of every node to the node's own address"
-                  .formatted(prefix, addresses))
+                  .formatted(errorPrefix, addresses))
           .setOutcome(Outcome.REFUSED);
     }
   }
 
   /** Returns the leader's address in Vault's own redirect, and throws for any other redirect. */
-  static String parseLeaderAddress(OpenResponse redirect) throws VaultException {
+  static String requireLeaderAddress(OpenResponse redirect) throws VaultException {
     String path = redirect.request().path();
     String location = redirect.header("Location").orElse("");
     String leader = location.substring(0, Math.max(0, location.length() - path.length()));
@@ -100,7 +101,7 @@ final class RedirectChain {
     // 308 passes too, because it also keeps the method and the body. Reject a query,
     // because a login page's URL can end with that path too, as a parameter.
     if (redirect.status() < 307 || !location.endsWith(path) || leader.contains("?")) {
-      throw redirect.foreignRedirectError();
+      throw redirect.nonVaultRedirectError();
     }
     return leader;
   }
@@ -110,10 +111,10 @@ final class RedirectChain {
    * the node that was found to be active, so a redirect means that another node has become active,
    * or that a load balancer chose a standby.
    */
-  private List<URI> trustedLeaderAddresses(String prefix, URI node, String leader)
+  private List<URI> trustedLeaderAddresses(String errorPrefix, URI node, String leader)
       throws VaultException {
     try {
-      return trustedHosts.requireTrustedRoutes(prefix, node, leader);
+      return trustedHosts.requireTrustedRoutes(errorPrefix, node, leader);
     } catch (VaultException untrustedLeader) {
       throw new VaultException.Redirected(untrustedLeader.getMessage());
     }

@@ -240,9 +240,9 @@ public record RequestSender(
     // Only Vault's own redirect proves that no node has processed the upload.
     OpenResponse redirect = reply.response();
     if (redirect.status() != 307) {
-      throw redirect.foreignRedirectError();
+      throw redirect.nonVaultRedirectError();
     }
-    RedirectChain.parseLeaderAddress(redirect); // Throws unless the redirect is Vault's.
+    RedirectChain.requireLeaderAddress(redirect); // Throws unless the redirect is Vault's.
     throw new VaultException.Redirected(
         "%sthe node redirected the request, so it is no longer the leader. Run the command again. %s"
             .formatted(request.operation().errorPrefix(address), VaultErrorHints.BALANCER_ADVICE));
@@ -259,7 +259,7 @@ public record RequestSender(
           failure instanceof VaultException vaultFailure
               ? vaultFailure
               : new ConnectionErrorMapper(
-                      settings(), address, request.operation(), transport.furthestStage(address))
+                      settings(), address, request.operation(), transport.progressOf(address))
                   .toException(failure);
       throw exchange.mayHaveBeenSent() ? explained : explained.setOutcome(Outcome.NOT_SENT);
     }

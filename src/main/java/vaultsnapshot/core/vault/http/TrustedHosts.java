@@ -26,7 +26,7 @@ import vaultsnapshot.core.config.VaultSettings;
 public record TrustedHosts(VaultSettings settings) {
 
   /** Returns the {@link #routesTo} of the leader, or throws if it is invalid or untrusted. */
-  public List<URI> requireTrustedRoutes(String prefix, URI node, String leaderText)
+  public List<URI> requireTrustedRoutes(String errorPrefix, URI node, String leaderText)
       throws VaultException {
     URI leader;
     try {
@@ -36,18 +36,18 @@ public record TrustedHosts(VaultSettings settings) {
       String quoted = leaderText.contains("@") ? "" : leaderText + " ";
       throw new VaultException(
           "%sthe leader's address %s%s. Correct api_addr in the leader's configuration"
-              .formatted(prefix, quoted, unusableAddress.getMessage()));
+              .formatted(errorPrefix, quoted, unusableAddress.getMessage()));
     }
     if (!leader.getScheme().equals(node.getScheme())) {
       throw new VaultException(
           "%sthe leader's address %s is not %s. Correct api_addr in the leader's configuration"
-              .formatted(prefix, leader, node.getScheme()));
+              .formatted(errorPrefix, leader, node.getScheme()));
     }
     List<URI> leaderAddresses = routesTo(leader);
     if (!isTrusted(leaderAddresses.getFirst())) {
       throw new VaultException(
           "%sthe request wasn't sent to the leader %s, because the CLI and the function only trust hosts that you have configured. If this node belongs to your cluster, add %s to VAULT_ADDR (a comma-separated list). For the function, add it to the stack parameter VaultAddr, or its host to allowed_hosts in the Secrets Manager secret"
-              .formatted(prefix, leader, leader));
+              .formatted(errorPrefix, leader, leader));
     }
     return leaderAddresses;
   }

@@ -103,13 +103,13 @@ public enum VaultOperation {
     return "path \"" + path + "\" { capabilities = [\"" + joinedCapabilities + "\"] }";
   }
 
-  VaultException notFromVaultError(URI address, String description, boolean hasVaultResponded) {
+  VaultException notFromVaultError(URI address, String description, boolean sawVaultBefore) {
     return new VaultException(
         "%sthe response (%s) doesn't come from Vault%s. %s"
             .formatted(
                 errorPrefix(address),
                 description,
-                hasVaultResponded ? ", although earlier responses at this address did" : "",
+                sawVaultBefore ? ", although earlier responses at this address did" : "",
                 ConnectionHelp.SEE_TROUBLESHOOTING));
   }
 

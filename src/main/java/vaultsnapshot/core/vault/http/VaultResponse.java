@@ -39,14 +39,14 @@ public record VaultResponse(
    * could look like a successful write, and its 403 like a missing Vault policy. The exception's
    * message leaves out the body, which can quote the request's headers.
    */
-  VaultResponse requireFromVault(boolean hasVaultResponded) throws VaultException {
+  VaultResponse requireFromVault(boolean sawVaultBefore) throws VaultException {
     boolean isWebPage =
         status / 100 == 2 && !body.isBlank() && !body.stripLeading().startsWith("{");
     boolean isRejection = GATEWAY_STATUSES.contains(status) && !hasVaultErrors() && !isNotFound();
     VaultOperation operation = request.operation();
     if ((isWebPage || isRejection) && operation != VaultOperation.WEB_PAGE) {
       String description = (isWebPage ? "a web page" : "status " + status) + sentBySuffix;
-      throw operation.notFromVaultError(address, description, hasVaultResponded).setStatus(status);
+      throw operation.notFromVaultError(address, description, sawVaultBefore).setStatus(status);
     }
     return this;
   }

@@ -85,9 +85,9 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
   }
 
   private static String refusalAdvice(Login login, PreparedLogin attempt, VaultResponse response) {
-    if (login instanceof Login.Aws aws && !aws.blankLoginFields().isEmpty()) {
+    if (login instanceof Login.Aws aws && !aws.blankLoginKeys().isEmpty()) {
       return "The Secrets Manager secret has no value for %s, so the function tried the aws auth method. Store the credentials, or set 'method' to aws if you use that method"
-          .formatted(String.join(", ", aws.blankLoginFields()));
+          .formatted(String.join(", ", aws.blankLoginKeys()));
     }
     String whatToCheck =
         attempt.whatToCheck()

@@ -8,7 +8,7 @@ public sealed interface SessionEndResult {
    * The token needs no revocation: it is a batch token, Vault revokes it at its use limit, or it is
    * stored in the Secrets Manager secret and every backup reuses it.
    */
-  record NotNeeded(String reason) implements SessionEndResult {}
+  record NoNeedToRevoke(String reason) implements SessionEndResult {}
 
   /** The stored token couldn't be renewed, so it will expire. The reason says what to change. */
   record NotRenewed(String reason) implements SessionEndResult {}

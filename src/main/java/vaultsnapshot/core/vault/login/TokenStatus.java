@@ -18,7 +18,7 @@ import vaultsnapshot.core.vault.http.VaultErrorHints;
  * @param ttl the token's remaining lifetime; zero if it never expires, which is only possible for
  *     root tokens
  * @param isPeriodic whether renewals can keep the token valid forever
- * @param tokenRole the token's role, whose period may keep it valid; empty if the token isn't
+ * @param roleIfRenewable the token's role, whose period may keep it valid; empty if the token isn't
  *     renewable or has an explicit max TTL. The lookup omits a role's period
  * @param namespace the path of the token's namespace, without a trailing slash
  * @param creationPath the endpoint that issued the token, relative to its namespace
@@ -29,7 +29,7 @@ public record TokenStatus(
     long remainingUses,
     Duration ttl,
     boolean isPeriodic,
-    Optional<String> tokenRole,
+    Optional<String> roleIfRenewable,
     boolean isBatch,
     boolean isOrphan,
     Instant createdAt,
@@ -99,13 +99,13 @@ public record TokenStatus(
               + PERIODIC_TOKEN_ADVICE);
     }
     boolean mayExpire = expires() && !isPeriodic;
-    if (mayExpire && tokenRole.isEmpty()) {
+    if (mayExpire && roleIfRenewable.isEmpty()) {
       return Optional.of(
           "The Vault token in the Secrets Manager secret will expire, which will stop backups. "
               + PERIODIC_TOKEN_ADVICE);
     }
     if (mayExpire && isOrphan) {
-      return tokenRole.map(role ->
+      return roleIfRenewable.map(role ->
           "The Vault token in the Secrets Manager secret expires, which stops backups, unless its token role has a period. Check token_period with: vault read "
               + TerminalText.shellQuote("auth/token/roles/" + role));
     }

@@ -30,14 +30,15 @@ public final class AccessTexts {
   public static List<String> describe(
       FullPath path, AccessChange change, boolean listsAll, OutputMode outputMode) {
     List<String> lines = new ArrayList<>();
-    change.holderCounts().ifPresent(each -> lines.add(describe(each, outputMode)));
+    change.holderCounts().ifPresent(each -> lines.add(describeHolders(each, outputMode)));
     List<String> secretIds =
-        change.secretIds().stream().map(secretId -> describe(secretId, path)).toList();
+        change.secretIds().stream().map(secretId -> describeSecretId(secretId, path)).toList();
     lines.addAll(listsAll ? secretIds : new ListLimit(MAX_LISTED_SECRET_IDS).shorten(secretIds));
     return lines;
   }
 
-  private static String describe(AccessChange.HolderCounts holderCounts, OutputMode outputMode) {
+  private static String describeHolders(
+      AccessChange.HolderCounts holderCounts, OutputMode outputMode) {
     String counts =
         holderCounts.counts().entrySet().stream()
             .map(count ->
@@ -61,7 +62,7 @@ public final class AccessTexts {
     };
   }
 
-  private static String describe(SecretId secretId, FullPath itemPath) {
+  private static String describeSecretId(SecretId secretId, FullPath itemPath) {
     return "secret ID%s becomes valid again: accessor %s, created at %s%s"
         .formatted(
             secretId.role().equals(itemPath.text())

@@ -217,7 +217,7 @@ public final class MergeSkipTexts {
       case NEW_KV_MOUNT_EDITED ->
           "To add the lost secrets to the new mount, keeping its values and without downtime, %s\n%s"
               .formatted(
-                  suggester.variantAdvice(command -> command.asRecoverOfSources(items)),
+                  suggester.recoverAdvice(command -> command.asRecoverOfSnapshotPaths(items)),
                   replaceMountAdvice(renderer));
       case ENGINE_DISABLED ->
           "To recover the mount anyway, " + suggester.undoUpToNowAdvice(renderer.note().paths());

@@ -78,20 +78,20 @@ public record NoteRenderer(
   }
 
   String recoverRelatedAdvice(Flag... flags) {
-    return suggester.variantAdvice(
-        command -> command.asRecoverOfSources(note.paths(), flags), flags);
+    return suggester.recoverAdvice(
+        command -> command.asRecoverOfSnapshotPaths(note.paths(), flags), flags);
   }
 
   /** Says how to recover the related paths in addition to the requested ones. */
-  String addRelatedAdvice() {
-    return suggester.variantAdvice(command -> command.covering(note.paths()));
+  String includeRelatedAdvice() {
+    return suggester.recoverAdvice(command -> command.including(note.paths()));
   }
 
   String copyKeyAdvice(String suffix) {
-    return suggester.hasToOption()
+    return suggester.hasOptionTo()
         ? "choose a new name with --to."
         : suggester
-            .renderVariant(command -> command.asRecoverTo(itemPath, itemPath.append(suffix)))
+            .adjustedCommand(command -> command.asRecoverTo(itemPath, itemPath.append(suffix)))
             .map("run:"::concat)
             .orElse("run 'recover' for that key with --to NEW_PATH " + suggester.snapshotOption());
   }

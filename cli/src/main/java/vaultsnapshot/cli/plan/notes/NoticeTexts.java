@@ -120,7 +120,7 @@ public final class NoticeTexts {
               .formatted(renderer.quotedPaths());
       case POLICIES_MISSING ->
           "Warning: This plan can lock users out, because it replaces their current policies with ones that don't exist: %s. To recover them too, %s"
-              .formatted(renderer.quotedPaths(), renderer.addRelatedAdvice());
+              .formatted(renderer.quotedPaths(), renderer.includeRelatedAdvice());
       case RESTRICTIONS_MISSING ->
           "Warning: This plan recreates users or AppRoles without their entities, which were disabled or had a deny rule: %s. Recover those entities too, or the restrictions no longer apply."
               .formatted(renderer.firstTenPaths());
@@ -222,7 +222,7 @@ public final class NoticeTexts {
   private static String partialRecoveryMessage(String lostParts, NoteRenderer renderer) {
     String lossMessage =
         "%s will be recovered without %s.".formatted(renderer.quotedPaths(), lostParts);
-    return renderer.suggester().hasToOption()
+    return renderer.suggester().hasOptionTo()
             || renderer.suggester().isFromOtherCluster()
             || renderer.note().isInOtherNamespace()
         ? lossMessage
@@ -235,7 +235,7 @@ public final class NoticeTexts {
     List<FullPath> failedPaths = renderer.note().paths();
     return renderer
         .suggester()
-        .renderVariant(command -> command.excluding(failedPaths))
+        .adjustedCommand(command -> command.excluding(failedPaths))
         .orElse("\n  " + renderer.suggester().optionPerPath("--exclude", failedPaths));
   }
 }

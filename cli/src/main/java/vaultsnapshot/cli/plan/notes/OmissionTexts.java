@@ -12,7 +12,7 @@ final class OmissionTexts {
       case ADDED -> "created after the snapshot that you are reverting to";
       case DIFFERS -> "differs from the snapshot; add --overwrite to revert it";
       case UNCOMPARED ->
-          renderer.suggester().hasToOption()
+          renderer.suggester().hasOptionTo()
               ? "not copied, because Vault's API can't write it"
               : "not compared, because that takes a snapshot of the cluster. If you suspect a change, pass this path by itself to 'recover' with "
                   + renderer.suggester().snapshotOption();
@@ -50,13 +50,13 @@ final class OmissionTexts {
               .formatted(renderer.quotedPaths(), renderer.suggester().snapshotOption());
       case ISSUER_ID ->
           "gets a new issuer ID. These roles still use the old ID, and can't issue certificates: %s. To recover them too, %s"
-              .formatted(renderer.quotedPaths(), renderer.addRelatedAdvice());
+              .formatted(renderer.quotedPaths(), renderer.includeRelatedAdvice());
       case ISSUER_REPLACED ->
           "this role's certificates will be signed by a different CA, which has taken over the name %s. To use the original CA, rename the new one, then recover the original"
               .formatted(renderer.quotedValues());
       case ISSUER_NOT_RECOVERED ->
           "its CA no longer exists, so certificate requests will fail or use the current default CA. To recover %s too, %s"
-              .formatted(renderer.quotedPaths(), renderer.addRelatedAdvice());
+              .formatted(renderer.quotedPaths(), renderer.includeRelatedAdvice());
     };
   }
 }

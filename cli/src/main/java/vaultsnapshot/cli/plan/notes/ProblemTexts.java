@@ -102,7 +102,7 @@ final class ProblemTexts {
                       renderer.vaultCommand("kv metadata get", renderer.quotedItemPath()));
       case MOUNT_MISSING ->
           "Nothing is mounted at %s. To recover the mount too, %s"
-              .formatted(renderer.quotedPaths(), renderer.addRelatedAdvice());
+              .formatted(renderer.quotedPaths(), renderer.includeRelatedAdvice());
       case MOUNT_REPLACED ->
           suggester.isFromOtherCluster()
               ? "This item can only be recovered in the cluster that took the snapshot. Check VAULT_ADDR."
@@ -162,7 +162,7 @@ final class ProblemTexts {
               + renderer.vaultCommand("patch", renderer.quotedItemPath() + " issuer_name=NEW_NAME");
       case ISSUER_MISSING ->
           "The cluster no longer has the CA that this item uses. To recover %s too, %s"
-              .formatted(renderer.quotedPaths(), renderer.addRelatedAdvice());
+              .formatted(renderer.quotedPaths(), renderer.includeRelatedAdvice());
       case ISSUER_REVOKED ->
           "This CA was revoked after the snapshot, and revocations are never reverted. Issue a new CA certificate instead.";
       case REVOKED_BY_PARENT ->
@@ -189,7 +189,7 @@ final class ProblemTexts {
               .formatted(renderer.quotedPaths(), originalIdAdvice(renderer, "the referenced item"));
       case DEPENDENCY_MISSING ->
           "This item doesn't work without %s, which no longer exists. To recover that path too, %s"
-              .formatted(renderer.quotedPaths(), renderer.addRelatedAdvice());
+              .formatted(renderer.quotedPaths(), renderer.includeRelatedAdvice());
       case ID_IN_USE ->
           "Recovery would change this item's ID back to the original, and break the references to it in %s. If the snapshot has those items, recover them in the same command. Otherwise, remove those references first.%s"
               .formatted(
@@ -234,7 +234,7 @@ final class ProblemTexts {
       case DELETE_AND_RETRY ->
           "This run couldn't finish creating the item, and a second run would skip an incomplete one. Delete the item if it exists, then run 'recover' again:"
               + renderer.vaultCommand("delete", renderer.quotedPaths())
-              + suggester.renderVariant(SuggestedCommand::repeatedWith).orElse("");
+              + suggester.adjustedCommand(SuggestedCommand::tryRepeat).orElse("");
       case UNDELETE_MANUALLY ->
           "Run 'undo' again first. Only if that succeeds and the version is still scheduled for deletion, cancel the deletion with:"
               + renderer.vaultCommand(
@@ -253,8 +253,8 @@ final class ProblemTexts {
 
   private static String similarPathsMessage(NoteRenderer renderer) {
     boolean listsAll = renderer.note().numberAt(0) == 0; // The only value counts unlisted paths.
-    String others = listsAll ? "" : ", and " + renderer.quotedValues() + " more";
-    String message = "The snapshot has: " + renderer.quotedPaths() + others;
+    String moreSuffix = listsAll ? "" : ", and " + renderer.quotedValues() + " more";
+    String message = "The snapshot has: " + renderer.quotedPaths() + moreSuffix;
     if (renderer.note().paths().stream()
         .anyMatch(path -> differsInEncodingOnly(path, renderer.itemPath()))) {
       return message
@@ -264,7 +264,7 @@ final class ProblemTexts {
   }
 
   private static String keyConflictMessage(NoteRenderer renderer) {
-    if (renderer.suggester().hasToOption()) {
+    if (renderer.suggester().hasOptionTo()) {
       return "A different key already has this name. Choose a new name with --to.";
     }
     if (renderer.note().values().contains(ItemProblem.IN_OTHER_MOUNT)) {
@@ -312,9 +312,9 @@ final class ProblemTexts {
     Function<SuggestedCommand, Optional<SuggestedCommand>> recoverBoth =
         command ->
             command
-                .asRecoverOfItems(renderer.groupedItems(), flags)
-                .flatMap(itemsCommand -> itemsCommand.covering(renderer.note().paths()));
-    return advice + renderer.suggester().variantAdvice(recoverBoth, flags);
+                .asRecoverOfPlanPaths(renderer.groupedItems(), flags)
+                .flatMap(itemsCommand -> itemsCommand.including(renderer.note().paths()));
+    return advice + renderer.suggester().recoverAdvice(recoverBoth, flags);
   }
 
   private static String retainedVersionAdvice(NoteRenderer renderer) {

@@ -14,7 +14,7 @@ final class SideEffectTexts {
       case RECREATED -> "someone deleted and recreated it after the snapshot";
       case LOSES_VALUE -> "Vault keeps no copy of the current value";
       case KEEPS_VERSION ->
-          (renderer.note().isUncertain()
+          (renderer.note().mayLoseVersion()
                   ? "supersedes version %s"
                   : "current version %s stays in its history")
               .formatted(renderer.quotedValue(0));

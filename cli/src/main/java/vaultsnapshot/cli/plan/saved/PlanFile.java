@@ -86,8 +86,8 @@ public record PlanFile(
 
   private static PlanFile of(JsonObject json) {
     Header header = JsonMapper.read(json, Header.class);
-    Optional<JsonObject> request = Json.object(json, "request");
-    if (!hasExpectedSnapshots(header, request)) {
+    Optional<JsonObject> arguments = Json.object(json, "request");
+    if (!hasExpectedSnapshots(header, arguments)) {
       throw new JsonParseException("the snapshots don't fit the request");
     }
     PlanReport report = parseReport(header, json);
@@ -107,15 +107,15 @@ public record PlanFile(
   }
 
   /** Only {@code recover --live-version} uses no snapshot. */
-  private static boolean hasExpectedSnapshots(Header header, Optional<JsonObject> request) {
+  private static boolean hasExpectedSnapshots(Header header, Optional<JsonObject> arguments) {
     boolean hasSnapshots = !header.snapshots().isEmpty();
     if (header.command() != PlanReport.Operation.RECOVER) {
       return hasSnapshots;
     }
-    if (request.isEmpty()) {
+    if (arguments.isEmpty()) {
       return true; // A run's record doesn't say whether it used --live-version.
     }
-    return Json.object(request.get(), "liveVersion").isPresent() ? !hasSnapshots : hasSnapshots;
+    return Json.object(arguments.get(), "liveVersion").isPresent() ? !hasSnapshots : hasSnapshots;
   }
 
   private static PlanReport parseReport(Header header, JsonObject json) {
@@ -131,38 +131,39 @@ public record PlanFile(
         // Drop the warnings. They are free text, and describe the cluster as it was back then.
         header.downtime().map(downtime -> new PlanReport.Downtime(downtime.seconds(), List.of())),
         header.excluded().stream().map(FullPath::new).toList(),
-        suggestionsFor(header, json, plan));
+        suggesterFor(header, json, plan));
   }
 
-  private static Suggester suggestionsFor(Header header, JsonObject json, Plan plan) {
+  private static Suggester suggesterFor(Header header, JsonObject json, Plan plan) {
     return new Suggester(
         CommandRenderer.standalone(header.cluster().namespace()),
         header.snapshotLocation(),
-        Json.object(json, "request").map(request -> commandOf(header, request)),
+        Json.object(json, "request").map(arguments -> commandOf(header, arguments)),
         plan.changeAndFailurePaths().sorted().toList(),
         /* canSuggestInteractiveUndo= */ false,
         /* isFromOtherCluster= */ false);
   }
 
-  private static SuggestedCommand commandOf(Header header, JsonObject request) {
+  private static SuggestedCommand commandOf(Header header, JsonObject arguments) {
     List<String> snapshots =
         header.snapshots().stream().map(PlanReport.Snapshot::location).toList();
     // The header lists all exclusions. Those that aren't from --exclude were made at the prompt.
-    Set<FullPath> promptOnlyPaths = new HashSet<>();
-    header.excluded().forEach(path -> promptOnlyPaths.add(new FullPath(path)));
-    Json.textList(request, "exclude").forEach(path -> promptOnlyPaths.remove(new FullPath(path)));
+    Set<FullPath> promptExclusions = new HashSet<>();
+    header.excluded().forEach(path -> promptExclusions.add(new FullPath(path)));
+    Json.textList(arguments, "exclude")
+        .forEach(path -> promptExclusions.remove(new FullPath(path)));
     return switch (header.command()) {
       case RECOVER ->
           SuggestedRecover.of(
-              JsonMapper.read(request, RecoverArguments.class),
+              JsonMapper.read(arguments, RecoverArguments.class),
               header.snapshotLocation(),
-              promptOnlyPaths);
+              promptExclusions);
       case UNDO -> // SuggestedUndo.of adds the paths of --exclude from the arguments itself.
           SuggestedUndo.of(
-              JsonMapper.read(request, UndoArguments.class),
+              JsonMapper.read(arguments, UndoArguments.class),
               snapshots.getFirst(),
               snapshots.stream().skip(1).findFirst(),
-              Exclusions.of(/* commandLinePaths= */ Set.of(), promptOnlyPaths));
+              Exclusions.of(/* commandLinePaths= */ Set.of(), promptExclusions));
     };
   }
 
@@ -171,7 +172,7 @@ public record PlanFile(
       throws InvalidInputException {
     return parseOrRefuse(
         errorPrefix,
-        () -> Json.object(json, "request").map(request -> JsonMapper.read(request, type)));
+        () -> Json.object(json, "request").map(arguments -> JsonMapper.read(arguments, type)));
   }
 
   public List<Line> render(Layout layout, Instant now) {

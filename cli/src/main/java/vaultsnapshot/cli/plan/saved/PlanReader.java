@@ -134,8 +134,8 @@ public final class PlanReader {
                 : Optional.empty(),
             change.pause(),
             change.writtenOutside().isEmpty()
-                ? new WriteTimes(change.writtenAt(), /* areOutsideWindow= */ false)
-                : new WriteTimes(change.writtenOutside(), /* areOutsideWindow= */ true),
+                ? new WriteTimes(change.writtenAt(), /* areAllOutsideWindow= */ false)
+                : new WriteTimes(change.writtenOutside(), /* areAllOutsideWindow= */ true),
             0)
         .withDiffFromReplacedItem(
             change.comparedWithCurrent().map(PlanReader::parseUntamperedFields));

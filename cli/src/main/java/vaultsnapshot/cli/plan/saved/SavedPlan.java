@@ -107,7 +107,7 @@ public record SavedPlan(
 
   private static SavedPlan of(PlanReport report, JsonObject json) {
     StoredMacs storedMacs = JsonMapper.read(json, StoredMacs.class);
-    JsonObject request =
+    JsonObject arguments =
         Json.object(json, "request")
             .orElseThrow(() -> new JsonParseException("the request is invalid"));
     Map<FullPath, String> macs = new HashMap<>();
@@ -124,11 +124,11 @@ public record SavedPlan(
             report.plan(),
             macs,
             Set.copyOf(report.excludedPaths()), // All exclusions, also those made at the prompt.
-            Json.textList(request, "exclude").stream() // Only those from --exclude.
+            Json.textList(arguments, "exclude").stream() // Only those from --exclude.
                 .map(FullPath::new)
                 .collect(Collectors.toSet()),
             storedMacs.excludedMac()),
-        request);
+        arguments);
   }
 
   public <T extends Record> T parseArguments(Class<T> type) throws InvalidInputException {

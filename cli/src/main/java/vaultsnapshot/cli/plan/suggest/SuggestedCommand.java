@@ -33,20 +33,20 @@ public sealed interface SuggestedCommand extends CliCommand
   String snapshotArgument();
 
   /** Adds any flags. Empty if they don't fit, or the run had --paths or exclusions at a prompt. */
-  Optional<SuggestedCommand> repeatedWith(Flag... additions);
+  Optional<SuggestedCommand> tryRepeat(Flag... additions);
 
   Optional<SuggestedCommand> excluding(List<FullPath> additions);
 
-  Optional<SuggestedCommand> asRecoverOfSources(List<FullPath> paths, Flag... flags);
+  Optional<SuggestedCommand> asRecoverOfSnapshotPaths(List<FullPath> paths, Flag... flags);
 
   /** A plan's paths can differ from those in the snapshot, for example after a mount has moved. */
-  default Optional<SuggestedCommand> asRecoverOfItems(List<FullPath> items, Flag... flags) {
-    return asRecoverOfSources(items, flags);
+  default Optional<SuggestedCommand> asRecoverOfPlanPaths(List<FullPath> items, Flag... flags) {
+    return asRecoverOfSnapshotPaths(items, flags);
   }
 
   /** Adds the paths to this command if possible, or else recovers only those paths. */
-  default Optional<SuggestedCommand> covering(List<FullPath> missingPaths) {
-    return asRecoverOfSources(missingPaths);
+  default Optional<SuggestedCommand> including(List<FullPath> missingPaths) {
+    return asRecoverOfSnapshotPaths(missingPaths);
   }
 
   /** Recovers one item with {@code --to}. Its path must be the same in plan and snapshot. */

@@ -81,9 +81,9 @@ public record Suggester(
         .collect(Collectors.joining(" "));
   }
 
-  public Optional<String> renderVariant(
-      Function<SuggestedCommand, Optional<SuggestedCommand>> derivation) {
-    return runningCommand.flatMap(derivation).flatMap(commandRenderer::render);
+  public Optional<String> adjustedCommand(
+      Function<SuggestedCommand, Optional<SuggestedCommand>> adjustment) {
+    return runningCommand.flatMap(adjustment).flatMap(commandRenderer::render);
   }
 
   private Optional<SuggestedUndo> asUndo() {
@@ -97,7 +97,7 @@ public record Suggester(
   }
 
   /** Returns whether the running command has {@code --field} or {@code --live-version}. */
-  public boolean hasFieldsOrLiveVersion() {
+  public boolean runHasFieldsOrLiveVersion() {
     return asRecover().filter(command -> command.kvChoice().hasFieldsOrLiveVersion()).isPresent();
   }
 
@@ -106,8 +106,8 @@ public record Suggester(
     return asRecover().filter(SuggestedRecover::hasSinglePathOptions).isPresent();
   }
 
-  public boolean hasToOption() {
-    return asRecover().filter(SuggestedRecover::hasToOption).isPresent();
+  public boolean hasOptionTo() {
+    return asRecover().filter(SuggestedRecover::hasOptionTo).isPresent();
   }
 
   /** Each flag is followed by a space. */
@@ -121,7 +121,7 @@ public record Suggester(
 
   /** Names the snapshot, because after a search or a new backup, a retry would select another. */
   public String retryAdvice() {
-    return renderVariant(SuggestedCommand::repeatedWith)
+    return adjustedCommand(SuggestedCommand::tryRepeat)
         .map("run:"::concat)
         // The command's other paths may have been recovered from a newer snapshot.
         .orElseGet(() ->
@@ -133,26 +133,26 @@ public record Suggester(
   public String addOptionAdvice(Flag flag) {
     return "add "
         + flag.option()
-        + renderVariant(command -> command.repeatedWith(flag))
+        + adjustedCommand(command -> command.tryRepeat(flag))
             .map(":"::concat)
             .orElse(asRecover().isPresent() ? " " + snapshotOption() : ".");
   }
 
   /** Suggests the adjusted {@code recover}, or else names the {@code flags} that it needs. */
-  public String variantAdvice(
-      Function<SuggestedCommand, Optional<SuggestedCommand>> derivation, Flag... flags) {
+  public String recoverAdvice(
+      Function<SuggestedCommand, Optional<SuggestedCommand>> adjustment, Flag... flags) {
     if (needsSourceCluster(flags)) {
       return NEEDS_SOURCE_CLUSTER_ADVICE;
     }
-    if (hasToOption() && !Stream.of(flags).allMatch(Flag.OVERWRITE::equals)) {
+    if (hasOptionTo() && !Stream.of(flags).allMatch(Flag.OVERWRITE::equals)) {
       return "you need %sinstead of --to, which writes to the original path."
           .formatted(formatFlags(flags));
     }
-    return renderVariant(derivation)
+    return adjustedCommand(adjustment)
         .map("run:"::concat)
         .orElseGet(() ->
             "run 'recover' for only that path, with %s%s%s"
-                .formatted(hasToOption() ? "--to and " : "", formatFlags(flags), snapshotOption()));
+                .formatted(hasOptionTo() ? "--to and " : "", formatFlags(flags), snapshotOption()));
   }
 
   public String recoverMountElsewhereAdvice(FullPath mount, FullPath target) {
@@ -166,15 +166,15 @@ public record Suggester(
 
   /** Has no options, because with some of them, the prompt wouldn't offer the choice of fields. */
   public Optional<String> bareRecoverCommand(FullPath secret) {
-    return renderVariant(command ->
+    return adjustedCommand(command ->
         command
-            .asRecoverOfItems(List.of(secret))
+            .asRecoverOfPlanPaths(List.of(secret))
             .map(SuggestedRecover.class::cast) // Even an undo derives a recover here.
             .map(SuggestedRecover::withoutOptions));
   }
 
   public String recoverItemsAdvice(List<FullPath> items, Flag... flags) {
-    return variantAdvice(command -> command.asRecoverOfItems(items, flags), flags);
+    return recoverAdvice(command -> command.asRecoverOfPlanPaths(items, flags), flags);
   }
 
   public String recoverFromSnapshotAdvice(String otherSnapshot, List<FullPath> items) {
@@ -201,7 +201,7 @@ public record Suggester(
    */
   public Optional<String> oldCredentialsUndoCommand(List<FullPath> paths) {
     return asUndo()
-        .flatMap(command -> command.withAddedOldCredentials(paths).repeatedWith())
+        .flatMap(command -> command.withAddedOldCredentials(paths).tryRepeat())
         .flatMap(commandRenderer::render);
   }
 

@@ -35,9 +35,9 @@ public record IntervalSummary(
 
   /** Summarizes two snapshots, between which lie {@code unreadableCount} unreadable ones. */
   public static IntervalSummary of(SnapshotDiff diff, int unreadableCount) {
-    List<String> gaps = new ArrayList<>(ofUnreadable(unreadableCount).uncompared());
-    if (!diff.unreadableItems().isEmpty()) {
-      gaps.add(Amounts.pluralize(diff.unreadableItems().size(), "damaged item"));
+    List<String> uncompared = new ArrayList<>(ofUnreadable(unreadableCount).uncompared());
+    if (!diff.damagedItems().isEmpty()) {
+      uncompared.add(Amounts.pluralize(diff.damagedItems().size(), "damaged item"));
     }
     List<Change> changes = diff.changes();
     // Added items are only named if they may break clients, or there are no other changes, because
@@ -51,7 +51,7 @@ public record IntervalSummary(
     return new IntervalSummary(
         hasOnlyAdded ? sorted.stream().limit(MAX_LINES).toList() : shorten(sorted),
         changes.stream().collect(Collectors.groupingBy(Change::kind, Collectors.counting())),
-        gaps);
+        uncompared);
   }
 
   /** Keeps room for a few added items that may break clients, which may be the outage's cause. */
@@ -69,9 +69,9 @@ public record IntervalSummary(
 
   /** Returns a summary without changes, which only counts unreadable snapshots. */
   public static IntervalSummary ofUnreadable(int count) {
-    List<String> gaps =
+    List<String> uncompared =
         count == 0 ? List.of() : List.of(Amounts.pluralize(count, "unreadable snapshot"));
-    return new IntervalSummary(List.of(), Map.of(), gaps);
+    return new IntervalSummary(List.of(), Map.of(), uncompared);
   }
 
   public boolean isCertainlyUnchanged() {
@@ -81,13 +81,14 @@ public record IntervalSummary(
   /** Returns one line, with as many paths as fit after {@code indent} columns, but at least one. */
   public String text(Layout layout, int indent) {
     int namedCount = Math.min(firstChanges.size(), MAX_NAMED_PATHS);
-    while (namedCount > 1 && indent + text(namedCount).length() > layout.terminal().columns()) {
+    while (namedCount > 1
+        && indent + joinParts(namedCount).length() > layout.terminal().columns()) {
       namedCount--;
     }
-    return text(namedCount);
+    return joinParts(namedCount);
   }
 
-  private String text(int namedCount) {
+  private String joinParts(int namedCount) {
     return String.join(", ", parts(namedCount));
   }
 
@@ -121,7 +122,7 @@ public record IntervalSummary(
     if (!counts.isEmpty()) {
       parts.add("and " + String.join(", ", counts));
     }
-    uncompared.forEach(gap -> parts.add("? " + gap));
+    uncompared.forEach(description -> parts.add("? " + description));
     return parts;
   }
 

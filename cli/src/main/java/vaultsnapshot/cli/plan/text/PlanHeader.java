@@ -28,7 +28,7 @@ record PlanHeader(
     Layout layout,
     Instant now,
     OutputMode outputMode,
-    List<PlanReport.Snapshot> locatedSnapshots,
+    List<PlanReport.Snapshot> snapshotsNeedingLocation,
     List<String> explanations,
     Set<String> printedWarnings) {
 
@@ -42,7 +42,9 @@ record PlanHeader(
   /** Adds what the command hasn't printed so far. The details view passes a fuller output mode. */
   static PlanHeader of(PlanReport report, CommandContext context, OutputMode outputMode) {
     List<String> explanations =
-        outputMode.shows(TextKind.EXPLANATION) ? context.outputState().heldDetails() : List.of();
+        outputMode.shows(TextKind.EXPLANATION)
+            ? context.outputState().deferredDetails()
+            : List.of();
     // Warnings go to standard error, so the reader of a redirected plan hasn't seen them.
     Set<String> printedWarnings =
         context.layouts().areMerged() ? context.outputState().printedWarnings() : Set.of();
@@ -51,12 +53,12 @@ record PlanHeader(
         context.layouts().out(),
         context.clock().instant(),
         outputMode,
-        snapshotsWithUnseenLocation(report, context),
+        findSnapshotsNeedingLocation(report, context),
         explanations,
         printedWarnings);
   }
 
-  private static List<PlanReport.Snapshot> snapshotsWithUnseenLocation(
+  private static List<PlanReport.Snapshot> findSnapshotsNeedingLocation(
       PlanReport report, CommandContext context) {
     if (context.outputMode().shows(TextKind.CHOSEN_SNAPSHOT)) {
       return List.of();
@@ -117,7 +119,7 @@ record PlanHeader(
       return linesWithLocation(fromText, first, " to now");
     }
     String toText = "to " + PlanTimes.formatWithZone(last.takenAt());
-    if (locatedSnapshots.isEmpty()) {
+    if (snapshotsNeedingLocation.isEmpty()) {
       return wrap(fromText + " " + toText);
     }
     List<Line> lines = new ArrayList<>(linesWithLocation(fromText, first, ""));
@@ -127,7 +129,7 @@ record PlanHeader(
 
   private List<Line> linesWithLocation(
       String textBefore, PlanReport.Snapshot snapshot, String textAfter) {
-    if (!locatedSnapshots.contains(snapshot)) {
+    if (!snapshotsNeedingLocation.contains(snapshot)) {
       return wrap(textBefore + textAfter);
     }
     String suffix = "(" + TerminalText.escapeLine(snapshot.location()) + ")" + textAfter;

@@ -48,7 +48,7 @@ public final class PlanTimes {
   /** Describes an interval that starts on the day in a plan's header. */
   public static String describeInterval(Instant start, Instant end) {
     return "between %s and %s"
-        .formatted(formatRelativeTo(start, start), formatRelativeTo(end, start));
+        .formatted(formatOmittingDate(start, start), formatOmittingDate(end, start));
   }
 
   /** Describes the times outside a window, as in "outside 13:40-13:45" or "before 13:40". */
@@ -65,7 +65,7 @@ public final class PlanTimes {
   }
 
   private static String formatWindowBound(Instant time, TimeWindow window) {
-    return formatRelativeTo(time, window.start().orElse(time)).replaceFirst(":00$", "");
+    return formatOmittingDate(time, window.start().orElse(time)).replaceFirst(":00$", "");
   }
 
   /** When a KV v2 secret was written or deleted. */
@@ -80,7 +80,7 @@ public final class PlanTimes {
             .orElse(Instant.EPOCH);
     return times.stream()
         .sorted()
-        .map(time -> new WriteTime(time, formatRelativeTo(time, referenceTime)))
+        .map(time -> new WriteTime(time, formatOmittingDate(time, referenceTime)))
         .toList();
   }
 
@@ -90,7 +90,7 @@ public final class PlanTimes {
         "^" + referenceTime.atZone(ZoneOffset.UTC).toLocalDate() + "T(.*)Z$", "$1");
   }
 
-  private static String formatRelativeTo(Instant time, Instant referenceTime) {
+  private static String formatOmittingDate(Instant time, Instant referenceTime) {
     String datePrefix = formatWithoutZone(referenceTime).replaceFirst(" .*", " ");
     return formatWithoutZone(time).replace(datePrefix, "");
   }

@@ -141,7 +141,7 @@ record Row(
           case CHANGE -> "replace ";
           case REMOVE -> "remove ";
         };
-    List<String> names = edit.sensitiveNamesIn(fields);
+    List<String> names = edit.fieldNamesIn(fields);
     return names.isEmpty() ? "" : verb + ShellText.quoteAndJoin(names);
   }
 

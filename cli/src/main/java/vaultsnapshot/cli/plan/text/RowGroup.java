@@ -21,7 +21,7 @@ final class RowGroup {
   private static final int MAX_ROWS = 40;
 
   private static final int MAX_NAMES = 1_000;
-  private static final int MAX_EDIT_LINES = 3;
+  private static final int MAX_DESCRIPTION_LINES = 3;
 
   enum Detail {
     NAMES,
@@ -47,8 +47,8 @@ final class RowGroup {
     String firstNoun = RowGrouping.itemNounOf(rows.getFirst());
     this.itemNoun =
         rows.stream().map(RowGrouping::itemNounOf).allMatch(firstNoun::equals) ? firstNoun : "item";
-    List<String> firstEdits = RowGrouping.editSignature(rows.getFirst());
-    this.hasSameEdits = rows.stream().map(RowGrouping::editSignature).allMatch(firstEdits::equals);
+    List<String> firstEdits = RowGrouping.editTexts(rows.getFirst());
+    this.hasSameEdits = rows.stream().map(RowGrouping::editTexts).allMatch(firstEdits::equals);
     this.sharedDescription =
         Stream.concat(
                 describeWritePeriod(rows).stream(),
@@ -176,7 +176,7 @@ final class RowGroup {
     // What the rows change can matter more than their names, such as a policy that they gain.
     List<Line> below =
         Line.wrap(Row.DETAIL_INDENT, "each " + sharedDescription, Colour.NONE, layout);
-    if (nameCount > 0 && below.size() <= MAX_EDIT_LINES) {
+    if (nameCount > 0 && below.size() <= MAX_DESCRIPTION_LINES) {
       return Stream.concat(withNames(heading, nameCount, layout).stream(), below.stream()).toList();
     }
     String cut = room > 0 ? ", each " + sharedDescription.substring(0, room) + "..." : "";

@@ -32,7 +32,7 @@ final class RowGrouping {
   private static final Duration BURST_GAP = Duration.ofMinutes(1);
 
   private static final int MAX_COMMON_VALUES = 3;
-  private static final int RARE_VALUES = -1;
+  private static final int RARE_VALUES_PARTITION = -1;
 
   private static final Pattern ITEM_KIND_PATTERN =
       Pattern.compile("(?:^|/)(?:auth/.+?/(user|role)s?|sys/policies/(?:acl|password))/.");
@@ -57,8 +57,7 @@ final class RowGrouping {
       grouping.split(
           group -> groupByCommonValues(group.rows(), burstClassifier(group.rows())),
           Integer.MAX_VALUE);
-      grouping.split(
-          group -> groupByCommonValues(group.rows(), RowGrouping::editSignature), maxGroups);
+      grouping.split(group -> groupByCommonValues(group.rows(), RowGrouping::editTexts), maxGroups);
     }
     // Use the remaining groups to split by path, one level at a time, until nothing splits.
     for (int previousCount = 0; previousCount != grouping.groups.size(); ) {
@@ -107,10 +106,12 @@ final class RowGrouping {
     for (int rank = 0; rank < parts.size(); rank++) {
       List<Row> part = parts.get(rank);
       int partition =
-          part.size() <= MAX_TINY_GROUP_ROWS ? RARE_VALUES : Math.min(rank, MAX_COMMON_VALUES);
+          part.size() <= MAX_TINY_GROUP_ROWS
+              ? RARE_VALUES_PARTITION
+              : Math.min(rank, MAX_COMMON_VALUES);
       part.forEach(row -> partitions.put(row, partition));
     }
-    return groupBy(rows, row -> partitions.getOrDefault(row, RARE_VALUES));
+    return groupBy(rows, row -> partitions.getOrDefault(row, RARE_VALUES_PARTITION));
   }
 
   /** Maps a row to the start times of the bursts in which its item was written. */
@@ -140,7 +141,7 @@ final class RowGrouping {
             () -> kind.find() ? Objects.requireNonNullElse(kind.group(1), "policy") : "item");
   }
 
-  static List<String> editSignature(Row row) {
+  static List<String> editTexts(Row row) {
     return Stream.concat(
             row.describeEdits(), row.policyDiffLines(Layout.PLAIN).stream().map(Line::text))
         .toList();

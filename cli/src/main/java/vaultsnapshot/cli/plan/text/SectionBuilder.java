@@ -41,7 +41,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hint> hintsByPath) {
 
   /** The limit for each skip category, because even a shortened plan prints every heading. */
-  private static final int MAX_REASON_SECTIONS = 3;
+  private static final int MAX_SHARED_REASON_SECTIONS = 3;
 
   /** The notes to omit if the row shows how the item differs from the one that it replaces. */
   private static final Set<Note.Code> CODES_SHOWN_IN_DIFF =
@@ -160,7 +160,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
         skipsByMessages.values().stream()
             .filter(group -> group.size() > 1)
             .sorted(Comparator.comparingInt(group -> -group.size()))
-            .limit(MAX_REASON_SECTIONS)
+            .limit(MAX_SHARED_REASON_SECTIONS)
             .toList();
     Set<Skip> groupedSkips = groups.stream().flatMap(List::stream).collect(Collectors.toSet());
     List<Row> otherRows =
@@ -210,12 +210,12 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
   }
 
   private Risk riskOf(PlannedChange change) {
-    if (change.losesDataPermanently()) {
-      return report.backsUpFirst() && change.sideEffects().noneMatch(SideEffect::outlastsRevert)
+    if (change.needsDataLossWarning()) {
+      return report.backsUpFirst() && change.sideEffects().noneMatch(SideEffect::backupCannotRevert)
           ? Risk.NEEDS_BACKUP
           : Risk.IRREVERSIBLE;
     }
-    if (change.writeTimes().areOutsideWindow()) {
+    if (change.writeTimes().areAllOutsideWindow()) {
       return Risk.OUTSIDE_WINDOW;
     }
     return change.accessChange().isPresent() ? Risk.CHANGES_ACCESS : Risk.NONE;
@@ -260,13 +260,13 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
   private List<String> notesOf(PlannedChange change) {
     List<String> notes = new ArrayList<>();
     // A change is in only one section, so its row must name its other risks.
-    if (change.writeTimes().areOutsideWindow() && change.losesDataPermanently()) {
+    if (change.writeTimes().areAllOutsideWindow() && change.needsDataLossWarning()) {
       notes.add(PlanTimes.describeOutside(report.incident()));
     }
     if (change.writeTimes().arePartlyOutsideWindow(report.incident())) {
       notes.add("also reverts what was written " + PlanTimes.describeOutside(report.incident()));
     }
-    if (change.accessChange().isPresent() && change.losesDataPermanently()) {
+    if (change.accessChange().isPresent() && change.needsDataLossWarning()) {
       notes.add("access change");
     }
     for (Note note : change.notes()) {
@@ -322,21 +322,21 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
 
   /** The {@code paths} are those of all items that share these notes, for suggested commands. */
   private List<String> notesOf(Skip skip, List<FullPath> paths) {
-    List<NoteRenderer> renderer =
+    List<NoteRenderer> renderers =
         skip.reasons().stream()
             // Omit these two reasons, because the section's heading already states them.
             .filter(note -> !note.is(OmissionReason.ADDED) && !note.is(OmissionReason.DIFFERS))
             .map(note ->
                 new NoteRenderer(report.operation(), report.suggester(), skip.path(), paths, note))
             .toList();
-    List<String> notes = new ArrayList<>(renderer.stream().map(NoteRenderer::rowText).toList());
-    notes.addAll(MergeSkipTexts.remedies(renderer, outputMode));
+    List<String> notes = new ArrayList<>(renderers.stream().map(NoteRenderer::rowText).toList());
+    notes.addAll(MergeSkipTexts.remedies(renderers, outputMode));
     // The user must first fix what blocks the mount, for example by registering a plugin or moving
     // another mount. Suggest repeating the command afterwards.
     if (skip.mountNeedsManualStep()) {
       report
           .suggester()
-          .renderVariant(SuggestedCommand::repeatedWith)
+          .adjustedCommand(SuggestedCommand::tryRepeat)
           .ifPresent(command -> notes.add("Then run:" + command));
     }
     return notes;

@@ -34,7 +34,7 @@ final class DiffSide implements Closeable {
   }
 
   void advance() throws IOException {
-    hasRecord = reader.nextUnder(/* prefix= */ "");
+    hasRecord = reader.nextWithPrefix(/* prefix= */ "");
   }
 
   boolean hasRecord() {
@@ -67,12 +67,12 @@ final class DiffSide implements Closeable {
     return Keyring.looksEncrypted(value) ? snapshot.keyring().decrypt(reader.key(), value) : value;
   }
 
-  List<ItemRecord> readItemParts(ParsedStorageKey parsedKey) throws IOException {
+  List<ItemRecord> readItemRecords(ParsedStorageKey parsedKey) throws IOException {
     return RecordParser.parse(parsedKey, readPlaintext(), takenAt);
   }
 
   /** Rereads the items under the given storage prefixes. */
-  void scanItemParts(Collection<String> prefixes, Consumer<ItemRecord> receiver)
+  void scanItemRecords(Collection<String> prefixes, Consumer<ItemRecord> receiver)
       throws IOException {
     snapshot.scan(
         prefixes,

@@ -29,28 +29,28 @@ final class DifferingItem {
   }
 
   /** Returns the record that gives the item its path and type: a main one, if there is any. */
-  ItemRecord primaryRecord() {
+  ItemRecord preferredRecord() {
     return inFirst.or(() -> inSecond).orElse(fallbackRecord);
   }
 
-  Stream<ItemRecord> mainParts() {
+  Stream<ItemRecord> mainRecords() {
     return Stream.concat(inFirst.stream(), inSecond.stream());
   }
 
   /** Returns the main records, or else a secondary one. Callers collect sets, so one may repeat. */
-  Stream<ItemRecord> partsWithPaths() {
-    return Stream.concat(Stream.of(primaryRecord()), inSecond.stream());
+  Stream<ItemRecord> recordsWithPaths() {
+    return Stream.concat(Stream.of(preferredRecord()), inSecond.stream());
   }
 
   Set<String> paths() {
-    return partsWithPaths()
+    return recordsWithPaths()
         .flatMap(
             record -> Stream.concat(Stream.of(record.path()), record.tunedMountPath().stream()))
         .collect(Collectors.toSet());
   }
 
   Optional<ChangedItem.PolicyTexts> policyTexts() {
-    return primaryRecord()
+    return preferredRecord()
         .type()
         .fieldRules()
         .policyTextField()
@@ -82,16 +82,16 @@ final class DifferingItem {
     if (inFirst.isEmpty() || inSecond.isEmpty()) {
       return inFirst.isEmpty() ? Kind.ADDED : Kind.DELETED;
     }
-    boolean isSoftDeletedAfter = inSecond.get().isSoftDeleted();
-    if (isSoftDeletedAfter == inFirst.get().isSoftDeleted()) {
+    boolean isSoftDeletedInSecond = inSecond.get().isSoftDeleted();
+    if (isSoftDeletedInSecond == inFirst.get().isSoftDeleted()) {
       return Kind.CHANGED;
     }
-    return isSoftDeletedAfter ? Kind.DELETED : Kind.ADDED;
+    return isSoftDeletedInSecond ? Kind.DELETED : Kind.ADDED;
   }
 
   /** Returns whether the item is a setting that has default values while it has no record. */
   private boolean hasDefaults() {
-    return primaryRecord().type().format().isSettings();
+    return preferredRecord().type().format().isSettings();
   }
 
   /** Compares the item's fields. The first snapshot can be the newer one. */
@@ -104,10 +104,10 @@ final class DifferingItem {
     if (!hasDefaults()) {
       return new ItemComparison(List.of(), /* isRecreated= */ false);
     }
-    JsonObject oldFields = inFirst.map(ItemRecord::fields).orElse(Json.of());
-    JsonObject newFields = inSecond.map(ItemRecord::fields).orElse(Json.of());
+    JsonObject firstFields = inFirst.map(ItemRecord::fields).orElse(Json.of());
+    JsonObject secondFields = inSecond.map(ItemRecord::fields).orElse(Json.of());
     return new ItemComparison(
-        primaryRecord().type().fieldRules().changesBetween(oldFields, newFields),
+        preferredRecord().type().fieldRules().changesBetween(firstFields, secondFields),
         /* isRecreated= */ false);
   }
 }

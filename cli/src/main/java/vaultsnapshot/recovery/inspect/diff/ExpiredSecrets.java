@@ -20,25 +20,25 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
  * expires, so its record is the same in both.
  */
 final class ExpiredSecrets {
-  private final DiffSide before;
-  private final DiffSide after;
+  private final DiffSide first;
+  private final DiffSide second;
   private final DiffScope scope;
-  private final List<String> metadataPrefixes = new ArrayList<>();
+  private final List<String> secretsPrefixes = new ArrayList<>();
 
-  ExpiredSecrets(DiffSide before, DiffSide after, DiffScope scope) throws IOException {
-    this.before = before;
-    this.after = after;
+  ExpiredSecrets(DiffSide first, DiffSide second, DiffScope scope) throws IOException {
+    this.first = first;
+    this.second = second;
     this.scope = scope;
-    SnapshotMounts mounts = new SnapshotMounts(before.snapshot);
+    SnapshotMounts mounts = new SnapshotMounts(first.snapshot);
     for (NamespacedMount engine : mounts.all()) {
       String prefix = mounts.storagePrefixOf(engine);
       // The engine must still exist, and may have been moved into or out of the scope.
-      if (after.keyParser.isUserMountPrefix(prefix)
+      if (second.keyParser.isUserMountPrefix(prefix)
           && (scope.overlaps(engine.fullPathText())
-              || scope.overlaps(after.keyParser.parse(prefix).mountPath()))) {
+              || scope.overlaps(second.keyParser.parse(prefix).mountPath()))) {
         KvMount.of(engine.tableEntry(), mounts.namespaceReaderOf(engine))
             .filter(KvMount::isVersioned)
-            .ifPresent(mount -> metadataPrefixes.add(mount.secretIndexPrefix()));
+            .ifPresent(mount -> secretsPrefixes.add(mount.secretsPrefix()));
       }
     }
   }
@@ -48,16 +48,16 @@ final class ExpiredSecrets {
    * This decrypts all KV metadata, unless the known deletion times rule out any expiry.
    */
   private Map<String, byte[]> readExpiringBy(Instant cutoff) throws IOException {
-    if (!before.snapshot.kvDeletionTimes().mayHaveAnyBetween(before.takenAt, cutoff)) {
+    if (!first.snapshot.kvDeletionTimes().mayHaveAnyBetween(first.takenAt, cutoff)) {
       return Map.of();
     }
     Map<String, byte[]> expiringMetadata = new ConcurrentHashMap<>();
-    before.snapshot.scanInParallel(
-        metadataPrefixes,
+    first.snapshot.scanInParallel(
+        secretsPrefixes,
         (key, content) -> {
           byte[] metadata = content.read();
           KvMetadata secret = KvMetadata.read(key, metadata);
-          if (secret.isDeleted(cutoff) && !secret.isDeleted(before.takenAt)) {
+          if (secret.isDeletedOrGone(cutoff) && !secret.isDeletedOrGone(first.takenAt)) {
             expiringMetadata.put(key, metadata);
           }
         });
@@ -71,12 +71,12 @@ final class ExpiredSecrets {
   List<ChangedItem> findExpiredBy(Instant cutoff) throws IOException {
     Map<String, byte[]> expiringMetadata = readExpiringBy(cutoff);
     List<ChangedItem> expiredSecrets = new ArrayList<>();
-    after.snapshot.scan(
+    second.snapshot.scan(
         expiringMetadata.keySet(),
         (key, content) -> {
           byte[] metadata = expiringMetadata.get(key);
           if (metadata != null && Arrays.equals(metadata, content.read())) {
-            toChangeIfInScope(before.keyParser.parse(key), KvMetadata.read(key, metadata))
+            toChangeIfInScope(first.keyParser.parse(key), KvMetadata.read(key, metadata))
                 .ifPresent(expiredSecrets::add);
           }
         });
@@ -86,7 +86,7 @@ final class ExpiredSecrets {
   private Optional<ChangedItem> toChangeIfInScope(ParsedStorageKey parsedKey, KvMetadata metadata) {
     String path = parsedKey.mountPath() + metadata.name();
     if (!scope.contains(path)
-        && after.pathAfterMountMove(parsedKey, path).filter(scope::contains).isEmpty()) {
+        && second.pathAfterMountMove(parsedKey, path).filter(scope::contains).isEmpty()) {
       return Optional.empty();
     }
     Change change =

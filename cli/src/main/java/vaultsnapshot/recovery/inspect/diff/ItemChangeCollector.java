@@ -31,10 +31,10 @@ final class ItemChangeCollector {
 
   private static final Set<String> ID_LIST_FIELDS = Set.of("members", "parent_groups");
 
-  private final Map<String, Long> entryCountsByMount = new HashMap<>();
+  private final Map<String, Long> itemCountsByMount = new HashMap<>();
 
-  private final DiffSide before;
-  private final DiffSide after;
+  private final DiffSide first;
+  private final DiffSide second;
   private final Consumer<String> countRoutineChange;
   private final Map<String, DifferingItem> items = new LinkedHashMap<>();
   private final Map<String, ChangedVersion> versions = new HashMap<>();
@@ -44,22 +44,22 @@ final class ItemChangeCollector {
   private record ChangedVersion(ParsedStorageKey parsedKey, Kind kind) {}
 
   ItemChangeCollector(
-      DiffSide before,
-      DiffSide after,
+      DiffSide first,
+      DiffSide second,
       SecretIdCounts secretIdCounts,
       Consumer<String> countRoutineChange) {
-    this.before = before;
-    this.after = after;
+    this.first = first;
+    this.second = second;
     this.countRoutineChange = countRoutineChange;
     this.secretIdCounts = secretIdCounts;
   }
 
   /** Compares the items in one storage record of both snapshots, and keeps those that differ. */
-  void add(List<ItemRecord> old, List<ItemRecord> newRecords) {
+  void add(List<ItemRecord> inFirst, List<ItemRecord> inSecond) {
     Map<String, ItemRecord> unmatched = new LinkedHashMap<>();
-    newRecords.forEach(record -> unmatched.put(record.id(), record));
+    inSecond.forEach(record -> unmatched.put(record.id(), record));
     boolean differs = false;
-    for (ItemRecord record : old) {
+    for (ItemRecord record : inFirst) {
       ItemRecord match = unmatched.get(record.id());
       if (match != null && Json.equalsExactly(record.fields(), match.fields())) {
         unmatched.remove(record.id());
@@ -89,7 +89,7 @@ final class ItemChangeCollector {
   }
 
   private DifferingItem register(ItemRecord record) {
-    record.secretIdPrefix().ifPresent(secretIdCounts::addDifferingRole);
+    record.secretIdPrefix().ifPresent(secretIdCounts::addChangedRole);
     if (record.type().format() == RecordFormat.IDENTITIES) {
       Json.text(record.fields(), "name")
           .ifPresent(name -> identityNames.putIfAbsent(record.id(), name));
@@ -104,7 +104,7 @@ final class ItemChangeCollector {
   /** Counts a record of an added or deleted mount, if it is an item that users know. */
   void countItemOfMount(ParsedStorageKey parsedKey) {
     if (parsedKey.type().format().isUserManaged()) {
-      entryCountsByMount.merge(parsedKey.mountStoragePrefix(), 1L, Long::sum);
+      itemCountsByMount.merge(parsedKey.mountStoragePrefix(), 1L, Long::sum);
     }
   }
 
@@ -112,7 +112,7 @@ final class ItemChangeCollector {
    * Passes the changes within the scope to the receiver, and returns the number outside it. Call
    * this once, after all records were added.
    */
-  long emitAndCountRest(DiffScope scope, Consumer<ChangedItem> receiver) throws IOException {
+  long emitAndCountOutOfScope(DiffScope scope, Consumer<ChangedItem> receiver) throws IOException {
     // Complete the items first. A recreated group must be paired before its members are named.
     Map<String, String> salts = readSalts();
     pairRecreated();
@@ -120,25 +120,25 @@ final class ItemChangeCollector {
     loadMemberNamesAndRoles();
     Map<String, String> upgradedValueHashes = hashUpgradedKvValues(salts);
     // An OIDC key's clients show whether it was recreated or only rotated.
-    OidcClients.attachToOidcKeys(before.snapshot, mainParts(item -> item.inFirst));
-    OidcClients.attachToOidcKeys(after.snapshot, mainParts(item -> item.inSecond));
+    OidcClients.attachToOidcKeys(first.snapshot, mainRecords(item -> item.inFirst));
+    OidcClients.attachToOidcKeys(second.snapshot, mainRecords(item -> item.inSecond));
 
     ItemDescriber describer =
         new ItemDescriber(
-            before,
-            after,
+            first,
+            second,
             countRoutineChange,
             secretIdCounts,
             identityNames,
             upgradedValueHashes,
-            entryCountsByMount,
+            itemCountsByMount,
             reusedMountPaths);
     long outOfScopeCount = emitItems(describer, scope, receiver);
     return outOfScopeCount + emitOrphanVersions(salts, scope, receiver);
   }
 
-  private List<ItemRecord> mainParts(Function<DifferingItem, Optional<ItemRecord>> partInSide) {
-    return items.values().stream().flatMap(item -> partInSide.apply(item).stream()).toList();
+  private List<ItemRecord> mainRecords(Function<DifferingItem, Optional<ItemRecord>> recordInSide) {
+    return items.values().stream().flatMap(item -> recordInSide.apply(item).stream()).toList();
   }
 
   private long emitItems(ItemDescriber describer, DiffScope scope, Consumer<ChangedItem> receiver) {
@@ -154,8 +154,8 @@ final class ItemChangeCollector {
       }
       if (isInScope(scope, item, change.get())
           || isSelectedThroughMovedMount(scope, item, changedPaths)) {
-        Set<String> ids = item.partsWithPaths().map(ItemRecord::id).collect(Collectors.toSet());
-        ParsedStorageKey key = item.primaryRecord().parsedKey();
+        Set<String> ids = item.recordsWithPaths().map(ItemRecord::id).collect(Collectors.toSet());
+        ParsedStorageKey key = item.preferredRecord().parsedKey();
         receiver.accept(new ChangedItem(change.get(), key, ids, item.paths(), item.policyTexts()));
       } else {
         outOfScopeCount++;
@@ -183,16 +183,16 @@ final class ItemChangeCollector {
   private void pairRecreated() {
     Map<String, DifferingItem> deletedByName = new HashMap<>();
     for (DifferingItem item : items.values()) {
-      if (item.inSecond.isEmpty() && item.primaryRecord().type().format().isStoredById()) {
-        item.inFirst.ifPresent(old -> deletedByName.put(old.qualifiedName(), item));
+      if (item.inSecond.isEmpty() && item.preferredRecord().type().format().isStoredById()) {
+        item.inFirst.ifPresent(inFirst -> deletedByName.put(inFirst.qualifiedName(), item));
       }
     }
     for (DifferingItem added : List.copyOf(items.values())) {
-      if (added.inFirst.isEmpty() && added.primaryRecord().type().format().isStoredById()) {
-        DifferingItem original = deletedByName.remove(added.primaryRecord().qualifiedName());
+      if (added.inFirst.isEmpty() && added.preferredRecord().type().format().isStoredById()) {
+        DifferingItem original = deletedByName.remove(added.preferredRecord().qualifiedName());
         if (original != null) {
           original.inSecond = added.inSecond;
-          items.remove(added.primaryRecord().id());
+          items.remove(added.preferredRecord().id());
         }
       }
     }
@@ -203,10 +203,10 @@ final class ItemChangeCollector {
     Set<String> reusedMountPaths = new HashSet<>();
     Set<String> paths = new HashSet<>();
     for (DifferingItem item : items.values()) {
-      boolean isMount = item.primaryRecord().type().format() == RecordFormat.MOUNTS;
-      boolean isInOneSnapshot = item.mainParts().count() == 1;
-      if (isMount && isInOneSnapshot && !paths.add(item.primaryRecord().path())) {
-        reusedMountPaths.add(item.primaryRecord().path());
+      boolean isMount = item.preferredRecord().type().format() == RecordFormat.MOUNTS;
+      boolean isInOneSnapshot = item.mainRecords().count() == 1;
+      if (isMount && isInOneSnapshot && !paths.add(item.preferredRecord().path())) {
+        reusedMountPaths.add(item.preferredRecord().path());
       }
     }
     return reusedMountPaths;
@@ -215,8 +215,8 @@ final class ItemChangeCollector {
   /** Reads the KV v2 salts, by storage key. They determine the storage keys of secret versions. */
   private Map<String, String> readSalts() throws IOException {
     Map<String, String> salts = new HashMap<>();
-    addMissingSalts(salts, before, mainParts(item -> item.inFirst));
-    addMissingSalts(salts, after, mainParts(item -> item.inSecond));
+    addMissingSalts(salts, first, mainRecords(item -> item.inFirst));
+    addMissingSalts(salts, second, mainRecords(item -> item.inSecond));
     return salts;
   }
 
@@ -237,16 +237,17 @@ final class ItemChangeCollector {
   private Map<String, String> hashUpgradedKvValues(Map<String, String> salts) throws IOException {
     Map<String, String> hashes = new HashMap<>();
     hashes.putAll(
-        KvUpgrades.hashValues(before.snapshot, upgradedParts(item -> item.inFirst), salts));
+        KvUpgrades.hashValues(first.snapshot, upgradedRecords(item -> item.inFirst), salts));
     hashes.putAll(
-        KvUpgrades.hashValues(after.snapshot, upgradedParts(item -> item.inSecond), salts));
+        KvUpgrades.hashValues(second.snapshot, upgradedRecords(item -> item.inSecond), salts));
     return hashes;
   }
 
-  private List<ItemRecord> upgradedParts(Function<DifferingItem, Optional<ItemRecord>> partInSide) {
+  private List<ItemRecord> upgradedRecords(
+      Function<DifferingItem, Optional<ItemRecord>> recordInSide) {
     return items.values().stream()
         .filter(DifferingItem::wasUpgradedToKvV2)
-        .flatMap(item -> partInSide.apply(item).stream())
+        .flatMap(item -> recordInSide.apply(item).stream())
         .filter(KvUpgrades::isVersioned)
         .toList();
   }
@@ -257,28 +258,28 @@ final class ItemChangeCollector {
    * because caching all unchanged records would take as much memory as the snapshot.
    */
   private void loadMemberNamesAndRoles() throws IOException {
-    Set<String> prefixes = new TreeSet<>(secretIdCounts.rolePrefixesToSearch());
+    Set<String> prefixes = new TreeSet<>(secretIdCounts.prefixesToSearch());
     Set<String> memberIds = new HashSet<>();
     for (DifferingItem item : items.values()) {
-      if (item.primaryRecord().type().format() == RecordFormat.IDENTITIES) {
-        for (FieldChange field : item.compareFields(before, after).fieldChanges()) {
+      if (item.preferredRecord().type().format() == RecordFormat.IDENTITIES) {
+        for (FieldChange field : item.compareFields(first, second).fieldChanges()) {
           if (ID_LIST_FIELDS.contains(field.name())) {
             memberIds.addAll(field.removed());
             memberIds.addAll(field.added());
-            prefixes.add(item.primaryRecord().parsedKey().mountStoragePrefix() + "packer/");
+            prefixes.add(item.preferredRecord().parsedKey().mountStoragePrefix() + "packer/");
           }
         }
       }
     }
-    Set<String> prefixesWithoutRole = secretIdCounts.unchangedRoles();
-    before.scanItemParts(
+    Set<String> roleKeysToFind = secretIdCounts.unchangedRoleKeys();
+    first.scanItemRecords(
         prefixes,
         record -> {
           if (memberIds.contains(record.id())) {
             Json.text(record.fields(), "name")
                 .ifPresent(name -> identityNames.put(record.id(), name));
-          } else if (record.secretIdPrefix().filter(prefixesWithoutRole::contains).isPresent()) {
-            prefixesWithoutRole.remove(record.secretIdPrefix().orElseThrow());
+          } else if (record.secretIdPrefix().filter(roleKeysToFind::contains).isPresent()) {
+            roleKeysToFind.remove(record.secretIdPrefix().orElseThrow());
             // The role is the same in both snapshots, but is listed for its destroyed secret IDs.
             keepFromFirst(record);
             keepFromSecond(record);
@@ -286,15 +287,15 @@ final class ItemChangeCollector {
         });
     // The remaining secret IDs belong to roles that were deleted before the first snapshot, so
     // count their removal as routine.
-    prefixesWithoutRole.forEach(
-        prefix -> countRoutineChange.accept(SnapshotComparer.SECRET_IDS_CATEGORY));
+    roleKeysToFind.forEach(
+        roleKey -> countRoutineChange.accept(SnapshotComparer.SECRET_IDS_CATEGORY));
   }
 
   /** Returns the differing KV v2 version records whose secrets' metadata hasn't changed. */
   private List<ChangedVersion> orphanVersions(Map<String, String> salts) {
     Set<String> keysOfChangedSecrets = new HashSet<>();
     for (DifferingItem item : items.values()) {
-      item.mainParts()
+      item.mainRecords()
           .filter(record -> record.type().format() == RecordFormat.KV_METADATA)
           .flatMap(record ->
               record.versionStorageKeys(salts.getOrDefault(record.saltStorageKey(), "")).stream())
@@ -315,15 +316,15 @@ final class ItemChangeCollector {
       DiffScope scope, DifferingItem item, Set<String> changedPaths) {
     return item.inFirst
         .filter(_ -> item.inSecond.isEmpty())
-        .flatMap(old -> after.pathAfterMountMove(old.parsedKey(), old.path()))
+        .flatMap(inFirst -> second.pathAfterMountMove(inFirst.parsedKey(), inFirst.path()))
         .filter(path -> scope.contains(path) && !changedPaths.contains(path))
         .isPresent();
   }
 
   private static boolean isInScope(DiffScope scope, DifferingItem item, Change change) {
-    if (item.primaryRecord().type().format() == RecordFormat.MOUNTS
+    if (item.preferredRecord().type().format() == RecordFormat.MOUNTS
         && change.kind() == Kind.CHANGED) {
-      return item.mainParts().anyMatch(record -> scope.overlaps(record.path()));
+      return item.mainRecords().anyMatch(record -> scope.overlaps(record.path()));
     }
     return item.paths().stream().anyMatch(scope::contains);
   }

@@ -19,22 +19,22 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
  *
  * @param upgradedValueHashes for each KV secret whose engine was upgraded to v2 between the
  *     snapshots, the hash of its v2 value, by item ID
- * @param entryCountsByMount the number of items in each added or deleted mount, by storage prefix
+ * @param itemCountsByMount the number of items in each added or deleted mount, by storage prefix
  * @param reusedMountPaths the paths at which a mount was disabled, and another one enabled
  */
 record ItemDescriber(
-    DiffSide before,
-    DiffSide after,
+    DiffSide first,
+    DiffSide second,
     Consumer<String> countRoutineChange,
     SecretIdCounts secretIdCounts,
     Map<String, String> identityNames,
     Map<String, String> upgradedValueHashes,
-    Map<String, Long> entryCountsByMount,
+    Map<String, Long> itemCountsByMount,
     Set<String> reusedMountPaths) {
 
   /** Returns the item's change, or empty if it isn't worth listing. */
   Optional<Change> describe(DifferingItem item, DiffScope scope) {
-    ItemRecord record = item.primaryRecord();
+    ItemRecord record = item.preferredRecord();
     String path = scope.relativize(record.path());
     if (!record.isMainRecord()) {
       // Only a secondary record changed. Those mostly hold keys or IDs, such as a role ID or a
@@ -65,9 +65,9 @@ record ItemDescriber(
       return Optional.empty();
     }
 
-    Optional<Long> entryCount =
+    Optional<Long> itemCount =
         isMount(record) && kind != Kind.CHANGED
-            ? Optional.of(entryCountsByMount.getOrDefault(record.id(), 0L))
+            ? Optional.of(itemCountsByMount.getOrDefault(record.id(), 0L))
             : Optional.empty();
     boolean isCreatedAgain =
         comparison.isRecreated() || (isMount(record) && reusedMountPaths.contains(record.path()));
@@ -77,7 +77,7 @@ record ItemDescriber(
             path,
             subject(record),
             fields,
-            entryCount,
+            itemCount,
             secretIdCount,
             isCreatedAgain,
             item.changedAt()));
@@ -90,7 +90,7 @@ record ItemDescriber(
       return Optional.of(isMount(record) ? ItemTable.BOOKKEEPING_CATEGORY : "logins");
     }
     boolean wasTidied =
-        isRevocation(record) && kind == Kind.DELETED && record.isExpiredAt(after.takenAt);
+        isRevocation(record) && kind == Kind.DELETED && record.isExpiredAt(second.takenAt);
     return wasTidied ? Optional.of("certificates") : Optional.empty();
   }
 
@@ -123,24 +123,24 @@ record ItemDescriber(
 
   private ItemComparison compare(DifferingItem item) {
     if (item.wasUpgradedToKvV2()) {
-      String upgradedHash = upgradedValueHashes.get(item.primaryRecord().id());
+      String upgradedHash = upgradedValueHashes.get(item.preferredRecord().id());
       boolean isSame =
-          item.mainParts()
+          item.mainRecords()
               .flatMap(record -> Json.text(record.fields(), ItemRecord.CONTENT_HASH_FIELD).stream())
               .anyMatch(hash -> hash.equals(upgradedHash));
       FieldChange value = FieldChange.of(ItemRecord.CONTENT_HASH_FIELD, /* isCredential= */ false);
       return new ItemComparison(isSame ? List.of() : List.of(value), /* isRecreated= */ false);
     }
-    return item.compareFields(before, after);
+    return item.compareFields(first, second);
   }
 
   private FieldChange withNames(FieldChange field) {
     if (field.name().equals("aliases")) {
       return field.withIdsReplacedByNames(alias ->
-          before
+          first
               .keyParser
               .describeAlias(alias)
-              .orElseGet(() -> after.keyParser.describeAliasOrAccessor(alias)));
+              .orElseGet(() -> second.keyParser.describeAliasOrAccessor(alias)));
     }
     return field.withIdsReplacedByNames(id -> identityNames.getOrDefault(id, id));
   }

@@ -16,61 +16,61 @@ import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
  * are complete only after the comparison has passed all records.
  */
 final class SecretIdCounts {
-  private final DiffSide before;
-  private final DiffSide after;
-  private final Set<String> differingRoles = new HashSet<>();
-  private final Map<String, Long> countsWithRole = new HashMap<>();
+  private final DiffSide first;
+  private final DiffSide second;
+  private final Set<String> changedRoleKeys = new HashSet<>();
+  private final Map<String, Long> addedOrDeletedCounts = new HashMap<>();
   private final Map<String, Long> destroyedCounts = new HashMap<>();
-  private final Set<String> rolePrefixesToSearch = new HashSet<>();
+  private final Set<String> prefixesToSearch = new HashSet<>();
 
-  SecretIdCounts(DiffSide before, DiffSide after) {
-    this.before = before;
-    this.after = after;
+  SecretIdCounts(DiffSide first, DiffSide second) {
+    this.first = first;
+    this.second = second;
   }
 
-  void addDifferingRole(String secretIdPrefix) {
-    differingRoles.add(secretIdPrefix);
+  void addChangedRole(String roleKey) {
+    changedRoleKeys.add(roleKey);
   }
 
   /** Returns false if a deleted secret ID may have expired or been used up, which is routine. */
   boolean wasDestroyed(ParsedStorageKey deletedKey) throws IOException {
     // Add a second, because the snapshot's time is rounded to seconds. A secret ID that expired
     // within that second must not count as destroyed.
-    Instant latestTime = after.takenAt.plusSeconds(1);
-    return before.readItemParts(deletedKey).getFirst().isSecretIdSurelyValidAt(latestTime);
+    Instant latestTime = second.takenAt.plusSeconds(1);
+    return first.readItemRecords(deletedKey).getFirst().isSecretIdSurelyValidAt(latestTime);
   }
 
   /** Counts an added or deleted secret ID. Roles are stored, and so compared, before secret IDs. */
   void count(ParsedStorageKey parsedKey, boolean wasDestroyed) {
-    String prefix = parsedKey.secretIdPrefix();
-    boolean hasRoleChanged = differingRoles.contains(prefix);
+    String roleKey = parsedKey.secretIdPrefix();
+    boolean hasRoleChanged = changedRoleKeys.contains(roleKey);
     if (hasRoleChanged) {
-      countsWithRole.merge(prefix, 1L, Long::sum);
+      addedOrDeletedCounts.merge(roleKey, 1L, Long::sum);
     }
     if (wasDestroyed) {
-      destroyedCounts.merge(prefix, 1L, Long::sum);
+      destroyedCounts.merge(roleKey, 1L, Long::sum);
       if (!hasRoleChanged) {
-        rolePrefixesToSearch.add(parsedKey.mountStoragePrefix() + "role/");
+        prefixesToSearch.add(parsedKey.mountStoragePrefix() + "role/");
       }
     }
   }
 
   /** Returns the role keys of the destroyed secret IDs, except those of changed roles. */
-  Set<String> unchangedRoles() {
-    Set<String> prefixes = new HashSet<>(destroyedCounts.keySet());
-    prefixes.removeAll(differingRoles);
-    return prefixes;
+  Set<String> unchangedRoleKeys() {
+    Set<String> roleKeys = new HashSet<>(destroyedCounts.keySet());
+    roleKeys.removeAll(changedRoleKeys);
+    return roleKeys;
   }
 
   /** Returns the storage prefixes under which the unchanged roles are stored. */
-  Set<String> rolePrefixesToSearch() {
-    return rolePrefixesToSearch;
+  Set<String> prefixesToSearch() {
+    return prefixesToSearch;
   }
 
   /** Counts the secret IDs added or deleted with a role, or destroyed in a remaining role. */
   Optional<Long> countFor(DifferingItem role) {
-    Map<String, Long> counts = role.kind() == Kind.CHANGED ? destroyedCounts : countsWithRole;
-    return role.mainParts()
+    Map<String, Long> counts = role.kind() == Kind.CHANGED ? destroyedCounts : addedOrDeletedCounts;
+    return role.mainRecords()
         .flatMap(record -> record.secretIdPrefix().stream())
         .findFirst()
         .map(counts::get);

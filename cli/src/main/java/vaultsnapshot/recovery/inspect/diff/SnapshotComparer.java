@@ -30,8 +30,8 @@ final class SnapshotComparer {
   static final String SECRET_IDS_CATEGORY = "secret IDs";
   private static final String QUOTAS_PREFIX = "sys/quotas/";
 
-  private final DiffSide before;
-  private final DiffSide after;
+  private final DiffSide first;
+  private final DiffSide second;
   private final DiffScope scope;
   private final Map<String, Long> routineChangeCounts = new TreeMap<>();
   private final SecretIdCounts secretIdCounts;
@@ -43,34 +43,34 @@ final class SnapshotComparer {
   private boolean wasRekeyed;
   private boolean wasPaused;
 
-  SnapshotComparer(DiffSide before, DiffSide after, DiffScope scope) {
-    this.before = before;
-    this.after = after;
+  SnapshotComparer(DiffSide first, DiffSide second, DiffScope scope) {
+    this.first = first;
+    this.second = second;
     this.scope = scope;
-    this.secretIdCounts = new SecretIdCounts(before, after);
+    this.secretIdCounts = new SecretIdCounts(first, second);
     this.itemCollector =
-        new ItemChangeCollector(before, after, secretIdCounts, this::countRoutineChange);
+        new ItemChangeCollector(first, second, secretIdCounts, this::countRoutineChange);
   }
 
   void run() throws IOException {
-    before.advance();
-    after.advance();
-    while (before.hasRecord() || after.hasRecord()) {
+    first.advance();
+    second.advance();
+    while (first.hasRecord() || second.hasRecord()) {
       boolean areIdentical =
-          before.hasRecord()
-              && after.hasRecord()
-              && Arrays.equals(before.reader.serializedEntry(), after.reader.serializedEntry());
-      int order = areIdentical ? 0 : before.compareKey(after);
-      DiffSide side = order <= 0 ? before : after;
+          first.hasRecord()
+              && second.hasRecord()
+              && Arrays.equals(first.reader.serializedEntry(), second.reader.serializedEntry());
+      int order = areIdentical ? 0 : first.compareKey(second);
+      DiffSide side = order <= 0 ? first : second;
       if (areIdentical) {
-        before.reader.cursor().skipIdenticalEntries(after.reader.cursor());
+        first.reader.cursor().skipIdenticalEntries(second.reader.cursor());
       } else {
         Kind addedOrDeleted = order > 0 ? Kind.ADDED : Kind.DELETED;
         compare(side, order == 0 ? Kind.CHANGED : addedOrDeleted);
       }
       side.advance();
       if (order == 0) {
-        after.advance();
+        second.advance();
       }
     }
   }
@@ -91,7 +91,7 @@ final class SnapshotComparer {
     }
     // sys/quotas/config sorts before the quotas, so a pause is detected before they are compared.
     if (parsedKey.storageKey().equals(QUOTAS_PREFIX + "config")) {
-      wasPaused = isPaused(side) || (inBoth && isPaused(after));
+      wasPaused = isPaused(side) || (inBoth && isPaused(second));
     }
 
     if (wasPaused && parsedKey.storageKey().startsWith(QUOTAS_PREFIX)) {
@@ -101,11 +101,11 @@ final class SnapshotComparer {
     } else if (kind != Kind.ADDED && isCaBundleRenamedToBak(parsedKey)) {
       countRoutineChange(ItemTable.BOOKKEEPING_CATEGORY);
     } else if (format == RecordFormat.UNDECRYPTABLE
-        || (inBoth && after.parsedKey().type().format() == RecordFormat.UNDECRYPTABLE)) {
+        || (inBoth && second.parsedKey().type().format() == RecordFormat.UNDECRYPTABLE)) {
       lockedNamespaceCounts.merge(parsedKey.namespace(), 1L, Long::sum);
     } else if (isListedAsWholeMount(parsedKey, side)) {
       itemCollector.countItemOfMount(parsedKey);
-    } else if (inBoth && Arrays.equals(before.readPlaintext(), after.readPlaintext())) {
+    } else if (inBoth && Arrays.equals(first.readPlaintext(), second.readPlaintext())) {
       countRoutineChange(ItemChangeCollector.SAME_VALUE_CATEGORY);
     } else {
       compareContent(parsedKey, kind);
@@ -114,7 +114,7 @@ final class SnapshotComparer {
 
   /** An added or deleted mount is one change, unless the scope selects only a part of it. */
   private boolean isListedAsWholeMount(ParsedStorageKey parsedKey, DiffSide side) {
-    DiffSide otherSide = side.equals(before) ? after : before;
+    DiffSide otherSide = side.equals(first) ? second : first;
     return side.keyParser.isUserMountPrefix(parsedKey.mountStoragePrefix())
         && !otherSide.keyParser.isUserMountPrefix(parsedKey.mountStoragePrefix())
         && (scope.contains(parsedKey.mountPath()) || !scope.overlaps(parsedKey.mountPath()));
@@ -126,14 +126,14 @@ final class SnapshotComparer {
    */
   private boolean isCaBundleRenamedToBak(ParsedStorageKey parsedKey) {
     return parsedKey.relativeKey().equals("config/ca_bundle")
-        && after.hasRecord()
-        && after.reader.key().equals(parsedKey.storageKey() + ".bak")
-        && after.parsedKey().type().format() == RecordFormat.ROUTINE;
+        && second.hasRecord()
+        && second.reader.key().equals(parsedKey.storageKey() + ".bak")
+        && second.parsedKey().type().format() == RecordFormat.ROUTINE;
   }
 
   private static boolean isPaused(DiffSide side) throws IOException {
     return Json.parseObject(new String(side.readPlaintext(), UTF_8))
-        .filter(ClientPause::hasPauseMarker)
+        .filter(ClientPause::hasPauseExemption)
         .isPresent();
   }
 
@@ -159,14 +159,14 @@ final class SnapshotComparer {
         } else {
           ParsedStorageKey unknownKey = parsedKey.withUnknownType();
           itemCollector.add(
-              before.readItemParts(unknownKey),
-              kind == Kind.CHANGED ? after.readItemParts(unknownKey) : List.of());
+              first.readItemRecords(unknownKey),
+              kind == Kind.CHANGED ? second.readItemRecords(unknownKey) : List.of());
         }
       }
       default ->
           itemCollector.add(
-              kind == Kind.ADDED ? List.of() : before.readItemParts(parsedKey),
-              kind == Kind.DELETED ? List.of() : after.readItemParts(after.parsedKey()));
+              kind == Kind.ADDED ? List.of() : first.readItemRecords(parsedKey),
+              kind == Kind.DELETED ? List.of() : second.readItemRecords(second.parsedKey()));
     }
   }
 
@@ -186,7 +186,7 @@ final class SnapshotComparer {
 
   SnapshotDiff buildDiff(List<ChangedItem> expiredSecrets) throws IOException {
     List<ChangedItem> changes = new ArrayList<>(expiredSecrets);
-    long outOfScopeCount = itemCollector.emitAndCountRest(scope, changes::add);
+    long outOfScopeCount = itemCollector.emitAndCountOutOfScope(scope, changes::add);
     for (Map.Entry<String, Long> lockedNamespace : lockedNamespaceCounts.entrySet()) {
       if (scope.overlaps(lockedNamespace.getKey())) {
         Change change =
@@ -207,18 +207,18 @@ final class SnapshotComparer {
       }
     }
     DamagedItems damagedItems =
-        new DamagedItems(before.snapshot, List.of(DamagedRecords.ofView(after.snapshot)));
-    removeUnreadable(changes, damagedItems);
+        new DamagedItems(first.snapshot, List.of(DamagedRecords.hiddenIn(second.snapshot)));
+    removeDamaged(changes, damagedItems);
     // Sort by path. If something was deleted and created again, the deletion comes first.
     changes.sort(
         Comparator.comparing(
             ChangedItem::change,
             Comparator.comparing(Change::path)
                 .thenComparing(Change::kind, Comparator.reverseOrder())));
-    boolean areDifferentClusters = !before.snapshot.clusterId().equals(after.snapshot.clusterId());
+    boolean areDifferentClusters = !first.snapshot.clusterId().equals(second.snapshot.clusterId());
     return new SnapshotDiff(
-        before.takenAt,
-        after.takenAt,
+        first.takenAt,
+        second.takenAt,
         changes,
         outOfScopeCount,
         newTokenCount,
@@ -226,32 +226,31 @@ final class SnapshotComparer {
         routineChangeCounts,
         areDifferentClusters,
         wasRekeyed && !areDifferentClusters,
-        newestTerm(before) != newestTerm(after) && !areDifferentClusters,
+        newestTerm(first) != newestTerm(second) && !areDifferentClusters,
         wasPaused,
         coreRecordNames,
         damagedItems.all().stream().filter(item -> scope.overlaps(item.path())).toList());
   }
 
   /** Damaged records are hidden from the comparison, so their items would look added or deleted. */
-  private void removeUnreadable(List<ChangedItem> changes, DamagedItems damagedItems)
+  private void removeDamaged(List<ChangedItem> changes, DamagedItems damagedItems)
       throws IOException {
     // A mount may have moved, so match damaged items by their paths in both snapshots. A mount and
     // its tuning are in the mount table, so damage under its path doesn't affect them.
-    DamagedRecords damageBefore = DamagedRecords.ofView(before.snapshot);
-    DamagedItems unreadableByLaterPaths = new DamagedItems(after.snapshot, List.of(damageBefore));
+    DamagedRecords damageInFirst = DamagedRecords.hiddenIn(first.snapshot);
+    DamagedItems damagedInSecondPaths = new DamagedItems(second.snapshot, List.of(damageInFirst));
     changes.removeIf(item ->
         !item.change().isMount()
             && item.parsedKey().type().format() != RecordFormat.TUNING
             && item.fullPaths().stream()
-                .anyMatch(
-                    path -> damagedItems.covers(path) || unreadableByLaterPaths.covers(path)));
+                .anyMatch(path -> damagedItems.covers(path) || damagedInSecondPaths.covers(path)));
     // Also drop the unexplained KV version records in mounts with damage. They may belong to a
     // secret whose metadata is damaged, and only the metadata would show that.
     Set<String> damagedMountPrefixes =
         Stream.concat(
-                damageBefore.records().stream(),
-                DamagedRecords.ofView(after.snapshot).records().stream())
-            .map(record -> before.keyParser.parse(record.storageKey()).mountStoragePrefix())
+                damageInFirst.records().stream(),
+                DamagedRecords.hiddenIn(second.snapshot).records().stream())
+            .map(record -> first.keyParser.parse(record.storageKey()).mountStoragePrefix())
             .collect(Collectors.toSet());
     changes.removeIf(item ->
         item.parsedKey().type().format() == RecordFormat.KV_VERSION

@@ -25,7 +25,7 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
  * resolved through the metadata that sorts before it.
  */
 final class KvParentFinder {
-  private final Map<String, Engine> engines = new HashMap<>();
+  private final Map<String, Engine> enginesByPrefix = new HashMap<>();
 
   /** The parent paths in the current KV v2 engine. {@link #versionIndex} holds their indexes. */
   private final List<KvParentPath> parentPaths = new ArrayList<>();
@@ -40,7 +40,7 @@ final class KvParentFinder {
       NamespaceReader namespace,
       KvMount mount,
       String path,
-      String metadataPrefix,
+      String secretsPrefix,
       String versionsPrefix,
       String salt) {}
 
@@ -56,21 +56,21 @@ final class KvParentFinder {
     if (kvMount.isPresent() && !mount.isAuthMethod()) {
       KvMount kv = kvMount.get();
       String salt = kv.isVersioned() ? readSalt(namespace, kv) : "";
-      engines.put(
+      enginesByPrefix.put(
           namespace.storagePrefixOf(mount),
           new Engine(
               namespace,
               kv,
               namespacePath + mount.path(),
-              kv.secretIndexPrefix(),
-              kv.rootStoragePrefix() + "versions/",
+              kv.secretsPrefix(),
+              kv.entriesPrefix() + "versions/",
               salt));
     }
   }
 
   private static String readSalt(NamespaceReader namespace, KvMount mount) throws IOException {
     try (EntryReader reader = namespace.openEntryReader()) {
-      return reader.seekTo(mount.rootStoragePrefix() + "salt")
+      return reader.seekTo(mount.entriesPrefix() + "salt")
           ? new String(namespace.decrypt(reader), StandardCharsets.UTF_8)
           : "";
     }
@@ -80,15 +80,15 @@ final class KvParentFinder {
    * Returns the parent path, at most two levels deep, of the KV secret that a storage entry belongs
    * to. Returns empty for other entries and top-level secrets.
    */
-  Optional<KvParentPath> nextParentPath(String mountPrefix, String key, EntryReader entry)
+  Optional<KvParentPath> visitAndFindParent(String mountPrefix, String key, EntryReader entry)
       throws IOException {
-    Engine engine = engines.get(mountPrefix);
+    Engine engine = enginesByPrefix.get(mountPrefix);
     if (engine == null) {
       return Optional.empty();
     }
     // In KV v1, the storage key contains the secret's name. A KV v2 engine still has such entries
     // while it is being upgraded.
-    if (!engine.mount().isVersioned() || !key.startsWith(engine.mount().rootStoragePrefix())) {
+    if (!engine.mount().isVersioned() || !key.startsWith(engine.mount().entriesPrefix())) {
       return KvParentPath.ofSecret(engine.path(), key.substring(mountPrefix.length()));
     }
     if (!mountPrefix.equals(currentEnginePrefix)) {
@@ -99,7 +99,7 @@ final class KvParentFinder {
     if (key.startsWith(engine.versionsPrefix())) {
       return parentOfVersion(key, engine.versionsPrefix().length());
     }
-    return key.startsWith(engine.metadataPrefix())
+    return key.startsWith(engine.secretsPrefix())
         ? addSecret(engine, KvMetadata.read(key, engine.namespace().decrypt(entry)))
         : Optional.empty();
   }

@@ -86,12 +86,12 @@ public final class StorageUsage {
   private StorageUsage addAllEntries(SealedSnapshot.Archive archive, KvParentFinder kvParents)
       throws IOException {
     try (EntryReader reader = new EntryReader(archive.open())) {
-      while (reader.nextUnder(/* prefix= */ "")) {
+      while (reader.nextWithPrefix(/* prefix= */ "")) {
         String key = reader.key();
         int bytes = reader.serializedEntry().length;
         add(key, bytes); // Also sets currentMountPrefix.
         kvParents
-            .nextParentPath(currentMountPrefix, key, reader)
+            .visitAndFindParent(currentMountPrefix, key, reader)
             .ifPresent(prefix -> getOrCreateSum(kvPaths, prefix).add(bytes));
       }
     }

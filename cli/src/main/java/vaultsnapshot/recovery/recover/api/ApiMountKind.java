@@ -61,7 +61,7 @@ public enum ApiMountKind {
       case KV -> new KvItems(context);
       case TRANSIT -> new TransitKeys(context);
       case PKI -> PkiItems.of(context);
-      case IDENTITY -> _ -> trackIdentityPaths(context);
+      case IDENTITY -> _ -> collectIdentityPaths(context);
       case SYSTEM -> new SystemItems(context);
     };
   }
@@ -70,13 +70,13 @@ public enum ApiMountKind {
    * Collects the selected entities and groups that the snapshot has, without comparing them. They
    * refer to each other, so they are planned together later, not each as an {@link ApiItem}.
    */
-  private static void trackIdentityPaths(MountContext context) throws IOException {
-    if (context.isRedirected()) {
+  private static void collectIdentityPaths(MountContext context) throws IOException {
+    if (context.hasOtherTarget()) {
       throw new InvalidInputException("--to doesn't work for entities and groups");
     }
     String prefix = context.oldMounts.storagePrefixOf(context.oldMount);
     for (Identity identity : IdentityStore.read(context.oldMounts.snapshot(), prefix).all()) {
-      identity.itemPaths().forEach(context::trackAndShouldRead);
+      identity.itemPaths().forEach(context::markSeenAndShouldRead);
     }
   }
 }

@@ -62,7 +62,7 @@ public final class ApiSteps {
       Phase phase,
       String namespace,
       Collection<String> keys,
-      Predicate<String> isSeparable,
+      Predicate<String> isIndependent,
       ItemFeed itemFeed) {}
 
   private record PolicyItem(String namespace, IoSupplier<DifferenceAndWrite> compare) {}
@@ -124,13 +124,14 @@ public final class ApiSteps {
 
   private WriteStep stepOf(ItemGroup group, Map<String, PlannedChange> changes, PlanDraft draft) {
     Set<String> keys = changes.keySet();
-    Stream<FullPath> separable = keys.stream().filter(group.isSeparable()).map(PlanDraft::pathOf);
+    Stream<FullPath> independent =
+        keys.stream().filter(group.isIndependent()).map(PlanDraft::pathOf);
     return new WriteStep(
             group.phase(),
             group.namespace(),
             List.copyOf(changes.values()),
             writer -> write(group, keys, draft, writer))
-        .withIndependentPaths(separable.collect(Collectors.toSet()));
+        .withIndependentPaths(independent.collect(Collectors.toSet()));
   }
 
   private void write(ItemGroup group, Set<String> keys, PlanDraft draft, StepWriter writer)

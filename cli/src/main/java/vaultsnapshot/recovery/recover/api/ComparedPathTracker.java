@@ -26,7 +26,7 @@ final class ComparedPathTracker implements ComparedPaths {
   private final SnapshotMounts oldMounts;
   private final LiveMounts liveMounts;
   private final PlanDraft draft;
-  private final Set<String> mountPaths = new HashSet<>();
+  private final Set<String> comparedMountPaths = new HashSet<>();
   private final Map<String, IoSupplier<DifferenceAndWrite>> lazyComparisons = new HashMap<>();
   private final Map<String, Optional<String>> currentPathsByUuid = new HashMap<>();
 
@@ -36,8 +36,8 @@ final class ComparedPathTracker implements ComparedPaths {
     this.draft = draft;
   }
 
-  void addMount(MountClient mount) {
-    mountPaths.add(mount.fullPath());
+  void addComparedMount(MountClient mount) {
+    comparedMountPaths.add(mount.fullPath());
   }
 
   /**
@@ -74,15 +74,17 @@ final class ComparedPathTracker implements ComparedPaths {
             .isPresent()) {
       return true; // The pause's items keep their paths, and built-in mounts can't move or vanish.
     }
-    return isInComparedMount(path, owningMount);
+    return isInUnmovedOrComparedMount(path, owningMount);
   }
 
   /** The plan lists API writes under their mount's current path, so its old path doesn't count. */
-  private boolean isInComparedMount(FullPath path, Optional<NamespacedMount> mount)
+  private boolean isInUnmovedOrComparedMount(FullPath path, Optional<NamespacedMount> mount)
       throws IOException, InterruptedException {
     Optional<String> current = mount.isEmpty() ? Optional.empty() : readCurrentPath(mount.get());
     if (current.isEmpty()) {
-      return path.selfAndParents().stream().map(FullPath::text).anyMatch(mountPaths::contains);
+      return path.selfAndParents().stream()
+          .map(FullPath::text)
+          .anyMatch(comparedMountPaths::contains);
     }
     // A mount that a pause recovers as a whole isn't compared item by item.
     return current.get().equals(mount.get().fullPathText())

@@ -14,7 +14,7 @@ import vaultsnapshot.recovery.write.api.ApiItem;
 /** The items of one engine in a snapshot. There can be too many to keep them in memory. */
 public interface EngineItems {
   /**
-   * Passes the selected items to the receiver. Call {@link MountContext#trackAndShouldRead} for
+   * Passes the selected items to the receiver. Call {@link MountContext#markSeenAndShouldRead} for
    * every item found, even an unselected one, to record which paths exist in the snapshot.
    */
   void forEachItem(IoConsumer<ApiItem> receiver) throws IOException, InterruptedException;
@@ -43,7 +43,7 @@ public interface EngineItems {
   }
 
   /** Returns notices about changes to the engine that can break clients even if all items match. */
-  default List<Note> driftNotices() {
+  default List<Note> mountChangeNotices() {
     return List.of();
   }
 

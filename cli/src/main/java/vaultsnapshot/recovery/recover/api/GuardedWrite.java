@@ -51,7 +51,7 @@ final class GuardedWrite implements WriteProbe {
     boolean isAsPlanned = expected.map(lastDifference::matchesPlanned).orElse(isMissing);
     if (isAsPlanned) {
       expected = Optional.of(lastDifference);
-      return new AsBefore(comparison.writeAction());
+      return new NeedsWrite(comparison.writeAction());
     }
     String fieldNames =
         lastDifference.fieldDiffs().stream().map(FieldDiff::name).collect(Collectors.joining(", "));

@@ -30,7 +30,7 @@ final class KvVersionChooser implements KvSecretReader.SecretSelector {
   @Override
   public boolean visitAndSelect(String name) {
     hasSecretNamedConfig |= name.equals(KvItems.CONFIG);
-    return context.trackAndShouldRead(name);
+    return context.markSeenAndShouldRead(name);
   }
 
   /** A deleted secret is recovered only if the user names it, as the deletion may be intended. */
@@ -46,7 +46,7 @@ final class KvVersionChooser implements KvSecretReader.SecretSelector {
       metadataOnlySecrets.put(name, metadata.settings());
       return Optional.empty();
     }
-    if (!context.hasExactPath(name) && metadata.isDeleted(takenAt)) {
+    if (!context.hasExactPath(name) && metadata.isDeletedOrGone(takenAt)) {
       deletedNames.add(name);
       return Optional.empty();
     }

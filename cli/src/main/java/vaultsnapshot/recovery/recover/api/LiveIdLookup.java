@@ -30,27 +30,27 @@ public final class LiveIdLookup implements ItemIdLookup {
   }
 
   @Override
-  public Optional<Boolean> checkExists(String id, Optional<IdentifiedItem> owner)
+  public Optional<Boolean> checkExists(String id, Optional<IdentifiedItem> oldItem)
       throws IOException, InterruptedException {
-    if (owner.isPresent() && !existenceById.containsKey(id)) {
+    if (oldItem.isPresent() && !existenceById.containsKey(id)) {
       existenceById.put(
           id,
-          IoSupplier.emptyOnPermanentFailure(() -> readExistence(id, owner.get()))
+          IoSupplier.emptyOnPermanentFailure(() -> readExistence(id, oldItem.get()))
               .orElse(Optional.empty()));
     }
     return existenceById.getOrDefault(id, Optional.empty());
   }
 
   /** Checks the item that had the ID in the snapshot. Returns empty if the token can't tell. */
-  private Optional<Boolean> readExistence(String id, IdentifiedItem owner)
+  private Optional<Boolean> readExistence(String id, IdentifiedItem oldItem)
       throws IOException, InterruptedException {
-    NamespacedMount mount = owner.mount();
+    NamespacedMount mount = oldItem.mount();
     if (!mount.tableEntry().isUserMountedOrToken()) {
       // apiPath is relative to the mount, except for MFA methods, whose path lies outside it.
       String prefix =
-          owner.path().startsWith(mount.fullPathText()) ? mount.tableEntry().path() : "";
+          oldItem.path().startsWith(mount.fullPathText()) ? mount.tableEntry().path() : "";
       LogicalApi namespaceApi = api.inNamespace(mount.namespace());
-      String path = prefix + owner.apiPath();
+      String path = prefix + oldItem.apiPath();
       // OpenBao reports a missing external key with status 400.
       if (path.startsWith("sys/external-keys/")
           && namespaceApi.readResponse(path).status() == 400) {
@@ -64,16 +64,16 @@ public final class LiveIdLookup implements ItemIdLookup {
       return mounts.canListAuthMethods(mount.namespace()) ? Optional.of(false) : Optional.empty();
     }
     return Optional.of(
-        switch (owner.kind()) {
+        switch (oldItem.kind()) {
           case LOGIN_METHOD -> true; // The ID is the accessor of the mount that was just found.
           case ROLE -> { // An AppRole role's ID is ACCESSOR/ROLE_ID, like its logins' alias.
-            JsonObject role = mountClient.get().read(owner.apiPath()).orElse(Json.of());
+            JsonObject role = mountClient.get().read(oldItem.apiPath()).orElse(Json.of());
             yield id.equals(mount.accessor() + "/" + Json.text(role, "role_id").orElse(""));
           }
           case IDENTITY, OTHER -> {
             // Identities were handled above, so this is issuer/ID or key/ID. List "issuers" or
             // "keys", because Vault responds to a read of a missing one with an error, not 404.
-            String[] kindAndId = owner.apiPath().split("/", 2);
+            String[] kindAndId = oldItem.apiPath().split("/", 2);
             String listPath = mountClient.get().path() + kindAndId[0] + "s";
             yield mountClient.get().api().list(listPath).contains(id);
           }

@@ -49,7 +49,7 @@ final class LiveIssuers {
             issuersByCertificate.put(Json.text(issuer, "certificate").orElse("").strip(), issuer));
   }
 
-  void put(StoredIssuer issuer, JsonObject response) {
+  void cacheResponse(StoredIssuer issuer, JsonObject response) {
     issuersByCertificate.put(issuer.certificate(), response);
   }
 
@@ -74,7 +74,7 @@ final class LiveIssuers {
   }
 
   /** Translates the issuer's {@code manual_chain}. Returns empty if one of its CAs is missing. */
-  Optional<List<String>> wantedChainOf(StoredIssuer issuer) {
+  Optional<List<String>> translatedChainOf(StoredIssuer issuer) {
     List<String> chain =
         issuer.manualChain().stream().flatMap(id -> liveIdOf(id).stream()).toList();
     return chain.size() == issuer.manualChain().size() ? Optional.of(chain) : Optional.empty();

@@ -80,7 +80,7 @@ final class MissingEngine {
         Phase.DATA,
         newMount.api().namespace(),
         List.of(change),
-        writer -> isEnabled = writer.tryWrite(this::readState));
+        writer -> isEnabled = writer.tryWrite(this::probeAndAwaitReady));
   }
 
   /**
@@ -88,13 +88,13 @@ final class MissingEngine {
    * items as failed. They mustn't be written, because somebody else's engine may be at that path.
    */
   boolean failItemsIfNotEnabled(StepWriter writer) {
-    return !isEnabled && writer.failRestIfFailed(pathInPlan.orElseThrow());
+    return !isEnabled && writer.failIfBlockedBy(pathInPlan.orElseThrow());
   }
 
   /** Runs before and after the write. An engine that this run didn't enable is a conflict. */
-  private WriteProbe.ItemState readState() throws IOException, InterruptedException {
+  private WriteProbe.ItemState probeAndAwaitReady() throws IOException, InterruptedException {
     if (!isMounted()) {
-      return new WriteProbe.AsBefore(this::enable);
+      return new WriteProbe.NeedsWrite(this::enable);
     }
     if (!mayHaveEnabled) {
       return WriteProbe.DRIFTED;

@@ -10,7 +10,7 @@ import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.write.api.MountClient;
-import vaultsnapshot.recovery.write.api.ServerKinds;
+import vaultsnapshot.recovery.write.api.ServerProducts;
 
 /**
  * The inputs for recovering one mount's items through the API: the mount in the snapshot, the mount
@@ -22,12 +22,12 @@ public final class MountContext {
   public final SnapshotMounts oldMounts;
   public final NamespacedMount oldMount;
   public final MountClient mountClient;
-  private final Selection selection;
-  private final Predicate<String> trackAndTest;
+  private final Selection mountSelection;
+  private final Predicate<String> markSeenAndShouldRead;
   private final Predicate<String> isDropped;
 
   /** Computed once, because each item needs it, and a request can have 100,000 paths. */
-  private final boolean isRedirected;
+  private final boolean hasOtherTarget;
 
   /** The first predicate takes full paths in the snapshot, and the second full target paths. */
   public MountContext(
@@ -35,30 +35,30 @@ public final class MountContext {
       SnapshotMounts oldMounts,
       NamespacedMount oldMount,
       MountClient mountClient,
-      Selection selection,
-      Predicate<String> trackAndTest,
+      Selection mountSelection,
+      Predicate<String> markSeenAndShouldRead,
       Predicate<String> isDropped) {
     this.request = request;
     this.oldMounts = oldMounts;
     this.oldMount = oldMount;
     this.mountClient = mountClient;
-    this.selection = selection;
-    this.trackAndTest = trackAndTest;
+    this.mountSelection = mountSelection;
+    this.markSeenAndShouldRead = markSeenAndShouldRead;
     this.isDropped = isDropped;
-    this.isRedirected = selection.paths().stream().anyMatch(RequestedPath::isRedirected);
+    this.hasOtherTarget = mountSelection.paths().stream().anyMatch(RequestedPath::hasOtherTarget);
   }
 
   public NamespaceReader oldNamespace() {
     return oldMounts.namespaceReaderOf(oldMount);
   }
 
-  public ServerKinds servers() throws IOException, InterruptedException {
-    return new ServerKinds(oldNamespace().isOpenBao(), mountClient.api().isOpenBao());
+  public ServerProducts products() throws IOException, InterruptedException {
+    return new ServerProducts(oldNamespace().isOpenBao(), mountClient.api().isOpenBao());
   }
 
   /** Returns the requested paths, relative to the mount. The mount itself is an empty string. */
   public List<String> requestedNames() {
-    return selection.paths().stream()
+    return mountSelection.paths().stream()
         .map(path -> path.path().substring(oldMount.fullPathText().length()))
         .toList();
   }
@@ -69,8 +69,8 @@ public final class MountContext {
   }
 
   /** Records that the snapshot has this item, and returns whether to read it. */
-  public boolean trackAndShouldRead(String name) {
-    return trackAndTest.test(oldMount.fullPathText() + name);
+  public boolean markSeenAndShouldRead(String name) {
+    return markSeenAndShouldRead.test(oldMount.fullPathText() + name);
   }
 
   /**
@@ -83,26 +83,26 @@ public final class MountContext {
   }
 
   public boolean hasExactPath(String name) {
-    return selection.hasExactPath(oldMount.fullPathText() + name);
+    return mountSelection.hasExactPath(oldMount.fullPathText() + name);
   }
 
   /** Returns whether {@code --to} sends the items to another path. */
-  public boolean isRedirected() {
-    return isRedirected;
+  public boolean hasOtherTarget() {
+    return hasOtherTarget;
   }
 
   /** Returns the path that an item is written to, relative to the mount in the running cluster. */
   public String targetOf(String name) {
     String path = oldMount.fullPathText() + name;
-    List<RequestedPath> wantedPaths = selection.pathsSelecting(path);
-    if (wantedPaths.isEmpty() || !wantedPaths.getFirst().isRedirected()) {
+    List<RequestedPath> requestedPaths = mountSelection.pathsSelecting(path);
+    if (requestedPaths.isEmpty() || !requestedPaths.getFirst().hasOtherTarget()) {
       return name;
     }
-    return wantedPaths.getFirst().targetOf(path).substring(mountClient.fullPath().length());
+    return requestedPaths.getFirst().targetOf(path).substring(mountClient.fullPath().length());
   }
 
   /** Returns an item's path in the snapshot, relative to the user's namespace. */
   public String displayPath(String name) {
-    return request.displayPath(oldMount.fullPathText() + name);
+    return request.relativePath(oldMount.fullPathText() + name);
   }
 }

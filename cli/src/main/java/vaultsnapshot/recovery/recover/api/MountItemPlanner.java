@@ -68,8 +68,8 @@ final class MountItemPlanner {
   record Result(
       Set<String> identityPaths,
       List<Skip> skipped,
-      List<Note> writeNotices,
-      List<Note> driftNotices) {}
+      List<Note> noticesIfWritten,
+      List<Note> mountChangeNotices) {}
 
   MountItemPlanner(
       RecoveryRequest request,
@@ -96,7 +96,7 @@ final class MountItemPlanner {
             mount,
             mountClient,
             selection,
-            this::trackAndShouldCompare,
+            this::markSeenAndShouldRead,
             draft::isDropped);
     this.items = kind.itemsOf(context);
     this.reader = new MountItemReader(context, items);
@@ -119,17 +119,17 @@ final class MountItemPlanner {
     for (ApiItem item : settings) {
       compare(item);
     }
-    List<Note> writeNotices = new ArrayList<>();
-    planMissingEngine().ifPresent(writeNotices::add);
-    writeNotices.addAll(lostEngineNotices(liveMounts));
+    List<Note> noticesIfWritten = new ArrayList<>();
+    planMissingEngine().ifPresent(noticesIfWritten::add);
+    noticesIfWritten.addAll(goneEngineNotices(liveMounts));
     skips.addAll(findUncomparedItems());
     addStep(settings);
-    return new Result(identityPaths, skips, writeNotices, driftNotices());
+    return new Result(identityPaths, skips, noticesIfWritten, mountChangeNotices());
   }
 
   /** Identities and the pause's items are marked as found, but left to other planners. */
-  private boolean trackAndShouldCompare(String path) {
-    if (!draft.pathMatches().trackAndIsSelected(selection, path)) {
+  private boolean markSeenAndShouldRead(String path) {
+    if (!draft.pathMatches().markSeenAndIsSelected(selection, path)) {
       return false;
     }
     if (kind == ApiMountKind.IDENTITY) {
@@ -142,8 +142,8 @@ final class MountItemPlanner {
     return !hasOtherPlanner;
   }
 
-  private boolean trackAndIsForApi(String path) {
-    return draft.pathMatches().trackAndIsSelected(selection, path)
+  private boolean markSeenAndIsSelectedForApi(String path) {
+    return draft.pathMatches().markSeenAndIsSelected(selection, path)
         && !draft.isAssignedToPause(path);
   }
 
@@ -152,19 +152,19 @@ final class MountItemPlanner {
    * settings, or all of them if the mount must be enabled again, even for a single secret.
    */
   private List<ApiItem> selectSettings() throws IOException, InterruptedException {
-    List<ApiItem> wanted = new ArrayList<>();
+    List<ApiItem> settings = new ArrayList<>();
     // The name "" is the mount itself. With --to, it can go under a prefix of another mount, whose
     // settings must not change.
     boolean isWholeMount = isWholeMountRequested() && context.targetOf("").isEmpty();
     boolean needsSettings =
         mount.tableEntry().isUserMountedOrToken() && (isWholeMount || !mountClient.existedAtPlan());
     if (needsSettings && !selection.excludes(mount.fullPathText())) {
-      wanted.add(MountSettings.mountItem(mount.tableEntry(), mountClient));
+      settings.add(MountSettings.mountItem(mount.tableEntry(), mountClient));
     }
 
     for (ApiItem item : items.settings()) {
       String path = mount.fullPathText() + item.name();
-      boolean isSelected = trackAndIsForApi(path);
+      boolean isSelected = markSeenAndIsSelectedForApi(path);
       if (isSelected) {
         // Settings don't mark a request for the whole mount as found, so that a mount with
         // nothing but settings counts as empty.
@@ -176,26 +176,28 @@ final class MountItemPlanner {
       boolean keepsName = context.targetOf(item.name()).equals(item.name());
       boolean isNeededByNewMount = !mountClient.existedAtPlan() && !selection.excludes(path);
       if (keepsName && (isSelected || isNeededByNewMount)) {
-        wanted.add(item);
+        settings.add(item);
       } else if (mountClient.existedAtPlan()
           && !draft.isAssignedToPause(path)
-          && item.distinguishingSuffix().isEmpty()) {
+          && item.sharedPathSuffix().isEmpty()) {
         // A saved plan may list these settings, and its check then compares them.
         comparedPaths.addLazyComparison(
             mountClient.fullPath() + item.name(), () -> item.comparer().compare(item.name()));
       }
     }
-    return wanted;
+    return settings;
   }
 
   private void compare(ApiItem item) throws IOException, InterruptedException {
     String key = reader.draftKeyOf(item);
-    boolean isNamed = context.hasExactPath(item.name()) && item.distinguishingSuffix().isEmpty();
+    boolean hasExactPath = context.hasExactPath(item.name()) && item.sharedPathSuffix().isEmpty();
     if (mountClient.existedAtPlan()) {
-      draft.compareAndAdd(key, reader.comparisonOf(item), isNamed);
+      draft.compareAndAdd(key, reader.comparisonOf(item), hasExactPath);
     } else if (!hasDefaultValues(item)) {
       draft.compareAndAdd(
-          key, () -> DifferenceAndWrite.withNoOpWrite(item.differenceIfNoMount().read()), isNamed);
+          key,
+          () -> DifferenceAndWrite.withNoOpWrite(item.differenceIfNoMount().read()),
+          hasExactPath);
     }
 
     if (!draft.willWrite(key)) {
@@ -218,19 +220,19 @@ final class MountItemPlanner {
   private Optional<Note> planMissingEngine() {
     if (mountClient.existedAtPlan()) {
       if (mount.tableEntry().isUserMountedOrToken()) {
-        comparedPaths.addMount(mountClient);
+        comparedPaths.addComparedMount(mountClient);
       }
       return Optional.empty();
     }
     MissingEngine engine =
         new MissingEngine(
-            mountClient, mount.tableEntry(), request.displayPath(mountClient.fullPath()));
+            mountClient, mount.tableEntry(), request.relativePath(mountClient.fullPath()));
     steps.addMissingEngine(engine);
     return Optional.of(PlanNotice.ENABLES_ENGINE.noteAbout(livePath(), engine.equivalentCommand()));
   }
 
   /** Says what the API can't recover if the snapshot's engine was disabled or replaced. */
-  private List<Note> lostEngineNotices(LiveMounts liveMounts)
+  private List<Note> goneEngineNotices(LiveMounts liveMounts)
       throws IOException, InterruptedException {
     List<Note> notices = new ArrayList<>();
     if (isReplacedByOtherEngine()) {
@@ -249,14 +251,14 @@ final class MountItemPlanner {
     return notices;
   }
 
-  private List<Note> driftNotices() {
+  private List<Note> mountChangeNotices() {
     List<Note> notices = new ArrayList<>();
     // If the user asked for the whole mount, the plan has an entry for the move instead.
     boolean isMoved = isOriginalEngine() && !mountClient.fullPath().equals(mount.fullPathText());
-    if (isMoved && !isWholeMountRequested() && !context.isRedirected()) {
+    if (isMoved && !isWholeMountRequested() && !context.hasOtherTarget()) {
       notices.add(PlanNotice.FOLLOWS_MOVED_MOUNT.noteAbout(livePath()));
     }
-    notices.addAll(items.driftNotices());
+    notices.addAll(items.mountChangeNotices());
     return notices;
   }
 
@@ -267,7 +269,8 @@ final class MountItemPlanner {
     }
     // Search a lost engine too, so that an exclusion of such an item counts as used.
     Set<String> paths =
-        UncomparedItems.findPaths(context.oldMounts, mount, kind, this::trackAndIsForApi);
+        UncomparedItems.findPaths(
+            context.oldMounts, mount, kind, this::markSeenAndIsSelectedForApi);
     if (isEngineGone()) {
       return List.of();
     }
@@ -314,11 +317,11 @@ final class MountItemPlanner {
       String mountPath = mount.namespacePrefix() + nameOf(path).replaceFirst("^mounts/", "") + "/";
       return new ExplainedException(
           "A mount can't be recovered by its sys/ path. To recover this mount, use its own path: "
-              + TerminalText.shellQuote(request.displayPath(mountPath)));
+              + TerminalText.shellQuote(request.relativePath(mountPath)));
     }
     return new ExplainedException(
         "This path is not an item, but has items under it. To recover all of them, use "
-            + TerminalText.shellQuote(request.displayPath(path.path()) + "/"));
+            + TerminalText.shellQuote(request.relativePath(path.path()) + "/"));
   }
 
   private boolean isWholeMountRequested() {

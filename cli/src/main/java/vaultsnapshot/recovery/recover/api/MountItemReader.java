@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.function.Consumer;
 import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.compare.DifferenceAndWrite;
-import vaultsnapshot.recovery.recover.model.PlanDraft;
 import vaultsnapshot.recovery.tasks.IoConsumer;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
 import vaultsnapshot.recovery.write.api.ApiItem;
@@ -43,9 +42,7 @@ record MountItemReader(MountContext context, EngineItems items) {
 
   /** Returns an item's target path, plus a suffix if it shares that path, as KV's config can. */
   String draftKeyOf(ApiItem item) {
-    return context.mountClient.fullPath()
-        + context.targetOf(item.name())
-        + item.distinguishingSuffix();
+    return context.mountClient.fullPath() + context.targetOf(item.name()) + item.sharedPathSuffix();
   }
 
   /** Returns a task that compares an item with the running cluster each time that it runs. */

@@ -20,7 +20,7 @@ import vaultsnapshot.recovery.write.api.Remount;
 /** Plans to move a mount back to the path that it has in the snapshot. */
 record MovedMount(RecoveryRequest request, NamespacedMount mount) {
 
-  DifferenceAndWrite compare() throws IOException, InterruptedException {
+  DifferenceAndWrite compareAndPrepareMove() throws IOException, InterruptedException {
     LiveMounts mounts = new LiveMounts(request.api());
     MountClient mountClient =
         mounts
@@ -37,7 +37,7 @@ record MovedMount(RecoveryRequest request, NamespacedMount mount) {
       return DifferenceAndWrite.withNoOpWrite(
           Difference.wontWrite(ItemProblem.MOUNT_PATH_TAKEN.noteAbout(currentPath)));
     }
-    if (request.allowsOverwrite() && hasIssuedOperatorToken(mountClient)) {
+    if (request.allowsOverwrite() && moveRevokesOperatorToken(mountClient)) {
       Note problem = ItemProblem.TOKEN_LOSES_MOUNT.noteAbout(currentPath);
       List<Note> reasons = List.of(problem, ItemProblem.NEEDS_OTHER_TOKEN.note());
       return DifferenceAndWrite.withNoOpWrite(Difference.of(State.WONT_WRITE, reasons));
@@ -46,12 +46,12 @@ record MovedMount(RecoveryRequest request, NamespacedMount mount) {
         List.of(SideEffect.MOVES_MOUNT.noteAbout(currentPath), SideEffect.REVOKES_LEASES.note());
     Difference difference =
         Difference.of(State.WOULD_OVERWRITE, effects)
-            .withAffectedPaths(List.of(currentPath))
-            .withLiveStateHash(currentPath);
+            .plusPathsToWrite(List.of(currentPath))
+            .plusLiveValuesHash(currentPath);
     return new DifferenceAndWrite(difference, () -> Remount.move(mountClient, mount));
   }
 
-  private boolean hasIssuedOperatorToken(MountClient mountClient)
+  private boolean moveRevokesOperatorToken(MountClient mountClient)
       throws IOException, InterruptedException {
     if (!mount.tableEntry().isAuthMethod()) {
       return false;

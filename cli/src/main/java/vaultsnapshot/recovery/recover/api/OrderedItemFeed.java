@@ -18,7 +18,7 @@ record OrderedItemFeed(
     implements ApiSteps.ItemFeed {
 
   @Override
-  public void forEach(StepWriter writer, ApiSteps.ItemAction write)
+  public void forEach(StepWriter stepWriter, ApiSteps.ItemAction writeItem)
       throws IOException, InterruptedException {
     MountContext context = reader.context();
     // Built-in mounts such as sys/ can't be replaced, so they need no check.
@@ -29,10 +29,10 @@ record OrderedItemFeed(
 
     for (ApiItem item : settings) {
       String key = reader.draftKeyOf(item);
-      write.run(key, reader.comparisonOf(item));
+      writeItem.run(key, reader.comparisonOf(item));
       // Under the wrong KV limits, writing a secret could destroy versions that the plan keeps.
       boolean changesLimits = KvVersionLimits.changesLimits(draft.differenceOf(key).fieldDiffs());
-      if (changesLimits && writer.failRestIfFailed(PlanDraft.pathOf(key))) {
+      if (changesLimits && stepWriter.failIfBlockedBy(PlanDraft.pathOf(key))) {
         return;
       }
     }
@@ -44,14 +44,14 @@ record OrderedItemFeed(
         item -> {
           // Roles come last, so the step's remaining items are all roles.
           boolean isRole = item.name().startsWith("roles/");
-          if (!isRole || !failRestIfIssuerFailed(writer)) {
-            write.run(reader.draftKeyOf(item), reader.comparisonOf(item));
+          if (!isRole || !failRestIfIssuerFailed(stepWriter)) {
+            writeItem.run(reader.draftKeyOf(item), reader.comparisonOf(item));
           }
         });
   }
 
   /** An imported CA is unrestricted until its settings are written, so no role may use it. */
-  private boolean failRestIfIssuerFailed(StepWriter writer) {
-    return issuerKeys.stream().map(PlanDraft::pathOf).anyMatch(writer::failRestIfFailed);
+  private boolean failRestIfIssuerFailed(StepWriter stepWriter) {
+    return issuerKeys.stream().map(PlanDraft::pathOf).anyMatch(stepWriter::failIfBlockedBy);
   }
 }

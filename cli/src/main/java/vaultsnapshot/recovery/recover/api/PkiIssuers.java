@@ -27,7 +27,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 import vaultsnapshot.recovery.write.api.ApiItem;
 import vaultsnapshot.recovery.write.api.JsonComparer;
 import vaultsnapshot.recovery.write.api.MountClient;
-import vaultsnapshot.recovery.write.api.ServerKinds;
+import vaultsnapshot.recovery.write.api.ServerProducts;
 
 /**
  * Compares and recovers the issuers of a PKI engine, with their private keys, through the API. The
@@ -43,7 +43,7 @@ final class PkiIssuers {
 
   private final Map<String, JsonObject> records;
   private final MountClient mountClient;
-  private final ServerKinds servers;
+  private final ServerProducts products;
   private final Predicate<String> isSelected;
   private final FullPath oldMountPath;
   private final PkiKeys keys;
@@ -70,13 +70,13 @@ final class PkiIssuers {
   PkiIssuers(
       Map<String, JsonObject> records,
       MountClient mountClient,
-      ServerKinds servers,
+      ServerProducts products,
       Predicate<String> isSelected,
       FullPath oldMountPath)
       throws IOException, InterruptedException {
     this.records = records;
     this.mountClient = mountClient;
-    this.servers = servers;
+    this.products = products;
     this.isSelected = isSelected;
     this.oldMountPath = oldMountPath;
     this.keys = new PkiKeys(mountClient);
@@ -113,9 +113,9 @@ final class PkiIssuers {
           new ApiItem(
                   nameOf(issuer),
                   _ -> compare(issuer),
-                  () -> Difference.MISSING.withFlag(Difference.WriteFlag.GETS_NEW_ID))
+                  () -> Difference.MISSING.plusFlag(Difference.WriteFlag.GETS_NEW_ID))
               .plusOmissionNotes(
-                  () -> issuer.omissionNotes(recordOf(issuer), servers.isTargetOpenBao()))
+                  () -> issuer.omissionNotes(recordOf(issuer), products.isTargetOpenBao()))
               .plusOmissionNotes(() -> PkiKeys.unknownFieldNotes(keyOf(issuer).orElse(Json.of()))));
     }
     defaultIssuer
@@ -133,7 +133,7 @@ final class PkiIssuers {
         _ ->
             new DifferenceAndWrite(
                 compareDefault(oldDefault), () -> defaultIssuer.setTo(oldDefault)),
-        () -> missingItemReferringTo(oldDefault.id()));
+        () -> differenceOfMissingItem(oldDefault.id()));
   }
 
   /**
@@ -193,9 +193,9 @@ final class PkiIssuers {
    * Returns the difference of a missing role or setting that has this issuer reference. The item is
    * refused if it refers by ID to an issuer that will still be missing after this run.
    */
-  Difference missingItemReferringTo(String reference) {
+  Difference differenceOfMissingItem(String reference) {
     StoredIssuer referencedIssuer = oldIssuers.get(reference);
-    if (referencedIssuer == null || !staysMissing(referencedIssuer)) {
+    if (referencedIssuer == null || !remainsMissing(referencedIssuer)) {
       return Difference.MISSING;
     }
     return Difference.wontWrite(
@@ -207,7 +207,7 @@ final class PkiIssuers {
    * Vault would accept such a role without complaint. A changed default issuer needs no note while
    * the old one exists, because roles that refer to the default are meant to follow it.
    */
-  List<Note> issuerWarningsFor(String reference) {
+  List<Note> issuerNotesFor(String reference) {
     StoredIssuer referencedIssuer =
         oldIssuers.get(
             reference.equals("default") ? defaultIssuer.idInSnapshot().orElse("") : reference);
@@ -219,7 +219,7 @@ final class PkiIssuers {
         referencedIssuer = candidate;
       }
     }
-    if (referencedIssuer == null || !staysMissing(referencedIssuer)) {
+    if (referencedIssuer == null || !remainsMissing(referencedIssuer)) {
       return List.of();
     }
     return List.of(
@@ -227,7 +227,7 @@ final class PkiIssuers {
             oldMountPath.append(nameOf(referencedIssuer))));
   }
 
-  private boolean staysMissing(StoredIssuer issuer) {
+  private boolean remainsMissing(StoredIssuer issuer) {
     return liveIssuers.liveIdOf(issuer.id()).isEmpty()
         && (!isSelected.test(nameOf(issuer)) || liveIssuers.isNameTaken(issuer));
   }
@@ -236,16 +236,16 @@ final class PkiIssuers {
     JsonObject current = defaultIssuer.readConfig();
     Optional<String> currentId = DefaultIssuer.idIn(current);
     if (currentId.isEmpty()) {
-      return missingItemReferringTo(issuer.id());
+      return differenceOfMissingItem(issuer.id());
     }
-    if (staysMissing(issuer)) {
-      return Difference.SAME.withOmissions(
+    if (remainsMissing(issuer)) {
+      return Difference.SAME.plusOmissions(
           List.of(
               OmissionReason.ISSUER_NOT_RECOVERED.noteAbout(oldMountPath.append(nameOf(issuer)))));
     }
     if (!liveIssuers.liveIdOf(issuer.id()).equals(currentId)) {
       return Difference.of(State.DIFFERENT, List.of(SideEffect.SETS_DEFAULT_ISSUER.note()))
-          .withLiveStateHash(currentId.get());
+          .plusLiveValuesHash(currentId.get());
     }
     return new JsonComparer(defaultIssuer.configFor(issuer), FieldRules.forApiJson())
         .differenceFromLive(current, State.DIFFERENT);
@@ -276,13 +276,13 @@ final class PkiIssuers {
     Optional<JsonObject> liveIssuer = liveIssuers.find(issuer);
     if (liveIssuer.isEmpty()) {
       return Difference.MISSING
-          .withOmissions(newIdWarningsFor(issuer))
-          .withFlag(Difference.WriteFlag.GETS_NEW_ID);
+          .plusOmissions(newIdNotesFor(issuer))
+          .plusFlag(Difference.WriteFlag.GETS_NEW_ID);
     }
     JsonObject current = liveIssuer.get();
     Optional<JsonObject> key = keyOf(issuer);
     if (key.isPresent() && !liveIssuers.hasKeyOf(issuer)) {
-      return Difference.MISSING.withFlag(Difference.WriteFlag.GETS_NEW_ID);
+      return Difference.MISSING.plusFlag(Difference.WriteFlag.GETS_NEW_ID);
     }
     boolean isRevoked = Json.bool(current, "revoked").orElse(false);
     if (isRevoked && !issuer.revoked().orElse(false)) {
@@ -291,7 +291,7 @@ final class PkiIssuers {
 
     List<FieldDiff> changes = new ArrayList<>();
     if (!liveIssuers
-        .wantedChainOf(issuer)
+        .translatedChainOf(issuer)
         .equals(Optional.of(Json.textList(current, "manual_chain")))) {
       // Show no values, because the IDs of issuers that are still to be imported are unknown.
       changes.add(new FieldDiff.Sensitive("manual_chain", FieldDiff.Edit.CHANGE));
@@ -304,12 +304,12 @@ final class PkiIssuers {
     }
     changes.addAll(wrongDefaultIssuerDiffs(issuer));
     return issuer
-        .asJsonItem(recordOf(issuer), servers.isTargetOpenBao())
+        .settingsComparer(recordOf(issuer), products.isTargetOpenBao())
         .differenceFromLive(current, State.DIFFERENT)
-        .withFieldDiffs(State.DIFFERENT, changes)
-        .withAffectedPaths(List.of(PkiKeys.livePathOf(mountClient, "issuer", current)))
-        .withAffectedPaths(
-            keyDifference.fieldDiffs().isEmpty() ? List.of() : keyDifference.affectedPaths());
+        .plusFieldDiffs(State.DIFFERENT, changes)
+        .plusPathsToWrite(List.of(PkiKeys.livePathOf(mountClient, "issuer", current)))
+        .plusPathsToWrite(
+            keyDifference.fieldDiffs().isEmpty() ? List.of() : keyDifference.pathsToWrite());
   }
 
   /**
@@ -336,7 +336,7 @@ final class PkiIssuers {
    * Notes the roles that refer to the issuer by its old ID, which isn't recovered. They can't issue
    * certificates once the issuer has a new ID.
    */
-  private List<Note> newIdWarningsFor(StoredIssuer issuer) {
+  private List<Note> newIdNotesFor(StoredIssuer issuer) {
     List<FullPath> roles =
         PkiItems.recordsUnder(records, "role/").entrySet().stream()
             .filter(role -> text(role.getValue(), "issuer").equals(issuer.id()))
@@ -370,7 +370,7 @@ final class PkiIssuers {
     if (!key.isEmpty() && keys.compareName(keyId, key).state() != State.SAME) {
       keys.rename(keyId, PkiKeys.nameOf(key));
     }
-    if (liveIssuers.wantedChainOf(issuer).isEmpty()) {
+    if (liveIssuers.translatedChainOf(issuer).isEmpty()) {
       throw new ExplainedException(
           "The issuer was recovered without its manual_chain, because a CA in that chain is missing. Recover the missing CA, then recover this issuer again with --overwrite.");
     }
@@ -401,10 +401,10 @@ final class PkiIssuers {
   private JsonObject writeSettings(StoredIssuer issuer, String id)
       throws IOException, InterruptedException {
     // Send all settings, because this endpoint resets any that the request leaves out.
-    JsonObject settings = issuer.settings(recordOf(issuer), servers.isTargetOpenBao());
-    settings.asMap().putAll(Json.of("manual_chain", liveIssuers.wantedChainOf(issuer)).asMap());
+    JsonObject settings = issuer.settings(recordOf(issuer), products.isTargetOpenBao());
+    settings.asMap().putAll(Json.of("manual_chain", liveIssuers.translatedChainOf(issuer)).asMap());
     JsonObject written = mountClient.write("issuer/" + id, settings);
-    liveIssuers.put(issuer, written);
+    liveIssuers.cacheResponse(issuer, written);
     return written;
   }
 }

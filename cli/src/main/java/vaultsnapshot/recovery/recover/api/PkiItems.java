@@ -23,7 +23,7 @@ import vaultsnapshot.recovery.write.api.ApiItem;
 import vaultsnapshot.recovery.write.api.JsonComparer;
 import vaultsnapshot.recovery.write.api.MountClient;
 import vaultsnapshot.recovery.write.api.PkiComparer;
-import vaultsnapshot.recovery.write.api.ServerKinds;
+import vaultsnapshot.recovery.write.api.ServerProducts;
 
 /**
  * The items of a PKI engine in a snapshot, in the order in which they are written: issuers, keys
@@ -35,7 +35,7 @@ public final class PkiItems implements EngineItems {
 
   private final Map<String, JsonObject> records;
   private final MountClient mountClient;
-  private final Predicate<String> trackAndTest;
+  private final Predicate<String> markSeenAndShouldRead;
   private final PkiIssuers issuers;
   private final PkiRoles roles;
 
@@ -43,16 +43,16 @@ public final class PkiItems implements EngineItems {
   PkiItems(
       Map<String, JsonObject> records,
       MountClient mountClient,
-      ServerKinds servers,
-      Predicate<String> trackAndTest,
+      ServerProducts products,
+      Predicate<String> markSeenAndShouldRead,
       Predicate<String> isSelected,
       FullPath oldPath)
       throws IOException, InterruptedException {
     this.records = records;
     this.mountClient = mountClient;
-    this.trackAndTest = trackAndTest;
-    this.issuers = new PkiIssuers(records, mountClient, servers, isSelected, oldPath);
-    this.roles = new PkiRoles(mountClient, servers, issuers);
+    this.markSeenAndShouldRead = markSeenAndShouldRead;
+    this.issuers = new PkiIssuers(records, mountClient, products, isSelected, oldPath);
+    this.roles = new PkiRoles(mountClient, products, issuers);
   }
 
   public static PkiItems of(MountContext context) throws IOException, InterruptedException {
@@ -65,8 +65,8 @@ public final class PkiItems implements EngineItems {
     return new PkiItems(
         context.oldNamespace().readJsonRecords(context.oldMount.tableEntry(), RECORD_KEY_PATTERN),
         context.mountClient,
-        context.servers(),
-        name -> context.trackAndShouldRead(name) && !isImpliedDefaultIssuer(name, context),
+        context.products(),
+        name -> context.markSeenAndShouldRead(name) && !isImpliedDefaultIssuer(name, context),
         context::isSelected,
         context.oldMount.path());
   }
@@ -95,7 +95,7 @@ public final class PkiItems implements EngineItems {
     List<ApiItem> items = new ArrayList<>(issuers.readItems());
     recordsUnder(records, "role/").forEach((name, role) -> items.add(roles.item(name, role)));
     for (ApiItem item : items) {
-      if (trackAndTest.test(item.name())) {
+      if (markSeenAndShouldRead.test(item.name())) {
         issuers.requireImportable(item.name());
         receiver.accept(item);
       }
@@ -112,11 +112,11 @@ public final class PkiItems implements EngineItems {
     List<ApiItem> items = new ArrayList<>();
     new TreeMap<>(PkiComparer.STORAGE_KEYS_BY_API_PATH)
         .forEach((path, key) -> {
-          JsonObject wanted = PkiComparer.toApiSettings(records.getOrDefault(key, Json.of()));
-          ApiItem item = PkiComparer.settingsItem(mountClient, path, wanted);
+          JsonObject stored = PkiComparer.toApiSettings(records.getOrDefault(key, Json.of()));
+          ApiItem item = PkiComparer.settingsItem(mountClient, path, stored);
           if (path.equals(IrreversibleSettings.PKI_CLUSTER_CONFIG_PATH)) {
             String name = item.name();
-            ApiItem.Comparer comparer = targetPath -> compareKeepingUrls(name, wanted, targetPath);
+            ApiItem.Comparer comparer = targetPath -> compareKeepingUrls(name, stored, targetPath);
             item = new ApiItem(name, comparer, item.differenceIfNoMount());
           }
           items.add(item);
@@ -128,12 +128,12 @@ public final class PkiItems implements EngineItems {
    * The API can't unset the URLs in {@code config/cluster}. So a URL that the snapshot doesn't have
    * keeps its current value, and is reported as needing {@code --exact}.
    */
-  private DifferenceAndWrite compareKeepingUrls(String name, JsonObject wanted, String targetPath)
+  private DifferenceAndWrite compareKeepingUrls(String name, JsonObject stored, String targetPath)
       throws IOException, InterruptedException {
     JsonObject current = mountClient.read(targetPath).orElse(Json.of());
-    JsonObject writable = wanted.deepCopy();
+    JsonObject writable = stored.deepCopy();
     List<Note> problems = new ArrayList<>();
-    for (String field : IrreversibleSettings.newlySetUrls(wanted, current)) {
+    for (String field : IrreversibleSettings.newlySetUrls(stored, current)) {
       writable.add(field, current.get(field));
       problems.add(ItemProblem.NEEDS_EXACT.note(field));
     }
@@ -141,7 +141,7 @@ public final class PkiItems implements EngineItems {
     ApiItem item =
         new JsonComparer(writable, FieldRules.forApiJson()).toConfigItem(name, mountClient);
     DifferenceAndWrite comparison = item.comparer().compare(targetPath);
-    return comparison.withDifference(comparison.difference().withProblems(problems));
+    return comparison.withDifference(comparison.difference().plusProblems(problems));
   }
 
   @Override

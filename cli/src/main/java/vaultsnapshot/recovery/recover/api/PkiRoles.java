@@ -15,10 +15,10 @@ import vaultsnapshot.recovery.snapshot.products.ProductDifferences;
 import vaultsnapshot.recovery.write.api.ApiItem;
 import vaultsnapshot.recovery.write.api.MountClient;
 import vaultsnapshot.recovery.write.api.PkiComparer;
-import vaultsnapshot.recovery.write.api.ServerKinds;
+import vaultsnapshot.recovery.write.api.ServerProducts;
 
 /** The roles of a PKI engine. Each refers to its issuer by name, by ID, or as {@code default}. */
-record PkiRoles(MountClient mountClient, ServerKinds servers, PkiIssuers issuers) {
+record PkiRoles(MountClient mountClient, ServerProducts products, PkiIssuers issuers) {
 
   ApiItem item(String name, JsonObject storedRole) {
     JsonObject role = PkiComparer.toApiRole(storedRole);
@@ -26,19 +26,19 @@ record PkiRoles(MountClient mountClient, ServerKinds servers, PkiIssuers issuers
     return new ApiItem(
             "roles/" + name,
             path -> compare(path, role),
-            /* differenceIfNoMount= */ () -> issuers.missingItemReferringTo(issuerRef))
-        .plusOmissionNotes(() -> servers.lostFieldNotes(ProductDifferences.PKI_ROLE, storedRole))
-        .plusOmissionNotes(() -> issuers.issuerWarningsFor(issuerRef));
+            /* differenceIfNoMount= */ () -> issuers.differenceOfMissingItem(issuerRef))
+        .plusOmissionNotes(() -> products.lostFieldNotes(ProductDifferences.PKI_ROLE, storedRole))
+        .plusOmissionNotes(() -> issuers.issuerNotesFor(issuerRef));
   }
 
   private DifferenceAndWrite compare(String path, JsonObject role)
       throws IOException, InterruptedException {
     String issuerRef = Json.text(role, ISSUER_FIELD).orElse("");
     Optional<String> liveIssuerRef = issuers.toLiveIssuerRef(issuerRef);
-    JsonObject wantedRole = role.deepCopy();
+    JsonObject roleToWrite = role.deepCopy();
     // "(missing)" is never written: the role is compared again after the issuers are imported.
-    if (wantedRole.has(ISSUER_FIELD)) {
-      wantedRole.addProperty(ISSUER_FIELD, liveIssuerRef.orElse(issuerRef + " (missing)"));
+    if (roleToWrite.has(ISSUER_FIELD)) {
+      roleToWrite.addProperty(ISSUER_FIELD, liveIssuerRef.orElse(issuerRef + " (missing)"));
     }
     // Send all fields, because this endpoint resets any that the request leaves out.
     IoRunnable write =
@@ -46,18 +46,18 @@ record PkiRoles(MountClient mountClient, ServerKinds servers, PkiIssuers issuers
           if (liveIssuerRef.isEmpty()) {
             throw new ExplainedException(PkiIssuers.CA_MISSING_MESSAGE);
           }
-          mountClient.write(path, wantedRole);
+          mountClient.write(path, roleToWrite);
         };
     Optional<JsonObject> currentRole = mountClient.read(path);
-    Difference ifMissing = issuers.missingItemReferringTo(issuerRef);
+    Difference ifRoleMissing = issuers.differenceOfMissingItem(issuerRef);
     if (currentRole.isEmpty()) {
-      return new DifferenceAndWrite(ifMissing, write);
+      return new DifferenceAndWrite(ifRoleMissing, write);
     }
     // An existing role is refused too if its issuer will still be missing after this run.
-    if (liveIssuerRef.isEmpty() && ifMissing.state() == State.WONT_WRITE) {
-      return DifferenceAndWrite.withNoOpWrite(ifMissing);
+    if (liveIssuerRef.isEmpty() && ifRoleMissing.state() == State.WONT_WRITE) {
+      return DifferenceAndWrite.withNoOpWrite(ifRoleMissing);
     }
     return new DifferenceAndWrite(
-        PkiComparer.differenceOfRole(currentRole.get(), wantedRole), write);
+        PkiComparer.differenceOfRole(currentRole.get(), roleToWrite), write);
   }
 }

@@ -60,14 +60,14 @@ public final class PlannedLiveVersion implements PlannedRun<PlannedLiveVersion> 
   /** Compares the request's live version with the secret's current value, and changes nothing. */
   public static PlannedLiveVersion planFor(RecoveryRequest request, LiveSecretReader secret)
       throws IOException, InterruptedException {
-    KvChoice.LiveVersion wanted = request.kvChoice().liveVersion().orElseThrow();
-    long number = wanted.number();
+    KvChoice.LiveVersion requested = request.kvChoice().liveVersion().orElseThrow();
+    long number = requested.number();
     List<KvVersion> versions = secret.listVersions();
     if (versions.isEmpty()) {
       Note reason = ItemProblem.LIVE_VERSION_MISSING.noteAbout(secret.path(), number);
       return refusedPlan(request, secret, reason);
     }
-    Optional<KvVersion> version = versions.stream().filter(wanted::matches).findFirst();
+    Optional<KvVersion> version = versions.stream().filter(requested::matches).findFirst();
     if (version.isPresent() && version.get().state() == KvVersion.State.DELETED) {
       return refusedPlan(request, secret, ItemProblem.LIVE_VERSION_DELETED.note(number));
     }
@@ -103,18 +103,20 @@ public final class PlannedLiveVersion implements PlannedRun<PlannedLiveVersion> 
             new SecretEdit(secret, config, request.kvChoice().fields())
                 .compareWithVersion(version, value);
     Difference difference = comparison.get().difference();
-    Decision decision = Decision.of(difference, /* isNamed= */ true, request.allowsOverwrite());
+    Decision decision =
+        Decision.of(difference, /* hasExactPath= */ true, request.allowsOverwrite());
     if (!decision.writes()) {
       List<Skip> skips = decision.skipsAt(secret.path());
       int unchanged = decision.isWrittenOrSame() ? 1 : 0;
       return new PlannedLiveVersion(request, secret, /* steps= */ List.of(), skips, unchanged);
     }
-    GuardedWrite item = new GuardedWrite(difference, comparison, /* isInNewEngine= */ false);
+    GuardedWrite guardedWrite =
+        new GuardedWrite(difference, comparison, /* isInNewEngine= */ false);
     WriteProbe probe =
         () -> {
           engine.requireSameMount();
           KvVersionLimits.requireAsPlanned(engine, config);
-          return item.read();
+          return guardedWrite.read();
         };
     PlannedChange change =
         difference.toPlannedChange(secret.path(), Optional.empty(), /* needsPause= */ false);

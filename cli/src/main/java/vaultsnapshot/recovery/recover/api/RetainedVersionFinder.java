@@ -30,10 +30,10 @@ public final class RetainedVersionFinder {
         || paths.size() > 1
         || !request.selection().exclusions().isEmpty()
         || wantedPath.isPrefix()
-        || wantedPath.isRedirected()) {
+        || wantedPath.hasOtherTarget()) {
       return Optional.empty();
     }
-    String path = request.displayPath(wantedPath.path());
+    String path = request.relativePath(wantedPath.path());
     Optional<MountClient> engine = MountClient.findByPath(request.api(), path);
     if (engine.isEmpty() || !engine.get().isKvV2() || !path.startsWith(engine.get().path())) {
       return Optional.empty();

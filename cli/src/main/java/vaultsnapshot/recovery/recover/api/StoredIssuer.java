@@ -24,7 +24,7 @@ import vaultsnapshot.recovery.write.api.JsonComparer;
  *
  * @param manualChain the IDs of the issuers in its manually configured CA chain
  * @param usage the issuer's usage flags, as a bit mask
- * @param notAfter says what happens if a certificate would outlive the CA
+ * @param notAfterBehaviorCode says what happens if a certificate would outlive the CA
  */
 record StoredIssuer(
     String id,
@@ -33,8 +33,8 @@ record StoredIssuer(
     @SerializedName("key_id") Optional<String> keyId,
     @SerializedName("manual_chain") List<String> manualChain,
     Optional<Long> usage,
-    @SerializedName("not_after_behavior") Optional<Long> notAfter,
-    @SerializedName("revocation_signature_algorithm") Optional<Long> signature,
+    @SerializedName("not_after_behavior") Optional<Long> notAfterBehaviorCode,
+    @SerializedName("revocation_signature_algorithm") Optional<Long> crlAlgorithmCode,
     Optional<Boolean> revoked) {
   /** The recovered fields, and the computed ones. Any other is reported as unsupported. */
   private static final Set<String> KNOWN_FIELDS =
@@ -89,14 +89,14 @@ record StoredIssuer(
   }
 
   /** Converts the issuer's storage record to a request body, without {@code manual_chain}. */
-  JsonObject settings(JsonObject entry, boolean forOpenBao) {
-    JsonObject urls = Json.objectOrEmpty(entry, "aia_uris");
+  JsonObject settings(JsonObject record, boolean forOpenBao) {
+    JsonObject urls = Json.objectOrEmpty(record, "aia_uris");
     JsonObject settings =
         Json.of(
             "issuer_name", name,
             "usage", usage.map(StoredIssuer::describeUsage),
             "leaf_not_after_behavior", notAfterBehavior(forOpenBao),
-            "revocation_signature_algorithm", signature.map(SIGNATURE_ALGORITHMS::get),
+            "revocation_signature_algorithm", crlAlgorithmCode.map(SIGNATURE_ALGORITHMS::get),
             "enable_aia_url_templating", Json.bool(urls, "enable_templating"));
     URL_FIELDS.stream()
         .filter(urlField -> urls.get(urlField) instanceof JsonArray)
@@ -104,8 +104,8 @@ record StoredIssuer(
     return settings;
   }
 
-  JsonComparer asJsonItem(JsonObject entry, boolean forOpenBao) {
-    JsonObject settings = settings(entry, forOpenBao);
+  JsonComparer settingsComparer(JsonObject record, boolean forOpenBao) {
+    JsonObject settings = settings(record, forOpenBao);
     FieldRules rules =
         FieldRules.forApiJson()
             .ignoreFields("issuer_id key_id certificate ca_chain manual_chain")
@@ -115,18 +115,18 @@ record StoredIssuer(
         .filter(name -> !settings.has(name))
         .forEach(rules::ignoreFields);
     return new JsonComparer(settings, rules)
-        .addOmittedWhenUnset(List.of("enable_aia_url_templating"));
+        .addFieldsAbsentWhenUnset(List.of("enable_aia_url_templating"));
   }
 
   /** Lists the stored fields and values that are lost, because {@link #settings} omits them. */
-  List<Note> omissionNotes(JsonObject entry, boolean forOpenBao) {
-    List<String> lostFields = new ArrayList<>(StoredFields.findUnknownFields(KNOWN_FIELDS, entry));
+  List<Note> omissionNotes(JsonObject record, boolean forOpenBao) {
+    List<String> lostFields = new ArrayList<>(StoredFields.findUnknownFields(KNOWN_FIELDS, record));
     Set<String> knownUrlFields = new HashSet<>(URL_FIELDS);
     knownUrlFields.add("enable_templating");
     lostFields.addAll(
-        StoredFields.findUnknownFields(knownUrlFields, Json.objectOrEmpty(entry, "aia_uris")));
+        StoredFields.findUnknownFields(knownUrlFields, Json.objectOrEmpty(record, "aia_uris")));
 
-    long algorithm = signature.orElse(0L);
+    long algorithm = crlAlgorithmCode.orElse(0L);
     if (algorithm != 0 && algorithm != ED25519 && !SIGNATURE_ALGORITHMS.containsKey(algorithm)) {
       lostFields.add("revocation_signature_algorithm");
     }
@@ -135,14 +135,14 @@ record StoredIssuer(
       lostFields.add("usage");
     }
     List<Note> notes = new ArrayList<>(OmissionReason.UNSUPPORTED_FIELDS.noteIfAny(lostFields));
-    if (notAfter.isPresent() && notAfterBehavior(forOpenBao).isEmpty()) {
+    if (notAfterBehaviorCode.isPresent() && notAfterBehavior(forOpenBao).isEmpty()) {
       notes.add(OmissionReason.UNSUPPORTED_RESTRICTION.note("leaf_not_after_behavior"));
     }
     return notes;
   }
 
   private Optional<String> notAfterBehavior(boolean forOpenBao) {
-    return notAfter
+    return notAfterBehaviorCode
         .map(NOT_AFTER_BEHAVIORS::get)
         .filter(behavior -> !forOpenBao || !behavior.equals("always_enforce_err"));
   }

@@ -16,26 +16,26 @@ import vaultsnapshot.recovery.snapshot.products.ProductDifferences;
 import vaultsnapshot.recovery.snapshot.products.TransitBackups;
 import vaultsnapshot.recovery.tasks.IoConsumer;
 import vaultsnapshot.recovery.write.api.ApiItem;
-import vaultsnapshot.recovery.write.api.ServerKinds;
+import vaultsnapshot.recovery.write.api.ServerProducts;
 import vaultsnapshot.recovery.write.api.TransitComparer;
 
 /** Turns each key of a transit engine, with all its versions, into an item for the API. */
 final class TransitKeys implements EngineItems {
   private final MountContext context;
-  private final ServerKinds servers;
+  private final ServerProducts products;
 
   TransitKeys(MountContext context) throws IOException, InterruptedException {
     this.context = context;
-    this.servers = context.servers();
+    this.products = context.products();
   }
 
   @Override
   public void forEachItem(IoConsumer<ApiItem> receiver) throws IOException, InterruptedException {
     new TransitBackups(context.oldNamespace(), context.oldMount.tableEntry())
         .forEachBackup(
-            servers.isTargetOpenBao(),
+            products.isTargetOpenBao(),
             (key, backup) -> {
-              if (context.trackAndShouldRead("keys/" + key)) {
+              if (context.markSeenAndShouldRead("keys/" + key)) {
                 receiver.accept(item("keys/" + key, backup));
               }
             });
@@ -47,8 +47,8 @@ final class TransitKeys implements EngineItems {
             target -> compare(target, backup.read()),
             () -> TransitComparer.KEY_MISSING_DIFFERENCE)
         .plusOmissionNotes(() ->
-            servers.lostFieldNotes(
-                ProductDifferences.TRANSIT, TransitComparer.keyDataOf(backup.read())));
+            products.lostFieldNotes(
+                ProductDifferences.TRANSIT, TransitComparer.storedKeyOf(backup.read())));
   }
 
   private DifferenceAndWrite compare(String target, JsonObject backup)
@@ -61,7 +61,7 @@ final class TransitKeys implements EngineItems {
       result = DifferenceAndWrite.withNoOpWrite(Difference.wontWrite(reason));
     }
     Set<String> dependencies =
-        ItemDependencies.externalKeyPathsOf(context.oldMount, TransitComparer.keyDataOf(backup));
+        ItemDependencies.externalKeyPathsOf(context.oldMount, TransitComparer.storedKeyOf(backup));
     return new DifferenceAndWrite(
         result.difference(), IdChanges.NONE.plusDependencies(dependencies), result.writeAction());
   }

@@ -41,12 +41,12 @@ record ConflictFreeMerge(
    * @param conflictsById the conflict of each entity or group that was left out, by its ID in the
    *     snapshot
    */
-  record Outcome(
+  record MergeOutcome(
       IdentityStore beforeMerge,
       MergedIdentities merged,
       IdentityMergeOptions options,
       Map<String, UnrevertedChange> conflictsById) {
-    boolean replacesRecreated(Identity original) {
+    boolean replacesSameNamed(Identity original) {
       return beforeMerge
           .findWithSameName(original)
           .filter(other -> merged.identitiesAfterMerge().get(other.id()).isEmpty())
@@ -54,7 +54,7 @@ record ConflictFreeMerge(
     }
   }
 
-  Outcome run(IdentityStore identitiesBefore, IdentityMergeOptions options) {
+  MergeOutcome run(IdentityStore identitiesBefore, IdentityMergeOptions options) {
     Map<String, UnrevertedChange> allConflicts = new HashMap<>();
     while (true) {
       UndoSelection selection = selectionWithout(allConflicts.keySet());
@@ -63,7 +63,7 @@ record ConflictFreeMerge(
               stateBuilder.toThreeStates(identitiesBefore, options), mount, selection, options);
       Map<String, UnrevertedChange> conflicts = conflictsOfRequested(merged);
       if (allConflicts.keySet().containsAll(conflicts.keySet())) {
-        return new Outcome(identitiesBefore, merged, options, allConflicts);
+        return new MergeOutcome(identitiesBefore, merged, options, allConflicts);
       }
       conflicts.forEach(allConflicts::putIfAbsent);
     }

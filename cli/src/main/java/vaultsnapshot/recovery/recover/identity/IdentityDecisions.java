@@ -25,7 +25,7 @@ import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.recovery.recover.identity.ConflictFreeMerge.Outcome;
+import vaultsnapshot.recovery.recover.identity.ConflictFreeMerge.MergeOutcome;
 import vaultsnapshot.recovery.recover.model.Decision;
 import vaultsnapshot.recovery.recover.model.PlanDraft;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
@@ -42,12 +42,12 @@ final class IdentityDecisions {
   private final PlanDraft draft;
 
   /** The merge whose writes this run applies. */
-  private final Outcome outcome;
+  private final MergeOutcome outcome;
 
   /** Shows what only {@code --overwrite} would write. With that option, it is {@link #outcome}. */
-  private final Outcome preview;
+  private final MergeOutcome preview;
 
-  private final Map<String, List<WantedWrite.EntityOrGroup>> overwriteWrites;
+  private final Map<String, List<WantedWrite.EntityOrGroup>> previewWritesById;
   private final Map<String, List<UnrevertedChange>> unrevertedById;
   private final Map<FullPath, Set<FullPath>> cyclicSubgroups;
 
@@ -67,15 +67,15 @@ final class IdentityDecisions {
       FullPath mountPath,
       IdentityComparer comparer,
       PlanDraft draft,
-      Outcome outcome,
-      Outcome preview) {
+      MergeOutcome outcome,
+      MergeOutcome preview) {
     this.request = request;
     this.mountPath = mountPath;
     this.comparer = comparer;
     this.draft = draft;
     this.outcome = outcome;
     this.preview = preview;
-    this.overwriteWrites = preview.merged().writesById();
+    this.previewWritesById = preview.merged().writesById();
     this.unrevertedById =
         outcome.merged().mergeResult().unrevertedChanges().stream()
             .collect(Collectors.groupingBy(change -> change.item().id()));
@@ -88,7 +88,7 @@ final class IdentityDecisions {
    * @param requestedByPath the snapshot's identities by full path. A local alias maps to its entity
    */
   Map<String, Set<String>> addToDraft(Map<String, Identity> requestedByPath) {
-    Map<String, Set<String>> idsByKey = new TreeMap<>();
+    Map<String, Set<String>> idsByDraftKey = new TreeMap<>();
     // A write is listed once, even if the user requests two local aliases of the same entity. So it
     // is removed from this map, which is a copy.
     Map<String, List<WantedWrite.EntityOrGroup>> unlisted = outcome.merged().writesById();
@@ -97,7 +97,7 @@ final class IdentityDecisions {
       List<WantedWrite.EntityOrGroup> writes = unlisted.getOrDefault(id, List.of());
       Verdict verdict = verdictOn(path, original, writes);
       addRequestedDecision(path, original, writes, verdict);
-      idsByKey.put(path, idsOf(id, writes));
+      idsByDraftKey.put(path, idsOf(id, writes));
       if (verdict == Verdict.WRITTEN) {
         unlisted.remove(id);
       }
@@ -107,9 +107,9 @@ final class IdentityDecisions {
     Collection<List<WantedWrite.EntityOrGroup>> unrequestedWrites =
         request.allowsOverwrite()
             ? unlisted.values()
-            : overwriteWritesExcept(requestedByPath.values());
-    idsByKey.putAll(addUnrequestedDecisions(unrequestedWrites, requestedByPath.keySet()));
-    return idsByKey;
+            : previewWritesExcept(requestedByPath.values());
+    idsByDraftKey.putAll(addUnrequestedDecisions(unrequestedWrites, requestedByPath.keySet()));
+    return idsByDraftKey;
   }
 
   private Verdict verdictOn(
@@ -136,10 +136,10 @@ final class IdentityDecisions {
 
   private void addRequestedDecision(
       String path, Identity original, List<WantedWrite.EntityOrGroup> writes, Verdict verdict) {
-    boolean isNamed = request.selection().hasExactPath(path);
+    boolean hasExactPath = request.selection().hasExactPath(path);
     Difference difference =
         switch (verdict) {
-          case BLOCKED -> describeConflict(original, isNamed);
+          case BLOCKED -> describeConflict(original, hasExactPath);
           case WRITTEN -> describeWrites(original, writes);
           case ENTITY_MISSING -> Difference.wontWrite(ItemProblem.ENTITY_MISSING.note());
           case UNCHANGED -> describeWhatOverwriteWouldDo(original);
@@ -149,7 +149,9 @@ final class IdentityDecisions {
     difference = withUnrevertedChangeNotes(difference, original);
     difference = withCyclicSubgroupNote(difference, findCurrent(original).orElse(original));
     draft.add(
-        path, Decision.of(difference, isNamed, request.allowsOverwrite()), referencesOf(writes));
+        path,
+        Decision.of(difference, hasExactPath, request.allowsOverwrite()),
+        idChangesOf(writes));
   }
 
   /** Finds the running cluster's counterpart of an entity or group, which can have another ID. */
@@ -160,7 +162,7 @@ final class IdentityDecisions {
   private Difference describeWrites(Identity original, List<WantedWrite.EntityOrGroup> writes) {
     boolean replacesCurrent =
         request.allowsOverwrite()
-            && (findCurrent(original).isPresent() || outcome.replacesRecreated(original));
+            && (findCurrent(original).isPresent() || outcome.replacesSameNamed(original));
     State state = replacesCurrent ? State.WOULD_OVERWRITE : State.MISSING;
     return new IdentityWriteDescriber(mountPath, comparer, outcome)
         .describe(original, writes, state);
@@ -168,12 +170,12 @@ final class IdentityDecisions {
 
   private Difference describeWhatOverwriteWouldDo(Identity original) {
     List<WantedWrite.EntityOrGroup> writes =
-        overwriteWrites.getOrDefault(preview.merged().idAfterMerge(original), List.of());
+        previewWritesById.getOrDefault(preview.merged().idAfterMerge(original), List.of());
     return new IdentityWriteDescriber(mountPath, comparer, preview)
         .describe(original, writes, State.WOULD_OVERWRITE);
   }
 
-  private Collection<List<WantedWrite.EntityOrGroup>> overwriteWritesExcept(
+  private Collection<List<WantedWrite.EntityOrGroup>> previewWritesExcept(
       Collection<Identity> requested) {
     Map<String, List<WantedWrite.EntityOrGroup>> writes = preview.merged().writesById();
     requested.forEach(original -> writes.remove(preview.merged().idAfterMerge(original)));
@@ -182,26 +184,27 @@ final class IdentityDecisions {
 
   /**
    * Adds decisions for the writes to other entities and groups, such as a child group, which stores
-   * the link to its parent. Such a write gets a plan entry only if it removes something: a
-   * group that only gains a member is named in that member's entry. Returns IDs by draft key.
+   * the link to its parent. Such a write gets a plan entry only if it removes something: a group
+   * that only gains a member is named in that member's entry. Returns IDs by draft key.
    */
   private Map<String, Set<String>> addUnrequestedDecisions(
       Collection<List<WantedWrite.EntityOrGroup>> writesByIdentity, Set<String> requestedPaths) {
-    Map<String, Set<String>> idsByKey = new HashMap<>();
+    Map<String, Set<String>> idsByDraftKey = new HashMap<>();
     for (List<WantedWrite.EntityOrGroup> writes : writesByIdentity) {
       WantedWrite.EntityOrGroup write = writes.getFirst();
       if (comparer.fieldChangesOf(write).stream().anyMatch(field -> !field.removed().isEmpty())) {
         String path = write.item().path().text();
-        String key = requestedPaths.contains(path) ? path + PlanDraft.SHARED_PATH_SUFFIX : path;
+        String draftKey =
+            requestedPaths.contains(path) ? path + PlanDraft.SHARED_PATH_SUFFIX : path;
         Difference difference =
-            comparer.describe(write).withAffectedPaths(List.of(write.currentPath()));
+            comparer.describe(write).plusPathsToWrite(List.of(write.currentPath()));
         Decision decision =
-            Decision.of(difference, /* isNamed= */ false, request.allowsOverwrite());
-        draft.add(key, decision, referencesOf(writes));
-        idsByKey.put(key, idsOf(write.item().id(), writes));
+            Decision.of(difference, /* hasExactPath= */ false, request.allowsOverwrite());
+        draft.add(draftKey, decision, idChangesOf(writes));
+        idsByDraftKey.put(draftKey, idsOf(write.item().id(), writes));
       }
     }
-    return idsByKey;
+    return idsByDraftKey;
   }
 
   private static Set<String> idsOf(String id, List<WantedWrite.EntityOrGroup> writes) {
@@ -238,7 +241,7 @@ final class IdentityDecisions {
     if (leavesOutAliasIds(original)) {
       omissions.add(OmissionReason.ALIAS_IDS.note());
     }
-    return difference.withOmissions(omissions);
+    return difference.plusOmissions(omissions);
   }
 
   /**
@@ -248,10 +251,10 @@ final class IdentityDecisions {
   private Difference withRecreatedIdNote(Difference difference) {
     Difference recreated = difference.asRecreated();
     if (outcome.options().matchesByName()) {
-      return recreated.withOmissions(List.of(OmissionReason.ID_IN_OTHER_CLUSTER.note()));
+      return recreated.plusOmissions(List.of(OmissionReason.ID_IN_OTHER_CLUSTER.note()));
     }
-    Difference noted = recreated.withOmissions(List.of(OmissionReason.ID_OF_COPY.note()));
-    return request.allowsOverwrite() ? noted.withFlag(WriteFlag.GETS_NEW_ID) : noted;
+    Difference noted = recreated.plusOmissions(List.of(OmissionReason.ID_OF_COPY.note()));
+    return request.allowsOverwrite() ? noted.plusFlag(WriteFlag.GETS_NEW_ID) : noted;
   }
 
   private boolean leavesOutMfaSecrets(Identity original) {
@@ -268,7 +271,7 @@ final class IdentityDecisions {
     return !outcome.options().keepsOriginalIds()
         && current.isPresent()
         && Identity.hasRecreatedAliases(
-            original.toKeylessRecord(), current.get().toKeylessRecord());
+            original.toRecordWithoutStorageKey(), current.get().toRecordWithoutStorageKey());
   }
 
   /**
@@ -292,25 +295,26 @@ final class IdentityDecisions {
       }
     }
     return difference
-        .withRemarks(/* stateIfDifferent= */ State.WOULD_OVERWRITE, recreatedIdNotes)
-        .withOmissions(omissions)
-        .withProblems(problems);
+        .plusRemarks(/* stateIfDifferent= */ State.WOULD_OVERWRITE, recreatedIdNotes)
+        .plusOmissions(omissions)
+        .plusProblems(problems);
   }
 
   private Difference withCyclicSubgroupNote(Difference difference, Identity group) {
     Set<FullPath> subgroups = cyclicSubgroups.get(mountPath.append(group.namePath()));
     return subgroups == null
         ? difference
-        : difference.withOmissions(List.of(OmissionReason.CYCLIC_SUBGROUPS.noteAbout(subgroups)));
+        : difference.plusOmissions(List.of(OmissionReason.CYCLIC_SUBGROUPS.noteAbout(subgroups)));
   }
 
-  private Difference describeConflict(Identity original, boolean isNamed) {
+  private Difference describeConflict(Identity original, boolean hasExactPath) {
     UnrevertedChange conflict = Objects.requireNonNull(preview.conflictsById().get(original.id()));
     boolean exists = findCurrent(original).isPresent();
     // Without --overwrite, selecting a path prefix only recovers missing items. So if the entity or
     // group still exists or was recreated, report the conflict as a difference, not as a failure.
     boolean isRecreated = conflict.reason() == MergeSkipReason.CREATED_AGAIN;
-    boolean isOnlyDifference = !isNamed && !request.allowsOverwrite() && (exists || isRecreated);
+    boolean isOnlyDifference =
+        !hasExactPath && !request.allowsOverwrite() && (exists || isRecreated);
     State state = isOnlyDifference ? State.WOULD_OVERWRITE : State.WONT_WRITE;
     ItemProblem problem =
         switch (conflict.reason()) {
@@ -322,29 +326,31 @@ final class IdentityDecisions {
     Difference difference =
         Difference.of(state, List.of(problem.noteAbout(conflict.asNote().paths())));
     return isRecreated && request.allowsOverwrite()
-        ? difference.withFlag(WriteFlag.GETS_NEW_ID)
+        ? difference.plusFlag(WriteFlag.GETS_NEW_ID)
         : difference;
   }
 
   /** Returns the IDs and references that the writes add or remove, to check for broken ones. */
-  private IdChanges referencesOf(List<WantedWrite.EntityOrGroup> writes) {
+  private IdChanges idChangesOf(List<WantedWrite.EntityOrGroup> writes) {
     return outcome.options().keepsOriginalIds()
-        ? IdentityRouter.referenceChangeOf(writes)
-        : referencesOfAliases(writes);
+        ? IdentityRouter.idChangesOf(writes)
+        : idChangesOfAliases(writes);
   }
 
   /** API writes neither recover nor remove IDs, so only an alias can have a broken reference. */
-  private static IdChanges referencesOfAliases(List<WantedWrite.EntityOrGroup> writes) {
+  private static IdChanges idChangesOfAliases(List<WantedWrite.EntityOrGroup> writes) {
     Set<String> before = new HashSet<>();
     Set<String> after = new HashSet<>();
     for (WantedWrite.EntityOrGroup write : writes) {
       write
           .current()
-          .ifPresent(each -> before.addAll(IdScanner.idsIn(each.comparedFields().get("aliases"))));
+          .ifPresent(
+              each -> before.addAll(IdScanner.referencesIn(each.comparedFields().get("aliases"))));
       write
           .wanted()
-          .ifPresent(each -> after.addAll(IdScanner.idsIn(each.comparedFields().get("aliases"))));
+          .ifPresent(
+              each -> after.addAll(IdScanner.referencesIn(each.comparedFields().get("aliases"))));
     }
-    return IdChanges.between(before, after);
+    return IdChanges.ofReferences(before, after);
   }
 }

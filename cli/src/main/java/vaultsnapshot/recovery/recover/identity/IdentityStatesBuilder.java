@@ -26,10 +26,12 @@ final class IdentityStatesBuilder {
   private final MountState identityMount;
   private final IdentityStore oldIdentities;
 
-  private final Map<String, MountState> oldAuthMethods = new HashMap<>();
+  private final Map<String, MountState> oldAuthMethodsByUuid = new HashMap<>();
 
-  /** Those of {@link #oldAuthMethods} that the running cluster may have, or this run recovers. */
-  private final Map<String, MountState> currentAuthMethods = new HashMap<>();
+  /**
+   * Those of {@link #oldAuthMethodsByUuid} that the running cluster may have, or this run recovers.
+   */
+  private final Map<String, MountState> currentAuthMethodsByUuid = new HashMap<>();
 
   IdentityStatesBuilder(
       SnapshotMounts oldMounts,
@@ -47,9 +49,9 @@ final class IdentityStatesBuilder {
       if (method.tableEntry().isAuthMethod() && method.namespace().equals(namespace)) {
         MountState state =
             new MountState(method, oldMounts.storagePrefixOf(method), /* isNewAndEmpty= */ false);
-        oldAuthMethods.put(method.uuid(), state);
+        oldAuthMethodsByUuid.put(method.uuid(), state);
         if (recoveredMountUuids.contains(method.uuid()) || liveMounts.mayHaveAuthMethod(method)) {
-          currentAuthMethods.put(method.uuid(), state);
+          currentAuthMethodsByUuid.put(method.uuid(), state);
         }
       }
     }
@@ -60,8 +62,8 @@ final class IdentityStatesBuilder {
     // Original IDs are kept by a pause, which writes to storage and so can write every field.
     UnaryOperator<Identity> writableParts =
         options.keepsOriginalIds() ? UnaryOperator.identity() : Identity::withOnlyApiWritableFields;
-    ClusterState current = stateOf(currentAuthMethods, currentIdentities.map(writableParts));
-    ClusterState before = stateOf(oldAuthMethods, oldIdentities.map(writableParts));
+    ClusterState current = stateOf(currentAuthMethodsByUuid, currentIdentities.map(writableParts));
+    ClusterState before = stateOf(oldAuthMethodsByUuid, oldIdentities.map(writableParts));
     return new MergeInputs(before, current, current);
   }
 

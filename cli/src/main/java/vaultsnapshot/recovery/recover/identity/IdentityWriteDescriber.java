@@ -10,81 +10,82 @@ import vaultsnapshot.recovery.compare.Difference.WriteFlag;
 import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.recovery.recover.identity.ConflictFreeMerge.Outcome;
+import vaultsnapshot.recovery.recover.identity.ConflictFreeMerge.MergeOutcome;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.write.IdentityComparer;
 import vaultsnapshot.recovery.write.IdentityRouter;
 
 /** Describes what one merge changes in the running cluster to recover an entity or group. */
-record IdentityWriteDescriber(FullPath mountPath, IdentityComparer comparer, Outcome outcome) {
+record IdentityWriteDescriber(FullPath mountPath, IdentityComparer comparer, MergeOutcome outcome) {
   /**
    * Returns the difference for the plan entry of an entity or group in the snapshot.
    *
    * @param writes its write, and the removals of the identities that it replaces
-   * @param state the result's state, such as {@code MISSING}, unless nothing differs
+   * @param stateIfDifferent the result's state, such as {@code MISSING}, unless nothing differs
    */
-  Difference describe(Identity original, List<WantedWrite.EntityOrGroup> writes, State state) {
+  Difference describe(
+      Identity original, List<WantedWrite.EntityOrGroup> writes, State stateIfDifferent) {
     boolean keepsIds = outcome.options().keepsOriginalIds();
     Difference difference = Difference.SAME;
     for (WantedWrite.EntityOrGroup write : writes) {
       difference =
           keepsIds
-              ? withStorageWrite(difference, write, state)
-              : withApiWrite(difference, write, state);
+              ? withStorageWrite(difference, write, stateIfDifferent)
+              : withApiWrite(difference, write, stateIfDifferent);
     }
 
     List<Identity> gainedGroups = groupsGainedBy(original);
     SideEffect gain = original.isEntity() ? SideEffect.JOINS_GROUPS : SideEffect.REGAINS_SUBGROUPS;
-    List<Note> gainNotes =
+    List<Note> gainRemarks =
         gain.noteIfAny(gainedGroups.stream().map(Identity::name).sorted().toList());
     // Add the gained groups to the hash too, so that a membership change after planning shows.
     difference =
         difference
-            .withRemarks(state, gainNotes)
-            .withLiveStateHash(gainNotes)
-            .withAffectedPaths(writtenPaths(writes, gainedGroups));
+            .plusRemarks(stateIfDifferent, gainRemarks)
+            .plusLiveValuesHash(gainRemarks)
+            .plusPathsToWrite(pathsToWrite(writes, gainedGroups));
 
-    if (outcome.replacesRecreated(original)) {
+    if (outcome.replacesSameNamed(original)) {
       return difference.asRecreated();
     }
     // Flag what a pause would recover more exactly. The NEW_ID remark only covers missing items.
     boolean getsNewId = !keepsIds && writes.stream().anyMatch(IdentityRouter::needsPause);
-    return getsNewId ? difference.withFlag(WriteFlag.GETS_NEW_ID) : difference;
+    return getsNewId ? difference.plusFlag(WriteFlag.GETS_NEW_ID) : difference;
   }
 
   /** Adds a write that keeps the original IDs. It can delete an identity with the same name. */
   private Difference withStorageWrite(
-      Difference difference, WantedWrite.EntityOrGroup write, State state) {
+      Difference difference, WantedWrite.EntityOrGroup write, State stateIfDifferent) {
     if (write.current().isEmpty()) {
-      difference = difference.withRemarks(state, List.of(SideEffect.ORIGINAL_ID.note()));
+      difference = difference.plusRemarks(stateIfDifferent, List.of(SideEffect.ORIGINAL_ID.note()));
     }
-    Difference change = comparer.describe(write);
+    Difference writeDifference = comparer.describe(write);
     return difference
-        .withFieldDiffs(state, change.fieldDiffs())
-        .withRemarks(state, change.remarks())
-        .withRemarks(state, comparer.externalMemberNotes(write))
+        .plusFieldDiffs(stateIfDifferent, writeDifference.fieldDiffs())
+        .plusRemarks(stateIfDifferent, writeDifference.remarks())
+        .plusRemarks(stateIfDifferent, comparer.externalMemberNotes(write))
         .withDiffFromReplacedItem(
             comparer.compareWithReplaced(write, outcome.merged().identitiesAfterMerge()))
-        .withLiveStateHash(change.liveValuesHash());
+        .plusLiveValuesHash(writeDifference.liveValuesHash());
   }
 
   /** Adds a write through the API. A replaced identity only loses its alias and memberships. */
   private Difference withApiWrite(
-      Difference difference, WantedWrite.EntityOrGroup write, State state) {
+      Difference difference, WantedWrite.EntityOrGroup write, State stateIfDifferent) {
     if (write.current().isEmpty()) {
-      difference = difference.withRemarks(state, List.of(SideEffect.NEW_ID.note()));
+      difference = difference.plusRemarks(stateIfDifferent, List.of(SideEffect.NEW_ID.note()));
     }
-    Difference change = comparer.describe(write);
+    Difference writeDifference = comparer.describe(write);
     boolean isRemoval = write.wanted().isEmpty();
     List<Note> remarks =
         isRemoval
             ? List.of(SideEffect.TAKES_ALIAS.note(write.current().orElseThrow().name()))
-            : change.remarks();
+            : writeDifference.remarks();
     return difference
-        .withFieldDiffs(state, change.fieldDiffs())
-        .withRemarks(state, remarks)
-        .withLiveStateHash(change.liveValuesHash());
+        .plusFieldDiffs(stateIfDifferent, writeDifference.fieldDiffs())
+        .plusRemarks(stateIfDifferent, remarks)
+        .plusLiveValuesHash(writeDifference.liveValuesHash());
   }
 
   /** Returns the groups that an entity joins, or the subgroups that a group regains. */
@@ -103,7 +104,7 @@ record IdentityWriteDescriber(FullPath mountPath, IdentityComparer comparer, Out
    * Lists the recovered identity first, as {@code PlannedChange} requires. The gained groups are
    * written too, because Vault stores these memberships in them.
    */
-  private List<FullPath> writtenPaths(
+  private List<FullPath> pathsToWrite(
       List<WantedWrite.EntityOrGroup> writes, List<Identity> groups) {
     Stream<FullPath> pathsWithRemovalsLast =
         writes.stream()

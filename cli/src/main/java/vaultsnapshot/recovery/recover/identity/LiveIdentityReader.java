@@ -28,7 +28,7 @@ final class LiveIdentityReader {
   /** From this many members on, listing all entities once is faster than reading each member. */
   private static final int LISTING_THRESHOLD = 100;
 
-  private final MountClient mount;
+  private final MountClient mountClient;
   private final IdentityStore oldIdentities;
   private final Set<String> selectedIds;
   private final Runnable onProgress;
@@ -42,12 +42,12 @@ final class LiveIdentityReader {
   private final Set<String> visitedPaths = new HashSet<>();
 
   private LiveIdentityReader(
-      MountClient mount,
+      MountClient mountClient,
       IdentityStore oldIdentities,
       Set<String> selectedIds,
       Optional<Set<String>> listedEntityIds,
       Runnable onProgress) {
-    this.mount = mount;
+    this.mountClient = mountClient;
     this.oldIdentities = oldIdentities;
     this.selectedIds = selectedIds;
     this.listedEntityIds = listedEntityIds;
@@ -55,19 +55,22 @@ final class LiveIdentityReader {
   }
 
   static IdentityStore read(
-      MountClient mount, IdentityStore oldIdentities, Set<Identity> selected, Runnable onProgress)
+      MountClient mountClient,
+      IdentityStore oldIdentities,
+      Set<Identity> selected,
+      Runnable onProgress)
       throws IOException, InterruptedException {
     Optional<Set<String>> entityIds = Optional.empty();
     if (selected.stream().mapToInt(group -> group.internalMemberIds().size()).sum()
         >= LISTING_THRESHOLD) {
       entityIds =
           IoSupplier.emptyOnPermanentFailure(
-              () -> Set.copyOf(mount.api().list(mount.path() + "entity/id")));
+              () -> Set.copyOf(mountClient.api().list(mountClient.path() + "entity/id")));
     }
 
     Set<String> selectedIds = selected.stream().map(Identity::id).collect(Collectors.toSet());
     LiveIdentityReader reader =
-        new LiveIdentityReader(mount, oldIdentities, selectedIds, entityIds, onProgress);
+        new LiveIdentityReader(mountClient, oldIdentities, selectedIds, entityIds, onProgress);
     for (Identity original : selected) {
       reader.readSelected(original);
     }
@@ -106,11 +109,11 @@ final class LiveIdentityReader {
       throws IOException, InterruptedException {
     JsonObject body =
         Json.of("alias_name", alias.name(), "alias_mount_accessor", alias.mountAccessor());
-    String path = mount.path() + "lookup/" + (oldOwner.isEntity() ? "entity" : "group");
+    String path = mountClient.path() + "lookup/" + (oldOwner.isEntity() ? "entity" : "group");
     // The lookup endpoint takes a write request, but changes nothing.
     Optional<JsonObject> owner =
         IoSupplier.emptyOnPermanentFailure(
-            () -> mount.api().writeRedacting(path, body, /* secretPart= */ body));
+            () -> mountClient.api().writeRedacting(path, body, /* secretPart= */ body));
     if (owner.isPresent() && !owner.get().isEmpty()) {
       readTransitively(storeAndFindRelatedPaths(owner.get()));
     }
@@ -153,7 +156,7 @@ final class LiveIdentityReader {
         return List.of();
       }
     }
-    return mount.readIdentity(path).map(this::storeAndFindRelatedPaths).orElse(fallbackPaths);
+    return mountClient.readIdentity(path).map(this::storeAndFindRelatedPaths).orElse(fallbackPaths);
   }
 
   private List<String> storeAndFindRelatedPaths(JsonObject response) {

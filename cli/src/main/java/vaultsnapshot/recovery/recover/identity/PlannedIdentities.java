@@ -23,48 +23,48 @@ import vaultsnapshot.vault.LogicalApi;
 /**
  * The planned writes to the entities and groups of one namespace.
  *
- * @param idsByKey the IDs of the entities and groups that each decision covers. A draft key is
+ * @param idsByDraftKey the IDs of the entities and groups that each decision covers. A draft key is
  *     normally the item's full path
- * @param currentMounts a fresh snapshot of the running cluster; empty if the writes can't be made
- *     in a pause
+ * @param snapshotForPause a fresh snapshot of the running cluster; empty if the writes can't be
+ *     made in a pause
  */
 public record PlannedIdentities(
     NamespacedMount mount,
     IdentityStore currentIdentities,
     List<WantedWrite.EntityOrGroup> writes,
-    Map<String, Set<String>> idsByKey,
-    Optional<SnapshotMounts> currentMounts) {
+    Map<String, Set<String>> idsByDraftKey,
+    Optional<SnapshotMounts> snapshotForPause) {
 
   public boolean needsPause() {
     return writes.stream().anyMatch(IdentityRouter::needsPause);
   }
 
   public boolean isAssignedToPause(PlanDraft draft) {
-    return idsByKey.keySet().stream().anyMatch(draft::isAssignedToPause);
+    return idsByDraftKey.keySet().stream().anyMatch(draft::isAssignedToPause);
   }
 
   /** Assigns the writes to the pause instead of the API, unless they can't be made in a pause. */
   public void assignToPause(PlanDraft draft, SnapshotMounts oldMounts) throws IOException {
-    if (currentMounts.isEmpty() || isAssignedToPause(draft)) {
+    if (snapshotForPause.isEmpty() || isAssignedToPause(draft)) {
       return;
     }
     // Entities and groups refer to each other, so all their storage records are attached to the
     // first decision that writes something.
     IdentityRouter router =
         new IdentityRouter(
-            oldMounts, currentMounts.get(), List.copyOf(writes), /* pausesAnyway= */ true);
+            oldMounts, snapshotForPause.get(), List.copyOf(writes), /* writesAllInPause= */ true);
     PauseContent content = PauseContent.join(writes.stream().map(router::pauseContentOf).toList());
-    for (String key : idsByKey.keySet().stream().filter(draft::willWrite).toList()) {
-      draft.assignToPause(key, content, /* isWritableByApi= */ true);
+    for (String draftKey : idsByDraftKey.keySet().stream().filter(draft::willWrite).toList()) {
+      draft.assignToPause(draftKey, content, /* isWritableByApi= */ true);
       content = PauseContent.NOTHING;
     }
   }
 
-  public List<WriteStep> steps(
-      Map<String, PlannedChange> changes, OperatorAccess operator, LogicalApi api) {
+  public List<WriteStep> apiSteps(
+      Map<String, PlannedChange> changesByDraftKey, OperatorAccess operator, LogicalApi api) {
     Map<String, List<PlannedChange>> changesById = new HashMap<>();
-    idsByKey.forEach((key, ids) -> {
-      PlannedChange change = changes.get(key);
+    idsByDraftKey.forEach((draftKey, ids) -> {
+      PlannedChange change = changesByDraftKey.get(draftKey);
       if (change != null) {
         ids.forEach(id -> changesById.computeIfAbsent(id, _ -> new ArrayList<>()).add(change));
       }
@@ -74,7 +74,7 @@ public record PlannedIdentities(
             currentIdentities,
             writes,
             changesById,
-            path -> changes.containsKey(path.text()),
+            path -> changesByDraftKey.containsKey(path.text()),
             operator,
             () -> api)
         .build();

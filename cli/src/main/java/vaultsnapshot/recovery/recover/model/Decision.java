@@ -34,18 +34,18 @@ public record Decision(Action action, Difference difference) {
    * Chooses the action for any kind of item. Selecting an item by its exact path allows replacing
    * it, but destroying its current value ({@code WOULD_OVERWRITE}) also needs {@code --overwrite}.
    */
-  public static Decision of(Difference difference, boolean isNamed, boolean mayOverwrite) {
-    if (difference.state() == Difference.State.WOULD_OVERWRITE && isNamed && !mayOverwrite) {
+  public static Decision of(Difference difference, boolean hasExactPath, boolean mayOverwrite) {
+    if (difference.state() == Difference.State.WOULD_OVERWRITE && hasExactPath && !mayOverwrite) {
       Difference refusal =
           Difference.wontWrite(ItemProblem.NEEDS_OVERWRITE.note())
-              .withFieldDiffs(Difference.State.WONT_WRITE, difference.fieldDiffs());
+              .plusFieldDiffs(Difference.State.WONT_WRITE, difference.fieldDiffs());
       return new Decision(
           Action.REFUSE,
           difference.flags().contains(Difference.WriteFlag.RECREATED)
               ? refusal.asRecreated()
               : refusal);
     }
-    boolean mayReplace = isNamed || mayOverwrite;
+    boolean mayReplace = hasExactPath || mayOverwrite;
     Action action =
         switch (difference.state()) {
           case MISSING -> Action.ADD;
@@ -86,7 +86,7 @@ public record Decision(Action action, Difference difference) {
     return switch (action) {
       case ADD, REPLACE -> difference.problems().isEmpty() ? List.of() : List.of(repairSkip);
       case NONE, LET_EXPIRE -> {
-        List<Note> omissionsAndRemarks = difference.withOmissions(difference.remarks()).omissions();
+        List<Note> omissionsAndRemarks = difference.plusOmissions(difference.remarks()).omissions();
         yield List.of(repairSkip, new Skip(path, Skip.Category.OMITTED, omissionsAndRemarks));
       }
       case KEEP_CURRENT -> List.of(new Skip(path, Skip.Category.KEPT, notesIfKept(), diffs));

@@ -50,7 +50,7 @@ public final class PlanDraft {
   /** The decision for each item that differs, by key. */
   private final Map<String, Decision> decisions = new ConcurrentSkipListMap<>();
 
-  private final Map<String, IdChanges> idChanges = new ConcurrentHashMap<>();
+  private final Map<String, IdChanges> idChangesByKey = new ConcurrentHashMap<>();
   private final AtomicInteger unchangedCount = new AtomicInteger();
 
   /** What the pause would write for each item, by key. The API planner skips these items. */
@@ -76,7 +76,7 @@ public final class PlanDraft {
   public PlanDraft copy() {
     PlanDraft copy = new PlanDraft(request, dropped, onCompared, pathMatches);
     copy.decisions.putAll(decisions);
-    copy.idChanges.putAll(idChanges);
+    copy.idChangesByKey.putAll(idChangesByKey);
     copy.unchangedCount.set(unchangedCount.get());
     copy.pauseContentByKey.putAll(pauseContentByKey);
     copy.apiWritableKeys.addAll(apiWritableKeys);
@@ -84,11 +84,11 @@ public final class PlanDraft {
   }
 
   /** Records the decision for a compared item. An unchanged item is only counted. */
-  public void add(String key, Difference difference, boolean isNamed, IdChanges changes) {
+  public void add(String key, Difference difference, boolean hasExactPath, IdChanges changes) {
     boolean mayOverwrite =
         request.allowsOverwrite()
-            || (isNamed && request.hasOption(RecoveryRequest.RecoverOption.OVERWRITE_NAMED));
-    add(key, Decision.of(difference, isNamed, mayOverwrite), changes);
+            || (hasExactPath && request.hasOption(RecoveryRequest.RecoverOption.OVERWRITE_NAMED));
+    add(key, Decision.of(difference, hasExactPath, mayOverwrite), changes);
   }
 
   public void add(String key, Decision decision, IdChanges changes) {
@@ -105,7 +105,7 @@ public final class PlanDraft {
       putUnlessDropped(key, decision);
     }
     if (!changes.isEmpty()) {
-      idChanges.put(key, changes);
+      idChangesByKey.put(key, changes);
     }
     onCompared.run();
   }
@@ -151,11 +151,11 @@ public final class PlanDraft {
 
   /** Records a comparison's decision. A failure refuses only this item, unless Vault is down. */
   public void compareAndAdd(
-      String key, IoSupplier<DifferenceAndWrite> comparisonTask, boolean isNamed)
+      String key, IoSupplier<DifferenceAndWrite> comparisonTask, boolean hasExactPath)
       throws IOException, InterruptedException {
     try {
       DifferenceAndWrite comparison = comparisonTask.get();
-      add(key, comparison.difference(), isNamed, comparison.idChanges());
+      add(key, comparison.difference(), hasExactPath, comparison.idChanges());
     } catch (ExplainedException failure) {
       refuse(key, ItemProblem.ERROR.note(Failures.message(failure)));
       if (failure.canRetry()) {
@@ -223,8 +223,8 @@ public final class PlanDraft {
   }
 
   /** Returns the input for the reference check. An unwritten item has only its dependencies. */
-  public Map<String, IdChanges> referenceChanges() {
-    Map<String, IdChanges> changesByKey = new HashMap<>(idChanges);
+  public Map<String, IdChanges> idChanges() {
+    Map<String, IdChanges> changesByKey = new HashMap<>(idChangesByKey);
     changesByKey.replaceAll((key, change) -> willWrite(key) ? change : change.dependenciesOnly());
     changesByKey.values().removeIf(IdChanges::isEmpty);
     return changesByKey;

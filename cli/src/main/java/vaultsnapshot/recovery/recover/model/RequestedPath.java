@@ -58,7 +58,7 @@ public record RequestedPath(String path, String target, boolean onlyPlace) {
     return path.endsWith("/");
   }
 
-  public boolean isRedirected() {
+  public boolean hasOtherTarget() {
     return !path.equals(target);
   }
 
@@ -93,7 +93,7 @@ public record RequestedPath(String path, String target, boolean onlyPlace) {
    * Normalizes the part after the namespace {@code prefix}, as {@link #of} does, once the snapshot
    * reveals it. Skips a mount move, the namespace itself, and a target outside the namespace.
    */
-  public RequestedPath normalizedIn(String prefix) {
+  public RequestedPath normalizedInNamespace(String prefix) {
     if (onlyPlace || path.equals(prefix) || !target.startsWith(prefix)) {
       return this;
     }
@@ -104,7 +104,7 @@ public record RequestedPath(String path, String target, boolean onlyPlace) {
 
   /** The target changes too, unless the item is recovered to another path. */
   public RequestedPath withSourcePath(String storedPath) {
-    return new RequestedPath(storedPath, isRedirected() ? target : storedPath, onlyPlace);
+    return new RequestedPath(storedPath, hasOtherTarget() ? target : storedPath, onlyPlace);
   }
 
   /** Removes trailing whitespace and a trailing slash, as {@code vault kv get} does. */

@@ -22,7 +22,7 @@ record OldAndCurrentItems(
   }
 
   boolean hasChangedRecord(StoredItem oldItem) {
-    return oldItem.records().entrySet().stream()
+    return oldItem.contentsByKey().entrySet().stream()
         .anyMatch(record -> !Arrays.equals(record.getValue(), currentRecords.get(record.getKey())));
   }
 

@@ -85,9 +85,9 @@ final class PauseItemPlanner {
     } else if (replacesUnknownImplicitly(item, difference)) {
       difference = Difference.wontWrite(MergeSkipReason.UNKNOWN_RECORD.note());
     }
-    List<RecordChange> repairs =
+    List<RecordChange> caChainUpdates =
         items.caRecords().caChainUpdatesFor(item, item.path(), mount.uuid());
-    addOrRefuse(item, mount, comparison, difference, repairs);
+    addOrRefuse(item, mount, comparison, difference, caChainUpdates);
   }
 
   /** Returns whether a different item now has this item's name, and must not be replaced. */
@@ -112,7 +112,7 @@ final class PauseItemPlanner {
     return isUnknown
         && difference.state() == State.WOULD_OVERWRITE
         && mayReplace
-        && !request.argumentSelection().hasExactPath(item.path());
+        && !request.commandLineSelection().hasExactPath(item.path());
   }
 
   /**
@@ -132,7 +132,8 @@ final class PauseItemPlanner {
     String path = item.path();
     SnapshotMounts now = pausePlanner.currentMounts();
     Optional<NamespacedMount> found = now.byUuid(mount.uuid());
-    if (found.isEmpty() && !MountConflicts.namespaceSurvives(mount, pausePlanner.oldMounts, now)) {
+    if (found.isEmpty()
+        && !MountConflicts.namespaceStillExists(mount, pausePlanner.oldMounts, now)) {
       refuse(draft, path, MergeSkipReason.NAMESPACE_DELETED.note());
       return;
     }
@@ -152,15 +153,15 @@ final class PauseItemPlanner {
 
     FullPath currentPath = new FullPath(comparison.currentPath().orElse(path));
     Difference difference =
-        planned.withAffectedPaths(List.of(currentMount.pathAfterMove(currentPath, mount)));
+        planned.plusPathsToWrite(List.of(currentMount.pathAfterMove(currentPath, mount)));
     if (difference.state() != State.SAME
         && !currentMount.fullPathText().equals(mount.fullPathText())) {
       Note remark = SideEffect.IN_MOVED_MOUNT.noteAbout(currentMount.path());
-      difference = difference.withRemarks(difference.state(), List.of(remark));
+      difference = difference.plusRemarks(difference.state(), List.of(remark));
     }
 
     PauseItem pauseItem = PauseItem.of(path, currentMount, item, comparison);
-    IdChanges idChanges = comparison.referenceChange(mount);
+    IdChanges idChanges = comparison.idChanges(mount);
     if (difference.state() == State.MISSING) {
       idChanges =
           idChanges.plusDependencies(

@@ -72,20 +72,20 @@ public final class PausePlanner {
       throws IOException, InterruptedException {
     String path = mount.fullPathText();
     draft.removeDecisionsBelow(path);
-    List<MountItem> excludedItems = trackAndListExcluded(mount);
-    Set<String> omittedKeys = new HashSet<>();
-    excludedItems.forEach(item -> omittedKeys.addAll(item.storageKeys()));
+    List<MountItem> excludedItems = markSeenAndListExcluded(mount);
+    Set<String> excludedStorageKeys = new HashSet<>();
+    excludedItems.forEach(item -> excludedStorageKeys.addAll(item.storageKeys()));
     PauseContent content =
         new PauseContent(
             List.of(mount),
-            omittedKeys,
+            excludedStorageKeys,
             /* movedAsidePaths= */ Map.of(),
             /* items= */ List.of(),
             /* dependentChanges= */ List.of());
     // Assign even a mount that is refused below, so that the API planner leaves it alone.
     draft.assignToPause(path, content, isDataWritableByApi);
 
-    if (!MountConflicts.namespaceSurvives(mount, oldMounts, currentMounts())) {
+    if (!MountConflicts.namespaceStillExists(mount, oldMounts, currentMounts())) {
       draft.refuse(path, MergeSkipReason.NAMESPACE_DELETED.note());
       return;
     }
@@ -99,22 +99,23 @@ public final class PausePlanner {
       Note remark = SideEffect.REPLACES_EMPTY_MOUNT.note(emptyMount.tableEntry().type());
       difference =
           difference
-              .withRemarks(State.MISSING, List.of(remark))
-              .withLiveStateHash(emptyMount.uuid());
+              .plusRemarks(State.MISSING, List.of(remark))
+              .plusLiveValuesHash(emptyMount.uuid());
       difference = emptyMount.uuid().equals(mount.uuid()) ? difference : difference.asRecreated();
     }
-    draft.add(path, difference, /* isNamed= */ false, idIndexes.idChangesForMount(mount, replaced));
+    draft.add(
+        path, difference, /* hasExactPath= */ false, idIndexes.idChangesForMount(mount, replaced));
   }
 
-  private List<MountItem> trackAndListExcluded(NamespacedMount mount) throws IOException {
+  private List<MountItem> markSeenAndListExcluded(NamespacedMount mount) throws IOException {
     Selection selection = request.selection();
     if (!selection.excludesPartOf(mount.fullPathText())) {
       return List.of();
     }
     draft.pathMatches().markFound(selection, mount.fullPathText());
-    return MountItem.excludableIn(oldMounts, mount).stream()
-        .filter(
-            each -> !draft.pathMatches().trackAndIsSelected(selection, each.item().path().text()))
+    return MountItem.listIn(oldMounts, mount).stream()
+        .filter(each ->
+            !draft.pathMatches().markSeenAndIsSelected(selection, each.item().path().text()))
         .toList();
   }
 
@@ -124,7 +125,7 @@ public final class PausePlanner {
     SnapshotMounts now = currentMounts();
     if (!isRecoveredWhole(mount)
         && now.byUuid(mount.uuid()).isEmpty()
-        && MountConflicts.namespaceSurvives(mount, oldMounts, now)
+        && MountConflicts.namespaceStillExists(mount, oldMounts, now)
         && MountConflicts.find(now, mount, /* movedAsideUuids= */ Set.of())
             .blockerMessages()
             .isEmpty()
@@ -133,15 +134,15 @@ public final class PausePlanner {
     }
   }
 
-  public void planRecords(Map<RequestedPath, NamespacedMount> paths)
+  public void planPathsRoutedToPause(Map<RequestedPath, NamespacedMount> paths)
       throws IOException, InterruptedException {
     if (!paths.isEmpty()) {
-      new RecordPlanner(this, paths).planAll();
+      new RecordPlanner(this, paths).planPathsRoutedToPause();
     }
   }
 
   /** Skips mounts that the running cluster doesn't have in the same namespace. */
-  public void planItemsNeedingPause(Map<RequestedPath, NamespacedMount> paths)
+  public void planApiItemsNeedingPause(Map<RequestedPath, NamespacedMount> paths)
       throws IOException, InterruptedException {
     Map<RequestedPath, NamespacedMount> stillMountedPaths = new LinkedHashMap<>();
     for (Map.Entry<RequestedPath, NamespacedMount> path : paths.entrySet()) {
@@ -152,7 +153,7 @@ public final class PausePlanner {
       }
     }
     if (!stillMountedPaths.isEmpty()) {
-      new RecordPlanner(this, stillMountedPaths).planItemsNeedingPause();
+      new RecordPlanner(this, stillMountedPaths).planApiItemsNeedingPause();
     }
   }
 

@@ -26,7 +26,7 @@ public sealed interface TargetWarning {
    * After the restore, the cluster's next start needs an old version of the auto-unseal key, and
    * the CLI couldn't confirm that this version still works.
    */
-  record OldSealKey(String keyId, String reason) implements TargetWarning {}
+  record OldSealKey(String keyId, String decryptionError) implements TargetWarning {}
 
   /** The upload may exceed {@code http_read_timeout}. The timeout is empty if it is unreadable. */
   record SlowUpload(long bytes, Duration estimatedTime, Optional<Duration> timeout)

@@ -26,14 +26,14 @@ final class AccessDescriber {
 
   private final SnapshotMounts mounts;
 
-  private final Map<String, IdentityStore> identities = new HashMap<>();
+  private final Map<String, IdentityStore> identitiesByMountPrefix = new HashMap<>();
 
   private AccessDescriber(SnapshotMounts mounts) {
     this.mounts = mounts;
   }
 
   /** Lists recreated items first, and removed ones last. The diff is from snapshot to current. */
-  static List<Consequences.AccessEffect> describeChanges(
+  static List<Consequences.AccessEffect> describeEffects(
       UnsealedSnapshot snapshot,
       UnsealedSnapshot current,
       SnapshotDiff diff,
@@ -99,10 +99,10 @@ final class AccessDescriber {
   private List<String> describeIdentity(ChangedItem item) throws IOException {
     String prefix = item.parsedKey().mountStoragePrefix();
     IdentityStore store =
-        identities.containsKey(prefix)
-            ? identities.get(prefix)
+        identitiesByMountPrefix.containsKey(prefix)
+            ? identitiesByMountPrefix.get(prefix)
             : IdentityStore.read(mounts.snapshot(), prefix);
-    identities.put(prefix, store);
+    identitiesByMountPrefix.put(prefix, store);
     List<String> descriptions = new ArrayList<>();
     for (Identity identity : item.ids().stream().flatMap(id -> store.get(id).stream()).toList()) {
       List<String> parents = new ArrayList<>();

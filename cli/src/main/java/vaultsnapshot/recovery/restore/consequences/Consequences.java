@@ -22,7 +22,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  */
 public record Consequences(
     Optional<ItemChanges> itemChanges,
-    List<AccessEffect> accessChanges,
+    List<AccessEffect> accessEffects,
     RevertedCredentials revertedCredentials,
     LeaseChanges leaseChanges,
     SecretIdChanges secretIdChanges,
@@ -48,7 +48,7 @@ public record Consequences(
     SnapshotDiff diff = SnapshotDiff.between(snapshot, targetSnapshot.get(), DiffScope.EVERYTHING);
     return new Consequences(
         Optional.of(ItemChanges.of(diff)),
-        AccessDescriber.describeChanges(
+        AccessDescriber.describeEffects(
             snapshot, targetSnapshot.get(), diff, secretIdChanges.revivedIds()),
         RevertedCredentials.between(secrets, ExternallyUsedSecrets.read(targetSnapshot.get()), now),
         LeaseChanges.between(snapshot, targetSnapshot.get(), now),
@@ -61,7 +61,7 @@ public record Consequences(
   }
 
   /** Returns the tokens and leases that clients may hold now, but can't use after the restore. */
-  public List<Lease> lostLeases() {
+  public List<Lease> invalidatedLeases() {
     return Stream.concat(
             leaseChanges.expiringLeases().stream(), leaseChanges.forgottenLeases().stream())
         .toList();

@@ -61,7 +61,7 @@ record ExternallyUsedSecrets(
   /** A password for an external system. The times are empty if unknown or not scheduled. */
   record Password(
       String path, String hash, Optional<Instant> rotatedAt, Optional<Instant> nextRotationAt) {
-    boolean isRotationDue(Instant now) {
+    boolean isRotationOverdue(Instant now) {
       return nextRotationAt.filter(time -> !time.isAfter(now)).isPresent();
     }
   }

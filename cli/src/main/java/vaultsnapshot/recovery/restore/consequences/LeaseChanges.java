@@ -54,13 +54,13 @@ public record LeaseChanges(
     List<RootTokens.Token> rootTokens =
         revivedRootTokens(snapshot, current, unmatchedLeases.values());
     List<Lease> expiringLeases = new ArrayList<>();
-    List<Lease> orphanedLeases = new ArrayList<>();
+    List<Lease> forgottenLeases = new ArrayList<>();
     Leases.forEach(
         current,
         lease -> {
           Lease oldLease = unmatchedLeases.remove(lease.namespace() + lease.id());
           if (oldLease == null) {
-            orphanedLeases.add(lease);
+            forgottenLeases.add(lease);
           } else if (expiringOnRestore.contains(oldLease) && !lease.expiresBy(now)) {
             expiringLeases.add(oldLease);
           }
@@ -71,7 +71,7 @@ public record LeaseChanges(
         unmatchedLeases.values().stream()
             .filter(oldLease -> oldLease.isToken() && !expiringOnRestore.contains(oldLease))
             .toList();
-    return new LeaseChanges(expiringLeases, orphanedLeases, revivedTokens, rootTokens);
+    return new LeaseChanges(expiringLeases, forgottenLeases, revivedTokens, rootTokens);
   }
 
   private static Map<String, Lease> readLeasesById(UnsealedSnapshot snapshot) throws IOException {

@@ -58,7 +58,9 @@ public record RevertedCredentials(
     for (Map.Entry<String, Password> entry : current.passwords().entrySet()) {
       Password old = snapshot.passwords().get(entry.getKey());
       // Leave out a role that is due for rotation, because it gets a new password anyway.
-      if (old != null && !old.isRotationDue(now) && revertsToOlderPassword(old, entry.getValue())) {
+      if (old != null
+          && !old.isRotationOverdue(now)
+          && revertsToOlderPassword(old, entry.getValue())) {
         passwords.add(entry.getValue().path());
       }
     }
@@ -97,9 +99,9 @@ public record RevertedCredentials(
     boolean replacesVersions =
         key.oldestVersion() > old.oldestVersion()
             || versions.stream().anyMatch(old.versions()::containsKey);
-    Recoverability repair =
+    Recoverability recoverability =
         replacesVersions ? Recoverability.REPLACES_VERSIONS : Recoverability.SAFE;
-    return Optional.of(new LostKey(key.path(), versions, key.path(), List.of(), repair));
+    return Optional.of(new LostKey(key.path(), versions, key.path(), List.of(), recoverability));
   }
 
   private static List<String> missingNamespaces(String namespace, ExternallyUsedSecrets snapshot) {
@@ -134,7 +136,7 @@ public record RevertedCredentials(
 
   private static List<String> overdueRoles(ExternallyUsedSecrets snapshot, Instant now) {
     return snapshot.passwords().values().stream()
-        .filter(password -> password.isRotationDue(now))
+        .filter(password -> password.isRotationOverdue(now))
         .map(Password::path)
         .sorted()
         .toList();
@@ -145,8 +147,8 @@ public record RevertedCredentials(
     return !lostKeys.isEmpty() || !revertedPasswords.isEmpty();
   }
 
-  public List<LostKey> lostKeys(Recoverability repair) {
-    return lostKeys.stream().filter(key -> key.recoverability() == repair).toList();
+  public List<LostKey> lostKeys(Recoverability recoverability) {
+    return lostKeys.stream().filter(key -> key.recoverability() == recoverability).toList();
   }
 
   /** Returns what one {@code recover} can copy from the pre-restore backup without any loss. */

@@ -51,7 +51,7 @@ public record SecretIdChanges(
     NavigableSet<String> rolesNeedingNewIds = new TreeSet<>(old.rolesWithUseLimit());
     if (current.isPresent()) {
       Set<String> validKeys = read(current.get(), now).validSecretIdKeys();
-      List<String> prefixes = appRoleMountsIn(snapshot);
+      List<String> prefixes = appRoleStoragePrefixes(snapshot);
       revivedIds.addAll(SecretId.readAll(snapshot, prefixes, key -> !validKeys.contains(key), now));
       validKeys.stream()
           .filter(key -> !old.validSecretIdKeys().contains(key))
@@ -62,7 +62,7 @@ public record SecretIdChanges(
     return new SecretIdChanges(revivedIds, rolesNeedingNewIds, hasRoles);
   }
 
-  private static List<String> appRoleMountsIn(UnsealedSnapshot snapshot) throws IOException {
+  private static List<String> appRoleStoragePrefixes(UnsealedSnapshot snapshot) throws IOException {
     SnapshotMounts mounts = new SnapshotMounts(snapshot);
     return mounts.all().stream()
         .filter(mount -> mount.tableEntry().type().equals("approle"))
@@ -74,7 +74,7 @@ public record SecretIdChanges(
     AppRoleIndex appRoles = new AppRoleIndex(new HashMap<>(), new HashSet<>(), new HashSet<>());
     StorageKeyParser keyParser = new StorageKeyParser(snapshot);
     snapshot.scan(
-        appRoleMountsIn(snapshot),
+        appRoleStoragePrefixes(snapshot),
         (key, content) -> {
           ParsedStorageKey parsedKey = keyParser.parse(key);
           RecordFormat format = parsedKey.type().format();

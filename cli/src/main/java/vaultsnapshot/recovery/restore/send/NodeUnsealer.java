@@ -19,7 +19,7 @@ final class NodeUnsealer {
   private final TargetCluster target;
 
   /** The unsealed nodes, by advertised address. They have reloaded all data, so need no restart. */
-  private final Set<URI> unsealedNodes = new HashSet<>();
+  private final Set<URI> unsealedAddresses = new HashSet<>();
 
   /** The session must be unpinned, because a pinned one can only reach an active node. */
   NodeUnsealer(VaultSession session, TargetCluster target) {
@@ -29,7 +29,7 @@ final class NodeUnsealer {
 
   /** A shared address doesn't count, because a load balancer hides which node was unsealed. */
   boolean hasUnsealed(URI node) {
-    return unsealedNodes.contains(node) && Collections.frequency(target.addresses(), node) == 1;
+    return unsealedAddresses.contains(node) && Collections.frequency(target.addresses(), node) == 1;
   }
 
   /** Returns whether every node at a trusted address has been unsealed, now or earlier. */
@@ -40,9 +40,9 @@ final class NodeUnsealer {
       URI node = address.equals(target.advertisedAddress()) ? session.node().address() : address;
       if (session.client().isTrusted(node)) {
         if (sendKeysIfSealed(node, keys)) {
-          unsealedNodes.add(address);
+          unsealedAddresses.add(address);
         }
-        areAllUnsealed &= unsealedNodes.contains(address);
+        areAllUnsealed &= unsealedAddresses.contains(address);
       }
     }
     return areAllUnsealed;

@@ -57,7 +57,7 @@ public final class Restore {
   private final VaultSession callerSession;
 
   /** It starts at the receiving node, but has no pin, because another node can become active. */
-  private final VaultSession unpinned;
+  private final VaultSession receiverSession;
 
   private final TargetCluster target;
   private final NetworkSpeed networkSpeed;
@@ -90,19 +90,19 @@ public final class Restore {
       Consumer<RestoreStage> progress,
       Poller poller) {
     this.callerSession = callerSession;
-    this.unpinned = SessionPinning.unpinned(callerSession);
+    this.receiverSession = SessionPinning.unpinned(callerSession);
     this.networkSpeed = networkSpeed;
     this.target = target;
     this.progress = progress;
     this.poller = poller;
-    this.unsealer = new NodeUnsealer(unpinned, target);
+    this.unsealer = new NodeUnsealer(receiverSession, target);
     this.errors = new RestoreErrors(target);
     this.activeNode = callerSession.node();
   }
 
   /** Returns a session with the node that was most recently seen to be active. */
   public VaultSession session() {
-    return unpinned.withNode(activeNode);
+    return receiverSession.withNode(activeNode);
   }
 
   /** You can call this after a failure too. */
@@ -144,7 +144,7 @@ public final class Restore {
       throws IOException, InterruptedException {
     progress.accept(RestoreStage.SENDING);
     VaultSession uploadSession = ActiveNodeRoute.pinForRestore(callerSession, target);
-    uploadSession.client().recheckActiveNode(unpinned.node());
+    uploadSession.client().recheckActiveNode(receiverSession.node());
     receiverAddress = readLeaderAddress();
 
     // A forced restore can leave a Shamir node sealed, and then the marker can't be read. So wait
@@ -157,7 +157,7 @@ public final class Restore {
     }
 
     new RestoreUpload(uploadSession, target, networkSpeed, poller, marker, effect)
-        .run(unpinned, archiveOpener, sizeBytes, force, beforeLastBytes);
+        .run(receiverSession, archiveOpener, sizeBytes, force, beforeLastBytes);
 
     progress.accept(RestoreStage.APPLYING);
     Instant startDeadline = poller.clock().instant().plus(GRACE_PERIOD);
@@ -178,7 +178,7 @@ public final class Restore {
   }
 
   private boolean pollSealed() throws IOException, InterruptedException {
-    nodeSealedItself = isSealed(unpinned.node().address());
+    nodeSealedItself = isSealed(receiverSession.node().address());
     return nodeSealedItself;
   }
 
@@ -194,7 +194,7 @@ public final class Restore {
     boolean isOverdue = poller.clock().instant().isAfter(startDeadline);
     try {
       boolean isMarkerGone =
-          !isSealed(unpinned.node().address()) && !marker.existsOn(shortTimeoutSession());
+          !isSealed(receiverSession.node().address()) && !marker.existsOn(shortTimeoutSession());
       // Check the seal again, because the node can seal itself while the marker is being read.
       if (pollSealed()) {
         return true;
@@ -281,7 +281,7 @@ public final class Restore {
 
   /** Nodes don't respond while they apply the snapshot, so a poll needs a short timeout. */
   private VaultSession shortTimeoutSession() {
-    return unpinned.withTimeout(SHORT_TIMEOUT);
+    return receiverSession.withTimeout(SHORT_TIMEOUT);
   }
 
   /**

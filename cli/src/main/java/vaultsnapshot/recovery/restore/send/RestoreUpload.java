@@ -39,7 +39,7 @@ final class RestoreUpload {
 
   private final VaultSession uploadSession;
   private final TargetCluster target;
-  private final NetworkSpeed network;
+  private final NetworkSpeed networkSpeed;
   private final Poller poller;
   private final OldDataMarker marker;
 
@@ -53,13 +53,13 @@ final class RestoreUpload {
   RestoreUpload(
       VaultSession uploadSession,
       TargetCluster target,
-      NetworkSpeed network,
+      NetworkSpeed networkSpeed,
       Poller poller,
       OldDataMarker marker,
       AtomicReference<RestoreEffect> effect) {
     this.uploadSession = uploadSession;
     this.target = target;
-    this.network = network;
+    this.networkSpeed = networkSpeed;
     this.poller = poller;
     this.marker = marker;
     this.effect = effect;
@@ -74,10 +74,10 @@ final class RestoreUpload {
       IoSupplier<InputStream> snapshot,
       long sizeBytes,
       boolean force,
-      IoRunnable finalCheck)
+      IoRunnable beforeLastBytes)
       throws IOException, InterruptedException {
     try {
-      sendToActiveNode(snapshot, sizeBytes, force, finalCheck);
+      sendToActiveNode(snapshot, sizeBytes, force, beforeLastBytes);
     } catch (IOException failure) {
       if (isRefusalUnconfirmed) {
         confirmRefusal(unpinned, failure);
@@ -91,12 +91,12 @@ final class RestoreUpload {
    * balancer could pick the same standby each time.
    */
   private void sendToActiveNode(
-      IoSupplier<InputStream> snapshot, long sizeBytes, boolean force, IoRunnable finalCheck)
+      IoSupplier<InputStream> snapshot, long sizeBytes, boolean force, IoRunnable beforeLastBytes)
       throws IOException, InterruptedException {
     for (int attempt = 1; effect.get() != RestoreEffect.ACCEPTED; attempt++) {
       Instant start = poller.clock().instant();
       try (InputStream archive = snapshot.get()) {
-        sendOnce(archive, sizeBytes, force, finalCheck);
+        sendOnce(archive, sizeBytes, force, beforeLastBytes);
       } catch (VaultException failure) {
         if (!mayReachStandby() || !StandbyRejection.mayHaveCaused(failure, elapsedSince(start))) {
           throw failure;
@@ -111,13 +111,14 @@ final class RestoreUpload {
     }
   }
 
-  private void sendOnce(InputStream snapshot, long sizeBytes, boolean force, IoRunnable finalCheck)
+  private void sendOnce(
+      InputStream snapshot, long sizeBytes, boolean force, IoRunnable beforeLastBytes)
       throws IOException, InterruptedException {
     AtomicBoolean hasCheckFailed = new AtomicBoolean();
     IoRunnable trackedCheck =
         () -> {
           try {
-            finalCheck.run();
+            beforeLastBytes.run();
           } catch (IOException refused) {
             hasCheckFailed.set(true);
             throw refused;
@@ -152,7 +153,7 @@ final class RestoreUpload {
   private InputStream holdBackEnd(InputStream snapshot, long sizeBytes, IoRunnable check) {
     Instant start = poller.clock().instant();
     IoRunnable awaitDelivery =
-        () -> poller.sleeper().sleep(network.bufferDrainTime(elapsedSince(start)));
+        () -> poller.sleeper().sleep(networkSpeed.bufferDrainTime(elapsedSince(start)));
     InputStream archive =
         mayReachStandby()
             ? StandbyRejection.withConnectionProbes(

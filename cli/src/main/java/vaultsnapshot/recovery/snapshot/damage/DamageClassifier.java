@@ -97,7 +97,7 @@ final class DamageClassifier {
     switch (record.type().format()) {
       case JSON, SETTINGS, KV_V1_SECRET, APP_ROLE, OIDC_KEY, UNKNOWN ->
           put(record, record.path(), "", ReadEffect.ITEM_UNREADABLE);
-      case SECONDARY ->
+      case SECONDARY_RECORD ->
           put(record, record.path(), record.relativeKey(), ReadEffect.ITEM_UNREADABLE);
       case JSON_BY_ID, SALT_OR_KEY, KV_SETTINGS, IDENTITIES ->
           put(record, mount, record.relativeKey(), ReadEffect.ITEM_UNREADABLE);
@@ -139,7 +139,7 @@ final class DamageClassifier {
       NamespaceReader namespace, KvMount kv, List<ParsedStorageKey> records) throws IOException {
     Optional<KvPathCipher> pathCipher = KvPathCipher.of(namespace, kv);
     for (ParsedStorageKey record : records) {
-      if (pathCipher.isPresent() && record.storageKey().startsWith(kv.secretIndexPrefix())) {
+      if (pathCipher.isPresent() && record.storageKey().startsWith(kv.secretsPrefix())) {
         Optional<String> name = pathCipher.get().decryptPath(record.storageKey());
         if (name.isPresent()) {
           put(record, record.mountPath() + name.get(), "metadata", ReadEffect.ITEM_UNREADABLE);
@@ -149,11 +149,11 @@ final class DamageClassifier {
   }
 
   private void classifyKvVersions(KvMount kv) throws IOException {
-    String saltKey = kv.rootStoragePrefix() + "salt";
+    String saltKey = kv.entriesPrefix() + "salt";
     byte[] saltBytes = intactView.readRecords(Set.of(saltKey)).getOrDefault(saltKey, new byte[0]);
     String salt = new String(saltBytes, StandardCharsets.UTF_8);
     intactView.scan(
-        List.of(kv.secretIndexPrefix()),
+        List.of(kv.secretsPrefix()),
         (metadataKey, content) -> {
           KvMetadata metadata = KvMetadata.read(metadataKey, content.read());
           for (long version : metadata.undestroyedVersions()) {
@@ -176,7 +176,8 @@ final class DamageClassifier {
         StoredItem.find(intactView, keyParser, List.of(prefix + "role"), (_, _) -> true).values()) {
       role.secretIdPrefix()
           .ifPresent(secretIdPrefix -> rolesBySecretIdPrefix.put(secretIdPrefix, role.path()));
-      if (role.records().keySet().stream().noneMatch(key -> key.startsWith(prefix + "role_id/"))) {
+      if (role.contentsByKey().keySet().stream()
+          .noneMatch(key -> key.startsWith(prefix + "role_id/"))) {
         rolesWithoutRoleId.add(role.path());
       }
     }

@@ -31,7 +31,7 @@ public final class DamagedItems {
 
   public DamagedItems(UnsealedSnapshot firstSnapshot, List<DamagedRecords> damageOfOthers)
       throws IOException {
-    add(firstSnapshot, DamagedRecords.ofView(firstSnapshot));
+    add(firstSnapshot, DamagedRecords.hiddenIn(firstSnapshot));
     for (DamagedRecords damage : damageOfOthers) {
       add(firstSnapshot, damage);
     }

@@ -47,30 +47,29 @@ public record DamagedRecords(List<DamagedRecord> records, boolean isInCluster) {
    * Saves time by skipping the records that are identical in {@code scanned}, if that is undamaged.
    * It must come from {@link #viewWithoutDamage}, or its damage is unknown and gets skipped too.
    */
-  public static DamagedRecords findInSnapshot(UnsealedSnapshot snapshot, UnsealedSnapshot checked)
+  public static DamagedRecords findInSnapshot(UnsealedSnapshot snapshot, UnsealedSnapshot scanned)
       throws IOException {
-    return snapshot.hasCompleteKeyring() && isIntact(checked)
-        ? new DamagedRecords(DecryptionScan.findDamage(snapshot, checked), /* isInCluster= */ false)
+    return snapshot.hasCompleteKeyring() && isIntact(scanned)
+        ? new DamagedRecords(DecryptionScan.findDamage(snapshot, scanned), /* isInCluster= */ false)
         : findInSnapshot(snapshot);
   }
 
-  public static DamagedRecords findInLiveSnapshot(UnsealedSnapshot freshSnapshot)
-      throws IOException {
+  public static DamagedRecords findInCluster(UnsealedSnapshot freshSnapshot) throws IOException {
     return new DamagedRecords(DecryptionScan.findDamage(freshSnapshot), /* isInCluster= */ true);
   }
 
   /** Saves time by skipping the records that are identical in {@code scanned}, if undamaged. */
-  public static DamagedRecords findInLiveSnapshot(
-      UnsealedSnapshot freshSnapshot, UnsealedSnapshot checked) throws IOException {
-    return isIntact(checked)
+  public static DamagedRecords findInCluster(
+      UnsealedSnapshot freshSnapshot, UnsealedSnapshot scanned) throws IOException {
+    return isIntact(scanned)
         ? new DamagedRecords(
-            DecryptionScan.findDamage(freshSnapshot, checked), /* isInCluster= */ true)
-        : findInLiveSnapshot(freshSnapshot);
+            DecryptionScan.findDamage(freshSnapshot, scanned), /* isInCluster= */ true)
+        : findInCluster(freshSnapshot);
   }
 
-  private static boolean isIntact(UnsealedSnapshot checked) {
+  private static boolean isIntact(UnsealedSnapshot scanned) {
     // Without the newest encryption key, the check has decrypted nothing.
-    return checked.hasCompleteKeyring() && ofView(checked).isEmpty();
+    return scanned.hasCompleteKeyring() && hiddenIn(scanned).isEmpty();
   }
 
   /**
@@ -91,7 +90,7 @@ public record DamagedRecords(List<DamagedRecord> records, boolean isInCluster) {
   }
 
   /** Returns all damage of a result of {@link #viewWithoutDamage}, and none for other snapshots. */
-  public static DamagedRecords ofView(UnsealedSnapshot snapshot) {
+  public static DamagedRecords hiddenIn(UnsealedSnapshot snapshot) {
     return snapshot.archive() instanceof View view
         ? view.damage()
         : new DamagedRecords(List.of(), /* isInCluster= */ false);

@@ -40,7 +40,7 @@ public record DecryptionScan(
   }
 
   /** Tallies only the records for which {@code tryDecrypt} fails. It runs on several threads. */
-  private static DecryptionScan of(UnsealedSnapshot snapshot, Predicate<EntryReader> tryFirst)
+  private static DecryptionScan of(UnsealedSnapshot snapshot, Predicate<EntryReader> tryDecrypt)
       throws IOException {
     EncryptionExpectations expectations = new EncryptionExpectations(snapshot);
     boolean hasKnownFormat = expectations.hasKnownFormat();
@@ -49,8 +49,8 @@ public record DecryptionScan(
         snapshot.archive().open(),
         reader -> {
           Tally tally = new Tally(snapshot.keyring(), expectations, hasKnownFormat);
-          while (reader.nextUnder("")) {
-            if (!tryFirst.test(reader)) {
+          while (reader.nextWithPrefix("")) {
+            if (!tryDecrypt.test(reader)) {
               tally.check(reader);
             }
           }
@@ -91,7 +91,7 @@ public record DecryptionScan(
     Tally tally = new Tally(snapshot.keyring(), expectations, expectations.hasKnownFormat());
     try (EntryReader reader = new EntryReader(snapshot.archive().open());
         EntryReader intactReader = new EntryReader(intact.archive().open())) {
-      while (reader.nextUnder("")) {
+      while (reader.nextWithPrefix("")) {
         if (advanceToIdentical(reader, intactReader)) {
           reader.cursor().skipIdenticalEntries(intactReader.cursor());
         } else if (!decryptAndNoteDeletionTime(snapshot, reader)) {
@@ -128,7 +128,7 @@ public record DecryptionScan(
   private static boolean advanceToIdentical(EntryReader record, EntryReader intactReader)
       throws IOException {
     while (!Arrays.equals(record.serializedEntry(), intactReader.serializedEntry())) {
-      if (intactReader.key().compareTo(record.key()) >= 0 || !intactReader.nextUnder("")) {
+      if (intactReader.key().compareTo(record.key()) >= 0 || !intactReader.nextWithPrefix("")) {
         return false;
       }
     }
@@ -157,7 +157,7 @@ public record DecryptionScan(
       byte[] value = record.value();
       Expectation expectation = expectations.expectationFor(key);
       boolean hasHeader = Keyring.looksEncrypted(value);
-      if (expectation == Expectation.SEPARATE_KEYRING) {
+      if (expectation == Expectation.SKIPPED_NAMESPACE) {
         otherKeyringCount++;
       } else if (!hasHeader && expectation != Expectation.ENCRYPTED) {
         unencryptedCount++;

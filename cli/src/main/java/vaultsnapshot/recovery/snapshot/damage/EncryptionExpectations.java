@@ -32,7 +32,7 @@ final class EncryptionExpectations {
      */
     ENCRYPTED_IF_HEADER,
     /** The record isn't checked: its namespace has its own keys, or is being deleted or damaged. */
-    SEPARATE_KEYRING,
+    SKIPPED_NAMESPACE,
     /** It is tried, but may fail to decrypt, like a large write's chunks or a disabled mount. */
     ANY_FORM
   }
@@ -79,7 +79,7 @@ final class EncryptionExpectations {
     int endOfNamespace =
         key.startsWith(NAMESPACES_PREFIX) ? key.indexOf('/', NAMESPACES_PREFIX.length()) + 1 : 0;
     if (endOfNamespace > 0 && !namespacePrefixes.contains(key.substring(0, endOfNamespace))) {
-      return Expectation.SEPARATE_KEYRING;
+      return Expectation.SKIPPED_NAMESPACE;
     }
     String relativeKey = key.substring(endOfNamespace);
     if (relativeKey.startsWith("core/")) {

@@ -45,9 +45,9 @@ public final class AuditDevices {
     }
     edits.copyFrom(target, TABLE_KEYS);
     describeAll(target).forEach(device -> report.addPrerequisite(MUST_BE_WRITABLE_MESSAGE, device));
-    edits.delete(SALT_PREFIX);
+    edits.deleteKeyOrPrefix(SALT_PREFIX);
     try (EntryReader reader = new EntryReader(target.archive().open())) {
-      while (reader.nextUnder(SALT_PREFIX)) {
+      while (reader.nextWithPrefix(SALT_PREFIX)) {
         target.keyring().tryDecrypt(reader).ifPresent(salt -> edits.put(reader.key(), salt));
       }
     }

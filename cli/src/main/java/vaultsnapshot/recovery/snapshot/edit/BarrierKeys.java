@@ -9,7 +9,7 @@ import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
-import vaultsnapshot.recovery.snapshot.storage.TestCopyKeys;
+import vaultsnapshot.recovery.snapshot.storage.KeysForTestCopy;
 
 /** Gives a rewritten snapshot its root key and keyring, under the target cluster's seal. */
 final class BarrierKeys {
@@ -27,15 +27,15 @@ final class BarrierKeys {
       throws IOException {
     EntryEdits edits = new EntryEdits(snapshot);
     edits.putAsStored(
-        SealedSnapshot.ROOT_KEY_ENTRY,
+        SealedSnapshot.SEALED_ROOT_KEY_ENTRY,
         Optional.of(target.sealKeys().encrypt(snapshot.keyMaterial().rootKeyJson())));
     return edits;
   }
 
-  /** Replaces the snapshot's keys with {@link TestCopyKeys}, and re-encrypts every entry. */
-  static EntryEdits rekeyForCopy(UnsealedSnapshot snapshot, UnsealedSnapshot target)
+  /** Replaces the snapshot's keys with {@link KeysForTestCopy}, and re-encrypts every entry. */
+  static EntryEdits rekeyForTestCopy(UnsealedSnapshot snapshot, UnsealedSnapshot target)
       throws IOException {
-    TestCopyKeys keys = target.keysForTestCopy();
+    KeysForTestCopy keys = target.keysForTestCopy();
     byte[] sourceRootKey = SealedSnapshot.parseRootKey(snapshot.keyMaterial().rootKeyJson());
     byte[] rootKey = keys.derive(sourceRootKey);
     byte[] rootKeyJson = SealedSnapshot.serializeRootKey(rootKey);
@@ -45,11 +45,13 @@ final class BarrierKeys {
               Objects.requireNonNull(snapshot.rawCoreEntries().get(Keyring.STORAGE_KEY)),
               sourceRootKey);
       EntryEdits edits = new EntryEdits(snapshot, Optional.of(new Keyring(keyringEntry, rootKey)));
-      List.of(VAULT_ROOT_KEY_ENTRY, OPENBAO_ROOT_KEY_ENTRY, UPGRADE_PREFIX).forEach(edits::delete);
+      List.of(VAULT_ROOT_KEY_ENTRY, OPENBAO_ROOT_KEY_ENTRY, UPGRADE_PREFIX)
+          .forEach(edits::deleteKeyOrPrefix);
       edits.putAsStored(Keyring.STORAGE_KEY, Optional.of(keyringEntry));
       edits.putAsStored(
-          SealedSnapshot.ROOT_KEY_ENTRY, Optional.of(target.sealKeys().encrypt(rootKeyJson)));
-      edits.put(rootKeyStorageKeyOf(target), TestCopyKeys.rootKeyRecord(rootKey));
+          SealedSnapshot.SEALED_ROOT_KEY_ENTRY,
+          Optional.of(target.sealKeys().encrypt(rootKeyJson)));
+      edits.put(rootKeyStorageKeyOf(target), KeysForTestCopy.rootKeyRecord(rootKey));
       return edits;
     } finally {
       List.of(sourceRootKey, rootKey, rootKeyJson).forEach(key -> Arrays.fill(key, (byte) 0));

@@ -109,8 +109,8 @@ public final class ConfigFileDeclarations {
     for (Plugin plugin : Plugin.registeredIn(snapshot.rawCoreEntries().keySet())) {
       // Skip the registrations that the rewrite has already replaced with the target's own.
       if (plugins.contains(plugin) != sourcePlugins.contains(plugin)
-          && !edits.isSuperseded(plugin.registrationKey())) {
-        edits.delete(plugin.registrationKey());
+          && !edits.isDeletedOrReplaced(plugin.registrationKey())) {
+        edits.deleteKeyOrPrefix(plugin.registrationKey());
         report.addSkipped(
             plugins.contains(plugin)
                 ? "Plugin registrations that this cluster's configuration file already declares"

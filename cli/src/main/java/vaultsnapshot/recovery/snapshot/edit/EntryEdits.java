@@ -29,7 +29,7 @@ final class EntryEdits implements RewrittenArchive.EntryWriter {
    * The removed storage keys and prefixes. No element lies under another element's prefix, so a
    * single {@code floor} lookup shows whether a storage key is removed.
    */
-  private final NavigableSet<String> supersededKeys = new TreeSet<>();
+  private final NavigableSet<String> deletedOrReplacedKeys = new TreeSet<>();
 
   /** The writers of the new entries, by storage key or prefix, in archive order. */
   private final TreeMap<byte[], RewrittenArchive.EntryWriter> addedWriters =
@@ -56,24 +56,24 @@ final class EntryEdits implements RewrittenArchive.EntryWriter {
 
   /** Returns whether the entry is removed and not replaced. Streamed replacements don't count. */
   boolean isDeleted(String key) {
-    return isSuperseded(key) && !addedValueSize.containsKey(key);
+    return isDeletedOrReplaced(key) && !addedValueSize.containsKey(key);
   }
 
   /** A key that ends with a slash is a prefix. */
-  void delete(String key) {
-    if (isSuperseded(key)) {
+  void deleteKeyOrPrefix(String key) {
+    if (isDeletedOrReplaced(key)) {
       return;
     }
     if (key.endsWith("/")) {
       // '0' is the character after '/', so this range covers everything under the prefix.
-      supersededKeys.subSet(key, key.substring(0, key.length() - 1) + "0").clear();
+      deletedOrReplacedKeys.subSet(key, key.substring(0, key.length() - 1) + "0").clear();
     }
-    supersededKeys.add(key);
+    deletedOrReplacedKeys.add(key);
   }
 
   /** Adds or replaces an entry without encrypting it. An absent value removes the entry. */
   void putAsStored(String key, Optional<byte[]> value) {
-    delete(key);
+    deleteKeyOrPrefix(key);
     if (value.isPresent()) {
       replacePrefix(key, out -> RewrittenArchive.writeEntry(out, key, value.get()));
       addedValueSize.put(key, value.get().length);
@@ -86,7 +86,7 @@ final class EntryEdits implements RewrittenArchive.EntryWriter {
 
   /** Replaces everything under a prefix with entries that may not fit in memory. */
   void replacePrefix(String prefix, RewrittenArchive.EntryWriter entries) {
-    delete(prefix);
+    deleteKeyOrPrefix(prefix);
     addedWriters.put(prefix.getBytes(StandardCharsets.UTF_8), entries);
   }
 
@@ -113,14 +113,14 @@ final class EntryEdits implements RewrittenArchive.EntryWriter {
 
   /** Adding an entry first deletes its key, and tokens are dropped only after their leases. */
   boolean isEmpty() {
-    return supersededKeys.isEmpty();
+    return deletedOrReplacedKeys.isEmpty();
   }
 
-  boolean isSuperseded(String key) {
+  boolean isDeletedOrReplaced(String key) {
     if (droppedTokens.isPresent() && droppedTokens.get().ownsKey(key)) {
       return true;
     }
-    String floorKey = supersededKeys.floor(key);
+    String floorKey = deletedOrReplacedKeys.floor(key);
     return floorKey != null
         && (floorKey.endsWith("/") ? key.startsWith(floorKey) : key.equals(floorKey));
   }
@@ -139,13 +139,13 @@ final class EntryEdits implements RewrittenArchive.EntryWriter {
   private void write(OutputStream out, Optional<Keyring> keyring) throws IOException {
     TreeMap<byte[], RewrittenArchive.EntryWriter> pending = new TreeMap<>(addedWriters);
     try (EntryReader reader = new EntryReader(snapshot.archive().open())) {
-      while (reader.nextUnder("")) {
+      while (reader.nextWithPrefix("")) {
         String key = reader.key();
         byte[] keyBytes = key.getBytes(StandardCharsets.UTF_8);
         while (!pending.isEmpty() && Arrays.compareUnsigned(pending.firstKey(), keyBytes) < 0) {
           pending.pollFirstEntry().getValue().writeTo(out);
         }
-        if (!isSuperseded(key)) {
+        if (!isDeletedOrReplaced(key)) {
           RewrittenArchive.writeEntry(
               out,
               keyring.isPresent()

@@ -74,7 +74,7 @@ record MergeVerification(
 
     try (EntryReader written = new EntryReader(merged.archive().open());
         EntryReader paused = new EntryReader(pausedSnapshot.archive().open())) {
-      while (written.nextUnder("")) {
+      while (written.nextWithPrefix("")) {
         String key = written.key();
         if (isUnderAny(recoveredPrefixes, key)) {
           RewrittenArchive.writeEntry(hashingStream, written.serializedEntry());
@@ -121,7 +121,7 @@ record MergeVerification(
   /** Moves the reader to the next matching entry. Returns false if there is none. */
   private static boolean advanceTo(EntryReader reader, Predicate<String> keyFilter)
       throws IOException {
-    while (reader.nextUnder("")) {
+    while (reader.nextWithPrefix("")) {
       if (keyFilter.test(reader.key())) {
         return true;
       }

@@ -58,7 +58,7 @@ public record MountConflicts(
                     .formatted(commandFor(other.tableEntry())));
       }
     }
-    for (String namespace : current.snapshot().namespacePaths()) {
+    for (String namespace : current.snapshot().namespacePathPrefixes()) {
       if (!recovered.namespacePrefix().startsWith(namespace) && overlap(namespace, path)) {
         blockerMessages.add(
             overlapMessage("the namespace " + namespace, path)
@@ -69,7 +69,7 @@ public record MountConflicts(
   }
 
   /** Returns whether the mount's namespace still exists. A recreated one has a new prefix. */
-  public static boolean namespaceSurvives(
+  public static boolean namespaceStillExists(
       NamespacedMount mount, SnapshotMounts older, SnapshotMounts current) {
     return current
         .namespace(mount.namespace())

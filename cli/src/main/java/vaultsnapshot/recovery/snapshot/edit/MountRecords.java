@@ -27,7 +27,7 @@ final class MountRecords {
   private final Keyring clusterKeyring;
   private final List<String> prefixes;
   private final Set<String> leftOutKeys;
-  private final Map<String, byte[]> markedValues;
+  private final Map<String, byte[]> valuesToRotate;
 
   /** Copies the re-encrypted records from a temporary file, by their mount's storage prefix. */
   private final Map<String, RewrittenArchive.EntryWriter> reencrypted = new HashMap<>();
@@ -38,7 +38,7 @@ final class MountRecords {
   /**
    * Reads the records once, to get their size and hash.
    *
-   * @param markedValues the encrypted values that replace those of static roles and library
+   * @param valuesToRotate the encrypted values that replace those of static roles and library
    *     check-outs, by storage key. They are marked as needing a rotation
    */
   MountRecords(
@@ -46,13 +46,13 @@ final class MountRecords {
       Keyring clusterKeyring,
       List<String> prefixes,
       Set<String> leftOutKeys,
-      Map<String, byte[]> markedValues)
+      Map<String, byte[]> valuesToRotate)
       throws IOException {
     this.older = older;
     this.clusterKeyring = clusterKeyring;
     this.prefixes = EntryReader.inArchiveOrder(prefixes);
     this.leftOutKeys = leftOutKeys;
-    this.markedValues = markedValues;
+    this.valuesToRotate = valuesToRotate;
     RewrittenArchive.CountingOutputStream counter = new RewrittenArchive.CountingOutputStream();
     MessageDigest digest = Sha256.newDigest();
     OutputStream out = new DigestOutputStream(counter, digest);
@@ -115,9 +115,9 @@ final class MountRecords {
   private void writeRecords(
       EntryReader reader, String prefix, Function<EntryReader, byte[]> serializer, OutputStream to)
       throws IOException {
-    while (reader.nextUnder(prefix)) {
+    while (reader.nextWithPrefix(prefix)) {
       if (!leftOutKeys.contains(reader.key())) {
-        byte[] value = markedValues.get(reader.key());
+        byte[] value = valuesToRotate.get(reader.key());
         if (value == null) {
           RewrittenArchive.writeEntry(to, serializer.apply(reader));
         } else {

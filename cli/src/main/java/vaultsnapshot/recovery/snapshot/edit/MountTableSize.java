@@ -24,7 +24,7 @@ public record MountTableSize(int bytes, boolean isBuiltByCli) {
   public static MountTableSize read(InputStream archive) throws IOException {
     int largest = 0;
     try (EntryReader reader = new EntryReader(archive)) {
-      while (reader.nextUnder("core/")) {
+      while (reader.nextWithPrefix("core/")) {
         if (MountTables.TABLE_KEYS.contains(reader.key())) {
           largest = Math.max(largest, reader.value().length);
         }

@@ -23,13 +23,13 @@ record MountTableWriter(MountTables tables, EntryEdits edits) {
    */
   void write(List<Mount> mounts, boolean needsVaultFormat) throws IOException {
     for (String table : MountTables.TABLE_KEYS) {
-      List<Mount> wanted =
+      List<Mount> tableMounts =
           mounts.stream().filter(mount -> mount.tableName().equals(table)).toList();
-      write(table, wanted, needsVaultFormat);
+      write(table, tableMounts, needsVaultFormat);
     }
   }
 
-  private void write(String table, List<Mount> wantedMounts, boolean needsVaultFormat)
+  private void write(String table, List<Mount> tableMounts, boolean needsVaultFormat)
       throws IOException {
     String tableKey = tables.storagePrefix() + table;
     Map<String, List<Mount>> entries = tables.mountsByStorageKey(table);
@@ -37,21 +37,21 @@ record MountTableWriter(MountTables tables, EntryEdits edits) {
     List<Mount> previous = entries.getOrDefault(tableKey, List.of());
     List<Mount> wholeTableMounts =
         needsVaultFormat
-            ? wantedMounts
-            : previous.stream().filter(Set.copyOf(wantedMounts)::contains).toList();
+            ? tableMounts
+            : previous.stream().filter(Set.copyOf(tableMounts)::contains).toList();
     boolean isConverting = needsVaultFormat && !tables.hasVaultFormat();
     if (isConverting || !wholeTableMounts.equals(previous)) {
       edits.put(tableKey, serializeWholeTable(table, wholeTableMounts, isConverting));
     }
     // Give each mount that isn't in the whole-table entry an entry of its own, which is OpenBao's
     // format. Keep the existing entries of these mounts, and remove all other per-mount entries.
-    Set<Mount> separateMounts = new HashSet<>(wantedMounts);
+    Set<Mount> separateMounts = new HashSet<>(tableMounts);
     wholeTableMounts.forEach(separateMounts::remove);
     entries.remove(tableKey);
     entries.forEach((key, listedMounts) -> {
-      boolean isWanted = separateMounts.removeAll(listedMounts);
-      if (!isWanted) {
-        edits.delete(key);
+      boolean isKept = separateMounts.removeAll(listedMounts);
+      if (!isKept) {
+        edits.deleteKeyOrPrefix(key);
       }
     });
     separateMounts.forEach(mount -> edits.put(tableKey + "/" + mount.uuid(), mount.json()));

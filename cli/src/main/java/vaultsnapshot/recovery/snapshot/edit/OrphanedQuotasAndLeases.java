@@ -46,7 +46,7 @@ final class OrphanedQuotasAndLeases {
       String path =
           Json.text(quota, "namespace_path").orElse("") + Json.text(quota, "mount_path").orElse("");
       if (isLeftOut(path)) {
-        edits.delete(key);
+        edits.deleteKeyOrPrefix(key);
         report.addSkipped("Rate limit quotas of mounts and namespaces that aren't restored", key);
       }
     }

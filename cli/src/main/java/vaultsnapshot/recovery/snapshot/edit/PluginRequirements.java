@@ -36,7 +36,7 @@ record PluginRequirements(
       return;
     }
     boolean isRegistrationRestored =
-        binaryName.isPresent() && !edits.isSuperseded(plugin.registrationKey());
+        binaryName.isPresent() && !edits.isDeletedOrReplaced(plugin.registrationKey());
     if (isRegistrationRestored) {
       report.addManualStep(
           "Install the plugin %s on each node with the file name %s. It is used by"
@@ -52,7 +52,7 @@ record PluginRequirements(
 
   private Plugin withPinnedVersion(Plugin plugin) throws IOException {
     String pinKey = Plugin.PIN_PREFIX + plugin.catalogPath();
-    if (edits.isSuperseded(pinKey)) {
+    if (edits.isDeletedOrReplaced(pinKey)) {
       return plugin;
     }
     return snapshot

@@ -67,7 +67,7 @@ final class ProductConversion {
     this.targetVersion = targetVersion;
     this.edits = edits;
     this.report = report;
-    PRODUCT_SPECIFIC_KEYS.forEach(edits::delete);
+    PRODUCT_SPECIFIC_KEYS.forEach(edits::deleteKeyOrPrefix);
   }
 
   /** Converts one storage entry of a mount. Entries must be passed in key order. */
@@ -87,7 +87,7 @@ final class ProductConversion {
       leaveOut(
           entry.storageKey(), entry.mountPath() + entry.relativeKey().replaceFirst("/.*", "/"));
     } else if (entry.hasTypeAndPrefix("database", "static-role/")
-        && !edits.isSuperseded(entry.storageKey())) {
+        && !edits.isDeletedOrReplaced(entry.storageKey())) {
       ensureRotationPeriod(entry);
     }
   }
@@ -102,14 +102,14 @@ final class ProductConversion {
       Integer typeNumber = PLUGIN_TYPE_NUMBERS.get(name.replaceFirst("/.*", ""));
       // Only Vault has pins, so their target is always OpenBao.
       if (key.startsWith(Plugin.PIN_PREFIX)) {
-        edits.delete(key);
+        edits.deleteKeyOrPrefix(key);
         report.addSkipped(
             targetVersion
                 + " doesn't support pinned plugin versions, so each mount uses its own plugin_version. These pins are dropped",
             key.replace(Plugin.PIN_PREFIX, "sys/plugins/pins/"));
       } else if (typeNumber == null) {
         leaveOut(key, "sys/plugins/catalog/" + name);
-      } else if (!edits.isSuperseded(key)) {
+      } else if (!edits.isDeletedOrReplaced(key)) {
         JsonObject registration = snapshot.readCoreJson(key).orElseThrow();
         registration.addProperty("type", typeNumber);
         edits.put(key, registration);
@@ -187,7 +187,7 @@ final class ProductConversion {
 
   void convertOutsideMounts(String key) {
     if (key.startsWith(LOCKED_USERS_PREFIX)) {
-      edits.delete(LOCKED_USERS_PREFIX);
+      edits.deleteKeyOrPrefix(LOCKED_USERS_PREFIX);
       report.addWidenedAccess(
           "User lockouts aren't restored, so locked-out users can log in again",
           "sys/locked-users");
@@ -201,7 +201,8 @@ final class ProductConversion {
     JsonObject originalKey = key.deepCopy();
     if (!TransitBackups.tryConvertKeyType(key, targetVersion.isOpenBao())) {
       leaveOut(entry.storageKey(), entry.toApiPath("keys/"));
-      edits.delete(entry.storagePrefix() + entry.relativeKey().replaceFirst("policy/", "archive/"));
+      edits.deleteKeyOrPrefix(
+          entry.storagePrefix() + entry.relativeKey().replaceFirst("policy/", "archive/"));
       return;
     }
     if (!key.equals(originalKey)) {
@@ -241,9 +242,9 @@ final class ProductConversion {
   private void convertSsh(MountStorageEntry entry) throws IOException {
     if (entry.relativeKey().startsWith("config/issuer/")) {
       sshIssuers.add(StoredJson.read(entry.storageKey(), entry.json(), SshIssuer.class));
-      edits.delete(entry.storageKey());
+      edits.deleteKeyOrPrefix(entry.storageKey());
     } else if (entry.relativeKey().matches("config/(issuers|migrationLog)")
-        && !edits.isSuperseded(entry.storageKey())) {
+        && !edits.isDeletedOrReplaced(entry.storageKey())) {
       // config/issuers and config/migrationLog sort after the CAs, so all CAs have now been read.
       // Either record triggers the conversion, because config/issuers is missing if no CA was ever
       // the default.
@@ -262,7 +263,7 @@ final class ProductConversion {
   private void keepDefaultSshIssuer(MountStorageEntry configEntry) throws IOException {
     String prefix = configEntry.storagePrefix() + "config/";
     Stream.of("issuers", "migrationLog", "ca_public_key", "ca_private_key")
-        .forEach(name -> edits.delete(prefix + name));
+        .forEach(name -> edits.deleteKeyOrPrefix(prefix + name));
     defaultSshIssuerRefs = List.of();
     String defaultId = Json.text(configEntry.json(), "default").orElse("");
     for (SshIssuer issuer : sshIssuers) {
@@ -280,7 +281,7 @@ final class ProductConversion {
   }
 
   private void leaveOut(String key, String path) {
-    edits.delete(key);
+    edits.deleteKeyOrPrefix(key);
     report.addSkipped("Not supported by " + targetVersion, path);
   }
 }

@@ -54,8 +54,9 @@ record RestoreFilter(
   /** A namespace to filter, and whether the target reads a mount table only from a single entry. */
   private record MountScope(
       String path, String storagePrefix, boolean isSameProduct, boolean needsVaultFormat) {
-    static MountScope root(UnsealedSnapshot target, boolean isSameProduct) {
-      return new MountScope("", "", isSameProduct, new MountTables(target, "").hasVaultFormat());
+    static MountScope root(UnsealedSnapshot targetSnapshot, boolean isSameProduct) {
+      return new MountScope(
+          "", "", isSameProduct, new MountTables(targetSnapshot, "").hasVaultFormat());
     }
 
     /** Child namespaces are only restored from OpenBao to OpenBao. */
@@ -69,8 +70,8 @@ record RestoreFilter(
    * Adds the removals and conversions to {@code edits}. Each step needs the one before it: the
    * plugin catalog decides what is reported for a mount, and the mounts decide which entries stay.
    */
-  void addEditsFor(UnsealedSnapshot target) throws IOException {
-    ServerVersion targetVersion = ServerVersion.lastInstalled(target);
+  void addEditsFor(UnsealedSnapshot targetSnapshot) throws IOException {
+    ServerVersion targetVersion = ServerVersion.lastInstalled(targetSnapshot);
     boolean isSameProduct =
         targetVersion.isOpenBao() == ServerVersion.lastInstalled(snapshot).isOpenBao();
     Optional<ProductConversion> conversion =
@@ -85,7 +86,7 @@ record RestoreFilter(
     }
 
     Map<String, KeptMount> kept = filterChildNamespaces(targetVersion);
-    kept.putAll(filterMounts(MountScope.root(target, isSameProduct)));
+    kept.putAll(filterMounts(MountScope.root(targetSnapshot, isSameProduct)));
     for (KeptMount keptMount : kept.values()) {
       conversion.ifPresent(converter ->
           converter.reportUnsupportedTuning(
@@ -105,8 +106,8 @@ record RestoreFilter(
   }
 
   private void removePluginCatalog() {
-    edits.delete(SnapshotRewriter.PLUGIN_CATALOG_PREFIX);
-    edits.delete("core/plugin-runtime-catalog/");
+    edits.deleteKeyOrPrefix(SnapshotRewriter.PLUGIN_CATALOG_PREFIX);
+    edits.deleteKeyOrPrefix("core/plugin-runtime-catalog/");
     if (!snapshot.coreKeysUnder(SnapshotRewriter.PLUGIN_CATALOG_PREFIX).isEmpty()) {
       report.addSkipped(CONTACTS_EXTERNAL_HEADING, "sys/plugins/");
     }
@@ -148,8 +149,8 @@ record RestoreFilter(
     for (String key : snapshot.rawCoreEntries().keySet()) {
       String prefix = "namespaces/" + key.substring(key.lastIndexOf('/') + 1) + "/";
       if (key.contains(NamespaceReader.CHILD_TABLE_PREFIX) && !keptPrefixes.contains(prefix)) {
-        edits.delete(key);
-        edits.delete(prefix);
+        edits.deleteKeyOrPrefix(key);
+        edits.deleteKeyOrPrefix(prefix);
       }
     }
   }
@@ -190,7 +191,7 @@ record RestoreFilter(
           "These secrets engines still connect to the source cluster's databases or other external systems. Change their connection settings before you use them",
           path);
     }
-    if (!kept.isAlwaysSupported()) {
+    if (!kept.needsNoCatalogEntry()) {
       pluginRequirements().reportFor(Plugin.of(kept), path);
     }
   }
@@ -201,9 +202,9 @@ record RestoreFilter(
 
   private void removeMount(MountScope scope, Mount mount) {
     String path = scope.path() + mount.path();
-    edits.delete(scope.storagePrefix() + mount.storagePrefix());
+    edits.deleteKeyOrPrefix(scope.storagePrefix() + mount.storagePrefix());
     orphans.markNotRestored(path);
-    edits.delete(scope.storagePrefix() + "sys/" + LEASE_PREFIX + mount.path());
+    edits.deleteKeyOrPrefix(scope.storagePrefix() + "sys/" + LEASE_PREFIX + mount.path());
     if (mount.isUserMountedOrToken()) {
       String reason =
           isIsolated() ? CONTACTS_EXTERNAL_HEADING : "Mounts that this cluster has no plugin for";
@@ -217,10 +218,10 @@ record RestoreFilter(
    */
   private void removeTokens(String prefix, List<Mount> mounts) {
     List.of("id/", "accessor/", "parent/")
-        .forEach(index -> edits.delete(prefix + "sys/token/" + index));
+        .forEach(index -> edits.deleteKeyOrPrefix(prefix + "sys/token/" + index));
     mounts.stream()
         .filter(mount -> mount.baseType().equals("cubbyhole"))
-        .forEach(mount -> edits.delete(prefix + mount.storagePrefix()));
+        .forEach(mount -> edits.deleteKeyOrPrefix(prefix + mount.storagePrefix()));
     report.addSkipped(
         "The source cluster's tokens and their cubbyholes", "auth/token/, cubbyhole/");
   }
@@ -232,7 +233,7 @@ record RestoreFilter(
     // The target can also run an external plugin that only the snapshot registers, because the
     // restore includes the plugin catalog.
     String registrationKey = SnapshotRewriter.PLUGIN_CATALOG_PREFIX + mount.pluginCatalogPath();
-    return mount.isAlwaysSupported()
+    return mount.needsNoCatalogEntry()
         || !targetCatalog.versions(mount.pluginCatalogPath()).isEmpty()
         || snapshot.rawCoreEntries().containsKey(registrationKey)
         || !snapshot.coreKeysUnder(registrationKey + "/").isEmpty();
@@ -241,7 +242,7 @@ record RestoreFilter(
   private void filterEntries(Map<String, KeptMount> kept, Optional<ProductConversion> conversion)
       throws IOException {
     try (EntryReader reader = new EntryReader(snapshot.archive().open())) {
-      while (reader.nextUnder("")) {
+      while (reader.nextWithPrefix("")) {
         try {
           filterEntry(reader, kept, conversion);
         } catch (DamagedArchiveException damagedRecord) {
@@ -295,20 +296,20 @@ record RestoreFilter(
    */
   private void removeIfUnsafeInCopy(String namespace, MountStorageEntry entry) {
     if (entry.hasTypeAndPrefix("system", LEASE_PREFIX)) {
-      edits.delete(entry.storagePrefix() + "expire/");
+      edits.deleteKeyOrPrefix(entry.storagePrefix() + "expire/");
       // Report only the start of the lease's path, because the rest differs for each user or role.
       String issuer =
           entry.relativeKey().replaceFirst(LEASE_PREFIX + "((auth/)?([^/]+/){1,2}).*", "$1");
       report.addSkipped("Leases and expiring tokens that were issued by", namespace + issuer);
     } else if (entry.mount().isStaticRoleOrWal(entry.relativeKey())) {
-      edits.delete(entry.storageKey());
+      edits.deleteKeyOrPrefix(entry.storageKey());
       if (entry.relativeKey().startsWith("static-role")) {
         report.addSkipped(
             "Static roles, which would rotate passwords that the source cluster uses",
             entry.mountPath() + "static-roles/");
       }
     } else if (isIsolated() && entry.hasTypeAndPrefix("system", "login-mfa/")) {
-      edits.delete(entry.storageKey());
+      edits.deleteKeyOrPrefix(entry.storageKey());
       report.addSkipped(CONTACTS_EXTERNAL_HEADING, namespace + "identity/mfa/");
     }
   }

@@ -49,9 +49,10 @@ public final class RootTokens {
   public record KeptTokens(List<Token> tokens, boolean sharesOperatorToken) {}
 
   /** For a move: keeps all of the target's root tokens. */
-  static KeptTokens keepAll(UnsealedSnapshot source, UnsealedSnapshot target, EntryEdits edits)
-      throws IOException {
-    List<Token> tokens = addToSource(rootTokenRecordsIn(target).values(), source, target, edits);
+  static KeptTokens keepAll(
+      UnsealedSnapshot source, UnsealedSnapshot target, EntryEdits sourceEdits) throws IOException {
+    List<Token> tokens =
+        copyFromTarget(rootTokenRecordsIn(target).values(), source, target, sourceEdits);
     return new KeptTokens(tokens, /* sharesOperatorToken= */ false);
   }
 
@@ -63,7 +64,7 @@ public final class RootTokens {
       UnsealedSnapshot source,
       UnsealedSnapshot target,
       Optional<String> operatorAccessor,
-      EntryEdits edits,
+      EntryEdits sourceEdits,
       RewriteReport report)
       throws IOException {
     byte[] salt = source.readCoreEntry(TOKEN_SALT_KEY).orElseThrow();
@@ -89,15 +90,16 @@ public final class RootTokens {
             token.accessor());
       }
     }
-    return new KeptTokens(addToSource(keptRecords, source, target, edits), sharesOperatorToken);
+    return new KeptTokens(
+        copyFromTarget(keptRecords, source, target, sourceEdits), sharesOperatorToken);
   }
 
   /** Copies the target's entries of these tokens, rehashed with the source's salt. */
-  private static List<Token> addToSource(
+  private static List<Token> copyFromTarget(
       Collection<JsonObject> tokens,
       UnsealedSnapshot source,
       UnsealedSnapshot target,
-      EntryEdits edits)
+      EntryEdits sourceEdits)
       throws IOException {
     byte[] targetSalt = target.readCoreEntry(TOKEN_SALT_KEY).orElseThrow();
     byte[] sourceSalt = source.readCoreEntry(TOKEN_SALT_KEY).orElseThrow();
@@ -121,7 +123,7 @@ public final class RootTokens {
             }
           }
           // A lease's content repeats the token's hash, so replace it there too.
-          edits.put(replaceHashes(key, newHashes), utf8(replaceHashes(text, newHashes)));
+          sourceEdits.put(replaceHashes(key, newHashes), utf8(replaceHashes(text, newHashes)));
         });
     return tokens.stream().map(RootTokens::summarize).toList();
   }

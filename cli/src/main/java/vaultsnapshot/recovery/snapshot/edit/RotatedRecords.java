@@ -44,7 +44,7 @@ final class RotatedRecords {
   static boolean isRotation(String typeAndKey, byte[] clusterContent, byte[] newerContent)
       throws IOException {
     if (typeAndKey.matches("transit/(policy|archive)/[^/]+")) {
-      return isRotatedKey(
+      return isKeyRotation(
           parseNonZero(typeAndKey, clusterContent), parseNonZero(typeAndKey, newerContent));
     }
     if (typeAndKey.matches("database/(config|static-role)/[^/]+")) {
@@ -60,7 +60,7 @@ final class RotatedRecords {
   }
 
   /** A recreated or trimmed key fails this check, because it lacks a version of the cluster's. */
-  private static boolean isRotatedKey(JsonObject clusterContent, JsonObject newerContent) {
+  private static boolean isKeyRotation(JsonObject clusterContent, JsonObject newerContent) {
     JsonObject clusterVersions = removeVersions(clusterContent);
     JsonObject newerVersions = removeVersions(newerContent);
     JsonObject sharedVersions = newerVersions.deepCopy();

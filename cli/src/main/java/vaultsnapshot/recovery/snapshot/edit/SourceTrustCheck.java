@@ -35,10 +35,10 @@ public final class SourceTrustCheck {
     Provenance provenance = Provenance.of(older, current);
     if (!provenance.isTrustedForMerge()) {
       // The checksums have another seal key than the root key, and that key isn't the cluster's.
-      boolean hasUnknownKey =
+      boolean hasUnknownChecksumsKey =
           older.authenticity() == Authenticity.TWO_SEAL_KEYS && !provenance.isAuthentic();
       throw new ExplainedException(
-          hasUnknownKey
+          hasUnknownChecksumsKey
               ? SealedSnapshot.TWO_SEAL_KEYS_MESSAGE
               : SealedSnapshot.OTHER_CLUSTER_MESSAGE);
     }
@@ -48,7 +48,7 @@ public final class SourceTrustCheck {
     Keyring trustedKeyring = provenance.isAuthentic() ? older.keyring() : current.keyring();
     try (EntryReader reader = new EntryReader(older.archive().open())) {
       for (String prefix : EntryReader.inArchiveOrder(prefixes)) {
-        while (reader.nextUnder(prefix)) {
+        while (reader.nextWithPrefix(prefix)) {
           trustedKeyring.decrypt(reader.key(), reader.value()); // Only checks that it decrypts.
         }
       }

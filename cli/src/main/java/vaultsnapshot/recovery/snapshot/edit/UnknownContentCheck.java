@@ -35,8 +35,8 @@ public final class UnknownContentCheck {
         requireNone(subject, ArchiveVerifier.verify(archive).unknownContent());
       }
     } else {
-      try (UnpackedArchive.Pass pass = (UnpackedArchive.Pass) originalArchive.open()) {
-        requireNone(subject, pass.unknownContent());
+      try (UnpackedArchive.Cursor cursor = (UnpackedArchive.Cursor) originalArchive.open()) {
+        requireNone(subject, cursor.unknownContent());
       }
     }
   }

@@ -36,9 +36,9 @@ record VersionGuard(ServerVersion snapshotVersion, ServerVersion clusterVersion)
     }
     Set<String> refusedItems = new TreeSet<>();
     changes.mounts().forEach(mount -> refusedItems.add(mount.fullPathText()));
-    for (RecordChange record : changes.records()) {
-      if (!RotatedRecords.isRotation(record, clusterMounts)) {
-        refusedItems.add(record.itemPath());
+    for (RecordChange change : changes.records()) {
+      if (!RotatedRecords.isRotation(change, clusterMounts)) {
+        refusedItems.add(change.itemPath());
       }
     }
     if (!changes.identities().isEmpty()) {

@@ -38,31 +38,31 @@ final class AuthMethodRows {
             List.of(
                 jsonWithTokenSettings("role/.+", "$0")
                     .showing("bound_service_account_names bound_service_account_namespaces"),
-                json("config", "$0").withBoundSecret("token_reviewer_jwt", "host"))),
+                json("config", "$0").withCredentialFor("token_reviewer_jwt", "host"))),
         entry(
             "auth/cert",
             List.of(
                 jsonWithTokenSettings("cert/(.+)", "certs/$1").showing("AllowedCommonNames"),
-                json("crls/.+", "$0").withFieldsFromUrl("serials cdp.valid_until", "cdp.url"),
+                json("crls/.+", "$0").withDownloadedFields("serials cdp.valid_until", "cdp.url"),
                 settings("config", "$0"))),
         entry("auth/ldap", List.of(usersAndGroups(), ldapConfig("config"))),
         entry(
             "auth/kerberos",
             List.of(
                 usersAndGroups(),
-                json("config", "$0").withBoundSecret("keytab", "service_account"),
+                json("config", "$0").withCredentialFor("keytab", "service_account"),
                 ldapConfig("config/ldap"))),
         entry(
             "auth/okta",
             List.of(
                 usersAndGroups(),
                 jsonWithTokenSettings("config", "$0")
-                    .withBoundSecret("token", "organization base_url"))),
+                    .withCredentialFor("token", "organization base_url"))),
         entry(
             "auth/radius",
             List.of(
                 usersAndGroups(),
-                jsonWithTokenSettings("config", "$0").withBoundSecret("secret", "host port"))),
+                jsonWithTokenSettings("config", "$0").withCredentialFor("secret", "host port"))),
         entry(
             "auth/github",
             List.of(
@@ -75,7 +75,7 @@ final class AuthMethodRows {
             "auth/azure",
             List.of(
                 json("config", "$0")
-                    .withBoundSecret("client_secret", "client_id tenant_id")
+                    .withCredentialFor("client_secret", "client_id tenant_id")
                     .withRotatedFields(EngineRows.AZURE_ROTATED_FIELDS),
                 jsonWithTokenSettings("role/.+", "$0"))),
         entry(
@@ -117,7 +117,7 @@ final class AuthMethodRows {
             .withDefaults(Json.of("callback_mode", "client")),
         json("config", "$0")
             .showing("default_role")
-            .withBoundSecret("oidc_client_secret", "oidc_client_id oidc_discovery_url"));
+            .withCredentialFor("oidc_client_secret", "oidc_client_id oidc_discovery_url"));
   }
 
   private static RecordType usersAndGroups() {
@@ -126,8 +126,8 @@ final class AuthMethodRows {
 
   private static RecordType ldapConfig(String storageKey) {
     return jsonWithTokenSettings(storageKey, "$0")
-        .withBoundSecret("bindpass", "binddn url")
-        .withBoundSecret("ClientTLSKey", "ClientTLSCert");
+        .withCredentialFor("bindpass", "binddn url")
+        .withCredentialFor("ClientTLSKey", "ClientTLSCert");
   }
 
   private static List<RecordType> aws() {
@@ -141,7 +141,7 @@ final class AuthMethodRows {
             .withCredentials("role_id hmac_key")
             .withDetector(RecreationDetector.ifFieldChanges("role_id")),
         json("config/client", "$0")
-            .withBoundSecret("access_key secret_key", "endpoint iam_endpoint sts_endpoint"),
+            .withCredentialFor("access_key secret_key", "endpoint iam_endpoint sts_endpoint"),
         json("config/(certificate|sts)/.+", "$0"),
         settings("config/(identity|tidy/.+)", "$0"));
   }
@@ -149,10 +149,10 @@ final class AuthMethodRows {
   private static List<RecordType> cloudFoundry() {
     return List.of(
         json("config", "$0")
-            .withBoundSecret("cf_password", "cf_username cf_api_addr")
-            .withBoundSecret("cf_client_secret", "cf_client_id cf_api_addr")
-            .withBoundSecret("pcf_password", "pcf_username pcf_api_addr")
-            .withBoundSecret("cf_api_mutual_tls_key", "cf_api_mutual_tls_certificate"),
+            .withCredentialFor("cf_password", "cf_username cf_api_addr")
+            .withCredentialFor("cf_client_secret", "cf_client_id cf_api_addr")
+            .withCredentialFor("pcf_password", "pcf_username pcf_api_addr")
+            .withCredentialFor("cf_api_mutual_tls_key", "cf_api_mutual_tls_certificate"),
         jsonWithTokenSettings("roles/.+", "$0"));
   }
 }

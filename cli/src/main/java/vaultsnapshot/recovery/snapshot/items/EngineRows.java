@@ -74,7 +74,7 @@ final class EngineRows {
             "azure",
             List.of(
                 json("config", "$0")
-                    .withBoundSecret("client_secret", "client_id tenant_id")
+                    .withCredentialFor("client_secret", "client_id tenant_id")
                     .withRotatedFields(AZURE_ROTATED_FIELDS),
                 json("roles/.+", "$0"))),
         entry(
@@ -105,7 +105,7 @@ final class EngineRows {
         entry(
             "kubernetes",
             List.of(
-                json("config", "$0").withBoundSecret("service_account_jwt", "kubernetes_host"),
+                json("config", "$0").withCredentialFor("service_account_jwt", "kubernetes_host"),
                 json("roles/.+", "$0")
                     .showing("allowed_kubernetes_namespaces service_account_name"))),
         entry(
@@ -117,20 +117,20 @@ final class EngineRows {
             "rabbitmq",
             List.of(
                 json("config/connection", "$0")
-                    .withBoundSecret("password", "username connection_uri"),
+                    .withCredentialFor("password", "username connection_uri"),
                 settings("config/lease", "$0").showingDurations("ttl max_ttl"),
                 json("role/(.+)", "roles/$1"))),
         entry(
             "terraform",
             List.of(
-                json("config", "$0").withBoundSecret("token", "address"),
+                json("config", "$0").withCredentialFor("token", "address"),
                 json("role/.+", "$0").withCredentials("token token_id"))));
   }
 
   private static RecordType consulOrNomadAccess() {
     return json("config/access", "$0")
-        .withBoundSecret("token", "address")
-        .withBoundSecret("client_key", "client_cert");
+        .withCredentialFor("token", "address")
+        .withCredentialFor("client_key", "client_cert");
   }
 
   private static List<RecordType> versionedKv() {
@@ -159,10 +159,10 @@ final class EngineRows {
             .withCredentials("keys latest_version min_available_version")
             .withRotatedFields("archive_version archive_min_version")
             .notComparing("backup_info restore_info")
-            .withFixedSchema("keys")
+            .ignoringUnsetFieldsIn("keys")
             .withDetector(RecreationDetector::isTransitKeyRecreated)
             .withKeyMaterial(),
-        row(RecordFormat.SECONDARY, "archive/(.+)", "keys/$1"),
+        row(RecordFormat.SECONDARY_RECORD, "archive/(.+)", "keys/$1"),
         row(RecordFormat.SALT_OR_KEY, "import/.*", "$0"),
         settings("config/keys", "$0").showing("disable_upsert"),
         settings("config/cache", "cache-config").showing("size"));
@@ -224,7 +224,7 @@ final class EngineRows {
         json("config/ca_private_key", "config/ca")
             .withCredentials("key")
             .withDetector(RecreationDetector.ifFieldChanges("key")),
-        row(RecordFormat.SECONDARY, "config/ca_public_key", "config/ca"),
+        row(RecordFormat.SECONDARY_RECORD, "config/ca_public_key", "config/ca"),
         row(RecordFormat.JSON_BY_ID, "config/(issuer/.+)", "$1")
             .showing("name")
             .withCredentials("private_key public_key")
@@ -238,19 +238,19 @@ final class EngineRows {
         json("config/.+", "$0")
             .showing("plugin_name allowed_roles password_policy")
             .withFreeFormMap("connection_details")
-            .withBoundSecret("connection_details.password", DATABASE_ACCOUNT_FIELDS)
-            .withBoundSecret(
+            .withCredentialFor("connection_details.password", DATABASE_ACCOUNT_FIELDS)
+            .withCredentialFor(
                 "connection_details.private_key",
                 DATABASE_ACCOUNT_FIELDS + " connection_details.tls_certificate"),
         json("role/(.+)", "roles/$1")
             .showing("db_name")
             .showingDurations("default_ttl max_ttl")
-            .withFixedSchema("statements")
+            .ignoringUnsetFieldsIn("statements")
             .notComparing("name"),
         staticRole("static-roles/$1")
             .showing("db_name static_account.rotation_schedule")
             .withRotatedFields("static_account.private_key")
-            .withFixedSchema("statements")
+            .ignoringUnsetFieldsIn("statements")
             .notComparing("name static_account.schedule"));
   }
 
@@ -258,7 +258,7 @@ final class EngineRows {
     return json("static-role/(.+)", pathTemplate)
         .showing("static_account.username")
         .showingDurations("static_account.rotation_period")
-        .withBoundSecret(
+        .withCredentialFor(
             "static_account.password", "static_account.username static_account.dn db_name")
         .notComparing(StalePasswords.NEEDS_ROTATION_FIELD)
         .withRotatedFields("static_account.password static_account.last_password")
@@ -268,8 +268,8 @@ final class EngineRows {
   private static List<RecordType> ldap() {
     return List.of(
         json("config", "$0")
-            .withBoundSecret("LDAP.bindpass", "LDAP.binddn LDAP.url")
-            .withBoundSecret("LDAP.ClientTLSKey", "LDAP.ClientTLSCert")
+            .withCredentialFor("LDAP.bindpass", "LDAP.binddn LDAP.url")
+            .withCredentialFor("LDAP.ClientTLSKey", "LDAP.ClientTLSCert")
             .withRotatedFields("LDAP.last_bind_password LDAP.last_bind_password_rotation"),
         json("role/.+", "$0"),
         staticRole("$0"),
@@ -280,8 +280,8 @@ final class EngineRows {
   private static List<RecordType> activeDirectory() {
     return List.of(
         json("config", "$0")
-            .withBoundSecret("ADConf.bindpass", "ADConf.binddn ADConf.url")
-            .withBoundSecret("ADConf.ClientTLSKey", "ADConf.ClientTLSCert")
+            .withCredentialFor("ADConf.bindpass", "ADConf.binddn ADConf.url")
+            .withCredentialFor("ADConf.ClientTLSKey", "ADConf.ClientTLSCert")
             .withRotatedFields("ADConf.last_bind_password ADConf.last_bind_password_rotation"),
         json("roles/(.+)", "$0")
             .withRotatedFields("last_vault_rotation password_last_set")
@@ -298,7 +298,7 @@ final class EngineRows {
             .showing("region")
             // A rotation replaces both the access key ID and the secret key, so access_key counts
             // as a credential and not as a username.
-            .withBoundSecret("access_key secret_key", "iam_endpoint sts_endpoint"),
+            .withCredentialFor("access_key secret_key", "iam_endpoint sts_endpoint"),
         settings("config/lease", "$0").showingDurations("Lease LeaseMax"),
         json("role/(.+)", "roles/$1").showing("credential_types policy_arns role_arns iam_groups"),
         json("static-roles/(.+)", "$0").withExtraRecord("static-creds/$1"),

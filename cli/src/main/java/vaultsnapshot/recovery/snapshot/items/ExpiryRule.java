@@ -23,7 +23,7 @@ interface ExpiryRule {
     return fields -> Json.text(fields, field).flatMap(ExpiryRule::parseTime);
   }
 
-  /** Uses the {@code notAfter} time of a certificate in PEM or base64-encoded DER. */
+  /** Uses the {@code notAfterBehaviorCode} time of a certificate in PEM or base64-encoded DER. */
   static ExpiryRule fromCertificate(String field) {
     return fields -> Json.text(fields, field).flatMap(ExpiryRule::parseCertificateExpiry);
   }

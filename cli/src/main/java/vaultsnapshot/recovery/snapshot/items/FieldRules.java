@@ -38,7 +38,7 @@ import vaultsnapshot.core.text.Json;
 public final class FieldRules {
   private static final String ZERO_TIME = "0001-01-01T00:00:00Z";
 
-  private static final Map<String, String> API_NAMES =
+  private static final Map<String, String> IRREGULAR_DISPLAY_NAMES =
       Map.of(
           "PasswordHash", "password",
           "Raw", "policy",
@@ -65,9 +65,10 @@ public final class FieldRules {
    * The fields of one account in an external system, which are only valid together.
    *
    * @param passwordFields the fields that hold the account's password, token or private key
-   * @param boundFields the fields that it is valid for, such as a username, address or certificate
+   * @param accountFields the fields that it is valid for, such as a username, address or
+   *     certificate
    */
-  public record CredentialGroup(List<String> passwordFields, List<String> boundFields) {}
+  public record CredentialGroup(List<String> passwordFields, List<String> accountFields) {}
 
   /** Returns new rules that may display every number and boolean, because those aren't secret. */
   public static FieldRules forApiJson() {
@@ -77,7 +78,7 @@ public final class FieldRules {
   }
 
   /** Marks these fields as safe to display. Lists among them are compared without order. */
-  public FieldRules markVisible(String fields) {
+  public FieldRules markVisibleAndUnordered(String fields) {
     return addFields(visibleFields, fields);
   }
 
@@ -93,7 +94,7 @@ public final class FieldRules {
 
   /** Marks these fields as safe to display, and as durations that are stored in nanoseconds. */
   FieldRules markDurations(String fields) {
-    return addFields(durationFields, fields).markVisible(fields);
+    return addFields(durationFields, fields).markVisibleAndUnordered(fields);
   }
 
   /**
@@ -105,10 +106,10 @@ public final class FieldRules {
   }
 
   FieldRules addCredentialGroup(String passwordFields, String otherFields) {
-    Set<String> boundFields = new LinkedHashSet<>();
-    addFields(boundFields, otherFields);
+    Set<String> accountFields = new LinkedHashSet<>();
+    addFields(accountFields, otherFields);
     credentialGroups.add(
-        new CredentialGroup(List.of(passwordFields.split(" ")), List.copyOf(boundFields)));
+        new CredentialGroup(List.of(passwordFields.split(" ")), List.copyOf(accountFields)));
     return markCredentials(passwordFields);
   }
 
@@ -121,7 +122,7 @@ public final class FieldRules {
    * Marks fields whose values the server downloads from a URL, such as a CRL's serial numbers. They
    * count as equal if both states of the item have the same URL.
    */
-  FieldRules markFromUrl(String fields, String urlField) {
+  FieldRules markDownloaded(String fields, String urlField) {
     this.urlField = urlField;
     return addFields(downloadedFields, fields);
   }
@@ -135,7 +136,7 @@ public final class FieldRules {
   }
 
   /** Use this only for nested objects whose fields the server defines, without users' maps. */
-  FieldRules markFixedSchema(String fields) {
+  FieldRules ignoreUnsetFieldsIn(String fields) {
     return addFields(fixedSchemaFields, fields);
   }
 
@@ -177,20 +178,20 @@ public final class FieldRules {
    * has changed, because reverting it wouldn't be safe.
    */
   public List<String> emptiedPasswordFields(JsonObject earlier, JsonObject later) {
-    Set<String> erasedFields = new LinkedHashSet<>();
+    Set<String> emptiedFields = new LinkedHashSet<>();
     Set<String> unsafeToRevertFields = new HashSet<>();
     for (CredentialGroup group : credentialGroups) {
       List<String> changed = differingFields(group.passwordFields(), earlier, later);
       boolean isEmpty =
           group.passwordFields().stream().noneMatch(name -> isNonZero(later.get(name)));
-      if (isEmpty && differingFields(group.boundFields(), earlier, later).isEmpty()) {
-        erasedFields.addAll(changed);
+      if (isEmpty && differingFields(group.accountFields(), earlier, later).isEmpty()) {
+        emptiedFields.addAll(changed);
       } else {
         unsafeToRevertFields.addAll(changed);
       }
     }
-    erasedFields.removeAll(unsafeToRevertFields);
-    return List.copyOf(erasedFields);
+    emptiedFields.removeAll(unsafeToRevertFields);
+    return List.copyOf(emptiedFields);
   }
 
   public JsonObject defaults() {
@@ -343,7 +344,8 @@ public final class FieldRules {
 
   /** Returns a stored field's name in plans and diffs, which can differ from the API's name. */
   public static String displayName(String field) {
-    String name = API_NAMES.getOrDefault(field, field.substring(field.indexOf('.') + 1));
+    String name =
+        IRREGULAR_DISPLAY_NAMES.getOrDefault(field, field.substring(field.indexOf('.') + 1));
     return ApiFields.snakeCase(name);
   }
 

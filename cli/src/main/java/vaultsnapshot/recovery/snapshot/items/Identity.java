@@ -29,7 +29,7 @@ import vaultsnapshot.recovery.snapshot.storage.Protos.MapEntryField;
  * know.
  *
  * <p>A local alias can only be read and compared. The methods that return a copy, an ID path, an
- * {@link #loginKey} or a bucket's message are for entities and groups.
+ * {@link #aliasKey} or a bucket's message are for entities and groups.
  */
 public final class Identity {
   /** The pseudo-field that is reported as changed when aliases were deleted and recreated. */
@@ -224,20 +224,20 @@ public final class Identity {
     return namePath().toLowerCase(Locale.ROOT);
   }
 
-  public List<String> loginKeys() {
-    return aliases().stream().map(this::loginKey).toList();
+  public List<String> aliasKeys() {
+    return aliases().stream().map(this::aliasKey).toList();
   }
 
   /** Returns the values that no other identity's aliases may share. */
-  List<String> aliasIdsAndLoginKeys() {
-    return Stream.concat(loginKeys().stream(), aliases().stream().map(Alias::id)).toList();
+  List<String> aliasIdsAndKeys() {
+    return Stream.concat(aliasKeys().stream(), aliases().stream().map(Alias::id)).toList();
   }
 
   /**
    * Returns a map key made of an alias's mount accessor and name, ignoring case as the server does.
    * No two entity aliases, and no two group aliases, may have the same key.
    */
-  public String loginKey(Alias alias) {
+  public String aliasKey(Alias alias) {
     return (isEntity() ? "entity " : "group ") + alias.accessorAndName().toLowerCase(Locale.ROOT);
   }
 
@@ -447,11 +447,11 @@ public final class Identity {
   }
 
   /** Compares as {@code diff} does. Each change leads from the later state back to this one. */
-  public ItemComparison diffBackFrom(Identity later) {
-    return ItemComparison.backward(toKeylessRecord(), later.toKeylessRecord());
+  public ItemComparison changesFrom(Identity later) {
+    return ItemComparison.backward(toRecordWithoutStorageKey(), later.toRecordWithoutStorageKey());
   }
 
-  public ItemRecord toKeylessRecord() {
+  public ItemRecord toRecordWithoutStorageKey() {
     return toRecord(new ParsedStorageKey(ItemTable.IDENTITIES, "", "", "", ""));
   }
 

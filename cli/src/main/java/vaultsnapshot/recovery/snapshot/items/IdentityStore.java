@@ -24,7 +24,7 @@ import vaultsnapshot.recovery.snapshot.names.PolicyName;
 /** All entities and groups of a namespace. Entities include their local aliases. */
 public final class IdentityStore {
   private final Map<String, Identity> byId;
-  private final Map<String, Identity> byName = new HashMap<>();
+  private final Map<String, Identity> byLowercasePath = new HashMap<>();
 
   /** Has each alias under its ID, and under its alias key: its mount accessor and name. */
   private final Map<String, Identity> byAlias = new HashMap<>();
@@ -35,8 +35,8 @@ public final class IdentityStore {
   private IdentityStore(Map<String, Identity> byId) {
     this.byId = byId;
     for (Identity identity : byId.values()) {
-      byName.put(identity.lowercasePath(), identity);
-      identity.aliasIdsAndLoginKeys().forEach(key -> byAlias.put(key, identity));
+      byLowercasePath.put(identity.lowercasePath(), identity);
+      identity.aliasIdsAndKeys().forEach(key -> byAlias.put(key, identity));
       for (String id : identity.storedMemberIds()) {
         groupsByReferencedId.computeIfAbsent(id, _ -> new ArrayList<>()).add(identity);
       }
@@ -115,12 +115,12 @@ public final class IdentityStore {
       return identity;
     }
     Optional<Identity> currentGroup = get(identity.id());
-    if (currentGroup.isPresent() && currentGroup.get().loginKeys().equals(identity.loginKeys())) {
+    if (currentGroup.isPresent() && currentGroup.get().aliasKeys().equals(identity.aliasKeys())) {
       return identity.withMemberIds(currentGroup.get().storedMemberIds());
     }
     Set<String> members = new LinkedHashSet<>();
-    for (String loginKey : identity.loginKeys()) {
-      findByAlias(loginKey).ifPresent(group -> members.addAll(group.storedMemberIds()));
+    for (String aliasKey : identity.aliasKeys()) {
+      findByAlias(aliasKey).ifPresent(group -> members.addAll(group.storedMemberIds()));
     }
     return identity.withMemberIds(members);
   }
@@ -139,7 +139,7 @@ public final class IdentityStore {
 
   /** Ignores case. An entity never matches a group. */
   public Optional<Identity> findWithSameName(Identity other) {
-    return Optional.ofNullable(byName.get(other.lowercasePath()));
+    return Optional.ofNullable(byLowercasePath.get(other.lowercasePath()));
   }
 
   private Optional<Identity> findByAlias(String aliasIdOrKey) {
@@ -215,7 +215,7 @@ public final class IdentityStore {
     Set<String> ids = new HashSet<>();
     for (Identity identity : byId.values()) {
       List<Identity> holders = new ArrayList<>(findWithSameName(identity).stream().toList());
-      identity.aliasIdsAndLoginKeys().forEach(key -> findByAlias(key).ifPresent(holders::add));
+      identity.aliasIdsAndKeys().forEach(key -> findByAlias(key).ifPresent(holders::add));
       for (Identity holder : holders) {
         if (!holder.id().equals(identity.id())) {
           ids.addAll(List.of(identity.id(), holder.id()));

@@ -34,7 +34,7 @@ public final class ItemRecord {
   Instant takenAt = Instant.EPOCH;
   boolean isSoftDeleted;
   boolean isAutoCreated;
-  OidcClients oidcKeyUsers = OidcClients.NONE;
+  OidcClients oidcClients = OidcClients.NONE;
   Optional<Instant> changedAt = Optional.empty();
   Optional<String> tunedMountPath = Optional.empty();
 
@@ -75,7 +75,7 @@ public final class ItemRecord {
 
   /** Returns whether this is the item's main record, without which the item doesn't exist. */
   public boolean isMainRecord() {
-    return type.format() != RecordFormat.SECONDARY && type.format() != RecordFormat.ROLE_ID;
+    return type.format() != RecordFormat.SECONDARY_RECORD && type.format() != RecordFormat.ROLE_ID;
   }
 
   /** Returns whether the item is a KV secret that has no readable newest version. */

@@ -158,14 +158,14 @@ public final class ItemTable {
         json("external-keys/configs/.+", "$0")
             .showing("plugin")
             .withFreeFormMap("values")
-            .withBoundSecret("values.token", "values.address")
-            .withBoundSecret("values.tls_client_key_bytes", "values.tls_client_cert_bytes")
-            .withBoundSecret("values.pin", "values.lib values.slot values.token_label"),
+            .withCredentialFor("values.token", "values.address")
+            .withCredentialFor("values.tls_client_key_bytes", "values.tls_client_cert_bytes")
+            .withCredentialFor("values.pin", "values.lib values.slot values.token_label"),
         json("external-keys/keys/([^/]+)/(.+)", "external-keys/configs/$1/keys/$2"),
         settings("config/cors", "$0").showing("enabled allowed_origins"),
         settings("audited-headers-config/.*", "config/auditing/request-headers"),
         settings("uiconfig", "config/ui/headers"),
-        row(RecordFormat.SECONDARY, "uiconfig_plaintext", "config/ui/headers"),
+        row(RecordFormat.SECONDARY_RECORD, "uiconfig_plaintext", "config/ui/headers"),
         row(RecordFormat.MFA_METHOD, "login-mfa/method/(.+)", "/identity/mfa/method/$1")
             .showing("name")
             .withExtraRecord("mfa/totpkeys/$1/"),

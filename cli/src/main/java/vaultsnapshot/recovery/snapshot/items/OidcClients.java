@@ -40,7 +40,7 @@ public final class OidcClients {
         if (!clientsByMount.containsKey(prefix)) {
           clientsByMount.put(prefix, read(snapshot, prefix));
         }
-        record.oidcKeyUsers = Objects.requireNonNull(clientsByMount.get(prefix));
+        record.oidcClients = Objects.requireNonNull(clientsByMount.get(prefix));
       }
     }
   }

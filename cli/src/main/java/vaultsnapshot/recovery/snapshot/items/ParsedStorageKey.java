@@ -81,7 +81,8 @@ public record ParsedStorageKey(
 
   /** A transit key's {@code archive/NAME} entry holds all of the key's versions. */
   public boolean isTransitArchive() {
-    return type.format() == RecordType.RecordFormat.SECONDARY && relativeKey.startsWith("archive/");
+    return type.format() == RecordType.RecordFormat.SECONDARY_RECORD
+        && relativeKey.startsWith("archive/");
   }
 
   public boolean belongsToAuthMethod() {

@@ -36,9 +36,9 @@ public final class RecordParser {
       ParsedStorageKey parsedKey, byte[] content, Instant takenAt) {
     List<ItemRecord> records;
     try {
-      records = new RecordParser(parsedKey, content).records(takenAt);
+      records = new RecordParser(parsedKey, content).parseItemRecords(takenAt);
     } catch (IOException | RuntimeException unknownFormat) {
-      records = List.of(new RecordParser(parsedKey.withUnknownType(), content).unknownRecord());
+      records = List.of(new RecordParser(parsedKey.withUnknownType(), content).opaqueRecord());
     }
     for (ItemRecord record : records) {
       record.takenAt = takenAt;
@@ -46,23 +46,23 @@ public final class RecordParser {
     return records;
   }
 
-  private List<ItemRecord> records(Instant takenAt) throws IOException {
+  private List<ItemRecord> parseItemRecords(Instant takenAt) throws IOException {
     return switch (parsedKey.type().format()) {
-      case AUTOPILOT -> List.of(record(Autopilot.toApiSettings(json())));
+      case AUTOPILOT -> List.of(recordByPath(Autopilot.toApiSettings(json())));
       case JSON, SETTINGS, OIDC_KEY, APP_ROLE, SECRET_ID, SECRET_ID_ACCESSOR ->
-          List.of(record(json()));
-      case KV_V1_SECRET -> List.of(record(contentHashFields()));
-      case SECONDARY ->
+          List.of(recordByPath(json()));
+      case KV_V1_SECRET -> List.of(recordByPath(contentHashFields()));
+      case SECONDARY_RECORD ->
           List.of(
-              record(
+              recordByPath(
                   parsedKey.isTransitArchive() ? hashIgnoringUnsetFields() : contentHashFields()));
-      case JSON_BY_ID -> List.of(withNameInPath(Json.text(json(), "name").orElse(""), json()));
-      case MFA_METHOD -> List.of(record(mfaMethodFields()));
+      case JSON_BY_ID -> List.of(recordByStorageKey(Json.text(json(), "name").orElse(""), json()));
+      case MFA_METHOD -> List.of(recordByPath(mfaMethodFields()));
       case MFA_ENFORCEMENT -> List.of(mfaEnforcement());
       case ROLE_ID -> {
         // The role's own storage key has its name in lowercase.
         String role = Json.text(json(), "name").orElse("").toLowerCase(Locale.ROOT);
-        yield List.of(withNameAppended(role, contentHashFields()));
+        yield List.of(recordByName(role, contentHashFields()));
       }
       case KV_SETTINGS -> List.of(kvSettings());
       case KV_METADATA -> List.of(kvSecret(takenAt));
@@ -73,7 +73,7 @@ public final class RecordParser {
       case MOUNTS -> mountsAndTunings();
       case AUDIT_DEVICES ->
           tableEntries().stream()
-              .map(entry -> withNameAppended(pathWithoutTrailingSlash(entry), entry))
+              .map(entry -> recordByName(pathWithoutTrailingSlash(entry), entry))
               .toList();
       case NAMESPACE -> {
         // Keep only the last segment of the stored path, such as b of a/b/.
@@ -83,26 +83,26 @@ public final class RecordParser {
             new ItemRecord(parsedKey, parsedKey.type(), parsedKey.storageKey(), path, json()));
       }
       case KV_VERSION, TUNING, SALT_OR_KEY, SEAL, CORE, UNDECRYPTABLE, ROUTINE, UNKNOWN ->
-          List.of(unknownRecord());
+          List.of(opaqueRecord());
     };
   }
 
-  private ItemRecord record(JsonObject fields) {
-    return withNameAppended("", fields);
+  private ItemRecord recordByPath(JsonObject fields) {
+    return recordByName("", fields);
   }
 
-  private ItemRecord withNameAppended(String name, JsonObject fields) {
+  private ItemRecord recordByName(String name, JsonObject fields) {
     String id = parsedKey.itemId(name);
     return new ItemRecord(parsedKey, parsedKey.type(), id, parsedKey.path() + name, fields);
   }
 
-  private ItemRecord withNameInPath(String name, JsonObject fields) {
+  private ItemRecord recordByStorageKey(String name, JsonObject fields) {
     String path = parsedKey.path();
     String namedPath = name.isEmpty() ? path : path.substring(0, path.lastIndexOf('/') + 1) + name;
     return new ItemRecord(parsedKey, parsedKey.type(), parsedKey.storageKey(), namedPath, fields);
   }
 
-  private ItemRecord unknownRecord() {
+  private ItemRecord opaqueRecord() {
     String id = "record " + parsedKey.storageKey();
     return new ItemRecord(parsedKey, parsedKey.type(), id, parsedKey.path(), contentHashFields());
   }
@@ -125,8 +125,8 @@ public final class RecordParser {
             "destroyed_versions", metadata.destroyedVersions(),
             "stored_versions", metadata.undestroyedVersions());
     fields.asMap().putAll(metadata.settings().asMap());
-    ItemRecord record = withNameAppended(metadata.name(), fields);
-    record.isSoftDeleted = metadata.isDeleted(takenAt);
+    ItemRecord record = recordByName(metadata.name(), fields);
+    record.isSoftDeleted = metadata.isDeletedOrGone(takenAt);
     record.changedAt = metadata.changedAt(takenAt);
     return record;
   }
@@ -197,7 +197,7 @@ public final class RecordParser {
             "identity_group_ids", enforcement.texts(MfaEnforcementField.IDENTITY_GROUP_IDS),
             "identity_entity_ids", enforcement.texts(MfaEnforcementField.IDENTITY_ENTITY_IDS));
     fields.addProperty(ItemRecord.CONTENT_HASH_FIELD, Sha256.hex(otherFields.toBytes()));
-    return withNameInPath(enforcement.text(MfaEnforcementField.NAME), fields);
+    return recordByStorageKey(enforcement.text(MfaEnforcementField.NAME), fields);
   }
 
   private JsonObject contentHashFields() {

@@ -54,7 +54,7 @@ public final class RecordType {
     /** Autopilot's configuration, which stores a zero for each default. See {@link Autopilot}. */
     AUTOPILOT,
     /** A record that changes together with its item's main record, such as a transit archive. */
-    SECONDARY,
+    SECONDARY_RECORD,
     KV_METADATA, // A KV v2 secret's main record, stored as protobuf.
     KV_SETTINGS, // A KV v2 engine's configuration, stored as protobuf.
     /** The data of one version of a KV v2 secret. See {@link ItemRecord#versionStorageKeys}. */
@@ -170,7 +170,7 @@ public final class RecordType {
   }
 
   RecordType showing(String fieldNames) {
-    fieldRules.markVisible(fieldNames);
+    fieldRules.markVisibleAndUnordered(fieldNames);
     return this;
   }
 
@@ -190,8 +190,8 @@ public final class RecordType {
   }
 
   /** Declares a credential, and the fields of the account that it is valid for. */
-  RecordType withBoundSecret(String passwordFields, String boundFields) {
-    fieldRules.addCredentialGroup(passwordFields, boundFields);
+  RecordType withCredentialFor(String passwordFields, String accountFields) {
+    fieldRules.addCredentialGroup(passwordFields, accountFields);
     return this;
   }
 
@@ -206,8 +206,8 @@ public final class RecordType {
     return this;
   }
 
-  RecordType withFixedSchema(String fieldNames) {
-    fieldRules.markFixedSchema(fieldNames);
+  RecordType ignoringUnsetFieldsIn(String fieldNames) {
+    fieldRules.ignoreUnsetFieldsIn(fieldNames);
     return this;
   }
 
@@ -221,8 +221,8 @@ public final class RecordType {
     return withCredentials(fieldNames).notComparing(fieldNames);
   }
 
-  RecordType withFieldsFromUrl(String fieldNames, String urlField) {
-    fieldRules.markFromUrl(fieldNames, urlField);
+  RecordType withDownloadedFields(String fieldNames, String urlField) {
+    fieldRules.markDownloaded(fieldNames, urlField);
     return this;
   }
 

@@ -71,7 +71,7 @@ interface RecreationDetector {
   static boolean isOidcKeyRecreated(ItemRecord earlier, ItemRecord later) {
     String name = earlier.path().substring(earlier.path().lastIndexOf('/') + 1);
     return lostUnexpiredKeys(earlier, later)
-        && earlier.oidcKeyUsers.areAllGone(name, later.oidcKeyUsers);
+        && earlier.oidcClients.areAllGone(name, later.oidcClients);
   }
 
   /**

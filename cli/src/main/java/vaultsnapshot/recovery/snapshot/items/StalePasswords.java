@@ -49,8 +49,8 @@ public final class StalePasswords {
    * static role with the mark added, and a check-out without a borrower in place of each LDAP
    * library check-out.
    */
-  public static Map<String, byte[]> buildMarkedRecords(SnapshotMounts mounts, NamespacedMount mount)
-      throws IOException {
+  public static Map<String, byte[]> buildRecordsToRotate(
+      SnapshotMounts mounts, NamespacedMount mount) throws IOException {
     String prefix = mounts.storagePrefixOf(mount);
     UnsealedSnapshot snapshot = mounts.snapshot();
     Map<String, byte[]> records = new HashMap<>();

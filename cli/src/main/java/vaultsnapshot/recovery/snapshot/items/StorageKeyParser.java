@@ -23,7 +23,7 @@ public final class StorageKeyParser {
   private final Map<String, OwningMount> mountsByAccessor = new HashMap<>();
 
   private record OwningMount(
-      String path, String kind, boolean isBuiltIn, boolean isSelfContained) {}
+      String path, String kind, boolean isBuiltIn, boolean hasNoExternalDependency) {}
 
   public StorageKeyParser(UnsealedSnapshot snapshot) throws IOException {
     systemMountKind = snapshot.namespace("").isOpenBao() ? "system" : ItemTable.VAULT_SYSTEM_KIND;
@@ -117,7 +117,7 @@ public final class StorageKeyParser {
               MFA_METHOD,
               MFA_ENFORCEMENT,
               OIDC_KEY,
-              SECONDARY,
+              SECONDARY_RECORD,
               APP_ROLE,
               ROLE_ID,
               SECRET_ID,
@@ -127,7 +127,7 @@ public final class StorageKeyParser {
           // so any other record may be internal state. Elsewhere, it may be a plugin's item.
           case UNKNOWN ->
               !owner.isBuiltIn()
-                  && !owner.isSelfContained()
+                  && !owner.hasNoExternalDependency()
                   && !parsedKey.relativeKey().matches("(?s)(.*/)?salt");
           default -> false;
         };

@@ -32,20 +32,20 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * such as an OIDC key's public keys.
  */
 public final class StoredItem {
-  private final ItemRecord firstRecord;
+  private final ItemRecord anyRecord;
   private Optional<ItemRecord> mainRecord = Optional.empty();
 
-  private final Map<String, byte[]> records = new TreeMap<>();
+  private final Map<String, byte[]> contentsByKey = new TreeMap<>();
 
-  private final Map<String, JsonObject> secondaryFields = new HashMap<>();
+  private final Map<String, JsonObject> secondaryFieldsByKey = new HashMap<>();
 
   private final Set<String> extraStorageKeys = new TreeSet<>();
 
   /** An AppRole's secret IDs, each with the storage keys of its record and of its accessor's. */
   private final Map<ItemRecord, List<String>> storageKeysBySecretId = new LinkedHashMap<>();
 
-  private StoredItem(ItemRecord firstRecord) {
-    this.firstRecord = firstRecord;
+  private StoredItem(ItemRecord anyRecord) {
+    this.anyRecord = anyRecord;
   }
 
   /**
@@ -67,7 +67,7 @@ public final class StoredItem {
         prefixes,
         (key, lazyContent) -> {
           ParsedStorageKey parsedKey = keyParser.parse(key);
-          if (mayBeWanted(parsedKey, filter)) {
+          if (mayMatch(parsedKey, filter)) {
             byte[] content = lazyContent.read();
             ItemRecord record = RecordParser.parse(parsedKey, content, takenAt).getFirst();
             if (filter.test(record.path(), parsedKey)) {
@@ -92,9 +92,9 @@ public final class StoredItem {
   /** Returns a copy whose main record is rebuilt from these flattened {@link #fields}. */
   public StoredItem withFields(JsonObject fields) {
     byte[] content = fieldRules().unflatten(fields).toString().getBytes(UTF_8);
-    StoredItem copy = of(parsedKey(), content, firstRecord.takenAt());
-    records.forEach(copy.records::putIfAbsent);
-    copy.secondaryFields.putAll(secondaryFields);
+    StoredItem copy = of(parsedKey(), content, anyRecord.takenAt());
+    contentsByKey.forEach(copy.contentsByKey::putIfAbsent);
+    copy.secondaryFieldsByKey.putAll(secondaryFieldsByKey);
     copy.extraStorageKeys.addAll(extraStorageKeys);
     copy.storageKeysBySecretId.putAll(storageKeysBySecretId);
     return copy;
@@ -102,14 +102,14 @@ public final class StoredItem {
 
   /** Returns a copy without the secret IDs that are stored at these storage keys. */
   public StoredItem withoutSecretIds(Set<String> keys) {
-    StoredItem copy = new StoredItem(firstRecord);
+    StoredItem copy = new StoredItem(anyRecord);
     copy.mainRecord = mainRecord;
-    copy.records.putAll(records);
-    copy.secondaryFields.putAll(secondaryFields);
+    copy.contentsByKey.putAll(contentsByKey);
+    copy.secondaryFieldsByKey.putAll(secondaryFieldsByKey);
     copy.extraStorageKeys.addAll(extraStorageKeys);
     storageKeysBySecretId.forEach((secretId, recordKeys) -> {
       if (keys.contains(secretId.parsedKey().storageKey())) {
-        recordKeys.forEach(copy.records::remove);
+        recordKeys.forEach(copy.contentsByKey::remove);
       } else {
         copy.storageKeysBySecretId.put(secretId, recordKeys);
       }
@@ -118,7 +118,7 @@ public final class StoredItem {
   }
 
   /** Avoids decrypting a record if its storage key already rules it out. */
-  private static boolean mayBeWanted(
+  private static boolean mayMatch(
       ParsedStorageKey parsedKey, BiPredicate<String, ParsedStorageKey> filter) {
     return switch (parsedKey.type().format()) {
       // The filter may need the item's name, which only the content has.
@@ -130,11 +130,11 @@ public final class StoredItem {
   }
 
   private void add(ItemRecord record, byte[] content) {
-    records.put(record.parsedKey().storageKey(), content);
+    contentsByKey.put(record.parsedKey().storageKey(), content);
     if (record.isMainRecord()) {
       mainRecord = Optional.of(record);
     } else {
-      secondaryFields.put(record.parsedKey().storageKey(), record.fields());
+      secondaryFieldsByKey.put(record.parsedKey().storageKey(), record.fields());
     }
   }
 
@@ -151,7 +151,7 @@ public final class StoredItem {
           String prefix = key.substring(0, key.lastIndexOf('/') + 1);
           StoredItem owner = ownersByKeyOrPrefix.getOrDefault(key, ownersByKeyOrPrefix.get(prefix));
           if (owner != null) {
-            owner.records.put(key, content.read());
+            owner.contentsByKey.put(key, content.read());
             owner.extraStorageKeys.add(key);
           }
         });
@@ -175,9 +175,9 @@ public final class StoredItem {
           StoredItem role = Objects.requireNonNull(roles.get(parsedKey.secretIdPrefix()));
           byte[] content = lazyContent.read();
           List<String> keys = new ArrayList<>(List.of(key));
-          role.records.put(key, content);
+          role.contentsByKey.put(key, content);
           role.storageKeysBySecretId.put(
-              RecordParser.parse(parsedKey, content, role.firstRecord.takenAt()).getFirst(), keys);
+              RecordParser.parse(parsedKey, content, role.anyRecord.takenAt()).getFirst(), keys);
           String hmac = key.substring(parsedKey.secretIdPrefix().length());
           roleAndKeysByHmac.put(parsedKey.mountStoragePrefix() + hmac, Map.entry(role, keys));
           accessorPrefixes.add(parsedKey.mountStoragePrefix() + "accessor");
@@ -190,7 +190,7 @@ public final class StoredItem {
           Map.Entry<StoredItem, List<String>> owner =
               roleAndKeysByHmac.get(keyParser.parse(key).mountStoragePrefix() + hmac);
           if (owner != null) {
-            owner.getKey().records.put(key, content);
+            owner.getKey().contentsByKey.put(key, content);
             owner.getValue().add(key);
           }
         });
@@ -198,17 +198,17 @@ public final class StoredItem {
 
   /** Returns the item's ID, which is the same in all snapshots, even after its mount was moved. */
   public String id() {
-    return firstRecord.id();
+    return anyRecord.id();
   }
 
   /** Returns the item's Vault path, including its namespace. */
   public String path() {
-    return mainRecord.orElse(firstRecord).path();
+    return mainRecord.orElse(anyRecord).path();
   }
 
   /** Returns the main record's storage key, or a secondary record's if the main one is missing. */
   public ParsedStorageKey parsedKey() {
-    return mainRecord.orElse(firstRecord).parsedKey();
+    return mainRecord.orElse(anyRecord).parsedKey();
   }
 
   /** Returns nothing if only leftover secondary records are stored. */
@@ -228,11 +228,11 @@ public final class StoredItem {
   /** Returns the item's main record as a new JSON object, in its stored form and not flattened. */
   public JsonObject json() throws IOException {
     String key = parsedKey().storageKey();
-    return StoredJson.parse(key, Objects.requireNonNull(records.get(key)));
+    return StoredJson.parse(key, Objects.requireNonNull(contentsByKey.get(key)));
   }
 
-  public Map<String, byte[]> records() {
-    return Collections.unmodifiableMap(records);
+  public Map<String, byte[]> contentsByKey() {
+    return Collections.unmodifiableMap(contentsByKey);
   }
 
   public Set<String> extraStorageKeys() {
@@ -261,7 +261,7 @@ public final class StoredItem {
    */
   public Set<String> possiblySpentSecretIdKeys(StoredItem later) {
     return secretIdStorageKeys(
-        secretId -> !secretId.isSecretIdSurelyValidAt(later.firstRecord.takenAt()));
+        secretId -> !secretId.isSecretIdSurelyValidAt(later.anyRecord.takenAt()));
   }
 
   /**
@@ -276,12 +276,13 @@ public final class StoredItem {
     Set<String> allSecretIdKeys = secretIdStorageKeys(_ -> true);
     Set<String> possiblySpentKeys = possiblySpentSecretIdKeys(later);
     if (allSecretIdKeys.stream()
-        .anyMatch(key -> !possiblySpentKeys.contains(key) && !later.records.containsKey(key))) {
+        .anyMatch(
+            key -> !possiblySpentKeys.contains(key) && !later.contentsByKey.containsKey(key))) {
       lost.add("secret IDs");
     }
     // Secondary records have only a hash, so name them only if nothing more specific was lost.
     boolean secondariesDiffer =
-        !later.secondaryFields.entrySet().containsAll(secondaryFields.entrySet());
+        !later.secondaryFieldsByKey.entrySet().containsAll(secondaryFieldsByKey.entrySet());
     return lost.isEmpty() && secondariesDiffer ? List.of("key material") : lost;
   }
 
@@ -291,9 +292,9 @@ public final class StoredItem {
    */
   public List<String> accessorsRevivedSince(StoredItem earlier) {
     // A snapshot's time is rounded to the nearest second.
-    Instant issueCutoff = earlier.firstRecord.takenAt().minusMillis(500);
+    Instant issueCutoff = earlier.anyRecord.takenAt().minusMillis(500);
     return storageKeysBySecretId.keySet().stream()
-        .filter(secretId -> !earlier.records.containsKey(secretId.parsedKey().storageKey()))
+        .filter(secretId -> !earlier.contentsByKey.containsKey(secretId.parsedKey().storageKey()))
         .filter(secretId -> secretId.wasIssuedBefore(issueCutoff))
         .flatMap(secretId -> Json.text(secretId.fields(), "secret_id_accessor").stream())
         .sorted()
@@ -301,7 +302,7 @@ public final class StoredItem {
   }
 
   /** Returns whether a later item is the same item, and not one recreated under its name. */
-  public boolean isNotRecreatedIn(StoredItem later) {
+  public boolean isSameInstanceAs(StoredItem later) {
     return !ItemComparison.forward(mainRecord.orElseThrow(), later.mainRecord.orElseThrow())
         .isRecreated();
   }

@@ -163,11 +163,11 @@ public final class KvMetadata {
   }
 
   /** Returns whether the newest version was deleted, destroyed or absent at the snapshot's time. */
-  public boolean isDeleted(Instant takenAt) {
-    return isDeleted(currentVersion, takenAt);
+  public boolean isDeletedOrGone(Instant takenAt) {
+    return isDeletedOrGone(currentVersion, takenAt);
   }
 
-  boolean isDeleted(long number, Instant takenAt) {
+  boolean isDeletedOrGone(long number, Instant takenAt) {
     Optional<Version> version = version(number);
     if (version.isEmpty() || version.get().isDestroyed()) {
       return true;
@@ -262,7 +262,7 @@ public final class KvMetadata {
                       later.author()));
       boolean isNew = later.number() > earlier.currentVersion;
       boolean hasNewDeletionTime = !later.deletionTime().equals(earlierVersion.deletionTime());
-      boolean isDeleted = isDeleted(later.number(), takenAt);
+      boolean isDeleted = isDeletedOrGone(later.number(), takenAt);
       if (!later.createdAt().equals(earlierVersion.createdAt())
           || later.isDestroyed() != earlierVersion.isDestroyed()
           || (hasNewDeletionTime && !isDeleted && !isNew)) {

@@ -8,7 +8,7 @@ import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
 /** A KV secrets engine, which is versioned in KV v2. Its path has a trailing slash. */
-public record KvMount(String path, String rootStoragePrefix, boolean isVersioned) {
+public record KvMount(String path, String entriesPrefix, boolean isVersioned) {
   private static final byte[] NAMESPACES_PREFIX = "namespaces/".getBytes(US_ASCII);
   private static final byte[] METADATA_PREFIX = "metadata/".getBytes(US_ASCII);
 
@@ -27,12 +27,12 @@ public record KvMount(String path, String rootStoragePrefix, boolean isVersioned
 
   /** Returns the whole mount's prefix. KV v2 keeps its entries below it, under a second UUID. */
   String mountStoragePrefix() {
-    return isVersioned ? rootStoragePrefix.replaceFirst("[^/]+/$", "") : rootStoragePrefix;
+    return isVersioned ? entriesPrefix.replaceFirst("[^/]+/$", "") : entriesPrefix;
   }
 
   /** Returns the prefix with one entry per secret: its metadata in KV v2, its data in KV v1. */
-  public String secretIndexPrefix() {
-    return isVersioned ? rootStoragePrefix + "metadata/" : rootStoragePrefix;
+  public String secretsPrefix() {
+    return isVersioned ? entriesPrefix + "metadata/" : entriesPrefix;
   }
 
   /**

@@ -54,7 +54,7 @@ public final class KvPathCipher {
   public static Optional<KvPathCipher> of(NamespaceReader namespace, KvMount mount)
       throws IOException {
     try (EntryReader reader = namespace.openEntryReader()) {
-      if (!reader.seekTo(mount.rootStoragePrefix() + "policy/metadata")) {
+      if (!reader.seekTo(mount.entriesPrefix() + "policy/metadata")) {
         return Optional.empty();
       }
       byte[] content = namespace.decrypt(reader);
@@ -69,7 +69,7 @@ public final class KvPathCipher {
 
   /** Returns the storage key of a secret's metadata, given the secret's path below its mount. */
   public String storageKeyOf(String name) {
-    String prefix = mount.secretIndexPrefix().substring(0, mount.secretIndexPrefix().length() - 1);
+    String prefix = mount.secretsPrefix().substring(0, mount.secretsPrefix().length() - 1);
     StringBuilder key = new StringBuilder(prefix);
     // Each segment is encrypted with its parent path as the context. That path is relative to the
     // mount's storage prefix, so it starts with UUID/metadata.
@@ -85,13 +85,9 @@ public final class KvPathCipher {
   /** Returns the secret's path below its mount, or nothing if the storage key doesn't decrypt. */
   public Optional<String> decryptPath(String metadataKey) {
     String parentPath =
-        mount
-            .secretIndexPrefix()
-            .substring(mount.mountStoragePrefix().length())
-            .replaceFirst("/$", "");
+        mount.secretsPrefix().substring(mount.mountStoragePrefix().length()).replaceFirst("/$", "");
     List<String> parts = new ArrayList<>();
-    for (String ciphertext :
-        metadataKey.substring(mount.secretIndexPrefix().length()).split("/", -1)) {
+    for (String ciphertext : metadataKey.substring(mount.secretsPrefix().length()).split("/", -1)) {
       Optional<String> part = decrypt(parentPath, ciphertext);
       if (part.isEmpty()) {
         return Optional.empty();

@@ -64,12 +64,12 @@ public record KvSecretReader(NamespaceReader namespace) {
         EntryReader lookupReader = namespace.openEntryReader()) {
       // First check that the computed storage key is right for an existing secret, because another
       // server version may encrypt names differently.
-      if (!sampleReader.nextUnder(mount.get().secretIndexPrefix())) {
+      if (!sampleReader.nextWithPrefix(mount.get().secretsPrefix())) {
         return false;
       }
       KvMetadata sample = KvMetadata.read(sampleReader.key(), namespace.decrypt(sampleReader));
       return cipher.get().storageKeyOf(sample.name()).equals(sampleReader.key())
-          && !lookupReader.nextUnder(cipher.get().storageKeyOf(name.replaceFirst("/$", "")));
+          && !lookupReader.nextWithPrefix(cipher.get().storageKeyOf(name.replaceFirst("/$", "")));
     }
   }
 
@@ -81,11 +81,11 @@ public record KvSecretReader(NamespaceReader namespace) {
         namespace.mounts().stream()
             .flatMap(engine -> KvMount.of(engine, namespace).stream())
             .filter(mount -> mount.path().startsWith(prefix) || prefix.startsWith(mount.path()))
-            .sorted(Comparator.comparing(KvMount::secretIndexPrefix))
+            .sorted(Comparator.comparing(KvMount::secretsPrefix))
             .toList();
     try (EntryReader reader = namespace.openEntryReader()) {
       for (KvMount mount : mounts) {
-        while (reader.nextUnder(mount.secretIndexPrefix())) {
+        while (reader.nextWithPrefix(mount.secretsPrefix())) {
           ListedSecret secret = toListedSecret(mount, reader);
           if (secret.path().startsWith(prefix) || secret.path().equals(path)) {
             found.accept(secret);
@@ -111,8 +111,8 @@ public record KvSecretReader(NamespaceReader namespace) {
       return;
     }
     try (EntryReader reader = namespace.openEntryReader()) {
-      while (reader.nextUnder(mount.mountStoragePrefix())) {
-        if (!reader.key().startsWith(mount.rootStoragePrefix())) {
+      while (reader.nextWithPrefix(mount.mountStoragePrefix())) {
+        if (!reader.key().startsWith(mount.entriesPrefix())) {
           throw new ExplainedException(
               "%s was being upgraded to KV v2 when the snapshot was taken, so only some of its secrets can be read. Choose an earlier or later snapshot with --snapshot."
                   .formatted(TerminalText.escapeLine(mount.path())));
@@ -123,7 +123,7 @@ public record KvSecretReader(NamespaceReader namespace) {
 
   private boolean isUpgradeDone(KvMount mount) throws IOException {
     try (EntryReader reader = namespace.openEntryReader()) {
-      return reader.seekTo(mount.rootStoragePrefix() + "upgrading")
+      return reader.seekTo(mount.entriesPrefix() + "upgrading")
           && ProtobufMessage.read(
                   reader.key(),
                   namespace.decrypt(reader),
@@ -134,14 +134,14 @@ public record KvSecretReader(NamespaceReader namespace) {
 
   private ListedSecret toListedSecret(KvMount mount, EntryReader reader) throws IOException {
     if (!mount.isVersioned()) {
-      String path = mount.path() + reader.key().substring(mount.rootStoragePrefix().length());
+      String path = mount.path() + reader.key().substring(mount.entriesPrefix().length());
       return new ListedSecret(path, Optional.empty(), /* isDeleted= */ false);
     }
     KvMetadata metadata = KvMetadata.read(reader.key(), namespace.decrypt(reader));
     return new ListedSecret(
         mount.path() + metadata.name(),
         metadata.newestVersion(),
-        metadata.isDeleted(reader.cursor().takenAt()));
+        metadata.isDeletedOrGone(reader.cursor().takenAt()));
   }
 
   /** Returns the settings of a KV v2 engine, such as {@code max_versions}. */
@@ -153,7 +153,7 @@ public record KvSecretReader(NamespaceReader namespace) {
     try (EntryReader reader = namespace.openEntryReader()) {
       // There is no entry until the settings are changed. An empty message gives the defaults.
       byte[] settings =
-          reader.seekTo(mount.get().rootStoragePrefix() + "config")
+          reader.seekTo(mount.get().entriesPrefix() + "config")
               ? namespace.decrypt(reader)
               : new byte[0];
       return ProtobufMessage.read(engine.path(), settings, KvMetadata::engineSettings);
@@ -200,8 +200,8 @@ public record KvSecretReader(NamespaceReader namespace) {
       throws IOException, InterruptedException {
     try (EntryReader reader = namespace.openEntryReader()) {
       for (String prefix : EntryReader.inArchiveOrder(names)) {
-        while (reader.nextUnder(mount.rootStoragePrefix() + prefix)) {
-          String name = reader.key().substring(mount.rootStoragePrefix().length());
+        while (reader.nextWithPrefix(mount.entriesPrefix() + prefix)) {
+          String name = reader.key().substring(mount.entriesPrefix().length());
           if (selector.visitAndSelect(name)) {
             receiver.accept(mount.path() + name, lazyKvV1Secret(mount.path() + name, reader));
           }
@@ -241,7 +241,7 @@ public record KvSecretReader(NamespaceReader namespace) {
           mount.path() + " is KV v1, which has no versions. Omit --secret-version.");
     } else {
       try (EntryReader reader = namespace.openEntryReader()) {
-        if (reader.seekTo(mount.rootStoragePrefix() + name)) {
+        if (reader.seekTo(mount.entriesPrefix() + name)) {
           found.add(lazyKvV1Secret(path, reader));
         }
       }
@@ -317,13 +317,13 @@ public record KvSecretReader(NamespaceReader namespace) {
     Map<String, String> messagesByPath = new HashMap<>();
     for (String path : paths) {
       // People copy the API's form of a path, with data/ or metadata/, from policies and logs.
-      String plainPath = path.replaceFirst("/(data|metadata)/", "/");
-      if (!plainPath.equals(path)) {
+      String pathWithoutEndpoint = path.replaceFirst("/(data|metadata)/", "/");
+      if (!pathWithoutEndpoint.equals(path)) {
         messagesByPath.put(
-            plainPath,
+            pathWithoutEndpoint,
             ("%s isn't in this snapshot, but %s is. Specify the path without 'data/' or"
                     + " 'metadata/'.")
-                .formatted(path, plainPath));
+                .formatted(path, pathWithoutEndpoint));
       }
       String prefix = path.endsWith("/") ? path : path + "/";
       messagesByPath.put(

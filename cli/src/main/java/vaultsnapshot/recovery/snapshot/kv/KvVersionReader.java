@@ -55,7 +55,7 @@ public final class KvVersionReader {
    */
   void read(VersionChooser chooser, LazyContent.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
-    read(List.of(mount.secretIndexPrefix()), chooser, receiver);
+    read(List.of(mount.secretsPrefix()), chooser, receiver);
   }
 
   /**
@@ -71,7 +71,7 @@ public final class KvVersionReader {
     // If a computed storage key isn't in the snapshot, search all secrets, because the server may
     // encrypt names differently.
     boolean foundAllKeys = namespace.snapshot().readRecords(keys).size() == names.size();
-    read(foundAllKeys ? keys : List.of(mount.secretIndexPrefix()), chooser, receiver);
+    read(foundAllKeys ? keys : List.of(mount.secretsPrefix()), chooser, receiver);
   }
 
   private void read(
@@ -81,7 +81,7 @@ public final class KvVersionReader {
     List<Version> missing;
     try (EntryReader reader = namespace.openEntryReader()) {
       for (String prefix : EntryReader.inArchiveOrder(prefixes)) {
-        while (reader.nextUnder(prefix)) {
+        while (reader.nextWithPrefix(prefix)) {
           KvMetadata metadata = KvMetadata.read(reader.key(), namespace.decrypt(reader));
           chooser
               .chooseVersion(metadata, reader.cursor().takenAt())
@@ -149,7 +149,7 @@ public final class KvVersionReader {
   /** Passes each version's data to the receiver, and returns the versions that have none. */
   private List<Version> readData(EntryReader reader, List<Version> versions, DataReceiver receiver)
       throws IOException, InterruptedException {
-    if (!reader.seekTo(mount.rootStoragePrefix() + "salt")) {
+    if (!reader.seekTo(mount.entriesPrefix() + "salt")) {
       // A failed seek stops at the next key, so the versions are still ahead.
       return readByCreationTime(reader, versions, receiver);
     }
@@ -197,7 +197,7 @@ public final class KvVersionReader {
                     version -> version.metadata().versionCreatedTime(version.number()),
                     TreeMap::new,
                     Collectors.toList()));
-    while (!unreadByTime.isEmpty() && reader.nextUnder(mount.rootStoragePrefix() + "versions/")) {
+    while (!unreadByTime.isEmpty() && reader.nextWithPrefix(mount.entriesPrefix() + "versions/")) {
       LazyContent<byte[]> content = namespace.decryptLazily(reader);
       String time = readCreatedTime(reader.key(), content);
       List<Version> matches = unreadByTime.getOrDefault(time, List.of());
@@ -220,13 +220,13 @@ public final class KvVersionReader {
         Arrays.equals(data, JSON_NULL) ? JsonNull.INSTANCE : StoredJson.parse(path, data),
         version.metadata().apiMetadataOf(version.number()),
         version.metadata().settings(),
-        version.metadata().isDeleted(version.number(), takenAt));
+        version.metadata().isDeletedOrGone(version.number(), takenAt));
   }
 
   public static String dataStorageKey(KvMount mount, String salt, String name, long version) {
     String hash =
         HexFormat.of().formatHex(saltedVersionHash(Sha256.newDigest(), salt, name, version));
-    return mount.rootStoragePrefix() + "versions/" + hash.substring(0, 3) + "/" + hash.substring(3);
+    return mount.entriesPrefix() + "versions/" + hash.substring(0, 3) + "/" + hash.substring(3);
   }
 
   public static byte[] saltedVersionHash(

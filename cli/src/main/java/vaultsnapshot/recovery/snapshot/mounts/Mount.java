@@ -34,7 +34,7 @@ public record Mount(String tableName, JsonObject json) {
       Set.of("system", "cubbyhole", "identity", "token", "generic", "database");
 
   /** The types that never connect to external systems. {@code cert} does, to download CRLs. */
-  private static final Set<String> SELF_CONTAINED_TYPES =
+  private static final Set<String> TYPES_WITHOUT_EXTERNAL_SYSTEM =
       Set.of(
           "kv",
           "generic",
@@ -127,7 +127,7 @@ public record Mount(String tableName, JsonObject json) {
     return tableName.endsWith("auth");
   }
 
-  public boolean isAlwaysSupported() {
+  public boolean needsNoCatalogEntry() {
     return UNCATALOGED_TYPES.contains(baseType());
   }
 
@@ -163,7 +163,7 @@ public record Mount(String tableName, JsonObject json) {
   /** Returns whether the mount needs neither an external system nor an external plugin. */
   public boolean hasNoExternalDependency() {
     String version = Json.text(json, "plugin_version").orElse("");
-    return SELF_CONTAINED_TYPES.contains(baseType())
+    return TYPES_WITHOUT_EXTERNAL_SYSTEM.contains(baseType())
         && (version.isEmpty() || version.contains("builtin"));
   }
 

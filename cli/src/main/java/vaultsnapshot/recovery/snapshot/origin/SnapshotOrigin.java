@@ -38,7 +38,7 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
       int end = key.indexOf('/', ENGINE_PREFIX.length());
       engineUuids.add(key.substring(ENGINE_PREFIX.length(), end < 0 ? key.length() : end));
     } else if (key.equals(SealedSnapshot.SEAL_CONFIG_ENTRY)
-        || key.equals(SealedSnapshot.ROOT_KEY_ENTRY)) {
+        || key.equals(SealedSnapshot.SEALED_ROOT_KEY_ENTRY)) {
       sealEntries.put(key, value);
     } else if (key.startsWith("core/") || key.equals(ServerVersion.VAULT_2_POLICY_KEY)) {
       coreStorageKeys.add(key);
@@ -57,7 +57,7 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
     try (EntryReader reader = new EntryReader(archive)) {
       // Stop after core/, but only once the seal was found: a later server may use another order.
       boolean isPastCore = false;
-      while (!isPastCore && reader.nextUnder("")) {
+      while (!isPastCore && reader.nextWithPrefix("")) {
         String key = reader.key();
         if (key.startsWith("core/") || key.equals(SealedSnapshot.NON_VOTERS_ENTRY)) {
           origin.accept(key, reader.value());
@@ -106,7 +106,7 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
       return Seal.UNKNOWN;
     }
     byte[] configuration = sealEntries.getOrDefault(SealedSnapshot.SEAL_CONFIG_ENTRY, new byte[0]);
-    byte[] rootKey = sealEntries.getOrDefault(SealedSnapshot.ROOT_KEY_ENTRY, new byte[0]);
+    byte[] rootKey = sealEntries.getOrDefault(SealedSnapshot.SEALED_ROOT_KEY_ENTRY, new byte[0]);
     String type =
         Json.parseObject(new String(configuration, StandardCharsets.UTF_8))
             .flatMap(json -> Json.escapedText(json, "type"))

@@ -33,7 +33,7 @@ public record TransitBackups(NamespaceReader namespace, Mount engine) {
     String prefix = namespace.storagePrefixOf(engine);
     try (EntryReader archiveReader = namespace.openEntryReader();
         EntryReader policyReader = namespace.openEntryReader()) {
-      while (policyReader.nextUnder(prefix + "policy/")) {
+      while (policyReader.nextWithPrefix(prefix + "policy/")) {
         String name = policyReader.key().substring((prefix + "policy/").length());
         // Skip import/wrapping-key, which the server creates itself whenever it needs one.
         if (!name.contains("/")) {

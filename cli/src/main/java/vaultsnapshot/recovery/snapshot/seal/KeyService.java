@@ -37,7 +37,7 @@ interface KeyService {
    * It is empty for most seal types, because they store only the version. When you add a service,
    * remove its seal type from this method.
    */
-  static String unsupportedSealKeyId(String type, String keyId) {
+  static String keyNameOfUnsupportedSeal(String type, String keyId) {
     return type.equals("gcpckms") ? keyId.replaceFirst("/cryptoKeyVersions/.*", "") : "";
   }
 
@@ -52,7 +52,7 @@ interface KeyService {
    * @return the name, or nothing if the stored ID is only a version, and the user's settings choose
    *     the key
    */
-  Optional<String> versionlessKeyId(String keyId);
+  Optional<String> keyNameOf(String keyId);
 
   /**
    * Asks the service to decrypt the wrapped AES key of one message. The caller zeroes the result

@@ -10,8 +10,8 @@ public interface SealCipher {
    * Returns one blob's AES key, which is empty for transit. The caller zeroes it after use.
    *
    * @param keyId the ID of the seal key that encrypted {@code wrappedKey}, such as a KMS ARN
-   * @param wrappedKey the blob's encrypted AES key, or an empty array if the seal doesn't create
-   *     a key for each blob
+   * @param wrappedKey the blob's encrypted AES key, or an empty array if the seal doesn't create a
+   *     key for each blob
    */
   byte[] unwrap(String keyId, byte[] wrappedKey) throws IOException;
 

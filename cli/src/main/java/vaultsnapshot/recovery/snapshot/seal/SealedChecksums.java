@@ -19,7 +19,7 @@ public record SealedChecksums(byte[] plainSums, SealedBlob sealedSums) {
   }
 
   public boolean areSealedWithOneOf(SealKeys keys) throws IOException {
-    return matchesPlainSums(keys.decryptIgnoringKeyId(sealedSums));
+    return matchesPlainSums(keys.decryptUntrustedBlob(sealedSums));
   }
 
   private boolean matchesPlainSums(Optional<byte[]> decryptedSums) {
@@ -34,7 +34,8 @@ public record SealedChecksums(byte[] plainSums, SealedBlob sealedSums) {
   }
 
   public static DamagedArchiveException tamperedError() {
-    return DamagedArchiveException.unusable("the archive was changed after the cluster wrote it");
+    return DamagedArchiveException.untrustworthy(
+        "the archive was changed after the cluster wrote it");
   }
 
   /** Returns a set, because the order differs between SHA256SUMS and its encrypted copy. */

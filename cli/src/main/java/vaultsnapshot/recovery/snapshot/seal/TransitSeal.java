@@ -93,7 +93,7 @@ record TransitSeal(Map<String, String> variables, Consumer<String> onKeyUse) imp
   }
 
   /** Returns the name of the key that decrypts a blob, if the user has configured several. */
-  Optional<String> findKeyIfSeveral(SealedBlob blob) throws IOException {
+  Optional<String> findAmongKeys(SealedBlob blob) throws IOException {
     Settings settings = parseSettings();
     return settings.keyNames().size() > 1
         ? decrypt(settings, blob).map(Decrypted::keyName)

@@ -57,7 +57,7 @@ public final class SpareKeyMaker implements AutoCloseable {
     recoveryKey =
         snapshot
             .sealKeys()
-            .decryptTrustingKeyId(sealedRecoveryKey)
+            .decryptTrustedBlob(sealedRecoveryKey)
             .orElseThrow(SealedChecksums::tamperedError);
   }
 

@@ -49,7 +49,7 @@ public final class EntryReader implements Closeable {
    * there is none. Entries are sorted by the bytes of their keys, so the search stops at the first
    * key beyond the prefix.
    */
-  public boolean nextUnder(String prefix) throws IOException {
+  public boolean nextWithPrefix(String prefix) throws IOException {
     byte[] prefixBytes = prefix.getBytes(StandardCharsets.UTF_8);
     while (hasPendingEntry || readNextEntry()) {
       int length = Math.min(key.length, prefixBytes.length);
@@ -100,7 +100,7 @@ public final class EntryReader implements Closeable {
 
   /** Moves to this storage key. Returns false if it doesn't exist or was already passed. */
   public boolean seekTo(String key) throws IOException {
-    return nextUnder(key) && key().equals(key);
+    return nextWithPrefix(key) && key().equals(key);
   }
 
   /** Returns the current entry as a serialized protobuf message, with its key and its value. */

@@ -65,7 +65,7 @@ public final class Keyring implements AutoCloseable {
   }
 
   /** Parses an entry with a single key, such as {@code core/master}. */
-  public static byte[] parseKeyZeroInput(String entryKey, byte[] content) throws IOException {
+  public static byte[] parseKeyAndEraseInput(String entryKey, byte[] content) throws IOException {
     byte[] key = StoredJson.read(entryKey, content, Key.class).decodeValue(entryKey);
     Arrays.fill(content, (byte) 0);
     return key;
@@ -97,7 +97,7 @@ public final class Keyring implements AutoCloseable {
   public byte[] decrypt(String entryKey, byte[] value) throws DamagedArchiveException {
     byte[] key = encryptionKeyFor(value);
     if (key == null) {
-      throw DamagedArchiveException.unusable(
+      throw DamagedArchiveException.untrustworthy(
           entryKey + " isn't encrypted with any key in the cluster's keyring");
     }
     return decrypt(entryKey, value, key);
@@ -178,7 +178,7 @@ public final class Keyring implements AutoCloseable {
   static byte[] decrypt(String entryKey, byte[] value, byte[] key) throws DamagedArchiveException {
     return tryDecrypt(entryKey.getBytes(StandardCharsets.UTF_8), value, key)
         .orElseThrow(() ->
-            DamagedArchiveException.unusable(
+            DamagedArchiveException.untrustworthy(
                 entryKey
                     + " failed its integrity check, so it was changed after the cluster wrote it"));
   }

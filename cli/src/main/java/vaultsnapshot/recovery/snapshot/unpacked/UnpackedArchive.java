@@ -26,7 +26,7 @@ import vaultsnapshot.core.stream.TempFile;
  */
 public final class UnpackedArchive {
   /** The minimum distance in {@code state.bin} between index entries, and between reports. */
-  private static final int INDEX_STEP_BYTES = 256 << 10;
+  private static final int STEP_BYTES = 256 << 10;
 
   /**
    * The minimum size of a stripe. When a pass is split for two threads, they read alternate stripes
@@ -80,7 +80,7 @@ public final class UnpackedArchive {
     orderCheck.add(entry, entryBytes);
     if (offset >= nextIndexedOffset) {
       sparseIndex.putIfAbsent(entry.key(), offset);
-      nextIndexedOffset = offset + INDEX_STEP_BYTES;
+      nextIndexedOffset = offset + STEP_BYTES;
     }
     if (offset >= stripeStarts.getLast() + STRIPE_BYTES) {
       stripeStarts.add(offset);
@@ -101,11 +101,11 @@ public final class UnpackedArchive {
   }
 
   /** Several passes can run at once. {@code onPosition} gets offsets in {@code state.bin}. */
-  public Pass openPass(LongConsumer onPosition, Runnable onClose) {
-    return new Pass(onPosition, onClose);
+  public Cursor openCursor(LongConsumer onPosition, Runnable onClose) {
+    return new Cursor(onPosition, onClose);
   }
 
-  public final class Pass implements ArchiveCursor {
+  public final class Cursor implements ArchiveCursor {
     private final LongConsumer onPosition;
     private final Runnable onClose;
     private final EntryCursor cursor = new EntryCursor(stateFile, sizeBytes);
@@ -115,7 +115,7 @@ public final class UnpackedArchive {
     /** The end of the current stripe, or of the file if this pass isn't split. */
     private long stripeEnd = sizeBytes;
 
-    private Pass(LongConsumer onPosition, Runnable onClose) {
+    private Cursor(LongConsumer onPosition, Runnable onClose) {
       this.onPosition = onPosition;
       this.onClose = onClose;
       onPosition.accept(0);
@@ -144,8 +144,10 @@ public final class UnpackedArchive {
 
     @Override
     public void skipIdenticalEntries(ArchiveCursor other) throws IOException {
-      if (other instanceof Pass pass) {
-        while (isInStripe() && pass.isInStripe() && cursor.skipIfIdentical(pass.cursor)) {
+      if (other instanceof Cursor otherCursor) {
+        while (isInStripe()
+            && otherCursor.isInStripe()
+            && cursor.skipIfIdentical(otherCursor.cursor)) {
           reportPosition();
         }
       }
@@ -156,7 +158,7 @@ public final class UnpackedArchive {
       if (stripeStarts.size() == 1) {
         return Optional.empty();
       }
-      Pass other = new Pass(_ -> {}, () -> {});
+      Cursor other = new Cursor(_ -> {}, () -> {});
       enterStripe(0);
       other.enterStripe(1);
       return Optional.of(other);
@@ -175,7 +177,7 @@ public final class UnpackedArchive {
     private void reportPosition() {
       if (cursor.position() >= nextReportOffset) {
         onPosition.accept(cursor.position());
-        nextReportOffset = cursor.position() + INDEX_STEP_BYTES;
+        nextReportOffset = cursor.position() + STEP_BYTES;
       }
     }
 

@@ -30,7 +30,7 @@ final class SpareKeyUnsealer implements AutoCloseable {
    * check, which a forger could exploit by making KMS fail for one snapshot. So this returns
    * nothing if the cluster's KMS key turns out to work.
    */
-  Optional<UnsealedSnapshot> unsealIfKmsIsDown(
+  Optional<UnsealedSnapshot> unsealUnlessKmsWorks(
       SealCipher kms, SealedSnapshot snapshot, String failureMessage)
       throws IOException, InterruptedException {
     SpareKeys spareKeys = requireSpareKeys(snapshot, failureMessage);
@@ -47,7 +47,7 @@ final class SpareKeyUnsealer implements AutoCloseable {
     return !lastRecoveryKeys.isEmpty();
   }
 
-  UnsealedSnapshot unsealForRehearsal(SealedSnapshot snapshot)
+  UnsealedSnapshot unsealEvenIfKmsWorks(SealedSnapshot snapshot)
       throws IOException, InterruptedException {
     SpareKeyMaker.requireKmsSeal(snapshot.seal());
     String noSpareKeyMessage =

@@ -22,7 +22,7 @@ import vaultsnapshot.recovery.snapshot.products.TransitBackups;
  * Compares single items from a snapshot with the running cluster that the snapshot was taken from.
  * Each comparison includes an action that writes the item through the API.
  */
-public record ApiComparer(MountClient mountClient, ServerKinds servers) {
+public record ApiComparer(MountClient mountClient, ServerProducts products) {
   private static final Map<String, Pattern> SUPPORTED_KEYS_BY_KIND =
       Map.of(
           "system", Pattern.compile("(?s)(password_)?policy/.+|workflows/.+|quotas/config"),
@@ -30,7 +30,7 @@ public record ApiComparer(MountClient mountClient, ServerKinds servers) {
           "pki", Pattern.compile("(?s)role/.+|urls|config/(crl|cluster)"));
 
   /** {@code parsedKey} is that of the item's main storage record. */
-  public static boolean canWrite(Mount mount, ParsedStorageKey parsedKey) {
+  public static boolean supports(Mount mount, ParsedStorageKey parsedKey) {
     Pattern supportedKeys = SUPPORTED_KEYS_BY_KIND.get(ItemTable.mountKindOf(mount));
     return supportedKeys != null && supportedKeys.matcher(parsedKey.relativeKey()).matches();
   }
@@ -38,15 +38,15 @@ public record ApiComparer(MountClient mountClient, ServerKinds servers) {
   /** {@code item} is empty for settings that have no storage record, and so have their defaults. */
   public DifferenceAndWrite compare(ParsedStorageKey parsedKey, Optional<StoredItem> item)
       throws IOException, InterruptedException {
-    String name = parsedKey.relativePath();
+    String apiPath = parsedKey.relativePath();
     JsonObject stored =
         item.isPresent() ? item.get().json() : parsedKey.type().fieldRules().defaults();
     if (parsedKey.isTransitKey()) {
-      return TransitComparer.compare(mountClient, name, transitBackupOf(item.orElseThrow()));
+      return TransitComparer.compare(mountClient, apiPath, transitBackupOf(item.orElseThrow()));
     }
-    return mountClient.typeAndVersion().equals("pki")
-        ? PkiComparer.compare(mountClient, name, stored)
-        : SystemComparer.compare(mountClient, servers, name, stored);
+    return mountClient.typeLabel().equals("pki")
+        ? PkiComparer.compare(mountClient, apiPath, stored)
+        : SystemComparer.compare(mountClient, products, apiPath, stored);
   }
 
   private JsonObject transitBackupOf(StoredItem key) throws IOException {
@@ -54,13 +54,13 @@ public record ApiComparer(MountClient mountClient, ServerKinds servers) {
         key.parsedKey().mountStoragePrefix()
             + key.parsedKey().relativeKey().replaceFirst("^policy/", "archive/");
     Optional<LazyContent<byte[]>> archiveContent =
-        Optional.ofNullable(key.records().get(archiveKey)).map(content -> () -> content);
+        Optional.ofNullable(key.contentsByKey().get(archiveKey)).map(content -> () -> content);
     return TransitBackups.buildBackup(
         key.path(),
         key.json(),
         archiveContent,
-        servers.isSourceOpenBao(),
-        servers.isTargetOpenBao());
+        products.isSourceOpenBao(),
+        products.isTargetOpenBao());
   }
 
   /** Compares a mount's, KV v2 engine's or autopilot's settings, given as {@code diff} has them. */
@@ -73,13 +73,13 @@ public record ApiComparer(MountClient mountClient, ServerKinds servers) {
           new Mount(mount.tableEntry().tableName(), type.fieldRules().unflatten(fields)),
           mountClient);
     }
-    String name = type.format() == RecordFormat.AUTOPILOT ? Autopilot.API_PATH : "config";
+    String apiPath = type.format() == RecordFormat.AUTOPILOT ? Autopilot.API_PATH : "config";
     JsonObject allFields = type.fieldRules().defaults();
     allFields.asMap().putAll(fields.asMap());
     return new JsonComparer(
             allFields, FieldRules.forApiJson().addDefaults(type.fieldRules().defaults()))
-        .toConfigItem(name, mountClient)
+        .toConfigItem(apiPath, mountClient)
         .comparer()
-        .compare(name);
+        .compare(apiPath);
   }
 }

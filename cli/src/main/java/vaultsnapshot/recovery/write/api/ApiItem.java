@@ -15,14 +15,14 @@ import vaultsnapshot.recovery.snapshot.LazyContent;
  * @param name the item's path, relative to its mount
  * @param differenceIfNoMount supplies the difference to report if the item's mount doesn't exist
  *     yet, so that there is nothing to compare with
- * @param distinguishingSuffix text that is appended to the path in the plan, to tell apart two
- *     items with the same path. Usually empty
+ * @param sharedPathSuffix text that is appended to the path in the plan, to tell apart two items
+ *     with the same path. Usually empty
  */
 public record ApiItem(
     String name,
     Comparer comparer,
     LazyContent<Difference> differenceIfNoMount,
-    String distinguishingSuffix) {
+    String sharedPathSuffix) {
   public ApiItem(String name, Comparer comparer) {
     this(name, comparer, () -> Difference.MISSING);
   }
@@ -46,9 +46,9 @@ public record ApiItem(
         name,
         targetPath -> {
           DifferenceAndWrite comparison = comparer.compare(targetPath);
-          return comparison.withDifference(comparison.difference().withOmissions(notes.read()));
+          return comparison.withDifference(comparison.difference().plusOmissions(notes.read()));
         },
-        () -> differenceIfNoMount.read().withOmissions(notes.read()),
-        distinguishingSuffix);
+        () -> differenceIfNoMount.read().plusOmissions(notes.read()),
+        sharedPathSuffix);
   }
 }

@@ -33,7 +33,7 @@ public final class JsonComparer {
   }
 
   /** Any other field that a response lacks counts as unsupported by the server. */
-  public JsonComparer addOmittedWhenUnset(Collection<String> names) {
+  public JsonComparer addFieldsAbsentWhenUnset(Collection<String> names) {
     fieldsAbsentWhenUnset.addAll(names);
     return this;
   }
@@ -68,14 +68,14 @@ public final class JsonComparer {
       Optional<JsonObject> live, State stateIfDifferent, IoConsumer<JsonObject> write) {
     if (live.isEmpty()) {
       return new DifferenceAndWrite(
-          Difference.MISSING.withFieldDiffs(
+          Difference.MISSING.plusFieldDiffs(
               State.MISSING, FieldDiffs.forRecreatedItem(rules, wanted)),
-          IdChanges.between(Set.of(), IdScanner.idsIn(wanted)),
+          IdChanges.ofReferences(Set.of(), IdScanner.referencesIn(wanted)),
           () -> write.accept(wanted.deepCopy()));
     }
     return new DifferenceAndWrite(
         differenceFromLive(live.get(), stateIfDifferent),
-        IdChanges.between(IdScanner.idsIn(live.get()), IdScanner.idsIn(wanted)),
+        IdChanges.ofReferences(IdScanner.referencesIn(live.get()), IdScanner.referencesIn(wanted)),
         () -> write.accept(fullBodyWithResets(live.get())));
   }
 
@@ -88,8 +88,8 @@ public final class JsonComparer {
             .map(name -> rules.normalizedValue(live, name))
             .toList();
     return Difference.ofFields(stateIfDifferent, FieldDiffs.between(rules, live, supported))
-        .withLiveStateHash(replacedValues)
-        .withOmissions(
+        .plusLiveValuesHash(replacedValues)
+        .plusOmissions(
             OmissionReason.UNSUPPORTED_FIELDS.noteIfAny(rules.differingFields(wanted, supported)));
   }
 

@@ -90,7 +90,7 @@ public record KvVersionLimits(
     return Duration.parse("PT" + text);
   }
 
-  boolean hasOrGetsLimitOfOne() {
+  boolean keepsOneVersionBeforeOrAfter() {
     return effectiveMaxVersions(currentSettings) == 1 || effectiveMaxVersions(wantedSettings) == 1;
   }
 
@@ -99,16 +99,16 @@ public record KvVersionLimits(
    * max_versions} from 1 normally keeps it, but that isn't assumed if the engine's configuration is
    * unknown.
    */
-  public boolean losesCurrentVersion() {
+  public boolean likelyLosesCurrentVersion() {
     return engineConfig.isEmpty()
-        ? hasOrGetsLimitOfOne()
+        ? keepsOneVersionBeforeOrAfter()
         : effectiveMaxVersions(wantedSettings) == 1;
   }
 
   /** Returns false whenever the outcome is uncertain, so use it for promises to the user. */
   public boolean surelyKeepsCurrentVersion(IoSupplier<ServerVersion> readServerVersion)
       throws IOException, InterruptedException {
-    if (hasOrGetsLimitOfOne() || isMaxVersionsUnknown()) {
+    if (keepsOneVersionBeforeOrAfter() || isMaxVersionsUnknown()) {
       return false;
     }
     long secretLimit = Json.wholeNumber(wantedSettings, "max_versions").orElse(0L);

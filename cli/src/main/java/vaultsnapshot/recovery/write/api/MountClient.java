@@ -18,11 +18,11 @@ import vaultsnapshot.vault.LogicalApi;
  *
  * @param api the API client for the mount's namespace
  * @param path the mount's path within its namespace, with a trailing slash
- * @param tableEntry the mount's type, UUID and configuration, from the API or from a snapshot
+ * @param entryJson the mount's type, UUID and configuration, from the API or from a snapshot
  * @param existedAtPlan whether the mount existed at planning time. If not, the run enables it first
  */
 public record MountClient(
-    LogicalApi api, String path, JsonObject tableEntry, boolean existedAtPlan) {
+    LogicalApi api, String path, JsonObject entryJson, boolean existedAtPlan) {
   /**
    * Finds the mount that contains {@code path}. Returns empty if there is no such mount or if the
    * token may not use it, because Vault's response is the same in both cases.
@@ -55,16 +55,16 @@ public record MountClient(
   }
 
   /** Returns the mount's type, such as {@code KV v2} or {@code pki}. */
-  public String typeAndVersion() {
-    return Mount.typeLabelOf(tableEntry);
+  public String typeLabel() {
+    return Mount.typeLabelOf(entryJson);
   }
 
   public String uuid() {
-    return Json.text(tableEntry, "uuid").orElse("");
+    return Json.text(entryJson, "uuid").orElse("");
   }
 
   public boolean isKvV2() {
-    return typeAndVersion().equals(Mount.KV_V2);
+    return typeLabel().equals(Mount.KV_V2);
   }
 
   public Optional<JsonObject> read(String name) throws VaultException, InterruptedException {
@@ -99,7 +99,7 @@ public record MountClient(
   }
 
   public boolean acceptsDataFrom(Mount other) {
-    return typeAndVersion().equals(other.typeLabel())
+    return typeLabel().equals(other.typeLabel())
         || (isKvV2() && other.typeLabel().equals(Mount.KV_V1));
   }
 
@@ -108,7 +108,7 @@ public record MountClient(
     Optional<MountClient> sameMount =
         findByPath(api, path)
             .filter(live -> live.uuid().equals(uuid()))
-            .filter(live -> live.typeAndVersion().equals(typeAndVersion()));
+            .filter(live -> live.typeLabel().equals(typeLabel()));
     if (sameMount.isEmpty()) {
       throw changedSincePlanError();
     }

@@ -33,7 +33,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 import vaultsnapshot.recovery.tasks.IoConsumer;
 
 /** Compares and writes ACL policies. */
-public record Policies(MountClient systemMount, ServerKinds servers) {
+public record Policies(MountClient systemMount, ServerProducts products) {
   public static final String PREFIX_IN_SYS = "policies/acl/";
   private static final String EXPIRATION = "expiration";
 
@@ -100,7 +100,7 @@ public record Policies(MountClient systemMount, ServerKinds servers) {
   public void forEachItem(Map<String, JsonObject> policies, IoConsumer<ApiItem> receiver)
       throws IOException, InterruptedException {
     for (Map.Entry<String, JsonObject> policy : policies.entrySet()) {
-      if (!UpgradeRules.isServerManagedPolicy(policy.getKey(), servers.isSourceOpenBao())) {
+      if (!UpgradeRules.isServerManagedPolicy(policy.getKey(), products.isSourceOpenBao())) {
         String name = PREFIX_IN_SYS + policy.getKey();
         JsonObject stored = policy.getValue();
         receiver.accept(
@@ -109,7 +109,7 @@ public record Policies(MountClient systemMount, ServerKinds servers) {
                     OmissionReason.UNSUPPORTED_FIELDS.noteIfAny(
                         StoredFields.findUnknownFields(KNOWN_FIELDS, stored)))
                 .plusOmissionNotes(
-                    () -> servers.lostFieldNotes(ProductDifferences.POLICY, stored)));
+                    () -> products.lostFieldNotes(ProductDifferences.POLICY, stored)));
       }
     }
   }
@@ -127,13 +127,13 @@ public record Policies(MountClient systemMount, ServerKinds servers) {
           "This policy expired at %s, so it can't be recovered. To read it, run 'vault-snapshot open'."
               .formatted(expiration.get()));
     }
-    if (!servers.isTargetOpenBao()) {
+    if (!products.isTargetOpenBao()) {
       return Json.of("policy", policy.text());
     }
     // Vault always allows slashes in template values, so a templated policy from Vault needs this
     // option in OpenBao.
     boolean allowsSlashes =
-        servers.isSourceOpenBao()
+        products.isSourceOpenBao()
             ? policy.allowsSlashes().orElse(false)
             : policy.templated().orElse(false);
     return Json.of(
@@ -165,7 +165,7 @@ public record Policies(MountClient systemMount, ServerKinds servers) {
       live.get().addProperty(EXPIRATION, expiration.map(Instant::toString).orElse(""));
     }
     JsonObject body = wanted.deepCopy();
-    if (servers.isTargetOpenBao()) {
+    if (products.isTargetOpenBao()) {
       // Use check-and-set, so that OpenBao refuses the write if the policy has changed since this
       // read. The value -1 requires that the policy doesn't exist.
       Optional<Long> version =
@@ -183,6 +183,6 @@ public record Policies(MountClient systemMount, ServerKinds servers) {
       return comparison;
     }
     List<Note> notes = List.of(SideEffect.EXPIRES_AT.note(expiration.get()));
-    return comparison.withDifference(comparison.difference().withRemarks(State.MISSING, notes));
+    return comparison.withDifference(comparison.difference().plusRemarks(State.MISSING, notes));
   }
 }

@@ -134,7 +134,7 @@ public final class RetainedVersion {
     // Under max_versions=1, a rollback would destroy the current version.
     if (value.isEmpty()
         || mayBeRounded(value.get())
-        || secret.currentLimits().hasOrGetsLimitOfOne()) {
+        || secret.currentLimits().keepsOneVersionBeforeOrAfter()) {
       return Optional.empty();
     }
     Difference difference = rollbackDifference(value.get());
@@ -153,13 +153,13 @@ public final class RetainedVersion {
     notes.addAll(laterWriteNotes());
     Difference difference =
         Difference.of(State.DIFFERENT, notes)
-            .withHistoryKept(secret.isCurrentVersionSafe(limits))
-            .withFormerVersion(secret.rollbackVersion(limits));
+            .withHistoryKept(secret.surelyKeepsCurrentVersion(limits))
+            .withKeptVersion(secret.findKeptVersion(limits));
 
     JsonObject current = read(secret.versions().currentNumber()).orElseGet(JsonObject::new);
     List<FieldDiff> edits =
         FieldDiffs.betweenSecrets(current.asMap(), value.asMap(), JsonElement::equals);
-    return difference.withFieldDiffs(State.DIFFERENT, edits);
+    return difference.plusFieldDiffs(State.DIFFERENT, edits);
   }
 
   private boolean isRolledBack(SecretVersions latest, Optional<JsonObject> expectedValue)
@@ -211,7 +211,7 @@ public final class RetainedVersion {
     KvVersionLimits.requireAsPlanned(engine, secret.currentLimits().engineConfig());
     Optional<JsonObject> metadata = engine.read("metadata/" + name);
     if (metadata.equals(secret.metadata())) {
-      return new WriteProbe.AsBefore(write);
+      return new WriteProbe.NeedsWrite(write);
     }
     return check.isDone(new SecretVersions(metadata)) ? WriteProbe.AS_WANTED : WriteProbe.DRIFTED;
   }

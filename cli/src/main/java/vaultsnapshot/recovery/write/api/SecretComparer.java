@@ -49,23 +49,23 @@ public final class SecretComparer {
   }
 
   public DifferenceAndWrite compare() throws IOException, InterruptedException {
-    Optional<JsonElement> value = secret.readOrInferValue(wanted);
+    Optional<JsonElement> value = secret.readCurrentValue(wanted);
     Difference settingsDiff = secret.compareSettings(wanted.settings());
     boolean undeletes = settingsDiff.state() == State.SAME && shouldUndelete();
 
     Difference difference =
         undeletes ? secret.undeleteDifference() : describeWrite(value, settingsDiff);
-    difference = difference.withOmissions(settingsDiff.omissions());
+    difference = difference.plusOmissions(settingsDiff.omissions());
     // For an existing KV v2 secret, the hash lets the run detect a write since planning.
     if (secret.hasMetadata() && difference.state() != State.SAME) {
       boolean keepsHistory =
           settingsDiff.state() == State.SAME && (undeletes || writeKeepsCurrentVersion());
       difference =
           difference
-              .withLiveStateHash(List.of(settingsDiff.liveValuesHash(), versions.currentNumber()))
+              .plusLiveValuesHash(List.of(settingsDiff.liveValuesHash(), versions.currentNumber()))
               .withHistoryKept(keepsHistory);
     }
-    difference = difference.withOmissions(destroyedVersionsNotes());
+    difference = difference.plusOmissions(destroyedVersionsNotes());
     return new DifferenceAndWrite(difference, undeletes ? secret::undelete : () -> write(value));
   }
 
@@ -82,7 +82,8 @@ public final class SecretComparer {
   }
 
   private boolean writeKeepsCurrentVersion() throws IOException, InterruptedException {
-    return versions.currentNumber() == 0 || secret.isCurrentVersionSafe(secret.currentLimits());
+    return versions.currentNumber() == 0
+        || secret.surelyKeepsCurrentVersion(secret.currentLimits());
   }
 
   /** Makes the write that {@link #describeWrite} predicts, so change the two together. */
@@ -103,24 +104,26 @@ public final class SecretComparer {
     List<Note> notes = new ArrayList<>(newVersionNotes(changedSettings));
     notes.addAll(secret.evictionNotes(newLimits, value.isPresent()));
     if (value.isEmpty()) {
-      return Difference.of(State.MISSING, notes).withFieldDiffs(State.MISSING, changedSettings);
+      return Difference.of(State.MISSING, notes).plusFieldDiffs(State.MISSING, changedSettings);
     }
 
-    boolean losesValue = !secret.isVersioned() || newLimits.losesCurrentVersion();
+    boolean losesValue = !secret.isVersioned() || newLimits.likelyLosesCurrentVersion();
     notes.add(losesValue ? SideEffect.LOSES_VALUE.note() : secret.keepsVersionNote(newLimits));
     // Raising max_versions from 1 also requires --overwrite, because a revert would set it back
     // to 1 and evict the older versions.
     State state =
-        losesValue || newLimits.hasOrGetsLimitOfOne() ? State.WOULD_OVERWRITE : State.DIFFERENT;
+        losesValue || newLimits.keepsOneVersionBeforeOrAfter()
+            ? State.WOULD_OVERWRITE
+            : State.DIFFERENT;
     JsonObject currentFields = value.get() instanceof JsonObject object ? object : new JsonObject();
     return Difference.of(state, notes)
-        .withFieldDiffs(
+        .plusFieldDiffs(
             state,
             FieldDiffs.betweenSecrets(
                 currentFields.asMap(), wanted.data().asMap(), secret::isSameValue))
-        .withFieldDiffs(state, changedSettings)
-        .withFormerVersion(losesValue ? Optional.empty() : secret.rollbackVersion(newLimits))
-        .withLiveStateHash(value.get());
+        .plusFieldDiffs(state, changedSettings)
+        .withKeptVersion(losesValue ? Optional.empty() : secret.findKeptVersion(newLimits))
+        .plusLiveValuesHash(value.get());
   }
 
   /** Describes a secret with the wanted value, whose settings or deletion time may still differ. */
@@ -141,7 +144,7 @@ public final class SecretComparer {
       notes.add(SideEffect.REPLACES_EXPIRING_VERSION.note());
     }
     return Difference.ofFields(State.DIFFERENT, changedSettings)
-        .withRemarks(State.DIFFERENT, notes);
+        .plusRemarks(State.DIFFERENT, notes);
   }
 
   private List<Note> newVersionNotes(List<FieldDiff> changedSettings) {

@@ -52,7 +52,7 @@ public final class SecretEdit {
   public DifferenceAndWrite compareWithSnapshot(KvSecret source, boolean isSameMount)
       throws IOException, InterruptedException {
     List<Note> notes =
-        new ArrayList<>(adaptWarningsToFieldEdit(secret.laterWriteNotes(source, isSameMount)));
+        new ArrayList<>(adaptNotesToFieldEdit(secret.laterWriteNotes(source, isSameMount)));
     Optional<Long> destroyed = secret.findSnapshotVersion(source).filter(secret::isDestroyed);
     destroyed.map(SideEffect.FROM_DESTROYED_VERSION::note).ifPresent(notes::add);
     return compare(source.data(), /* unroundedFields= */ chosenFields, notes);
@@ -66,7 +66,7 @@ public final class SecretEdit {
     notes.add(
         SideEffect.FROM_LIVE_VERSION.note(
             version.number(), version.writtenAt().truncatedTo(ChronoUnit.SECONDS)));
-    notes.addAll(adaptWarningsToFieldEdit(versions.laterWriteNotes(version.number())));
+    notes.addAll(adaptNotesToFieldEdit(versions.laterWriteNotes(version.number())));
     // This value has come through the API, so any of its fields may be rounded.
     DifferenceAndWrite comparison = compare(value, /* unroundedFields= */ List.of(), notes);
 
@@ -76,7 +76,7 @@ public final class SecretEdit {
         versions.hasVersionCreatedAt(version.number(), version.writtenAt())
             && versions.isReadable(version.number());
     return comparison.withDifference(
-        comparison.difference().withLiveStateHash(Boolean.toString(isStillReadable)));
+        comparison.difference().plusLiveValuesHash(Boolean.toString(isStillReadable)));
   }
 
   private boolean replacesWholeValue() {
@@ -84,16 +84,16 @@ public final class SecretEdit {
   }
 
   /** Writing single fields doesn't revert the later writes, so only say how many there are. */
-  private List<Note> adaptWarningsToFieldEdit(List<Note> warnings) {
+  private List<Note> adaptNotesToFieldEdit(List<Note> laterWriteNotes) {
     if (replacesWholeValue()) {
-      return warnings;
+      return laterWriteNotes;
     }
-    List<Note> adaptedWarnings = new ArrayList<>();
-    for (Note warning : warnings) {
-      long writeCount = warning.numberAt(0);
-      adaptedWarnings.add(SideEffect.HAS_LATER_VERSIONS.note(writeCount));
+    List<Note> adaptedNotes = new ArrayList<>();
+    for (Note note : laterWriteNotes) {
+      long writeCount = note.numberAt(0);
+      adaptedNotes.add(SideEffect.HAS_LATER_VERSIONS.note(writeCount));
     }
-    return adaptedWarnings;
+    return adaptedNotes;
   }
 
   /**
@@ -129,7 +129,7 @@ public final class SecretEdit {
             ? describeNewVersion(current, notes)
             : describeKvV1Write(current, notes);
     return new DifferenceAndWrite(
-        difference.withFieldDiffs(difference.state(), edits), () -> writeValue(wanted));
+        difference.plusFieldDiffs(difference.state(), edits), () -> writeValue(wanted));
   }
 
   private JsonObject withChosenFields(JsonObject current, JsonObject source) {
@@ -152,8 +152,8 @@ public final class SecretEdit {
   /** KV v1 has no history, so the write destroys the current value. */
   private static Difference describeKvV1Write(Optional<JsonObject> current, List<Note> notes) {
     return Difference.of(State.WOULD_OVERWRITE, notes)
-        .withRemarks(State.WOULD_OVERWRITE, List.of(SideEffect.LOSES_VALUE.note()))
-        .withLiveStateHash(current);
+        .plusRemarks(State.WOULD_OVERWRITE, List.of(SideEffect.LOSES_VALUE.note()))
+        .plusLiveValuesHash(current);
   }
 
   private Difference describeNewVersion(Optional<JsonObject> current, List<Note> leadingNotes)
@@ -170,7 +170,7 @@ public final class SecretEdit {
     State state;
     if (current.isEmpty()) {
       state = State.MISSING; // The current version is deleted or destroyed.
-    } else if (limits.losesCurrentVersion()) {
+    } else if (limits.likelyLosesCurrentVersion()) {
       state = State.WOULD_OVERWRITE;
       notes.add(SideEffect.LOSES_VALUE.note());
     } else {
@@ -186,9 +186,9 @@ public final class SecretEdit {
             versions.currentNumber(),
             versions.createdTime(versions.currentNumber()));
     return Difference.of(state, notes)
-        .withHistoryKept(secret.isCurrentVersionSafe(limits))
-        .withFormerVersion(secret.rollbackVersion(limits))
-        .withLiveStateHash(currentVersionId);
+        .withHistoryKept(secret.surelyKeepsCurrentVersion(limits))
+        .withKeptVersion(secret.findKeptVersion(limits))
+        .plusLiveValuesHash(currentVersionId);
   }
 
   private void writeValue(JsonObject value) throws IOException, InterruptedException {

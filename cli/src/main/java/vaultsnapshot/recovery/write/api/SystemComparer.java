@@ -19,23 +19,23 @@ public final class SystemComparer {
 
   /** Compares a stored policy, password policy, workflow or quota, or the settings of quotas. */
   public static DifferenceAndWrite compare(
-      MountClient systemMount, ServerKinds servers, String name, JsonObject stored)
+      MountClient systemMount, ServerProducts products, String name, JsonObject stored)
       throws IOException, InterruptedException {
     if (name.startsWith(Policies.PREFIX_IN_SYS)) {
-      return new Policies(systemMount, servers).compareStored(name, stored);
+      return new Policies(systemMount, products).compareStored(name, stored);
     }
     if (name.startsWith(WorkflowComparer.API_PREFIX)) {
-      return new WorkflowComparer(systemMount, servers).compare(name, stored);
+      return new WorkflowComparer(systemMount, products).compare(name, stored);
     }
     if (name.startsWith(Quotas.PREFIX)) {
       return compareQuota(systemMount, name, stored, Quotas.targetPathOf(stored));
     }
     // What remains are password policies and the quota settings. Only HashiCorp Vault has
     // entropy_source: its absence from a response means unset there, but unsupported in OpenBao.
-    List<String> omittedFields = servers.isTargetOpenBao() ? List.of() : List.of("entropy_source");
+    List<String> absentFields = products.isTargetOpenBao() ? List.of() : List.of("entropy_source");
     FieldRules rules = FieldRules.forApiJson().markPolicyText("policy");
-    JsonComparer wanted = new JsonComparer(stored, rules).addOmittedWhenUnset(omittedFields);
-    return compareItem(systemMount, name, wanted, systemMount.read(name));
+    JsonComparer comparer = new JsonComparer(stored, rules).addFieldsAbsentWhenUnset(absentFields);
+    return compareItem(systemMount, name, comparer, systemMount.read(name));
   }
 
   /** Compares a stored rate limit quota, which should apply to the Vault path {@code path}. */
@@ -46,20 +46,20 @@ public final class SystemComparer {
     // Treat an empty group_by as the default. Vault shows the default as an empty string after the
     // quota's mount has been moved.
     live.ifPresent(quota -> quota.asMap().remove("group_by", new JsonPrimitive("")));
-    return compareItem(systemMount, name, toQuotaItem(stored, path), live);
+    return compareItem(systemMount, name, quotaComparer(stored, path), live);
   }
 
   /** Compares a quota or another item. {@code writeQuota} only adds a retry, so it suits both. */
   private static DifferenceAndWrite compareItem(
-      MountClient systemMount, String name, JsonComparer wanted, Optional<JsonObject> live) {
-    return wanted.compare(
+      MountClient systemMount, String name, JsonComparer comparer, Optional<JsonObject> live) {
+    return comparer.compare(
         live,
         /* stateIfDifferent= */ State.WOULD_OVERWRITE,
         body -> RateLimits.writeQuota(systemMount.api(), systemMount.path() + name, body));
   }
 
   /** In the API, a quota has one path field instead of three, and durations in seconds. */
-  private static JsonComparer toQuotaItem(JsonObject stored, String path) {
+  private static JsonComparer quotaComparer(JsonObject stored, String path) {
     JsonObject fields = stored.deepCopy();
     fields
         .keySet()
@@ -77,7 +77,7 @@ public final class SystemComparer {
     return new JsonComparer(
         fields,
         FieldRules.forApiJson()
-            .markVisible("path")
+            .markVisibleAndUnordered("path")
             .ignoreFields("name type") // Two names, separated by a space.
             .addDefaults(Json.of("group_by", "ip")));
   }

@@ -42,12 +42,12 @@ public final class TransitComparer {
           SOFT_DELETED);
 
   public static final Difference KEY_MISSING_DIFFERENCE =
-      Difference.MISSING.withOmissions(List.of(OmissionReason.NEWER_KEY_VERSIONS.note()));
+      Difference.MISSING.plusOmissions(List.of(OmissionReason.NEWER_KEY_VERSIONS.note()));
 
   private TransitComparer() {}
 
   /** Returns the key without its archive of older versions. Transit calls this part a policy. */
-  public static JsonObject keyDataOf(JsonObject backup) {
+  public static JsonObject storedKeyOf(JsonObject backup) {
     return Json.objectOrEmpty(backup, "policy");
   }
 
@@ -57,30 +57,30 @@ public final class TransitComparer {
     if (liveKey.isEmpty()) {
       return new DifferenceAndWrite(KEY_MISSING_DIFFERENCE, () -> restore(engine, keyPath, backup));
     }
-    JsonObject policy = keyDataOf(backup);
-    if (!isSameKeyWithAllVersions(engine, keyPath, liveKey.get(), policy)) {
+    JsonObject storedKey = storedKeyOf(backup);
+    if (!isSameKeyWithAllVersions(engine, keyPath, liveKey.get(), storedKey)) {
       return DifferenceAndWrite.withNoOpWrite(
           Difference.wontWrite(ItemProblem.DIFFERENT_KEY.note()));
     }
     JsonObject liveSettings = settingsOf(liveKey.get());
-    JsonObject wanted = settingsOf(policy);
+    JsonObject wanted = settingsOf(storedKey);
     wanted
         .asMap()
         .computeIfPresent("auto_rotate_period", (_, period) -> Mount.nanosToSeconds(period));
     List<Note> problems = new ArrayList<>();
-    for (String flag : IrreversibleSettings.newlyEnabledFlags(policy, liveSettings)) {
+    for (String flag : IrreversibleSettings.newlyEnabledFlags(storedKey, liveSettings)) {
       wanted.addProperty(flag, true); // The API can't turn it off again.
       problems.add(ItemProblem.NEEDS_EXACT.note(flag));
     }
     // Compare only the settings that the running server has. Settings that exist in only one of
-    // Vault and OpenBao are reported separately, by ServerKinds.
+    // Vault and OpenBao are reported separately, by ServerProducts.
     wanted.keySet().retainAll(liveSettings.keySet());
     JsonComparer comparer = new JsonComparer(wanted, FieldRules.forApiJson());
     Difference difference =
-        comparer.differenceFromLive(liveSettings, State.DIFFERENT).withProblems(problems);
-    if (numberOrZero(liveKey.get(), "latest_version") > numberOrZero(policy, "latest_version")) {
+        comparer.differenceFromLive(liveSettings, State.DIFFERENT).plusProblems(problems);
+    if (numberOrZero(liveKey.get(), "latest_version") > numberOrZero(storedKey, "latest_version")) {
       difference =
-          difference.withOmissions(
+          difference.plusOmissions(
               List.of(MergeSkipReason.KEPT_CREDENTIALS.note("latest_version")));
     }
     return new DifferenceAndWrite(
@@ -94,20 +94,20 @@ public final class TransitComparer {
   }
 
   private static boolean isSameKeyWithAllVersions(
-      MountClient engine, String keyPath, JsonObject live, JsonObject policy)
+      MountClient engine, String keyPath, JsonObject liveKey, JsonObject storedKey)
       throws IOException, InterruptedException {
-    if (numberOrZero(live, "latest_version") < numberOrZero(policy, "latest_version")
-        || numberOrZero(live, "min_available_version")
-            > numberOrZero(policy, "min_available_version")) {
+    if (numberOrZero(liveKey, "latest_version") < numberOrZero(storedKey, "latest_version")
+        || numberOrZero(liveKey, "min_available_version")
+            > numberOrZero(storedKey, "min_available_version")) {
       return false;
     }
-    if (!live.has("keys") && !isExternal(live)) {
+    if (!liveKey.has("keys") && !isExternal(liveKey)) {
       // Vault lists no versions for keys of type hmac, so identify the key by having Vault verify
       // an HMAC computed with the snapshot's key material.
-      byte[] hmacKey = newestKeyMaterial(policy, "key");
-      return hmacKey.length > 0 && acceptsHmac(engine, keyPath, policy, hmacKey);
+      byte[] hmacKey = newestKeyMaterial(storedKey, "key");
+      return hmacKey.length > 0 && acceptsHmac(engine, keyPath, storedKey, hmacKey);
     }
-    return hasSameVersions(live, policy) && !rejectsHmac(engine, keyPath, policy);
+    return hasSameVersions(liveKey, storedKey) && !rejectsHmac(engine, keyPath, storedKey);
   }
 
   /** OpenBao shows no creation times for an external key, so it is compared differently. */
@@ -120,11 +120,11 @@ public final class TransitComparer {
    * which proves that it is a different key. Creation times can't prove that, because two keys can
    * be created in the same second, but each key version has a random HMAC key.
    */
-  private static boolean rejectsHmac(MountClient engine, String keyPath, JsonObject policy)
+  private static boolean rejectsHmac(MountClient engine, String keyPath, JsonObject storedKey)
       throws IOException, InterruptedException {
-    byte[] hmacKey = newestKeyMaterial(policy, "hmac_key");
+    byte[] hmacKey = newestKeyMaterial(storedKey, "hmac_key");
     try {
-      return hmacKey.length > 0 && !acceptsHmac(engine, keyPath, policy, hmacKey);
+      return hmacKey.length > 0 && !acceptsHmac(engine, keyPath, storedKey, hmacKey);
     } catch (VaultException ignored) {
       // An error doesn't prove that the key differs: the token may lack permission to verify, or
       // the key version may be disabled.
@@ -132,16 +132,16 @@ public final class TransitComparer {
     }
   }
 
-  private static byte[] newestKeyMaterial(JsonObject policy, String field) {
-    String version = Long.toString(numberOrZero(policy, "latest_version"));
-    JsonObject newest = Json.objectOrEmpty(Json.objectOrEmpty(policy, "keys"), version);
+  private static byte[] newestKeyMaterial(JsonObject storedKey, String field) {
+    String version = Long.toString(numberOrZero(storedKey, "latest_version"));
+    JsonObject newest = Json.objectOrEmpty(Json.objectOrEmpty(storedKey, "keys"), version);
     return Base64.getDecoder().decode(Json.text(newest, field).orElse(""));
   }
 
   private static boolean acceptsHmac(
-      MountClient engine, String keyPath, JsonObject policy, byte[] hmacKey)
+      MountClient engine, String keyPath, JsonObject storedKey, byte[] hmacKey)
       throws IOException, InterruptedException {
-    long version = numberOrZero(policy, "latest_version");
+    long version = numberOrZero(storedKey, "latest_version");
     byte[] input = "vault-snapshot".getBytes(UTF_8);
     Base64.Encoder base64 = Base64.getEncoder();
     String hmac = "vault:v" + version + ":" + base64.encodeToString(Sha256.hmac(hmacKey, input));
@@ -152,15 +152,15 @@ public final class TransitComparer {
     return Json.bool(response, "valid").orElse(false);
   }
 
-  private static boolean hasSameVersions(JsonObject live, JsonObject policy) {
-    JsonObject versions = Json.objectOrEmpty(policy, "keys");
-    return Json.objectOrEmpty(live, "keys").entrySet().stream()
+  private static boolean hasSameVersions(JsonObject liveKey, JsonObject storedKey) {
+    JsonObject versions = Json.objectOrEmpty(storedKey, "keys");
+    return Json.objectOrEmpty(liveKey, "keys").entrySet().stream()
         .filter(version -> versions.has(version.getKey()))
         .allMatch(version -> {
           JsonObject stored = Json.objectOrEmpty(versions, version.getKey());
-          return isExternal(live)
+          return isExternal(liveKey)
               ? version.getValue().equals(stored.get("external_key_ref"))
-              : createdAt(version.getValue()) == numberOrZero(stored, "creation_time");
+              : creationSecond(version.getValue()) == numberOrZero(stored, "creation_time");
         });
   }
 
@@ -196,7 +196,7 @@ public final class TransitComparer {
   }
 
   /** The API shows an asymmetric key's version as an object, and others as just epoch seconds. */
-  private static long createdAt(JsonElement version) {
+  private static long creationSecond(JsonElement version) {
     return version instanceof JsonObject details
         ? OffsetDateTime.parse(details.get("creation_time").getAsString()).toEpochSecond()
         : version.getAsLong();

@@ -13,7 +13,7 @@ import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
 
 /** Compares and writes workflows, which only OpenBao has, under {@code sys/workflows}. */
-public record WorkflowComparer(MountClient systemMount, ServerKinds servers) {
+public record WorkflowComparer(MountClient systemMount, ServerProducts products) {
   public static final String API_PREFIX = "workflows/manage/";
 
   private static final String VERSION = "version";
@@ -24,7 +24,7 @@ public record WorkflowComparer(MountClient systemMount, ServerKinds servers) {
    */
   DifferenceAndWrite compare(String targetPath, JsonObject stored)
       throws IOException, InterruptedException {
-    if (!servers.isTargetOpenBao()) {
+    if (!products.isTargetOpenBao()) {
       return DifferenceAndWrite.withNoOpWrite(
           Difference.wontWrite(ItemProblem.NEEDS_OPENBAO.note()));
     }

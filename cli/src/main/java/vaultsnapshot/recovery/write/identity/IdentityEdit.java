@@ -16,11 +16,12 @@ import vaultsnapshot.recovery.write.api.Policies;
 /**
  * A change to one entity or group, which is written through the API.
  *
- * @param current the entity or group as the plan saw it, or empty if it must be created
+ * @param atPlan the entity or group as the plan saw it, or empty if it must be created
  */
-record IdentityEdit(Optional<Identity> current, Identity wanted) {
+record IdentityEdit(Optional<Identity> atPlan, Identity wanted) {
   /** Plans may print these two lists, and their order doesn't count as a difference. */
-  static final FieldRules FIELD_RULES = FieldRules.forApiJson().markVisible("policies aliases");
+  static final FieldRules FIELD_RULES =
+      FieldRules.forApiJson().markVisibleAndUnordered("policies aliases");
 
   /** All fields except the memberships, which are added and removed individually. */
   static final List<String> NON_MEMBER_FIELDS =
@@ -31,22 +32,22 @@ record IdentityEdit(Optional<Identity> current, Identity wanted) {
    * memberships, because the API can't show everything that depends on an entity.
    */
   static IdentityEdit of(WantedWrite.EntityOrGroup write) {
-    Optional<Identity> current = write.current();
+    Optional<Identity> atPlan = write.current();
     Identity wanted =
-        write.wanted().orElseGet(() -> current.orElseThrow().withoutAliasesAndMemberships());
-    return new IdentityEdit(current, wanted);
+        write.wanted().orElseGet(() -> atPlan.orElseThrow().withoutAliasesAndMemberships());
+    return new IdentityEdit(atPlan, wanted);
   }
 
   String id() {
     return wanted.id();
   }
 
-  JsonObject currentFields() {
-    return current.map(Identity::comparedFields).orElseGet(JsonObject::new);
+  JsonObject fieldsAtPlan() {
+    return atPlan.map(Identity::comparedFields).orElseGet(JsonObject::new);
   }
 
   List<String> changedFields() {
-    return FIELD_RULES.differingFields(NON_MEMBER_FIELDS, currentFields(), wanted.comparedFields());
+    return FIELD_RULES.differingFields(NON_MEMBER_FIELDS, fieldsAtPlan(), wanted.comparedFields());
   }
 
   JsonObject changedSettings() {
@@ -55,16 +56,16 @@ record IdentityEdit(Optional<Identity> current, Identity wanted) {
     return settings;
   }
 
-  List<String> currentPolicies() {
-    return current.map(Identity::policies).orElse(List.of());
+  List<String> policiesAtPlan() {
+    return atPlan.map(Identity::policies).orElse(List.of());
   }
 
   Set<String> gainedPolicies() {
-    return Policies.lowerCaseNamesNotIn(wanted.policies(), currentPolicies());
+    return Policies.lowerCaseNamesNotIn(wanted.policies(), policiesAtPlan());
   }
 
   Set<String> lostPolicies() {
-    return Policies.lowerCaseNamesNotIn(currentPolicies(), wanted.policies());
+    return Policies.lowerCaseNamesNotIn(policiesAtPlan(), wanted.policies());
   }
 
   boolean losesPolicies() {
@@ -72,23 +73,23 @@ record IdentityEdit(Optional<Identity> current, Identity wanted) {
   }
 
   /** Returns the lost policies whose text the run rewrites. They must be detached before that. */
-  Set<String> policiesToDetach(Predicate<String> isRewritten) {
+  Set<String> lostRewrittenPolicies(Predicate<String> isRewritten) {
     return lostPolicies().stream().filter(isRewritten).collect(Collectors.toSet());
   }
 
-  List<Alias> currentAliases() {
-    return current.map(Identity::aliases).orElse(List.of());
+  List<Alias> aliasesAtPlan() {
+    return atPlan.map(Identity::aliases).orElse(List.of());
   }
 
   Set<Membership> gainedMemberships() {
     Set<Membership> gained = Membership.allStoredIn(wanted).collect(Collectors.toSet());
-    current.stream().flatMap(Membership::allStoredIn).forEach(gained::remove);
+    atPlan.stream().flatMap(Membership::allStoredIn).forEach(gained::remove);
     return gained;
   }
 
   Set<Membership> lostMemberships() {
     Set<Membership> lost =
-        current.stream().flatMap(Membership::allStoredIn).collect(Collectors.toSet());
+        atPlan.stream().flatMap(Membership::allStoredIn).collect(Collectors.toSet());
     Membership.allStoredIn(wanted).forEach(lost::remove);
     return lost;
   }

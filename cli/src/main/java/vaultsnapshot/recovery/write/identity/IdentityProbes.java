@@ -55,9 +55,9 @@ final class IdentityProbes {
             : edit.changedFields();
     // Expect the settings that earlier steps have written. This check can be deferred until the
     // operator regains a permission, and so can follow a write to the operator's group.
-    JsonObject expectedFields = edit.currentFields();
+    JsonObject expectedFields = edit.fieldsAtPlan();
     expectedFields.asMap().putAll(expectedSettings.getOrDefault(edit.id(), Json.of()).asMap());
-    return edit.current().isEmpty() || hasFieldValues(read(edit), fields, expectedFields)
+    return edit.atPlan().isEmpty() || hasFieldValues(read(edit), fields, expectedFields)
         ? WriteProbe.AS_WANTED
         : WriteProbe.DRIFTED;
   }
@@ -87,7 +87,7 @@ final class IdentityProbes {
       // Look the identity up by name: if the response was lost, its new ID is unknown.
       Optional<Identity> live = api.read(wanted.namePath()).map(Identity::fromApi);
       if (live.isEmpty()) {
-        return new WriteProbe.AsBefore(create);
+        return new WriteProbe.NeedsWrite(create);
       }
       if (!isSent.get()
           || !hasFieldValues(live.get(), wanted.settings().keySet(), wanted.settings())) {
@@ -107,7 +107,7 @@ final class IdentityProbes {
       throws IOException, InterruptedException {
     Identity live = read(edit);
     JsonObject expectedFields =
-        expectedSettings.computeIfAbsent(edit.id(), _ -> edit.current().orElseThrow().settings());
+        expectedSettings.computeIfAbsent(edit.id(), _ -> edit.atPlan().orElseThrow().settings());
     Set<String> fields = settings.keySet();
     if (hasFieldValues(live, fields, settings)
         || hasFieldValues(live, fields, edit.wanted().settings())) {
@@ -115,7 +115,7 @@ final class IdentityProbes {
       return WriteProbe.AS_WANTED;
     }
     return hasFieldValues(live, fields, expectedFields)
-        ? new WriteProbe.AsBefore(
+        ? new WriteProbe.NeedsWrite(
             () -> update(live.idPath(), addGroupType(live, settings.deepCopy())))
         : WriteProbe.DRIFTED;
   }
@@ -125,12 +125,12 @@ final class IdentityProbes {
     Optional<String> path = findAliasPath(alias, read(edit));
     return path.isEmpty()
         ? WriteProbe.AS_WANTED
-        : new WriteProbe.AsBefore(() -> api.delete(path.get()));
+        : new WriteProbe.NeedsWrite(() -> api.delete(path.get()));
   }
 
   /** Probes the write that gives an entity or group this alias, or moves it there from another. */
   WriteProbe.ItemState probeAliasWrite(
-      IdentityEdit edit, Alias alias, Optional<IdentityEdit> currentHolder)
+      IdentityEdit edit, Alias alias, Optional<IdentityEdit> movedFrom)
       throws IOException, InterruptedException {
     Identity owner = read(edit);
     if (owner.aliases().stream()
@@ -139,12 +139,12 @@ final class IdentityProbes {
                 && liveAlias.customMetadata().equals(alias.customMetadata()))) {
       return WriteProbe.AS_WANTED;
     }
-    Identity holder = currentHolder.isPresent() ? read(currentHolder.get()) : owner;
+    Identity holder = movedFrom.isPresent() ? read(movedFrom.get()) : owner;
     boolean isDisabledSincePlan =
-        currentHolder.isPresent()
+        movedFrom.isPresent()
             && holder.isDisabled()
-            && !currentHolder.get().wanted().isDisabled()
-            && !currentHolder.get().current().orElseThrow().isDisabled();
+            && !movedFrom.get().wanted().isDisabled()
+            && !movedFrom.get().atPlan().orElseThrow().isDisabled();
     if (isDisabledSincePlan) {
       return WriteProbe.DRIFTED;
     }
@@ -160,7 +160,7 @@ final class IdentityProbes {
       body.add("custom_metadata", alias.customMetadata());
     }
     String path = findAliasPath(alias, holder).orElse(aliasEndpoint(owner));
-    return new WriteProbe.AsBefore(() -> api.write(path, body, Json.of("name", alias.name())));
+    return new WriteProbe.NeedsWrite(() -> api.write(path, body, Json.of("name", alias.name())));
   }
 
   /** The API only accepts a group's complete member list, so this edits the live list. */
@@ -181,7 +181,7 @@ final class IdentityProbes {
     // OpenBao limits the number of JSON strings in a request, so the IDs are sent as one string.
     members.forEach((field, ids) -> body.addProperty(field, String.join(",", ids)));
     return differs
-        ? new WriteProbe.AsBefore(() -> update(Identity.fromApi(live).idPath(), body))
+        ? new WriteProbe.NeedsWrite(() -> update(Identity.fromApi(live).idPath(), body))
         : WriteProbe.AS_WANTED;
   }
 
@@ -238,7 +238,7 @@ final class IdentityProbes {
 
   private static Optional<String> findAliasPath(Alias alias, Identity owner) {
     return owner.aliases().stream()
-        .filter(liveAlias -> owner.loginKey(liveAlias).equals(owner.loginKey(alias)))
+        .filter(liveAlias -> owner.aliasKey(liveAlias).equals(owner.aliasKey(alias)))
         .findFirst()
         .map(liveAlias -> aliasEndpoint(owner) + "/id/" + liveAlias.id());
   }

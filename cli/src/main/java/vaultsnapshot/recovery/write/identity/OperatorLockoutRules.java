@@ -41,7 +41,7 @@ final class OperatorLockoutRules {
   }
 
   boolean mayAffectOperator(IdentityEdit edit) {
-    return edit.current().filter(access::mayHaveIdentity).isPresent();
+    return edit.atPlan().filter(access::mayHaveIdentity).isPresent();
   }
 
   boolean isOperatorMembership(Membership membership) {
@@ -58,7 +58,7 @@ final class OperatorLockoutRules {
    * request is needed.
    */
   Set<String> policiesToAttachEarly(IdentityEdit edit) {
-    if (!mayAffectOperator(edit) || hasPolicyToDetach(edit)) {
+    if (!mayAffectOperator(edit) || losesRewrittenPolicy(edit)) {
       return Set.of(); // For an edit that must detach, swapsPoliciesAtOnce decides.
     }
     // The rewrite of an operator's policy may be delayed, and attaching that policy waits for it.
@@ -86,7 +86,7 @@ final class OperatorLockoutRules {
     }
     // A new name may not be free yet, so with a rename the early request would be an extra one.
     boolean gainsUnderSameName = gainsPolicies(edit) && !isRenamed;
-    return hasPolicyToDetach(edit) || gainsUnderSameName;
+    return losesRewrittenPolicy(edit) || gainsUnderSameName;
   }
 
   /**
@@ -97,8 +97,8 @@ final class OperatorLockoutRules {
    */
   private boolean otherGroupGoesFirst(IdentityEdit edit) {
     for (IdentityEdit other : affectingEdits) {
-      boolean yieldsToTarget = movesPolicy(edit, other) && !losingGroupGoesFirst(edit, other);
-      boolean yieldsToSource = movesPolicy(other, edit) && losingGroupGoesFirst(other, edit);
+      boolean yieldsToTarget = movesPolicy(edit, other) && !sourceGoesFirst(edit, other);
+      boolean yieldsToSource = movesPolicy(other, edit) && sourceGoesFirst(other, edit);
       if (yieldsToTarget || yieldsToSource) {
         return true;
       }
@@ -107,27 +107,27 @@ final class OperatorLockoutRules {
   }
 
   private boolean movesPolicy(IdentityEdit source, IdentityEdit target) {
-    return !Collections.disjoint(source.policiesToDetach(isRewritten), target.gainedPolicies());
+    return !Collections.disjoint(
+        source.lostRewrittenPolicies(isRewritten), target.gainedPolicies());
   }
 
   /**
    * The source needs the early request only if it gains policies. Even then, a target that must
    * detach some takes priority, because it would otherwise lose them before it gains any.
    */
-  private boolean losingGroupGoesFirst(IdentityEdit source, IdentityEdit target) {
-    return gainsPolicies(source) && !hasPolicyToDetach(target);
+  private boolean sourceGoesFirst(IdentityEdit source, IdentityEdit target) {
+    return gainsPolicies(source) && !losesRewrittenPolicy(target);
   }
 
   private static boolean gainsPolicies(IdentityEdit edit) {
     return !edit.gainedPolicies().isEmpty();
   }
 
-  private boolean hasPolicyToDetach(IdentityEdit edit) {
-    return !edit.policiesToDetach(isRewritten).isEmpty();
+  private boolean losesRewrittenPolicy(IdentityEdit edit) {
+    return !edit.lostRewrittenPolicies(isRewritten).isEmpty();
   }
 
-  List<OperatorAccessChange> accessChanges(
-      IdentityEdit edit, Set<String> gained, Set<String> lost) {
+  List<OperatorAccessChange> tokenChanges(IdentityEdit edit, Set<String> gained, Set<String> lost) {
     if (!mayAffectOperator(edit)) {
       return List.of();
     }
@@ -137,7 +137,7 @@ final class OperatorLockoutRules {
     return changes;
   }
 
-  List<OperatorAccessChange> accessChanges(
+  List<OperatorAccessChange> tokenChanges(
       List<Membership> memberships, OperatorAccessChange.Kind kind) {
     return memberships.stream()
         .filter(this::isOperatorMembership)

@@ -65,7 +65,7 @@ final class RoleFormat {
   }
 
   /** Like {@link FieldRules#isNonZero}, but also treats the first name of an enum as unset. */
-  static boolean isNonZero(JsonObject role, String field) {
+  static boolean isSet(JsonObject role, String field) {
     return FieldRules.isNonZero(role.get(field))
         && !role.get(field).equals(zeroValue(field, role.get(field)));
   }

@@ -94,8 +94,8 @@ record RoleRoundTripCheck(RoleKind kind, String name, boolean isOpenBao, boolean
     long ttl = Json.wholeNumber(role, "token_ttl").orElse(0L);
     long maxTtl = Json.wholeNumber(role, "token_max_ttl").orElse(0L);
     boolean hasBothIpBindings =
-        RoleFormat.isNonZero(role, "token_strictly_bind_ip")
-            && RoleFormat.isNonZero(role, "token_bound_cidrs");
+        RoleFormat.isSet(role, "token_strictly_bind_ip")
+            && RoleFormat.isSet(role, "token_bound_cidrs");
     return (maxTtl == 0 || ttl <= maxTtl)
         && !hasBothIpBindings
         && hasValidTokenType(role)
@@ -108,8 +108,7 @@ record RoleRoundTripCheck(RoleKind kind, String name, boolean isOpenBao, boolean
         || switch (Json.text(role, "token_type").orElse("default")) {
           case "default", "service" -> true;
           case "batch" ->
-              !RoleFormat.isNonZero(role, "token_period")
-                  && !RoleFormat.isNonZero(role, "token_num_uses");
+              !RoleFormat.isSet(role, "token_period") && !RoleFormat.isSet(role, "token_num_uses");
           default -> false;
         };
   }
@@ -118,7 +117,7 @@ record RoleRoundTripCheck(RoleKind kind, String name, boolean isOpenBao, boolean
     boolean needsConstraint =
         kind == RoleKind.APPROLE || Json.text(role, "role_type").equals(Optional.of("jwt"));
     return !needsConstraint
-        || CONSTRAINT_FIELDS.stream().anyMatch(field -> RoleFormat.isNonZero(role, field));
+        || CONSTRAINT_FIELDS.stream().anyMatch(field -> RoleFormat.isSet(role, field));
   }
 
   private static boolean hasValidClaims(JsonObject role) {

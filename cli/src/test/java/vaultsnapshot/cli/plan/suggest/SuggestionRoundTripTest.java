@@ -183,11 +183,11 @@ final class SuggestionRoundTripTest {
             .toArray(Flag[]::new);
     FullPath item = item();
     return switch (random.nextInt(7)) {
-      case 0 -> command.repeatedWith(flags);
+      case 0 -> command.tryRepeat(flags);
       case 1 -> command.excluding(paths(1));
-      case 2 -> command.asRecoverOfSources(paths(1), flags);
-      case 3 -> command.asRecoverOfItems(paths(1), flags);
-      case 4 -> command.covering(paths(1));
+      case 2 -> command.asRecoverOfSnapshotPaths(paths(1), flags);
+      case 3 -> command.asRecoverOfPlanPaths(paths(1), flags);
+      case 4 -> command.including(paths(1));
       case 5 -> command.asRecoverTo(item, item.append("-recovered"));
       default ->
           switch (command) {

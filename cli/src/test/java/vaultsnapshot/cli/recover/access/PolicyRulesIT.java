@@ -183,7 +183,7 @@ final class PolicyRulesIT {
         .contains("has ended");
 
     assertThat(vault.has(POLICIES + "no-sys")).isTrue();
-    assertThat(ClientPause.hasPauseMarker(vault.read("sys/quotas/config"))).isFalse();
+    assertThat(ClientPause.hasPauseExemption(vault.read("sys/quotas/config"))).isFalse();
   }
 
   /** The policies of earlier manuals have only the rule for {@code rate-limit/*}. */

@@ -401,7 +401,7 @@ final class RecoverWholeIT {
     ByteArrayOutputStream state = new ByteArrayOutputStream();
     byte[] sealedSums;
     try (EntryReader reader = new EntryReader(Files.newInputStream(snapshot))) {
-      while (reader.nextUnder("")) {
+      while (reader.nextWithPrefix("")) {
         if (!reader.key().endsWith("/user/bob")) {
           state.writeBytes(
               SyntheticSnapshot.entry(

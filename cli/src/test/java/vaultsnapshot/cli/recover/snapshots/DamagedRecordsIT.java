@@ -118,7 +118,7 @@ final class DamagedRecordsIT {
   private static List<String> itemKeys(UnsealedSnapshot snapshot) throws IOException {
     NamespaceReader root = snapshot.namespace("");
     KvMount kv = KvMount.of(root.mountOf("secret/").orElseThrow(), root).orElseThrow();
-    String saltKey = kv.rootStoragePrefix() + "salt";
+    String saltKey = kv.entriesPrefix() + "salt";
     String salt =
         new String(snapshot.readRecords(Set.of(saltKey)).get(saltKey), StandardCharsets.UTF_8);
     List<String> keys =
@@ -409,9 +409,9 @@ final class DamagedRecordsIT {
           DamagedRecordsInRestore.find(
               DecryptedSnapshots.ofBoth(source, target, Provenance.of(source, target)), false);
 
-      damage.requireNoBlockingDamage(_ -> true);
+      damage.requireNoUnsealRisk(_ -> true);
       assertThat(damage.snapshotScan()).isEmpty();
-      assertThat(damage.skipReason()).isPresent();
+      assertThat(damage.scanFailure()).isPresent();
     }
   }
 

@@ -47,7 +47,7 @@ final class ExpiredSecretsTest {
     base = OpenableSnapshots.openBao();
     NamespaceReader root = base.namespace("");
     metadataPrefix =
-        KvMount.of(root.mountOf("secret/").orElseThrow(), root).orElseThrow().secretIndexPrefix();
+        KvMount.of(root.mountOf("secret/").orElseThrow(), root).orElseThrow().secretsPrefix();
   }
 
   static LongStream seeds() {

@@ -123,7 +123,7 @@ final class FastComparisonTest {
 
     assertThat(DamagedRecords.findInSnapshot(from)).isEqualTo(inFrom);
     assertThat(DamagedRecords.findInSnapshot(to, checked)).isEqualTo(inTo);
-    assertThat(DamagedRecords.findInLiveSnapshot(to, checked))
+    assertThat(DamagedRecords.findInCluster(to, checked))
         .isEqualTo(new DamagedRecords(inTo.records(), true));
     assertThat(
             SnapshotDiff.betweenWithExpiredKv(
@@ -140,7 +140,7 @@ final class FastComparisonTest {
     ofTo.takeEntriesRead();
     assertThat(DamagedRecords.findInSnapshot(to, from).records()).isEmpty();
     assertThat(ofTo.takeEntriesRead()).as("to check a snapshot").isLessThan(POLICIES / 2);
-    assertThat(DamagedRecords.findInLiveSnapshot(to, from).records()).isEmpty();
+    assertThat(DamagedRecords.findInCluster(to, from).records()).isEmpty();
     assertThat(ofTo.takeEntriesRead()).as("to check the cluster").isLessThan(POLICIES / 2);
     assertThat(SnapshotDiff.between(from, to, DiffScope.EVERYTHING).items()).isNotEmpty();
     assertThat(ofTo.takeEntriesRead()).as("to compare").isLessThan(POLICIES / 2);
@@ -191,7 +191,7 @@ final class FastComparisonTest {
   private static CraftedSnapshot withKey(UnsealedSnapshot snapshot, int term, Random random)
       throws IOException {
     byte[] rootKey =
-        Keyring.parseKeyZeroInput(
+        Keyring.parseKeyAndEraseInput(
             ROOT_KEY_COPY, snapshot.readCoreEntry(ROOT_KEY_COPY).orElseThrow());
     CraftedSnapshot records = new CraftedSnapshot(snapshot);
     byte[] stored = records.stored(Keyring.STORAGE_KEY);

@@ -99,7 +99,7 @@ final class ApiStepsTest {
     RecoveryPlan plan = plan("kv/a", false);
 
     assertThat(plan.writePlan().reviewPlan().changes()).isEmpty();
-    assertThat(plan.needsOverwrite()).isTrue();
+    assertThat(plan.refusesForLackOfOverwrite()).isTrue();
     run(plan("kv/a", true));
     assertThat(live).containsEntry("kv/a", "old");
   }
@@ -245,7 +245,7 @@ final class ApiStepsTest {
     return current.equals(value)
         ? Difference.SAME
         : Difference.of(State.WOULD_OVERWRITE, List.of(SideEffect.LOSES_VALUE.note()))
-            .withLiveStateHash(current);
+            .plusLiveValuesHash(current);
   }
 
   private void write(String target, String value) throws IOException, InterruptedException {

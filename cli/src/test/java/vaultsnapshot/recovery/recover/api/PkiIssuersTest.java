@@ -24,7 +24,7 @@ import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.write.api.ApiItem;
 import vaultsnapshot.recovery.write.api.MountClient;
-import vaultsnapshot.recovery.write.api.ServerKinds;
+import vaultsnapshot.recovery.write.api.ServerProducts;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 import vaultsnapshot.vault.LogicalApi;
 
@@ -49,7 +49,7 @@ final class PkiIssuersTest {
     vault.data().put("pki/roles/web", Json.of("allow_any_name", true));
     assertThat(compare("roles/web"))
         .isEqualTo(
-            Difference.SAME.withOmissions(
+            Difference.SAME.plusOmissions(
                 List.of(OmissionReason.UNSUPPORTED_FIELDS.note("future_limit"))));
   }
 
@@ -169,7 +169,7 @@ final class PkiIssuersTest {
             entries,
             new MountClient(
                 LogicalApi.of(vault.session(), ""), "pki/", Json.of("type", "pki"), true),
-            new ServerKinds(true, true),
+            new ServerProducts(true, true),
             _ -> true,
             selected::contains,
             new FullPath("pki/"))

@@ -152,7 +152,7 @@ final class DecryptionScanTest {
               .mapToObj(Character::toString)
               .collect(Collectors.joining());
       assertThat(cipher.decryptPath(cipher.storageKeyOf(name))).contains(name);
-      assertThat(cipher.decryptPath(mount.secretIndexPrefix() + name)).isEmpty();
+      assertThat(cipher.decryptPath(mount.secretsPrefix() + name)).isEmpty();
     }
   }
 }

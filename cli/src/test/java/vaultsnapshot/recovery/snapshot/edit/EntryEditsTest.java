@@ -13,9 +13,10 @@ final class EntryEditsTest {
   @ValueSource(strings = {"a/ a/b a/c/ a0 k", "k a0 a/c/ a/b a/"})
   void folderRemovesAllInsideItAndKeyOnlyItself(String removals) throws IOException {
     EntryEdits entries = new EntryEdits(OpenableSnapshots.openBao());
-    List.of(removals.split(" ", -1)).forEach(entries::delete);
+    List.of(removals.split(" ", -1)).forEach(entries::deleteKeyOrPrefix);
     assertThat(List.of("a/", "a/a", "a/b", "a/bb", "a/c/d", "a/z", "a0", "k"))
-        .allMatch(entries::isSuperseded);
-    assertThat(List.of("", "a", "a.", "a00", "b/", "k/l", "kk")).noneMatch(entries::isSuperseded);
+        .allMatch(entries::isDeletedOrReplaced);
+    assertThat(List.of("", "a", "a.", "a00", "b/", "k/l", "kk"))
+        .noneMatch(entries::isDeletedOrReplaced);
   }
 }

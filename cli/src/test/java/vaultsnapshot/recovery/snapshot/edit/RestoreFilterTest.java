@@ -83,7 +83,7 @@ final class RestoreFilterTest {
   }
 
   private List<String> removed() {
-    return Stream.of(ROLE, LEASE, STATIC_ROLE, QUOTA).filter(edits::isSuperseded).toList();
+    return Stream.of(ROLE, LEASE, STATIC_ROLE, QUOTA).filter(edits::isDeletedOrReplaced).toList();
   }
 
   private static Plugin.Catalog catalogWithAcmeVersions(Set<String> versions) {

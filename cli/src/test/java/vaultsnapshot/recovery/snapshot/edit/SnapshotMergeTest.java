@@ -186,7 +186,7 @@ final class SnapshotMergeTest {
     UnsealedSnapshot correct = open(merged);
     for (String key : List.of("sys/policy/default", keys(merged).getLast())) {
       EntryEdits edits = new EntryEdits(correct);
-      edits.delete(key);
+      edits.deleteKeyOrPrefix(key);
       UnsealedSnapshot wrong = open(write(new RewrittenArchive(correct, correct, edits)));
       assertThatThrownBy(() ->
               merge(current, "gone/")
@@ -315,7 +315,7 @@ final class SnapshotMergeTest {
     Map<String, String> entries = new TreeMap<>();
     byte[] last = {};
     try (EntryReader reader = new EntryReader(new ByteArrayInputStream(archive))) {
-      while (reader.nextUnder("")) {
+      while (reader.nextWithPrefix("")) {
         byte[] key = reader.key().getBytes(StandardCharsets.UTF_8);
         assertThat(Arrays.compareUnsigned(last, key)).as(reader.key()).isNegative();
         last = key;

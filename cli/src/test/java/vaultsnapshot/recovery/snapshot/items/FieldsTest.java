@@ -14,12 +14,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class FieldsTest {
   private final FieldRules rules =
       new FieldRules()
-          .markVisible("policies limits.rate")
+          .markVisibleAndUnordered("policies limits.rate")
           .markDurations("ttl")
           .markCredentials("PasswordHash")
           .ignoreFields("last_used")
           .markFreeFormMap("options")
-          .markVisible("options.version")
+          .markVisibleAndUnordered("options.version")
           .addDefaults(json("{'renewable':true}"));
 
   @ParameterizedTest

@@ -138,7 +138,7 @@ final class RecordParserTest {
       StorageKeyParser keyParser = new StorageKeyParser(snapshot);
       try (snapshot;
           EntryReader reader = new EntryReader(snapshot.archive().open())) {
-        while (reader.nextUnder("")) {
+        while (reader.nextWithPrefix("")) {
           ParsedStorageKey parsedKey = keyParser.parse(reader.key());
           RecordFormat format = parsedKey.type().format();
           if (Keyring.looksEncrypted(reader.value())

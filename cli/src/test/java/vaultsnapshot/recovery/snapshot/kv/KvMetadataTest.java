@@ -14,9 +14,9 @@ final class KvMetadataTest {
   /** A version can have a deletion time in the future. Archives round their time down. */
   @Test
   void secretIsDeletedIfThatWasBeforeTheSnapshot() {
-    assertThat(deletedAfter(Duration.ofMillis(-300)).isDeleted(TAKEN_AT)).isTrue();
-    assertThat(deletedAfter(Duration.ofMillis(700)).isDeleted(TAKEN_AT)).isTrue();
-    assertThat(deletedAfter(Duration.ofHours(3)).isDeleted(TAKEN_AT)).isFalse();
+    assertThat(deletedAfter(Duration.ofMillis(-300)).isDeletedOrGone(TAKEN_AT)).isTrue();
+    assertThat(deletedAfter(Duration.ofMillis(700)).isDeletedOrGone(TAKEN_AT)).isTrue();
+    assertThat(deletedAfter(Duration.ofHours(3)).isDeletedOrGone(TAKEN_AT)).isFalse();
   }
 
   private static KvMetadata deletedAfter(Duration difference) {

@@ -246,7 +246,8 @@ final class KvSecretReaderTest {
     String share = json("namespaces-shares.json").getAsJsonArray("keys").get(0).getAsString();
     try (UnsealedSnapshot snapshot =
         open("namespaces.snap", SealCipher.forKey(OpenableSnapshots.combine(share)))) {
-      assertThat(snapshot.namespacePaths()).contains("own/", "plain/", "plain/child/grandchild/");
+      assertThat(snapshot.namespacePathPrefixes())
+          .contains("own/", "plain/", "plain/child/grandchild/");
       for (String path : List.of("plain", "plain/child")) {
         KvSecret secret =
             new KvSecretReader(snapshot.namespace(path)).read("one/a", Optional.empty());

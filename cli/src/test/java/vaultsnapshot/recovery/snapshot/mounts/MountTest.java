@@ -21,9 +21,9 @@ final class MountTest {
   /** Otherwise, a restore would lose the users of namespaces. */
   @Test
   void everyServerHasTheTypesOfNamespaces() {
-    assertThat(mount("ns_identity").isAlwaysSupported()).isTrue();
-    assertThat(mount("ns_cubbyhole").isAlwaysSupported()).isTrue();
-    assertThat(mount("ldap").isAlwaysSupported()).isFalse();
+    assertThat(mount("ns_identity").needsNoCatalogEntry()).isTrue();
+    assertThat(mount("ns_cubbyhole").needsNoCatalogEntry()).isTrue();
+    assertThat(mount("ldap").needsNoCatalogEntry()).isFalse();
   }
 
   private static Mount mount(String type) {

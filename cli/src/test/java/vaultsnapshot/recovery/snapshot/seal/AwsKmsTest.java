@@ -25,7 +25,7 @@ final class AwsKmsTest {
 
   private final SealCipher key =
       new SealServices(NoAws.sealCredentials(), _ -> {})
-          .unwrapperFor(new Seal("awskms", LOST, ByteBuffer.allocate(0)));
+          .cipherFor(new Seal("awskms", LOST, ByteBuffer.allocate(0)));
 
   @AutoClose private final MockWebServer kms = new MockWebServer();
   private Map<String, String> properties = Map.of();

@@ -25,7 +25,7 @@ final class UnpackedArchiveTest {
     try (TempFile file = TempFile.createIn(folder)) {
       UnpackedArchive unpacked = new UnpackedArchive(new ByteArrayInputStream(archive), file);
       assertThat(unpacked.raftIndex()).isEqualTo(7);
-      byte[] sums = unpacked.openPass(_ -> {}, () -> {}).readSums();
+      byte[] sums = unpacked.openCursor(_ -> {}, () -> {}).readSums();
       assertThat(new String(sums, UTF_8)).contains(Sha256.hex(file.open().readAllBytes()));
     }
   }

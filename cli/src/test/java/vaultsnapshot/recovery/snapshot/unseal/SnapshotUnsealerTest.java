@@ -65,7 +65,7 @@ final class SnapshotUnsealerTest {
     UnsealedSnapshot current = unsealer.unseal(sealed(read("snapshot.snap")));
     SealedSnapshot other = sealed(read("static.snap"));
 
-    assertThatThrownBy(() -> unsealer.unsealWithKeyringOf(other, current))
+    assertThatThrownBy(() -> unsealer.unsealWithClusterKeyring(other, current))
         .isInstanceOf(OtherClusterException.class);
     assertThat(unsealer.unsealForComparison(other, current).isAuthentic()).isTrue();
 
@@ -101,7 +101,7 @@ final class SnapshotUnsealerTest {
   void recoverIsNotAskedForAFormerKey() throws Exception {
     SealedSnapshot older = sealed(read("static.snap"));
 
-    assertThat(unsealer.unsealWithKeyringOf(older, afterRotation(older)).authenticity())
+    assertThat(unsealer.unsealWithClusterKeyring(older, afterRotation(older)).authenticity())
         .isEqualTo(Authenticity.UNCHECKED);
 
     assertThat(user.notices).isEmpty();

@@ -22,7 +22,7 @@ final class PoliciesTest {
     List<ApiItem> items = new ArrayList<>();
     new Policies(
             new MountClient(LogicalApi.of(vault.session(), ""), "sys/", Json.of(), true),
-            new ServerKinds(true, true))
+            new ServerProducts(true, true))
         .forEachItem(Map.of("a", stored), items::add);
 
     ApiItem policy = items.getFirst();

@@ -150,7 +150,7 @@ final class IdentityOrderTest {
         WriteProbe probe =
             () ->
                 live.rewritten.contains(policy)
-                    ? new WriteProbe.AsBefore(
+                    ? new WriteProbe.NeedsWrite(
                         () -> send(policy, () -> live.rewritten.remove(policy)))
                     : WriteProbe.AS_WANTED;
         steps.addAll(Policies.steps("", change(Policies.pathOf("", policy)), probe, operator));
@@ -218,7 +218,7 @@ final class IdentityOrderTest {
 
     /** The incident can have taken any of the operator's rights. */
     @Override
-    public List<WriteStep> markDeniedSteps(List<WriteStep> steps) {
+    public List<WriteStep> markDeferredSteps(List<WriteStep> steps) {
       boolean hasAllRights = random.nextBoolean();
       Map<FullPath, Boolean> denied = new HashMap<>();
       List<WriteStep> marked = new ArrayList<>();
@@ -227,9 +227,8 @@ final class IdentityOrderTest {
             step.changes().stream()
                 .anyMatch(
                     change -> denied.computeIfAbsent(change.path(), _ -> random.nextInt(3) == 0));
-        marked.add(isDenied && !hasAllRights ? step.asDeniedAtStart() : step);
-        isRemovalDenied |=
-            marked.getLast().isDeniedAtStart() && step.phase() == Phase.REVOKE_ACCESS;
+        marked.add(isDenied && !hasAllRights ? step.asDeferred() : step);
+        isRemovalDenied |= marked.getLast().isDeferred() && step.phase() == Phase.REVOKE_ACCESS;
       }
       return marked;
     }

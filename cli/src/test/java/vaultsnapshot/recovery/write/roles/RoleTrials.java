@@ -136,7 +136,7 @@ public final class RoleTrials {
     }
     store(role, current);
     try {
-      ((WriteProbe.AsBefore) write.get().probe(api, item.mount())).write().run();
+      ((WriteProbe.NeedsWrite) write.get().probe(api, item.mount())).write().run();
       softly
           .assertThat(write.get().probe(api, item.mount()))
           .as("%s, %s", role.path(), title)

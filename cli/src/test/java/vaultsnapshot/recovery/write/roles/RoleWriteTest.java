@@ -112,7 +112,7 @@ final class RoleWriteTest {
           data("{bind_secret_id: true, token_policies: [other]}"));
 
       LogicalApi api = LogicalApi.of(client.client(), new Secret("token"), "");
-      ((WriteProbe.AsBefore) write.probe(api, write.mount())).write().run();
+      ((WriteProbe.NeedsWrite) write.probe(api, write.mount())).write().run();
 
       assertThat(((WriteProbe.Drifted) write.probe(api, write.mount())).explanation())
           .contains("differs in token_policies.");

@@ -8,14 +8,15 @@ import java.util.Optional;
  * last earlier snapshot outside the tier folders. It may be from another cluster. {@link
  * TierClusterMismatch} misses that if the other cluster has higher Raft indexes.
  */
-public record NodeMismatch(HistoryFile tierSnapshot, HistoryFile earlierSnapshot) {
+public record NodeAddressMismatch(HistoryFile tierSnapshot, HistoryFile earlierSnapshot) {
   /** Returns the mismatch if the file is in a tier folder and has one. Sends no request. */
-  public static Optional<NodeMismatch> find(TierFolders tierFolders, HistoryFile file) {
-    return tierFolders
+  public static Optional<NodeAddressMismatch> find(
+      ReferenceSnapshots references, HistoryFile file) {
+    return references
         .findChoiceOutsideTiers(file)
         .filter(earlier ->
             !file.nodeAddresses().isEmpty()
                 && Collections.disjoint(file.nodeAddresses(), earlier.nodeAddresses()))
-        .map(earlier -> new NodeMismatch(file, earlier));
+        .map(earlier -> new NodeAddressMismatch(file, earlier));
   }
 }

@@ -17,17 +17,17 @@ import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /** Compares an older snapshot's plan to those that {@code recover} makes from newer snapshots. */
-public record PlanComparison(PlannedRecover older) {
+public record PlanComparer(PlannedRecover older) {
   /**
    * Returns whether the older plan has something to recover, and would write other paths or values
    * than the newer plan. Plans contain no secret values, so those are compared in the snapshots.
    */
   public boolean writesDifferFrom(PlannedRecover newer) throws IOException, InterruptedException {
-    Set<FullPath> paths = older.differingPaths();
+    Set<FullPath> paths = older.pathsToRecover();
     if (paths.isEmpty()) {
       return false;
     }
-    if (!paths.equals(newer.differingPaths())) {
+    if (!paths.equals(newer.pathsToRecover())) {
       return true;
     }
     try {
@@ -90,7 +90,7 @@ public record PlanComparison(PlannedRecover older) {
 
   private boolean writtenValuesDiffer(PlannedRecover newer)
       throws IOException, InterruptedException {
-    Set<FullPath> plannedPaths = older.differingPaths();
+    Set<FullPath> plannedPaths = older.pathsToRecover();
     Set<FullPath> keptPaths =
         Stream.of(older, newer)
             .flatMap(run -> run.plan().skipped().stream())

@@ -17,8 +17,8 @@ import vaultsnapshot.recovery.plan.Skip;
  * it prints the command that retries it. Many errors say to run the command again, but as typed, it
  * would start at a newer snapshot, which can have the bad data.
  */
-final class RetryAdvice {
-  private RetryAdvice() {}
+final class ReviewWithRetryAdvice {
+  private ReviewWithRetryAdvice() {}
 
   static ReviewOutcome reviewAndApply(PlanExecution execution, ApprovalPrompt prompt)
       throws IOException, InterruptedException {
@@ -55,7 +55,7 @@ final class RetryAdvice {
   private static boolean hasSuggestedCommand(Skip skip, PlanReport report) {
     Suggester suggester = report.suggester();
     return (skip.mountNeedsManualStep()
-            && suggester.renderVariant(SuggestedCommand::repeatedWith).isPresent())
+            && suggester.adjustedCommand(SuggestedCommand::tryRepeat).isPresent())
         || skip.reasons().stream()
             .map(note -> new NoteRenderer(report, skip.path(), note).text())
             .anyMatch(text -> text.contains(suggester.snapshotOption()));

@@ -7,7 +7,7 @@ import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.snapshot.products.ProductDifferences;
 
 /** Whether the snapshot's server and the running cluster are OpenBao or HashiCorp Vault. */
-public record ServerKinds(boolean isSourceOpenBao, boolean isTargetOpenBao) {
+public record ServerProducts(boolean isSourceOpenBao, boolean isTargetOpenBao) {
   /** Returns a note for each option of a stored item that only the other product supports. */
   public List<Note> lostFieldNotes(ProductDifferences.EntryKind entryKind, JsonObject stored) {
     return isSourceOpenBao == isTargetOpenBao

@@ -11,9 +11,9 @@ import java.util.OptionalInt;
 import java.util.Set;
 import vaultsnapshot.recovery.history.HistoryFile;
 import vaultsnapshot.recovery.history.HistoryLocation;
-import vaultsnapshot.recovery.history.NodeMismatch;
+import vaultsnapshot.recovery.history.NodeAddressMismatch;
+import vaultsnapshot.recovery.history.ReferenceSnapshots;
 import vaultsnapshot.recovery.history.StoredHistory;
-import vaultsnapshot.recovery.history.TierFolders;
 import vaultsnapshot.recovery.history.Timeline;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SnapshotWarning;
@@ -25,7 +25,7 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
  *
  * @param location the checked snapshot's path or S3 URI. If it isn't listed, it has no neighbors
  */
-public record HistoryNeighbors(StoredHistory history, String location, ArchiveOpener archiveOpener)
+public record ExternalNeighbors(StoredHistory history, String location, ArchiveOpener archiveOpener)
     implements NeighborSnapshots {
   /**
    * How much earlier than the checked snapshot each reference snapshot must have been stored. The
@@ -48,7 +48,7 @@ public record HistoryNeighbors(StoredHistory history, String location, ArchiveOp
   }
 
   @Override
-  public boolean isInS3History() throws InterruptedException {
+  public boolean isCheckedAgainstS3History() throws InterruptedException {
     try {
       return history.folderLocation().isInS3() && !chooseReferenceFiles().isEmpty();
     } catch (IOException listingFailure) {
@@ -67,15 +67,15 @@ public record HistoryNeighbors(StoredHistory history, String location, ArchiveOp
 
   @Override
   public TrustFinding compareNodes() throws IOException, InterruptedException {
-    TierFolders tierFolders = history.tierFolders();
+    ReferenceSnapshots references = history.referenceSnapshots();
     return findCheckedFile()
-        .flatMap(checked -> NodeMismatch.find(tierFolders, checked))
+        .flatMap(checked -> NodeAddressMismatch.find(references, checked))
         .map(mismatch -> warningAbout(mismatch, history.folderLocation()))
         .map(warning -> new TrustFinding(CheckResult.OTHER_NODES, warning))
         .orElse(TrustFinding.NOT_RUN); // This check has no result for a pass.
   }
 
-  public static Note warningAbout(NodeMismatch mismatch, HistoryLocation folderLocation) {
+  public static Note warningAbout(NodeAddressMismatch mismatch, HistoryLocation folderLocation) {
     return SnapshotWarning.OTHER_NODES.note(
         mismatch.tierSnapshot().name(), mismatch.earlierSnapshot().name(), folderLocation.folder());
   }
@@ -91,7 +91,7 @@ public record HistoryNeighbors(StoredHistory history, String location, ArchiveOp
   private Optional<HistoryFile> findCheckedFile() throws IOException, InterruptedException {
     OptionalInt position = history.positionOf(location);
     return position.isPresent()
-        ? history.timeline().probeNthNewest(position.getAsInt())
+        ? history.timeline().readNthNewest(position.getAsInt())
         : Optional.empty();
   }
 
@@ -100,7 +100,7 @@ public record HistoryNeighbors(StoredHistory history, String location, ArchiveOp
     if (checked.isEmpty()) {
       return List.of();
     }
-    Timeline timeline = history.tierFolders().neighborTimelineOf(checked.get());
+    Timeline timeline = history.referenceSnapshots().timelineToCompareWith(checked.get());
     return history.folderLocation().isInS3()
         ? findEarlierUploads(timeline, checked.get())
         : findAdjacentFiles(timeline, checked.get());
@@ -123,9 +123,9 @@ public record HistoryNeighbors(StoredHistory history, String location, ArchiveOp
     List<HistoryFile> adjacentFiles = new ArrayList<>();
     for (int step : List.of(TOWARD_OLDER, TOWARD_NEWER)) {
       for (int next = position + step;
-          next >= 0 && timeline.probeNthNewest(next).isPresent();
+          next >= 0 && timeline.readNthNewest(next).isPresent();
           next += step) {
-        HistoryFile file = timeline.probeNthNewest(next).orElseThrow();
+        HistoryFile file = timeline.readNthNewest(next).orElseThrow();
         if (file.isSelectableByTime()) {
           adjacentFiles.add(file);
           break;

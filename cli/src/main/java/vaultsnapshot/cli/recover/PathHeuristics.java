@@ -21,10 +21,10 @@ import vaultsnapshot.recovery.recover.model.RequestedPath;
 /**
  * Judges by spelling and position which PATH arguments of {@code recover} were meant as something
  * else, and builds the error. The parser makes a PATH of every word that it doesn't understand, so
- * such a command could write what nobody asked for. {@link StrayArgumentCheck} then looks such a
+ * such a command could write what nobody asked for. {@link PathArgumentCheck} then looks such a
  * word up, and throws the error if it is no path. Each {@code index} counts all words of the line.
  */
-record StrayArguments(RawCommandLine line, CommandContext context) {
+record PathHeuristics(RawCommandLine line, CommandContext context) {
   private static final byte[] GZIP_MAGIC = {0x1f, (byte) 0x8b};
   private static final String EXCLUDE_OPTION = "--exclude";
   private static final String SNAPSHOT_OPTION = "--snapshot";
@@ -38,14 +38,14 @@ record StrayArguments(RawCommandLine line, CommandContext context) {
    * Fails for {@code secret/app/ --exclude secret/app/a secret/app/b}, which would recover {@code
    * b}. As a PATH, that word adds nothing, so it was meant as another exclusion.
    */
-  void requireOnePathPerExclude(List<RequestedPath> filePaths) throws InvalidInputException {
+  void requireOnePathPerExclude(List<RequestedPath> listedPaths) throws InvalidInputException {
     List<Integer> pathIndexes = line.positionalIndexes();
     for (int firstIndex : pathIndexes) {
       if (!line.isOptionOrValue(firstIndex - 1, EXCLUDE_OPTION)) {
         continue;
       }
       int end = firstIndex;
-      while (pathIndexes.contains(end) && isCoveredByOtherPath(end, filePaths)) {
+      while (pathIndexes.contains(end) && isCoveredByOtherPath(end, listedPaths)) {
         end++;
       }
       if (end > firstIndex) {
@@ -58,10 +58,10 @@ record StrayArguments(RawCommandLine line, CommandContext context) {
     }
   }
 
-  private boolean isCoveredByOtherPath(int index, List<RequestedPath> filePaths) {
+  private boolean isCoveredByOtherPath(int index, List<RequestedPath> listedPaths) {
     RequestedPath path = pathAt(index);
     // With onlyPlace, an entry only moves a mount back, and selects none of its items.
-    return filePaths.stream().anyMatch(other -> !other.onlyPlace() && other.contains(path))
+    return listedPaths.stream().anyMatch(other -> !other.onlyPlace() && other.contains(path))
         || line.positionalIndexes().stream()
             .anyMatch(other -> other != index && pathAt(other).contains(path));
   }
@@ -75,7 +75,7 @@ record StrayArguments(RawCommandLine line, CommandContext context) {
   }
 
   /** Returns whether a word is so unlike a path that reading snapshots for it isn't worthwhile. */
-  boolean isObviouslyStray(int index) {
+  boolean isObviouslyNotPath(int index) {
     String word = line.word(index);
     boolean hasClockTime = word.contains(":") && (isTime(word) || UnquotedTimes.isZone(word));
     return hasClockTime
@@ -99,7 +99,7 @@ record StrayArguments(RawCommandLine line, CommandContext context) {
   }
 
   /** Returns whether a word is a mistake unless a snapshot or the cluster has such a path. */
-  boolean mayBeStray(int index) {
+  boolean isSuspicious(int index) {
     String word = line.word(index);
     return !pathAt(index).path().contains("/")
         // Text from a web page has typographic dashes, and no-break spaces that don't split words.
@@ -109,7 +109,7 @@ record StrayArguments(RawCommandLine line, CommandContext context) {
   }
 
   private static boolean isTime(String word) {
-    return TimeConverter.parseInclusiveEnd(word).isPresent()
+    return TimeConverter.parseTimeOrDayEnd(word).isPresent()
         || TimeConverter.isTimeOfDay(word)
         || TimeConverter.parseAge(word).isPresent();
   }
@@ -148,7 +148,7 @@ record StrayArguments(RawCommandLine line, CommandContext context) {
   }
 
   /** Returns the refusal of a word that is no path, with the best guess at what it is. */
-  InvalidInputException strayWordError(int index) {
+  InvalidInputException notAPathError(int index) {
     String word = line.word(index);
     String leadIn = line.describeWord(index) + " is read as a PATH";
     if (isBooleanAfterFlag(index)) {
@@ -159,7 +159,7 @@ record StrayArguments(RawCommandLine line, CommandContext context) {
     }
     if (continuesSnapshotTime(index)) {
       return new InvalidInputException(
-          UnquotedTimes.findRefusalMessage(line, context).orElseThrow());
+          UnquotedTimes.findSplitTimeError(line, context).orElseThrow());
     }
     boolean lacksSnapshotOption = line.withoutOption(SNAPSHOT_OPTION).equals(line);
     if (lacksSnapshotOption && (isTime(word) || looksLikeSnapshotName(word))) {

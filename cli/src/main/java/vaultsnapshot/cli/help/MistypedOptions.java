@@ -8,7 +8,7 @@ import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.selection.SnapshotFile;
 
 /** Finds the mistyped options that picocli would silently read as something else. */
-public record MisreadOptions(RawCommandLine line, CommandContext context) {
+public record MistypedOptions(RawCommandLine line, CommandContext context) {
   /**
    * Matches an option that starts with a space or a typographic dash, which picocli takes for a
    * positional argument. Word processors turn {@code --} into an en dash, and joining two lines of
@@ -55,7 +55,7 @@ public record MisreadOptions(RawCommandLine line, CommandContext context) {
   }
 
   /** Refuses a line that only seems to ask for help or the version, as in "verify -history". */
-  public Optional<String> findAccidentalHelpError() {
+  public Optional<String> findTypoReadAsHelp() {
     for (int index : line.positionalIndexes()) {
       Matcher word = LETTERS_AFTER_HELP.matcher(line.word(index));
       if (index < line.endOfOptions() && word.matches()) {

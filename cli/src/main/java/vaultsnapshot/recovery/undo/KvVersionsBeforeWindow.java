@@ -24,8 +24,8 @@ import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
  * times that the user typed. The undo writes the snapshot's older value, such as a retired
  * password, so the CLI points out these versions.
  */
-final class KvVersionsAtStart {
-  private KvVersionsAtStart() {}
+final class KvVersionsBeforeWindow {
+  private KvVersionsBeforeWindow() {}
 
   /** Returns each secret's last such version, if it is readable now and after the plan. */
   static List<KeptKvVersion> find(Incident incident, Plan plan, UnsealedSnapshot fresh)

@@ -23,14 +23,14 @@ import vaultsnapshot.recovery.undo.UndoLimitations;
  * Combines a run's {@code undo} step with {@code vault} commands for what it can't revert: the KV
  * v2 values of a run without snapshots, and the logins and secret IDs that a run brought back.
  */
-final class ManualRevert {
+final class RevertInstructionBuilder {
   private final PlanReport report;
   private final Optional<SnapshotMounts> sourceMounts;
   private final ManualRevertRules rules;
   private final VaultCommands vaultCommands;
 
   /** {@code sourceMounts} are those of the snapshot to recover from, if it was decrypted. */
-  ManualRevert(PlanReport report, Optional<SnapshotMounts> sourceMounts) {
+  RevertInstructionBuilder(PlanReport report, Optional<SnapshotMounts> sourceMounts) {
     this.report = report;
     this.sourceMounts = sourceMounts;
     this.vaultCommands = new VaultCommands(report.cluster().address());
@@ -67,7 +67,7 @@ final class ManualRevert {
                 version.namespace(), version.secretPath(), version.number()));
   }
 
-  private String describeFormerVersion(PlannedChange secret) {
+  private String describeKeptVersion(PlannedChange secret) {
     KeptKvVersion version = secret.keptVersion().orElseThrow();
     List<String> parts = new ArrayList<>(List.of("version " + version.number()));
     for (PlannedChange expiryChange : rules.expiryChangesFor(secret)) {
@@ -91,7 +91,7 @@ final class ManualRevert {
     return changesAt(mayBeWritten)
         .filter(change -> change.keptVersion().isPresent())
         .filter(change -> !isWritten.test(change.path()) || rollbackCommand(change).isEmpty())
-        .map(this::describeFormerVersion)
+        .map(this::describeKeptVersion)
         .toList();
   }
 
@@ -131,7 +131,7 @@ final class ManualRevert {
     return new RevertStep(
         "If this run was a mistake, first destroy the secret IDs that it revived. This doesn't ask, and doesn't revoke their tokens:",
         changesAt(mayBeWritten)
-            .filter(UndoLimitations::revivesKeptSecretIds)
+            .filter(UndoLimitations::leavesSecretIdsAfterUndo)
             .flatMap(this::destroySecretIdCommands)
             .toList());
   }
@@ -156,7 +156,7 @@ final class ManualRevert {
   private List<RevertInstructions.CreatedAccess> accessToReview(
       Predicate<FullPath> mayBeWritten, Predicate<FullPath> isWritten) {
     return changesAt(mayBeWritten)
-        .filter(UndoLimitations::createsKeptAccess)
+        .filter(UndoLimitations::leavesAccessAfterUndo)
         .filter(change -> !isWritten.test(change.path()) || deleteCommand(change).isEmpty())
         .map(change ->
             new RevertInstructions.CreatedAccess(
@@ -166,7 +166,7 @@ final class ManualRevert {
 
   private List<String> createdDataPaths(Predicate<FullPath> mayBeWritten) {
     return changesAt(mayBeWritten)
-        .filter(UndoLimitations::createsKeptData)
+        .filter(UndoLimitations::leavesDataAfterUndo)
         .map(change -> report.suggester().quotedPath(change.path()))
         .toList();
   }
@@ -177,7 +177,7 @@ final class ManualRevert {
         .flatMap(mount -> vaultCommands.deleteLine(mount.namespace(), change.path()));
   }
 
-  private Stream<PlannedChange> changesAt(Predicate<FullPath> isWanted) {
-    return report.plan().changes().stream().filter(change -> isWanted.test(change.path()));
+  private Stream<PlannedChange> changesAt(Predicate<FullPath> pathFilter) {
+    return report.plan().changes().stream().filter(change -> pathFilter.test(change.path()));
   }
 }

@@ -25,16 +25,16 @@ import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.tasks.IoSupplier;
 
 /**
- * Reads an entry of a {@link SnapshotPage}: pass {@link #lookUp}'s result to {@link #readEntry}.
+ * Reads an entry of a {@link SnapshotPage}: pass {@link #readFacts}'s result to {@link #readEntry}.
  *
  * @param lastAudit the last backup audit's result, if it could be read
- * @param labelIfNoExpiry the retention to show if no expiry can be calculated
+ * @param textIfNoExpiry the retention to show if no expiry can be calculated
  */
-record SnapshotRowReader(
+record PageEntryReader(
     SnapshotCatalog catalog,
     SnapshotExpiry expiry,
     Optional<LastAudit> lastAudit,
-    String labelIfNoExpiry) {
+    String textIfNoExpiry) {
   /** The retention to show if S3 refuses to reveal it. */
   static final String UNKNOWN_RETENTION = "?";
 
@@ -51,7 +51,7 @@ record SnapshotRowReader(
       Optional<ExplainedException> failure) {
     static StoredFacts failed(Optional<BucketObject> storedObject, ExplainedException failure) {
       return new StoredFacts(
-          storedObject, Optional.empty(), List.of(failureLabel(failure)), Optional.of(failure));
+          storedObject, Optional.empty(), List.of(failureSummary(failure)), Optional.of(failure));
     }
 
     Optional<Long> raftIndex() {
@@ -63,9 +63,9 @@ record SnapshotRowReader(
     }
   }
 
-  private record ShownRetention(Optional<String> label, Optional<Instant> keptUntil) {}
+  private record ShownRetention(Optional<String> text, Optional<Instant> keptUntil) {}
 
-  static String failureLabel(ExplainedException failure) {
+  static String failureSummary(ExplainedException failure) {
     if (!(failure instanceof BucketException refusal) || refusal.status() == 404) {
       // Besides S3's errors, only the one that readFacts creates for a 404 gets here.
       return "listed, but not found";
@@ -77,7 +77,7 @@ record SnapshotRowReader(
   }
 
   /** Returns nothing if the snapshot has been deleted since the listing. */
-  Optional<StoredFacts> lookUp(ListedSnapshot listed) throws IOException, InterruptedException {
+  Optional<StoredFacts> readFacts(ListedSnapshot listed) throws IOException, InterruptedException {
     SnapshotName name = listed.name();
     try {
       Optional<BucketObject> storedObject = catalog.headWithChecksum(name);
@@ -142,7 +142,7 @@ record SnapshotRowReader(
         name.isManual(),
         sizeBytes,
         listed.storageClass(),
-        retention.label(),
+        retention.text(),
         retention.keptUntil(),
         facts.raftIndex(),
         clusterId,
@@ -163,9 +163,9 @@ record SnapshotRowReader(
     // If the function has already tagged the snapshot to expire, the tag's lifecycle rule sets the
     // time. Otherwise, the time is when a later backup may tag it.
     Instant expiryTime =
-        period.isDeletionTag(tag)
-            ? RetentionTag.expiryTimeOf(period.deletionTag(), storedAt, expiry.days())
-            : expiry.readTaggingTimeOrMax(period, tag);
+        period.isExpiryTag(tag)
+            ? RetentionTag.expiryTimeOf(period.expiryTag(), storedAt, expiry.days())
+            : expiry.readExpiryTimeOrLatest(period, tag);
     boolean expires =
         Duration.between(storedAt, expiryTime).toDays() < RetentionDays.FOREVER.longestDays();
     if (expires) {
@@ -173,7 +173,7 @@ record SnapshotRowReader(
       return new ShownRetention(tag.or(() -> tier), Optional.of(expiryTime));
     }
     // The newest snapshots have no tier, and show none.
-    Optional<String> label = period.tier().map(_ -> labelIfNoExpiry);
-    return new ShownRetention(tag.or(() -> label), Optional.empty());
+    Optional<String> text = period.tier().map(_ -> textIfNoExpiry);
+    return new ShownRetention(tag.or(() -> text), Optional.empty());
   }
 }

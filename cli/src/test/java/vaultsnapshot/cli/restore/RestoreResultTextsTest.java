@@ -15,11 +15,12 @@ import vaultsnapshot.recovery.restore.consequences.LeaseChanges;
 import vaultsnapshot.recovery.snapshot.leases.Lease;
 import vaultsnapshot.support.plans.Comparisons;
 
-final class NextStepsTest {
+final class RestoreResultTextsTest {
   @Test
   void stepsAreNumberedWithoutGapsAndKeepTheirCommandsIndented() {
     assertThat(
-            NextSteps.formatSteps(List.of("", "Check:\n  vault status\nRead it.\n", "", "Log in.")))
+            RestoreResultTexts.formatSteps(
+                List.of("", "Check:\n  vault status\nRead it.\n", "", "Log in.")))
         .isEqualTo(
             """
             Next steps:
@@ -44,7 +45,7 @@ final class NextStepsTest {
             CommandRenderer.standalone());
 
     String steps =
-        NextSteps.formatSteps(
+        RestoreResultTexts.formatSteps(
             texts.revivedTokenSteps(
                 Optional.of(changes), listsAll ? ListLimit.UNLIMITED : new ListLimit(0)));
 
@@ -57,7 +58,7 @@ final class NextStepsTest {
     String lockout = ClientSteps.lockoutStep("vault", CommandRenderer.standalone());
 
     assertThat(
-            NextSteps.formatSteps(
+            RestoreResultTexts.formatSteps(
                 ClientSteps.steps(Optional.empty(), lockout, ListLimit.UNLIMITED)))
         .containsSubsequence(
             "\n1. Stop the clients", "\n2. Give new credentials", "\n3. Restart Vault's clients");

@@ -27,10 +27,10 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * {@code [o]lder} choice. The older snapshot can lack such an item, or have it with a password that
  * was rotated since, so its plan must warn about them.
  */
-final class PassedOverItems {
+final class ItemsOfSkippedPlans {
   private record Source(String location, Instant takenAt) {}
 
-  private final Map<FullPath, Source> sources = new TreeMap<>();
+  private final Map<FullPath, Source> newestSourceByItem = new TreeMap<>();
 
   /** Omits items that {@code next} recreates with the same value. Both snapshots must be open. */
   void add(PlanFromSnapshot skipped, PlanFromSnapshot next)
@@ -40,9 +40,9 @@ final class PassedOverItems {
       return;
     }
     items.removeAll(itemsWithSameValue(skipped, next));
-    Source source = new Source(skipped.location(), skipped.opened().takenAt());
+    Source source = new Source(skipped.location(), skipped.source().takenAt());
     items.forEach(item ->
-        sources.merge(
+        newestSourceByItem.merge(
             item, source, (one, other) -> other.takenAt().isAfter(one.takenAt()) ? other : one));
   }
 
@@ -70,7 +70,7 @@ final class PassedOverItems {
       for (Change change :
           SnapshotEdits.between(next.plannedRun(), skipped.plannedRun()).changes()) {
         boolean hasOtherTarget =
-            firstPath.isRedirected() && change.path().startsWith(firstPath.path());
+            firstPath.hasOtherTarget() && change.path().startsWith(firstPath.path());
         new FullPath(hasOtherTarget ? firstPath.targetOf(change.path()) : change.path())
             .selfAndParents()
             .forEach(sameItems::remove);
@@ -83,18 +83,18 @@ final class PassedOverItems {
 
   /** Called once a plan has ended, because later plans are for other paths. */
   void clear() {
-    sources.clear();
+    newestSourceByItem.clear();
   }
 
   /** Warns about the skipped items that {@code plan} omits, or recreates with older values. */
   List<Note> noticesFor(Plan plan, String location, Instant takenAt) {
     Set<FullPath> recreatedPaths = pathsRecreatedBy(plan);
     Map<Note, List<FullPath>> pathsByNotice = new LinkedHashMap<>();
-    sources.forEach((item, source) -> {
+    newestSourceByItem.forEach((item, source) -> {
       boolean isRecreated = recreatedPaths.contains(item);
       // With "o TIME", the user can also return to a newer snapshot than a skipped one.
-      boolean hasNewerValue = isRecreated && source.takenAt().isBefore(takenAt);
-      if (!hasNewerValue && !source.location().equals(location)) {
+      boolean planHasNewerValue = isRecreated && source.takenAt().isBefore(takenAt);
+      if (!planHasNewerValue && !source.location().equals(location)) {
         PlanNotice code = isRecreated ? PlanNotice.OUTDATED_ITEMS : PlanNotice.ITEMS_LEFT_BEHIND;
         pathsByNotice
             .computeIfAbsent(code.note(source.location()), _ -> new ArrayList<>())

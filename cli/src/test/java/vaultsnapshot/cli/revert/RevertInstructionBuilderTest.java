@@ -22,7 +22,7 @@ import vaultsnapshot.support.plans.SamplePlans;
 import vaultsnapshot.support.snapshots.CraftedSnapshot;
 
 /** What {@code revert.txt} says about the access that a run has created. */
-final class ManualRevertTest {
+final class RevertInstructionBuilderTest {
   private static final String TYPES =
       "userpass approle kubernetes jwt oidc aws azure gcp cert ldap okta radius kerberos github oci plugin";
   private static final String REVIEW = "review the access that it created: ";
@@ -128,7 +128,7 @@ final class ManualRevertTest {
     Set<FullPath> sent = Set.of(new FullPath(path));
     return String.join(
         "\n",
-        new ManualRevert(report, Optional.of(new SnapshotMounts(source)))
+        new RevertInstructionBuilder(report, Optional.of(new SnapshotMounts(source)))
             .instructionsForSentWrites(sent, isConfirmed ? sent : Set.of(), Optional.empty())
             .forFile());
   }

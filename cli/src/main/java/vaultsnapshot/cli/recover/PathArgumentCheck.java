@@ -27,11 +27,11 @@ import vaultsnapshot.recovery.write.api.MountClient;
 /**
  * Refuses a PATH argument that was meant as something else, such as the {@code 14:00} in {@code
  * --snapshot 2026-11-22 14:00}. A mount or a secret can have any name, so a word that {@link
- * StrayArguments} finds suspicious is only refused if no such path exists. Each {@code index}
+ * PathHeuristics} finds suspicious is only refused if no such path exists. Each {@code index}
  * counts all words of the command line.
  */
-record StrayArgumentCheck(
-    StrayArguments strayArguments, RecoveryRequest request, RecoverSession session) {
+record PathArgumentCheck(
+    PathHeuristics heuristics, RecoveryRequest request, RecoverSession session) {
   /** Lists the snapshots before the chosen one. That can take many requests, so it is put off. */
   @FunctionalInterface
   interface OlderSnapshotsSource {
@@ -39,16 +39,16 @@ record StrayArgumentCheck(
   }
 
   /** Refuses what can be judged without a snapshot, so that nobody enters keys for nothing. */
-  void refuseObviousStrays() throws IOException, InterruptedException {
+  void refuseObviousNonPaths() throws IOException, InterruptedException {
     for (int index : typedLine().positionalIndexes()) {
-      if (strayArguments.isObviouslyStray(index) && !clusterMayHavePath(index)) {
-        throw strayArguments.strayWordError(index);
+      if (heuristics.isObviouslyNotPath(index) && !clusterMayHavePath(index)) {
+        throw heuristics.notAPathError(index);
       }
     }
   }
 
   /** Refuses the first suspicious word that is in neither the cluster nor these snapshots. */
-  void requireSuspectsExist(SnapshotWithFile chosen, OlderSnapshotsSource older)
+  void requireSuspiciousPathsExist(SnapshotWithFile chosen, OlderSnapshotsSource older)
       throws IOException, InterruptedException {
     // If the only path is unknown, nothing is written, and the plan lists similar paths.
     if (request.selection().paths().size() < 2) {
@@ -57,8 +57,8 @@ record StrayArgumentCheck(
     SnapshotMounts mounts = new SnapshotMounts(chosen.snapshot());
     for (int index : typedLine().positionalIndexes()) {
       Optional<String> joinedPath = findJoinedPath(chosen, mounts, index);
-      boolean isSuspect = joinedPath.isPresent() || strayArguments.mayBeStray(index);
-      if (!isSuspect || !isStillRequested(index)) {
+      boolean isSuspicious = joinedPath.isPresent() || heuristics.isSuspicious(index);
+      if (!isSuspicious || !isStillRequested(index)) {
         continue;
       }
       // Look in the cheapest place first.
@@ -68,15 +68,15 @@ record StrayArgumentCheck(
       Optional<OlderSnapshots> candidates = older.list();
       if (candidates.isEmpty() || !olderMayHavePath(candidates.get(), index, chosen.snapshot())) {
         throw joinedPath.isPresent()
-            ? strayArguments.splitPathError(index, joinedPath.get())
-            : strayArguments.strayWordError(index);
+            ? heuristics.splitPathError(index, joinedPath.get())
+            : heuristics.notAPathError(index);
       }
     }
   }
 
   /** A path that the user has had corrected, such as a URL, is no longer in the request. */
   private boolean isStillRequested(int index) {
-    return request.argumentSelection().paths().stream()
+    return request.commandLineSelection().paths().stream()
         .anyMatch(path -> path.path().equals(fullPathAt(index)));
   }
 
@@ -134,13 +134,13 @@ record StrayArgumentCheck(
   }
 
   private boolean clusterMayHavePath(int index) throws IOException, InterruptedException {
-    String path = strayArguments.pathAt(index).path();
+    String path = heuristics.pathAt(index).path();
     Optional<MountClient> mount = MountClient.findByPath(request.api(), path);
     if (mount.isEmpty()) {
       return false;
     }
     // In other engines, a read can create credentials.
-    if (path.length() <= mount.get().path().length() || !isKv(mount.get().typeAndVersion())) {
+    if (path.length() <= mount.get().path().length() || !isKv(mount.get().typeLabel())) {
       return true;
     }
     String name = path.substring(mount.get().path().length());
@@ -182,14 +182,14 @@ record StrayArgumentCheck(
   }
 
   private String fullPathAt(int index) {
-    return FullPath.namespacePrefix(context().namespace()) + strayArguments.pathAt(index).path();
+    return FullPath.namespacePrefix(context().namespace()) + heuristics.pathAt(index).path();
   }
 
   private RawCommandLine typedLine() {
-    return strayArguments.line();
+    return heuristics.line();
   }
 
   private CommandContext context() {
-    return strayArguments.context();
+    return heuristics.context();
   }
 }

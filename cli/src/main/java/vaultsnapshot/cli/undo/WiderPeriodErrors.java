@@ -19,19 +19,20 @@ import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
- * Builds the errors of an unattended {@code undo} whose snapshots span a wider <em>period</em>
- * than the <em>window</em> between the typed times. Each suggests commands on separate lines. An
- * empty TO means the running cluster.
+ * Builds the errors of an unattended {@code undo} whose snapshots span a wider <em>period</em> than
+ * the <em>window</em> between the typed times. Each suggests commands on separate lines. An empty
+ * TO means the running cluster.
  *
- * @param keptOptions the typed options that a {@link SuggestedUndo} lacks, such as --confirm
+ * @param optionsToRepeat the typed options that a {@link SuggestedUndo} lacks, such as --confirm
  */
-record PeriodErrors(UndoRange range, CommandRenderer commandRenderer, List<String> keptOptions) {
+record WiderPeriodErrors(
+    SelectedEnds ends, CommandRenderer commandRenderer, List<String> optionsToRepeat) {
 
   /** Refuses a plan that would revert secrets that were written only outside the typed times. */
   InvalidInputException writesOutsideWindowError(ReviewableUndo undo) throws IOException {
     String keepAdvice =
         hasChangesInsideWindow(undo)
-            ? commandExcludingOutsideWrites(undo, undo.inputs().endText())
+            ? commandExcludingOutsideWrites(undo, undo.inputs().suggestedTo())
                 .map(command -> "To keep those writes, run:" + command)
                 .orElse(
                     "To keep those writes, list the other changes in a file, and pass it to --paths.")
@@ -49,45 +50,45 @@ record PeriodErrors(UndoRange range, CommandRenderer commandRenderer, List<Strin
    * Refuses an end time that no snapshot matches.
    *
    * @param start when the FROM snapshot was taken
-   * @param longerUndo the plan up to the next snapshot or the running cluster, if one could be made
-   * @param shorterUndo the plan up to the snapshot before the end time, if one could be made
+   * @param widerUndo the plan up to the next snapshot or the running cluster, if one could be made
+   * @param narrowerUndo the plan up to the snapshot before the end time, if one could be made
    */
   InvalidInputException endTimeError(
-      Instant start, Optional<ReviewableUndo> longerUndo, Optional<ReviewableUndo> shorterUndo)
+      Instant start, Optional<ReviewableUndo> widerUndo, Optional<ReviewableUndo> narrowerUndo)
       throws IOException {
     StringBuilder text =
         new StringBuilder("No snapshot matches your end time, so the cluster was not changed.\n")
-            .append(explainLongerPeriod(start));
-    if (!keptOptions.contains("--dry-run")) {
+            .append(explainWiderPeriod(start));
+    if (!optionsToRepeat.contains("--dry-run")) {
       text.append(
           " To review these changes first, repeat your command with --dry-run. To keep a change, add --exclude PATH.");
     }
-    if (longerUndo.isPresent()) {
+    if (widerUndo.isPresent()) {
       text.append(
           commandAdvice(
               "To revert all of those changes",
-              longerUndo.get(),
+              widerUndo.get(),
               endTimeGap().nextSnapshot().map(SnapshotGap.NextSnapshot::name)));
     }
-    if (shorterUndo.isPresent() && hasChangesInsideWindow(shorterUndo.get())) {
+    if (narrowerUndo.isPresent() && hasChangesInsideWindow(narrowerUndo.get())) {
       text.append(
           commandAdvice(
               "If the incident was over by %s, and you want to revert every change from %s until then"
                   .formatted(endTimeGap().snapshotTime(), start),
-              shorterUndo.get(),
-              endLocation(shorterUndo.get())));
+              narrowerUndo.get(),
+              toSnapshotLocation(narrowerUndo.get())));
     }
     return new InvalidInputException(text.toString());
   }
 
   private SnapshotGap endTimeGap() {
-    return range.endTimeGap().orElseThrow();
+    return ends.endTimeGap().orElseThrow();
   }
 
-  private String explainLongerPeriod(Instant fromSnapshotTime) {
+  private String explainWiderPeriod(Instant fromSnapshotTime) {
     SnapshotGap gap = endTimeGap();
     String requestSentence =
-        TimeConverter.parseDateTime(range.fromText())
+        TimeConverter.parseDateTime(ends.fromText())
             .map(from ->
                 "You asked to revert changes from %s to %s.".formatted(from, gap.requestedTime()))
             .orElse("You asked to revert changes up to %s.".formatted(gap.requestedTime()));
@@ -131,21 +132,21 @@ record PeriodErrors(UndoRange range, CommandRenderer commandRenderer, List<Strin
         return Optional.empty();
       }
     }
-    return render(undo, undo.inputs().startText(), to, outsidePaths);
+    return render(undo, undo.inputs().suggestedFrom(), to, outsidePaths);
   }
 
   private Optional<String> commandWithSnapshotLocations(ReviewableUndo undo) {
-    return render(undo, range.fromSnapshot().location(), endLocation(undo), Set.of());
+    return render(undo, ends.fromSnapshot().location(), toSnapshotLocation(undo), Set.of());
   }
 
   private Optional<String> render(
       ReviewableUndo undo, String from, Optional<String> to, Set<FullPath> excludedPaths) {
     return commandRenderer.render(
         SuggestedUndo.of(undo.arguments(), from, to, Exclusions.of(excludedPaths, Set.of()))
-            .withOptions(keptOptions));
+            .withOptions(optionsToRepeat));
   }
 
-  private static Optional<String> endLocation(ReviewableUndo undo) {
+  private static Optional<String> toSnapshotLocation(ReviewableUndo undo) {
     return undo.inputs().snapshots().stream()
         .skip(1) // The first is the FROM snapshot.
         .map(PlanReport.Snapshot::location)
@@ -154,13 +155,13 @@ record PeriodErrors(UndoRange range, CommandRenderer commandRenderer, List<Strin
 
   private static boolean hasChangesInsideWindow(ReviewableUndo undo) {
     return undo.plan().changes().stream()
-        .anyMatch(change -> !change.writeTimes().areOutsideWindow());
+        .anyMatch(change -> !change.writeTimes().areAllOutsideWindow());
   }
 
   private String describeWritesOutsideWindow(ReviewableUndo undo) {
     List<String> secrets =
         undo.plan().changes().stream()
-            .filter(change -> change.writeTimes().areOutsideWindow())
+            .filter(change -> change.writeTimes().areAllOutsideWindow())
             .map(this::describeWithWriteTimes)
             .toList();
     return "%s that %s only written outside your times (%s)"

@@ -7,4 +7,4 @@ import java.util.Optional;
  *
  * @param to the period's end; empty for the running cluster
  */
-record UndoPeriod(String from, Optional<String> to) {}
+record PeriodArguments(String from, Optional<String> to) {}

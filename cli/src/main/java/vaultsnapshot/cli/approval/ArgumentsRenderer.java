@@ -20,62 +20,63 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * Renders the arguments that a saved plan was made from. The plan's changes alone don't show the
  * source of a copy ({@code --to}), or which KV version is recovered.
  */
-final class SavedCommandTexts {
-  private final List<Line> lines = new ArrayList<>();
+final class ArgumentsRenderer {
+  private final List<Line> output = new ArrayList<>();
   private final String namespace;
   private final ListLimit listLimit;
 
-  private SavedCommandTexts(String namespace, ListLimit listLimit) {
+  private ArgumentsRenderer(String namespace, ListLimit listLimit) {
     this.namespace = namespace;
     this.listLimit = listLimit;
   }
 
   /** Returns no lines for the JSON record of a run, which doesn't store its command and paths. */
   static List<Line> render(PlanFile file, ListLimit listLimit) throws InvalidInputException {
-    SavedCommandTexts texts = new SavedCommandTexts(file.report().cluster().namespace(), listLimit);
+    ArgumentsRenderer renderer =
+        new ArgumentsRenderer(file.report().cluster().namespace(), listLimit);
     // An error about invalid arguments starts with the name of this command, "show".
     switch (file.report().operation()) {
       case RECOVER ->
-          file.parseArguments(RecoverArguments.class, "show").ifPresent(texts::addRecover);
-      case UNDO -> file.parseArguments(UndoArguments.class, "show").ifPresent(texts::addUndo);
+          file.parseArguments(RecoverArguments.class, "show").ifPresent(renderer::addRecover);
+      case UNDO -> file.parseArguments(UndoArguments.class, "show").ifPresent(renderer::addUndo);
     }
-    return texts.lines;
+    return renderer.output;
   }
 
-  private void addRecover(RecoverArguments request) {
+  private void addRecover(RecoverArguments saved) {
     List<String> words = new ArrayList<>(List.of("recover"));
-    request.secretVersion().ifPresent(version -> words.add("--secret-version " + version));
-    request
+    saved.secretVersion().ifPresent(version -> words.add("--secret-version " + version));
+    saved
         .kvChoice()
         .liveVersion()
         .ifPresent(version -> words.add("--live-version " + version.number()));
     // The saved plan's "permissions" are options such as --overwrite.
-    request.permissions().forEach(option -> words.add(optionText(option)));
+    saved.permissions().forEach(option -> words.add(optionText(option)));
     addLines("Command:", Stream.of(String.join(" ", words)));
     // "Path" shows the paths typed on the command line, and "Listed" those from the --paths file.
-    Set<RequestedPath> typedPaths = Set.copyOf(request.typed());
+    Set<RequestedPath> typedPaths = Set.copyOf(saved.typed());
     addLines(
         "Copies:",
-        request.paths().stream().filter(RequestedPath::isRedirected).map(this::describe));
+        saved.paths().stream().filter(RequestedPath::hasOtherTarget).map(this::describe));
     addLines(
-        "Path:", request.typed().stream().filter(path -> !path.isRedirected()).map(this::describe));
+        "Path:", saved.typed().stream().filter(path -> !path.hasOtherTarget()).map(this::describe));
     addLines(
         "Listed:",
-        request.paths().stream()
-            .filter(path -> !path.isRedirected() && !typedPaths.contains(path))
+        saved.paths().stream()
+            .filter(path -> !path.hasOtherTarget() && !typedPaths.contains(path))
             .map(this::describe));
-    addLines("Excludes:", request.exclude().stream().map(this::formatPath));
-    addLines("Field:", request.kvChoice().fields().stream().map(ShellText::quote));
-    addLines("Old credentials:", request.oldCredentials().stream().map(this::describe));
+    addLines("Excludes:", saved.exclude().stream().map(this::formatPath));
+    addLines("Field:", saved.kvChoice().fields().stream().map(ShellText::quote));
+    addLines("Old credentials:", saved.oldCredentials().stream().map(this::describe));
   }
 
-  private void addUndo(UndoArguments request) {
-    addLines("Command:", Stream.of(request.exact() ? "undo --exact" : "undo"));
-    addLines("Path:", request.paths().stream().map(this::formatPath));
+  private void addUndo(UndoArguments saved) {
+    addLines("Command:", Stream.of(saved.exact() ? "undo --exact" : "undo"));
+    addLines("Path:", saved.paths().stream().map(this::formatPath));
     // The saved plan's "lines" are the paths from the --paths file.
-    addLines("Listed:", request.lines().stream().map(this::formatPath));
-    addLines("Excludes:", request.exclude().stream().map(this::formatPath));
-    addLines("Old credentials:", request.oldCredentials().stream().map(this::formatPath));
+    addLines("Listed:", saved.lines().stream().map(this::formatPath));
+    addLines("Excludes:", saved.exclude().stream().map(this::formatPath));
+    addLines("Old credentials:", saved.oldCredentials().stream().map(this::formatPath));
   }
 
   private static String optionText(RecoveryRequest.RecoverOption option) {
@@ -89,7 +90,7 @@ final class SavedCommandTexts {
 
   private String describe(RequestedPath path) {
     return formatPath(path.path())
-        + (path.isRedirected() ? " to " + formatPath(path.target()) : "")
+        + (path.hasOtherTarget() ? " to " + formatPath(path.target()) : "")
         + (path.onlyPlace() ? " (only the mount's location)" : "");
   }
 
@@ -100,7 +101,7 @@ final class SavedCommandTexts {
   /** Repeats the label for each value, so that a crafted path can't pass for a line of the plan. */
   private void addLines(String label, Stream<String> values) {
     for (String value : listLimit.shorten(values.toList())) {
-      lines.add(new Line("%-9s %s".formatted(label, value), Layout.Colour.NONE));
+      output.add(new Line("%-9s %s".formatted(label, value), Layout.Colour.NONE));
     }
   }
 }

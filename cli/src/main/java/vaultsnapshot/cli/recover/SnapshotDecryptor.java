@@ -16,7 +16,7 @@ import vaultsnapshot.recovery.trust.SnapshotGate;
 import vaultsnapshot.recovery.trust.UntrustedSnapshot;
 
 /** Decrypts the snapshots that one run of {@code recover} reads. */
-final class SnapshotOpener implements AutoCloseable {
+final class SnapshotDecryptor implements AutoCloseable {
   private final PlanExecution execution;
   private final boolean prefersClusterKeys;
 
@@ -24,7 +24,7 @@ final class SnapshotOpener implements AutoCloseable {
   private boolean hasUsedClusterKeys;
 
   /** {@code --whole} tries the cluster's keyring first, which works even after a later rekey. */
-  SnapshotOpener(PlanExecution execution, boolean prefersClusterKeys) {
+  SnapshotDecryptor(PlanExecution execution, boolean prefersClusterKeys) {
     this.execution = execution;
     this.prefersClusterKeys = prefersClusterKeys;
   }
@@ -34,10 +34,12 @@ final class SnapshotOpener implements AutoCloseable {
       clusterSnapshot = Optional.of(execution.connection().takeSnapshotForKeys());
     }
     if (clusterSnapshot.isEmpty()) {
-      return gate().open(file, KeyChoice.SNAPSHOT_KEYS);
+      return gate().open(file, KeyChoice.SEAL_OR_SPARE_KEY);
     }
     Optional<CheckedSnapshot> snapshot = tryClusterKeyring(clusterSnapshot.get(), file);
-    return snapshot.isPresent() ? snapshot.get() : decryptWithOwnKeys(clusterSnapshot.get(), file);
+    return snapshot.isPresent()
+        ? snapshot.get()
+        : decryptWithSnapshotKeys(clusterSnapshot.get(), file);
   }
 
   /**
@@ -66,15 +68,17 @@ final class SnapshotOpener implements AutoCloseable {
     return Optional.empty();
   }
 
-  private CheckedSnapshot decryptWithOwnKeys(UnsealedSnapshot cluster, UntrustedSnapshot file)
+  private CheckedSnapshot decryptWithSnapshotKeys(UnsealedSnapshot cluster, UntrustedSnapshot file)
       throws IOException, InterruptedException {
     // This can ask a question, so it must come before a script's piped yes or no is deferred.
     gate().checkSealKey(file.checkResults(), file.readSealed().seal());
-    // Unlike SNAPSHOT_KEYS, this makes the prompt say whose keys it needs, as the run needs two.
-    KeyChoice keys = new KeyChoice.SnapshotKeys(KeyRequest.KeysOf.SNAPSHOT);
+    // Unlike SEAL_OR_SPARE_KEY, this makes the prompt say whose keys it needs, as the run needs
+    // two.
+    KeyChoice keys = new KeyChoice.SealOrSpareKey(KeyRequest.KeysOf.SNAPSHOT);
     CheckedSnapshot snapshot;
     try {
-      snapshot = execution.connection().input().runDeferringAnswer(() -> gate().open(file, keys));
+      snapshot =
+          execution.connection().input().runDeferringPipedAnswer(() -> gate().open(file, keys));
     } catch (InputEndedException | UnavailableKeyException missingKeys) {
       throw new ExplainedException(
           "The snapshot comes from another cluster, or this cluster's keys changed in a restore. Check VAULT_ADDR. If it is right, the CLI needs the snapshot's keys after the cluster's. "

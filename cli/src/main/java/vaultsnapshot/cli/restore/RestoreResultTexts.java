@@ -24,14 +24,14 @@ import vaultsnapshot.recovery.restore.consequences.Consequences;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /** What {@code restore} prints after the confirmation: the backup, result and next steps. */
-final class NextSteps {
+final class RestoreResultTexts {
   private static final String NEW_SPARE_KEY_STEP =
       "Create a new spare key after this cluster's first backup, so that you can decrypt its snapshots if its KMS key is lost. Your old spare key works only for the old cluster's snapshots:";
 
   private static final String END_PAUSE_STEP =
       "If clients get HTTP 429, the snapshot may have been taken while 'recover' or 'undo' was blocking them with rate limit quotas. To unblock them, run:";
 
-  private NextSteps() {}
+  private RestoreResultTexts() {}
 
   static String describeBackup(RestorePlan plan, String location, CommandRenderer commands) {
     ClusterComparison comparison = plan.comparison();
@@ -67,7 +67,7 @@ final class NextSteps {
    * @param startedAt the time at which this restore began
    * @param historyOption the option that selected other tools' backups, or an empty string
    */
-  static String otherSnapshotAdvice(
+  static String wrongSnapshotAdvice(
       ClusterComparison comparison, Instant startedAt, String historyOption) {
     // If the target cluster was empty, recommend a snapshot from before the old cluster was lost. A
     // scheduled backup may since have stored the new cluster's empty data.
@@ -168,8 +168,8 @@ final class NextSteps {
         new ArrayList<>(
             revocations.revivedTokenSteps(compared.map(Consequences::leaseChanges), listLimit));
     consequences
-        .map(
-            known -> known.accessChanges().stream().map(Consequences.AccessEffect::change).toList())
+        .map(effects ->
+            effects.accessEffects().stream().map(Consequences.AccessEffect::change).toList())
         .flatMap(changes -> AccessTexts.destroySecretIdsAdvice(changes, ""))
         .ifPresent(steps::add);
     String lockoutStep = ClientSteps.lockoutStep(plan.target().vaultOrBao(), commands);

@@ -8,13 +8,13 @@ import vaultsnapshot.recovery.history.SnapshotFolder.ListingEntry;
  * Supplies what the checks for a snapshot from another cluster compare it with. Sends no request,
  * because tier folders must neither stop nor slow down a run that needs nothing from them.
  */
-public final class TierFolders {
+public final class ReferenceSnapshots {
   private final List<ListingEntry> listing;
   private final Timeline timeline;
   private final FileClassifier classifier;
   private final Optional<TierClusterMismatch> mismatch;
 
-  TierFolders(
+  ReferenceSnapshots(
       List<ListingEntry> listing,
       Timeline timeline,
       FileClassifier classifier,
@@ -34,7 +34,7 @@ public final class TierFolders {
    * Returns the timeline in which to look for a file's neighbors. A file outside the tier folders
    * gets a timeline without them, whose positions differ from the whole history's.
    */
-  public Timeline neighborTimelineOf(HistoryFile file) {
+  public Timeline timelineToCompareWith(HistoryFile file) {
     List<ListingEntry> outside =
         listing.stream().filter(each -> !SubfolderFilter.isInTierFolder(each.name())).toList();
     return file.isInTierFolder() || outside.size() == listing.size()

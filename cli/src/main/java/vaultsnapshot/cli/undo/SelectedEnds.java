@@ -16,10 +16,10 @@ import vaultsnapshot.core.text.TerminalText;
  *
  * @param toSnapshot the snapshot that TO selects; empty for the running cluster
  * @param endTimeGap the gap between that snapshot and the typed end time, if the end time is later.
- *     The snapshot then may not show the incident, so {@link UndoFlow} ends the period at the
- *     gap's next snapshot, or at the running cluster
+ *     The snapshot then may not show the incident, so {@link UndoFlow} ends the period at the gap's
+ *     next snapshot, or at the running cluster
  */
-record UndoRange(
+record SelectedEnds(
     String fromText,
     SelectedSnapshot fromSnapshot,
     Optional<String> toText,
@@ -27,7 +27,7 @@ record UndoRange(
     Optional<SnapshotGap> endTimeGap) {
 
   /** Validates FROM and TO, so that a mistake is reported before the user enters any unseal key. */
-  static UndoRange of(
+  static SelectedEnds of(
       CommandContext context,
       String fromText,
       SelectedSnapshot fromSnapshot,
@@ -44,9 +44,9 @@ record UndoRange(
       throw new InvalidInputException(
           "Invalid arguments", "FROM is later than TO. Specify the time before the incident first");
     }
-    UndoRange range = new UndoRange(fromText, fromSnapshot, toText, toSnapshot, gap);
+    SelectedEnds ends = new SelectedEnds(fromText, fromSnapshot, toText, toSnapshot, gap);
     // With a gap, the period ends at a later snapshot, so TO may select the same one as FROM.
-    if (gap.isEmpty() && range.selectsSameSnapshot()) {
+    if (gap.isEmpty() && ends.selectsSameSnapshot()) {
       throw new InvalidInputException(
           "Invalid arguments",
           "FROM and TO select the same snapshot, %s, so nothing differs. Specify one snapshot from before the incident and one from after it. 'vault-snapshot list%s' shows them"
@@ -54,7 +54,7 @@ record UndoRange(
                   TerminalText.escapeLine(fromSnapshot.location()),
                   context.historyOption().commandSuffix()));
     }
-    return range;
+    return ends;
   }
 
   boolean selectsSameSnapshot() {

@@ -18,14 +18,13 @@ import vaultsnapshot.core.text.Json;
 
 /**
  * Derives a test copy's root key and encryption keys from those of its source cluster. With the
- * source's keys, a copy could issue batch tokens for the source, and decrypt its later
- * snapshots.
+ * source's keys, a copy could issue batch tokens for the source, and decrypt its later snapshots.
  *
  * <p>Random keys would make nodes with a Shamir seal reseal at each refresh of the copy. They also
  * wouldn't prove which cluster is its source. Existing copies depend on the formula, so it must
  * never change.
  */
-public final class TestCopyKeys {
+public final class KeysForTestCopy {
   private static final byte[] HKDF_INFO = "vault-snapshot copy".getBytes(UTF_8);
   private static final int KEY_BYTES = 32;
 
@@ -35,8 +34,8 @@ public final class TestCopyKeys {
   private final byte[] salt;
 
   /** Takes the copy's ID, and its Shamir key (combined) or else its recovery key (as stored). */
-  public TestCopyKeys(String clusterId, byte[] targetClusterKey) {
-    salt = Sha256.hmac(clusterId.getBytes(UTF_8), targetClusterKey);
+  public KeysForTestCopy(String clusterId, byte[] shamirOrRecoveryKey) {
+    salt = Sha256.hmac(clusterId.getBytes(UTF_8), shamirOrRecoveryKey);
   }
 
   /** Returns the key that replaces one of the source's. The caller zeroes it. */

@@ -23,7 +23,7 @@ import vaultsnapshot.recovery.write.api.Policies;
  * warns that the revert can widen their access, for example by removing a {@code deny} rule. The
  * change is still made, because other users need it.
  */
-final class KeptAccessWarning {
+final class CreatedAccessWarning {
   /** The fields of a user, role or mapping that decide which policies a login gets. */
   private static final List<String> POLICY_SOURCE_FIELDS =
       Stream.concat(
@@ -36,33 +36,34 @@ final class KeptAccessWarning {
                   "disallowed_policies_glob"))
           .toList();
 
-  private KeptAccessWarning() {}
+  private CreatedAccessWarning() {}
 
   /** Takes the mounts before the run and now, because the run may have added or moved one. */
-  static List<Note> warningsFor(Plan plan, List<SnapshotMounts> mounts) {
+  static List<Note> warningsFor(Plan plan, List<SnapshotMounts> mountTables) {
     List<FullPath> createdPaths =
         plan.skipped().stream()
-            .filter(KeptAccessWarning::keepsCreatedItem)
+            .filter(CreatedAccessWarning::keepsCreatedItem)
             .map(Skip::path)
             .distinct()
             .filter(path ->
-                isIdentity(path, mounts)
-                    || isPolicy(path, mounts)
-                    || isInMatchingMount(path, mounts, Mount::isAuthMethod))
+                isIdentity(path, mountTables)
+                    || isPolicy(path, mountTables)
+                    || isInMatchingMount(path, mountTables, Mount::isAuthMethod))
             .toList();
     boolean mayWiden =
         !createdPaths.isEmpty()
-            && plan.changes().stream().anyMatch(change -> changesAccessRules(change, mounts));
+            && plan.changes().stream().anyMatch(change -> changesAccessRules(change, mountTables));
     return mayWiden
         ? List.of(PlanNotice.CREATED_ACCESS_MAY_WIDEN.noteAbout(createdPaths))
         : List.of();
   }
 
   /** Any change to an identity counts: a member who leaves a group loses its denials. */
-  private static boolean changesAccessRules(PlannedChange change, List<SnapshotMounts> mounts) {
+  private static boolean changesAccessRules(
+      PlannedChange change, List<SnapshotMounts> mountTables) {
     return change.fields().stream().anyMatch(FieldDiff.PolicyDocument.class::isInstance)
-        || isIdentity(change.path(), mounts)
-        || (isInMatchingMount(change.path(), mounts, Mount::isAuthMethod)
+        || isIdentity(change.path(), mountTables)
+        || (isInMatchingMount(change.path(), mountTables, Mount::isAuthMethod)
             && POLICY_SOURCE_FIELDS.stream().anyMatch(change::changesField));
   }
 
@@ -73,19 +74,19 @@ final class KeptAccessWarning {
         || skip.hasReason(MergeSkipReason.SUCCESSOR_EDITED);
   }
 
-  private static boolean isIdentity(FullPath path, List<SnapshotMounts> mounts) {
+  private static boolean isIdentity(FullPath path, List<SnapshotMounts> mountTables) {
     return IdentityPath.parseNamePath(path.text()).isPresent()
-        && isInMatchingMount(path, mounts, mount -> mount.baseType().equals("identity"));
+        && isInMatchingMount(path, mountTables, mount -> mount.baseType().equals("identity"));
   }
 
-  private static boolean isPolicy(FullPath path, List<SnapshotMounts> mounts) {
-    return mounts.stream()
+  private static boolean isPolicy(FullPath path, List<SnapshotMounts> mountTables) {
+    return mountTables.stream()
         .anyMatch(each -> Policies.isPolicy(each.namespacePathOf(path.text()), path));
   }
 
   private static boolean isInMatchingMount(
-      FullPath path, List<SnapshotMounts> mounts, Predicate<Mount> mountFilter) {
-    return mounts.stream()
+      FullPath path, List<SnapshotMounts> mountTables, Predicate<Mount> mountFilter) {
+    return mountTables.stream()
         .flatMap(each -> each.findMountOf(path.text()).stream())
         .anyMatch(mount -> mountFilter.test(mount.tableEntry()));
   }
