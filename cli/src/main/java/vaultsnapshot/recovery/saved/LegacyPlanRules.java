@@ -14,7 +14,7 @@ import vaultsnapshot.recovery.plan.SideEffect;
  * versions. A new exception must recognize an older file by a MAC, never by a missing field alone,
  * because anyone can remove a field to hide it from the reviewer.
  *
- * <p>The oldest format has no MAC of the exclusions. Each later one adds a <em>mark</em>, a string
+ * <p>The oldest format has no MAC of the exclusions. Some later ones add a <em>mark</em>, a string
  * in a MAC's input: to that MAC for role constraints, and to a change's MAC for the hash of a moved
  * mount, and for GitHub's and RADIUS's policies.
  *

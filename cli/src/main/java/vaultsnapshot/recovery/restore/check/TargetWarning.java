@@ -58,6 +58,6 @@ public sealed interface TargetWarning {
   /** A copy keeps the caller's root token, which its source has too. */
   record SharedRootToken() implements TargetWarning {}
 
-  /** A copy will have no root token, because the target cluster has none to keep. */
+  /** A copy will have no root token: the target has none, or only ones that the source has too. */
   record NoRootToken() implements TargetWarning {}
 }
