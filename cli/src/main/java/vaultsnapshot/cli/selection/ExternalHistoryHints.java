@@ -30,7 +30,10 @@ public final class ExternalHistoryHints {
   /** A suggested command reads other snapshots, so it must ask again before it writes. */
   private static final Set<String> DROPPED_FLAGS = Set.of("-y", "--yes");
 
-  /** {@code --confirm} also skips the question. The others select a stack, which isn't used. */
+  /**
+   * {@code --confirm} also skips the question, and {@code --cluster} selects a stack, which isn't
+   * used. The profile and Region are added again, with the stack's as defaults.
+   */
   private static final Set<String> DROPPED_WITH_VALUE =
       Set.of("--confirm", "--cluster", "--profile", "--region");
 

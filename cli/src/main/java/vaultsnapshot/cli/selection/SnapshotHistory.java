@@ -126,7 +126,10 @@ public interface SnapshotHistory extends AutoCloseable {
         0, positionOf(entry -> entry.time().isBefore(time)).orElse(Integer.MAX_VALUE));
   }
 
-  /** Returns the entries after the one at a location, oldest first, or none if it isn't listed. */
+  /**
+   * Returns the entries after the one at a location, oldest first, or none if it isn't listed.
+   * Unusable tier files are left out.
+   */
   default List<Entry> newerEntries(String location) throws IOException, InterruptedException {
     return entriesFrom(0, positionOf(location).orElse(0)).reversed().stream()
         .filter(entry -> !isUnusableTierFile(entry))

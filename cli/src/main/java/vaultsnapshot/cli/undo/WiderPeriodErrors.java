@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 /**
  * Builds the errors of an unattended {@code undo} whose snapshots span a wider <em>period</em> than
  * the <em>window</em> between the typed times. Each suggests commands on separate lines. An empty
- * TO means the running cluster.
+ * {@code to} means the running cluster.
  *
  * @param optionsToRepeat the typed options that a {@link SuggestedUndo} lacks, such as --confirm
  */
