@@ -33,7 +33,7 @@ final class RotatedRecords {
       return false;
     }
     String relativeKey = change.key().substring(clusterMounts.storagePrefixOf(mount).length());
-    // The cluster has the content before the change, and the newer version wrote that after it.
+    // before() is the cluster's content, and after() is what the newer server version wrote.
     return isRotation(
         mount.tableEntry().baseType() + "/" + relativeKey,
         change.before().get(),

@@ -18,7 +18,8 @@ import vaultsnapshot.recovery.snapshot.mounts.AuthMethodKind;
  * The {@link ItemTable} rows for built-in auth methods. A row has a regex for the storage key, and
  * a template for the API path, in which {@code $0} is the whole key. {@code json} is an item,
  * {@code settings} a configuration with defaults, and {@code routine} is only counted, under a
- * category. Diffs and plans hide all values except those that {@code showing} lists.
+ * category. Diffs and plans hide values unless a call such as {@code showing} or {@code
+ * jsonWithTokenSettings} allows them. {@link EngineRows} explains the rest of the format.
  */
 final class AuthMethodRows {
   private AuthMethodRows() {}

@@ -19,10 +19,11 @@ import vaultsnapshot.recovery.snapshot.mounts.Mount;
  *
  * <p>A row has a regex for the storage key below the mount, and a template for the API path, in
  * which {@code $0} is that whole key. The first row that matches wins. Field names are separated by
- * spaces, and a repeated call adds more. Diffs and plans hide values unless {@code showing} lists
- * them. Credentials are what clients or external systems depend on, including the counters of key
- * versions. {@code withCredentialFor} takes a credential and the account that it is valid for.
- * {@code withKeyMaterial} marks a cryptographic key. {@link RecordType} explains the other calls.
+ * spaces, and a repeated call adds more. Diffs and plans hide values unless a call such as {@code
+ * showing} allows them. Credentials are what clients or external systems depend on, including the
+ * counters of key versions. {@code withCredentialFor} takes a credential and the account that it is
+ * valid for. {@code withKeyMaterial} marks a cryptographic key. {@link RecordType} explains the
+ * other calls.
  */
 final class EngineRows {
   /** The fields that change when an Azure engine or auth method rotates its root credentials. */

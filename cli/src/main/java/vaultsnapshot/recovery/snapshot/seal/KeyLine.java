@@ -80,7 +80,7 @@ public final class KeyLine {
    * packet, followed by an encrypted data packet (RFC 4880, sections 4.2 and 5.1).
    */
   private static boolean isPgpMessage(byte[] value) {
-    // A length below 192 takes one byte, and otherwise two. The packet's version, 3, follows.
+    // A length below 192 takes one byte, and one up to 8383 two. The packet's version, 3, follows.
     int firstLengthByte = value[1] & 0xff;
     int headerLength = firstLengthByte < 192 ? 2 : 3;
     int nextPacket =

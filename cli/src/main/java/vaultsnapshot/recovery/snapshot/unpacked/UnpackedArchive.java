@@ -25,7 +25,7 @@ import vaultsnapshot.core.stream.TempFile;
  * to seek to the storage keys that they want.
  */
 public final class UnpackedArchive {
-  /** The minimum distance in {@code state.bin} between index entries, and between reports. */
+  /** The minimum distance in {@code state.bin} between index entries or progress reports. */
   private static final int STEP_BYTES = 256 << 10;
 
   /**
