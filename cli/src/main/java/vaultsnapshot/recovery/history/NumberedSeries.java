@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 
 /**
  * The files whose names differ from one snapshot's only in their numbers, such as a counter or a
- * date. If an unreadable file was copied, only these numbers show whether it is the newer backup.
+ * date. An unreadable file shows no time, and copying resets its storage time, so only these
+ * numbers can show that it is the newer backup.
  */
 final class NumberedSeries {
   /** A job that starts to compress or encrypt its backups adds an extension. */

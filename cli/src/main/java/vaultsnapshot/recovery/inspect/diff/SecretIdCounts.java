@@ -40,7 +40,7 @@ final class SecretIdCounts {
     return first.readItemRecords(deletedKey).getFirst().isSecretIdSurelyValidAt(latestTime);
   }
 
-  /** Counts an added or deleted secret ID. Roles are stored, and so compared, before secret IDs. */
+  /** Counts an added or deleted secret ID. Its role sorts first, so it was already compared. */
   void count(ParsedStorageKey parsedKey, boolean wasDestroyed) {
     String roleKey = parsedKey.secretIdPrefix();
     boolean hasRoleChanged = changedRoleKeys.contains(roleKey);
