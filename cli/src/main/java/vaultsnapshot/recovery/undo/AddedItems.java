@@ -25,7 +25,8 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 /**
  * Lists the items that an incident created, which its undo keeps. Users delete them by the listed
  * paths, so an entity or group appears under its current name, or not at all if it is gone. If the
- * incident is an earlier {@code recover} or {@code undo}, any item deleted since is omitted.
+ * incident is an earlier {@code recover} or {@code undo}, items in {@link #KEY_PER_ITEM_FORMATS}
+ * that were deleted since are omitted too.
  */
 record AddedItems(List<ChangedItem> changes, MergeInputs inputs, UnsealedSnapshot freshSnapshot) {
   /** In these formats, each item has its own storage key, so a missing key means a deletion. */

@@ -80,7 +80,7 @@ final class StoredItemScope {
         || policyPrefixes.stream().anyMatch(parsedKey.storageKey()::startsWith);
   }
 
-  /** The path can end in a name that only the record's content has, as in KV v2 metadata. */
+  /** Matches by item ID, because the item's change may have been found in another record. */
   private boolean belongsToChangedItem(String path, ParsedStorageKey parsedKey) {
     String nameInContent = path.substring(parsedKey.path().length());
     return itemIds.contains(parsedKey.itemId(nameInContent));

@@ -110,7 +110,7 @@ public final class SamConfigEnv {
     return matches;
   }
 
-  /** Returns whether this environment has a real secret's ARN, unlike a new one or the sample. */
+  /** Returns whether this environment is for a real cluster, unlike a new one or the sample. */
   public boolean isSetUp() throws InvalidInputException {
     String secretArn = parameter(SECRET_ARN_PARAMETER);
     // Overrides in a TOML table count even without the ARN: "sam deploy --save-params" writes such
