@@ -28,7 +28,7 @@ public enum RetentionTier {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Any tier's name marks an object for expiration, since users and older releases set others. */
+  /** A retention tag with the name of any tier counts as marking the object for expiration. */
   public static boolean isTierTagValue(String value) {
     return Stream.of(values()).anyMatch(tier -> tier.tagValue().equals(value));
   }

@@ -20,7 +20,7 @@ import vaultsnapshot.core.tasks.IoSupplier;
 
 /**
  * Calculates when snapshots expire. {@link RetentionTagger} then sets their retention tag to the
- * <em>deletion tag</em>, the value that lets S3 delete them at the next midnight. A snapshot
+ * <em>expiry tag</em>, the value that lets S3 delete them at the next midnight. A snapshot
  * expires at the end of its retention period, or later if its existing tag says so, or if it is
  * next to a change of the cluster, such as a rebuild.
  */

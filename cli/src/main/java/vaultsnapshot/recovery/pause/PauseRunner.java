@@ -140,7 +140,7 @@ public final class PauseRunner implements PauseWriter {
     if (result.hasLostWrites()) {
       notices.add(PlanNotice.LOST_WRITES.note());
     }
-    // Only a standby that still responds can give clients stale data or the pause's errors.
+    // A standby counts if it is still paused or outdated, but not if it couldn't be checked.
     if (result.pauseState().mayBePaused()
         || check.standbyProblems().stream().anyMatch(StandbyCheck.StandbyProblem::isStale)) {
       notices.add(PlanNotice.CLUSTER_NEEDS_ATTENTION.note());
