@@ -34,7 +34,10 @@ public enum SideEffect implements Note.Code {
   EVICTS_VERSIONS,
   /** The write undeletes the KV secret's current version. The value is its number. */
   UNDELETES,
-  /** The recovered KV version will be deleted. The value is its {@code delete_version_after}. */
+  /**
+   * Vault will delete the recovered KV version. The value is the {@code delete_version_after} that
+   * applies: the secret's or the engine's, whichever is shorter.
+   */
   DELETED_AFTER,
   /** A new KV version is written, because the current one is scheduled for deletion. */
   REPLACES_EXPIRING_VERSION,
