@@ -19,8 +19,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import mockwebserver3.MockResponse;
+import mockwebserver3.SocketEffect;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -46,8 +49,10 @@ import vaultsnapshot.support.commands.CommandRunner;
 import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.commands.PrintedCommand;
 import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.fakes.FaultProxy;
 import vaultsnapshot.support.operator.Buckets;
 import vaultsnapshot.support.operator.KvEngines;
+import vaultsnapshot.support.servers.LocalCa;
 import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.vault.BaoAnswer;
 import vaultsnapshot.support.servers.vault.BaoApi;
@@ -251,10 +256,8 @@ final class RecoverWholeIT {
       new BaoSetup(api).policy("admin", BaoSetup.ADMIN_HCL);
       String token = api.createTokenWithPolicy("admin");
       colleague = new TestCommandLine(variables(Map.of("VAULT_TOKEN", token)));
-      CommandLineProcess.Running running =
-          new CommandLineProcess(folder, variables(Map.of())).start(keys(), arguments());
+      killBeforeTheUploadArrives();
       api.awaitStatus("sys/mounts", 429);
-      running.process().destroyForcibly().waitFor();
       paused = api.snapshot(folder.resolve("paused.snap")).toString();
 
       // 'vault login' needs the first path. The wait above has used the one request that passes.
@@ -268,6 +271,36 @@ final class RecoverWholeIT {
       ended = run(List.of(), "end-pause", "--yes");
       ended.assertExitCode(0);
       assertOwnLimits();
+    }
+
+    /**
+     * A proxy holds back the upload, because a fast machine sends it before a poll sees the pause.
+     */
+    private static void killBeforeTheUploadArrives() throws InterruptedException {
+      LocalCa ca = cluster.ca();
+      try (FaultProxy proxy =
+          new FaultProxy(
+              cluster.leader().address(), ca.sslContext(), ca.sslContext(ca.serverCertificate()))) {
+        AtomicInteger uploadsLeft =
+            proxy.fault(
+                1,
+                request ->
+                    request.getMethod().equals("POST")
+                        && request.getTarget().endsWith("/raft/snapshot"),
+                _ ->
+                    new MockResponse.Builder()
+                        .onResponseStart(SocketEffect.Stall.INSTANCE)
+                        .build());
+        String address = "https://127.0.0.1:" + proxy.address().getPort();
+        CommandLineProcess.Running running =
+            new CommandLineProcess(folder, variables(Map.of("VAULT_ADDR", address)))
+                .start(keys(), arguments());
+        try {
+          Waiting.until("the upload", Duration.ofMinutes(2), () -> uploadsLeft.get() == 0);
+        } finally {
+          running.process().destroyForcibly().waitFor();
+        }
+      }
     }
 
     private static Result run(List<String> answers, String... arguments) {
