@@ -24,10 +24,8 @@ final class AwsLoginErrors {
   private AwsLoginErrors() {}
 
   /**
-   * Returns an exception about an AWS profile, of a type that the SDK's clients pass on to their
-   * caller. {@code AwsSettingsError} extracts its message.
-   *
-   * @param problem the rest of a sentence that begins "The AWS profile 'NAME'"
+   * Returns an exception of a type that the SDK's clients pass on, for {@code AwsSettingsError} to
+   * unwrap. {@code problem} is the rest of a sentence that begins "The AWS profile 'NAME'".
    */
   static SdkClientException profileError(String profile, String problem) {
     return configurationError("The AWS profile '%s' %s".formatted(profile, problem));

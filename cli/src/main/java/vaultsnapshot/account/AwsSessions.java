@@ -18,10 +18,10 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.TerminalText;
 
 /**
- * Chooses the AWS profile and Region of a command's sessions in the same order as SAM: the options,
- * then samconfig.toml, then the shell. Otherwise, {@code setup} and {@code sam deploy} could use
- * different accounts. It reads no file until a command needs AWS. The callers pass in
- * samconfig.toml's profile, and use its Region before they ask this class for one.
+ * Creates a command's AWS sessions, and reads no file until one is needed. It chooses the profile
+ * as SAM does: {@code --profile}, then samconfig.toml, then the shell. Otherwise, {@code setup} and
+ * {@code sam deploy} could use different accounts. The callers choose the Region in the same order,
+ * from {@link #regionOption}, samconfig.toml and {@link #configuredRegion}.
  */
 public final class AwsSessions {
   private record SessionKey(Optional<String> profile, String region) {}
@@ -72,8 +72,7 @@ public final class AwsSessions {
 
   /**
    * Returns the Region from {@code --region}, the environment or the AWS profile, in that order.
-   *
-   * @param samProfile the name of the AWS profile that samconfig.toml specifies, if any
+   * {@code samProfile} is the AWS profile that samconfig.toml specifies, if any.
    */
   public Optional<String> configuredRegion(Optional<String> samProfile)
       throws InvalidInputException {

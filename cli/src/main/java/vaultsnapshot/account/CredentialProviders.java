@@ -10,8 +10,8 @@ import software.amazon.awssdk.core.SdkSystemSetting;
 import vaultsnapshot.account.ProfileChain.CredentialKind;
 
 /**
- * Caches the AWS credential providers for one CLI command. Each keeps the settings of its first
- * use. The caller synchronizes access.
+ * Caches the AWS credential providers for one CLI command. A cached provider ignores the settings
+ * that later calls pass. The caller synchronizes access.
  */
 final class CredentialProviders {
   private final AwsVariables variables;

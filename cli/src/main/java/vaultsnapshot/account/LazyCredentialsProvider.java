@@ -8,9 +8,9 @@ import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.core.exception.SdkClientException;
 
 /**
- * The cached AWS credentials of one profile, web identity or machine role. All clients of a command
- * share them, because a {@code credential_process} can ask for a password, and AWS accepts each MFA
- * code only once. The SDK's providers renew them before they expire.
+ * Creates the SDK's provider for a profile, web identity or machine role on first use. That one
+ * caches and renews the credentials. All clients of a command share it, because a {@code
+ * credential_process} can ask for a password, and AWS accepts each MFA code only once.
  */
 final class LazyCredentialsProvider implements AwsCredentialsProvider {
   private final Supplier<AwsCredentialsProvider> factory;

@@ -13,10 +13,8 @@ import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.core.text.TextDecoder;
 
 /**
- * The user's AWS config and credentials files. A missing or inaccessible file counts as empty.
- *
- * @param credentialsFile the profiles of the credentials file alone, whose access keys take
- *     precedence over the config file's
+ * The user's AWS config and credentials files. A missing or inaccessible file counts as empty. The
+ * credentials file is also kept alone, because its access keys override the config file's.
  */
 record ProfileFiles(ProfileFile mergedFile, ProfileFile credentialsFile) {
   private static final int NO_SETTING = Integer.MAX_VALUE;

@@ -30,6 +30,7 @@ record CommandPreparation(CommandContext context, ParseResult parseResult) {
     requireValidClusterName();
 
     if (mayChangeCluster(command())) {
+      // If output is redirected, prompts repeat it. Other commands can print gigabytes or secrets.
       RedirectedOutput.startRecording();
     }
     context.aws().enableWarnings(context.clock(), context::warn);

@@ -26,6 +26,7 @@ public final class Main {
 
   public static void main(String... arguments) {
     CheckedStandardOutput output = new CheckedStandardOutput();
+    // 1 and 2 are file descriptors. SafeOutput escapes control characters.
     PrintStream out = new SafeOutput(new RedirectedOutput(output, 1));
     PrintStream err = new SafeOutput(new RedirectedOutput(System.err, 2));
     boolean isTerminal =

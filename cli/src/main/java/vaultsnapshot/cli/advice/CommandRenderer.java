@@ -32,8 +32,8 @@ import vaultsnapshot.recovery.tasks.ParallelCalls;
  *     with their values
  * @param alwaysSetsAddress whether even a command that asks before it writes names its cluster and
  *     namespace
- * @param bucketOptions the options, such as {@code --cluster} and {@code --profile}, that a
- *     suggested command needs to find the same S3 bucket
+ * @param bucketOptions the {@code --cluster}, {@code --profile} and {@code --region} that find the
+ *     same S3 bucket, each with a leading space
  * @param historyOption the running command's {@code --history} with a leading space, or empty
  * @param parallelism the running command's {@code --parallelism}, which is passed on because the
  *     user may have lowered it to stay within a rate limit quota
@@ -49,9 +49,8 @@ public record CommandRenderer(
     Optional<Path> spareKeyFile) {
   private static final int MAX_DIFF_PATHS = 5;
 
-  /** A setting that a suggested command takes over from the running one. */
   public enum InheritedSetting {
-    /** The {@code bucketOptions}: {@code --cluster}, {@code --profile} and {@code --region}. */
+    /** The {@code bucketOptions}, which all commands that use AWS share. */
     SHARED_OPTIONS,
     HISTORY,
     SPARE_KEY,

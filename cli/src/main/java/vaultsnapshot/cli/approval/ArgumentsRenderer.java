@@ -50,7 +50,7 @@ final class ArgumentsRenderer {
         .kvChoice()
         .liveVersion()
         .ifPresent(version -> words.add("--live-version " + version.number()));
-    // The saved plan's "permissions" are options such as --overwrite.
+    // Saved plans fix the accessors' names. "permissions" are options such as --overwrite.
     saved.permissions().forEach(option -> words.add(optionText(option)));
     addLines("Command:", Stream.of(String.join(" ", words)));
     // "Path" shows the paths typed on the command line, and "Listed" those from the --paths file.

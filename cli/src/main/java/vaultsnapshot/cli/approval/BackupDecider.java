@@ -33,7 +33,7 @@ public final class BackupDecider {
     return tokenStatus.get();
   }
 
-  /** If this is true, callers skip an optional request, because the lookup has cost one use. */
+  /** Also true if the lookup failed. Callers then skip optional requests, as each costs a use. */
   public boolean tokenMayHaveUseLimit() throws IOException, InterruptedException {
     return readTokenStatus().hasUseLimit() || readTokenStatus().equals(TokenStatus.UNKNOWN);
   }

@@ -101,7 +101,7 @@ public record CliClusterConnection(
   @Override
   public UnsealedSnapshot decrypt(SealedSnapshot.Archive archive)
       throws IOException, InterruptedException {
-    // Scripts pipe their answer to "Apply?" before these keys, so save it for that question.
+    // This may read unseal keys. Scripts pipe their answer to "Apply?" first, so keep it for later.
     return input.runDeferringPipedAnswer(() -> LiveSnapshots.decrypt(archive, gate));
   }
 

@@ -69,7 +69,7 @@ public record Menu(CommandContext context, List<Choice> choices) {
         if (answer.isPresent()) {
           return answer.get();
         }
-        mistakeCount = 0;
+        mistakeCount = 0; // The choice ran without deciding anything, so ask again.
       } else if (++mistakeCount < MAX_INVALID_ANSWERS) {
         // Don't print the answer, because the user may have pasted an unseal key.
         context.warn(retryMessage);

@@ -14,20 +14,17 @@ import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
- * A run without the paths that the user has excluded at the prompt.
- *
- * @param droppedPaths the paths that were dropped from the plan directly, and so aren't among the
- *     run's {@code --exclude} arguments
+ * A run without the paths that the user has excluded at the prompt. Most become {@code --exclude}
+ * arguments. The {@code droppedPaths} don't, because they were removed from the plan directly.
  */
 record NarrowedRun(ReviewableRun run, Set<FullPath> droppedPaths) {
 
-  /** Drops exactly these paths. They count as excluded, but aren't added to {@code --exclude}. */
   static NarrowedRun byDropping(ReviewableRun original, Set<FullPath> paths)
       throws IOException, InterruptedException {
     return new NarrowedRun(original.replanWithout(DroppedPaths.ofExcluded(paths)), paths);
   }
 
-  /** Plans again without the typed paths. If one matches nothing, warns and returns nothing. */
+  /** Replans as with {@code --exclude}. If a path matches nothing, warns and returns nothing. */
   static Optional<NarrowedRun> byExcludeOption(
       CommandContext context, ReviewableRun original, List<FullPath> entered)
       throws IOException, InterruptedException {
@@ -60,7 +57,7 @@ record NarrowedRun(ReviewableRun run, Set<FullPath> droppedPaths) {
             : byDropping(narrowed, remaining));
   }
 
-  /** Returns nothing if {@code --exclude} refuses the path. */
+  /** Returns nothing after a permanent failure, which is taken as a refusal of the path. */
   private static Optional<ReviewableRun> tryToExclude(ReviewableRun run, FullPath path)
       throws IOException, InterruptedException {
     try {

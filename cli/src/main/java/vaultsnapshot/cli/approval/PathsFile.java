@@ -57,11 +57,9 @@ public final class PathsFile {
   private PathsFile() {}
 
   /**
-   * The paths in a file.
-   *
-   * @param revertPaths the paths that an earlier {@code recover} or {@code undo} wrote into the
-   *     file, so that it can be reverted. They aren't typos if they match no change
-   * @param addedLineCount the number of lines that were skipped because they start with +
+   * The paths in a file, and the number of lines that were skipped because they start with +. The
+   * {@code revertPaths} are those that an earlier {@code recover} or {@code undo} wrote into the
+   * file, so that it can be reverted. They aren't typos if they match no change.
    */
   public record PathFileContent(
       List<RequestedPath> paths,
@@ -152,13 +150,13 @@ public final class PathsFile {
       }
       String name = nameIn(path);
       // A diff line such as "~ secret/" means that the mount was moved, so it selects only the
-      // mount's location, not its items. A path of entities or groups is never a mount.
-      boolean isMove =
+      // mount's place, not its items. A path of entities or groups is never a mount.
+      boolean onlyPlace =
           hasSign
               && sign.group(1).equals("~")
               && name.endsWith("/")
               && IdentityPath.parseNamePath(name).isEmpty();
-      paths.add(new RequestedPath(name, /* target= */ name, /* onlyPlace= */ isMove));
+      paths.add(new RequestedPath(name, /* target= */ name, onlyPlace));
     }
     if (paths.isEmpty()) {
       throw new InvalidInputException(
@@ -183,7 +181,7 @@ public final class PathsFile {
 
   /**
    * Returns whether the text after a path may be the rest of its name, as in {@code secret/my app}.
-   * In a line with a sign, quotes or a known label also end the path.
+   * If the line starts with a sign, a closing quote or a {@link #TRAILING_MARKER} ends the path.
    */
   private static boolean isAmbiguous(Matcher path, boolean hasSign) {
     String rest = path.group("rest");

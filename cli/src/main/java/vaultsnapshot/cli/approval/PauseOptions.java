@@ -45,8 +45,8 @@ public final class PauseOptions {
     if (confirmedHost.isEmpty()) {
       return;
     }
-    // Compare with VAULT_ADDR first, which needs no request. A run without a pause must work even
-    // if the active node can't be reached directly. A loopback address may be a tunnel to anywhere.
+    // A match with VAULT_ADDR avoids asking the active node, which a run without a pause may be
+    // unable to reach. A loopback address doesn't count, because it may be a tunnel to anywhere.
     boolean matchesAddress =
         connection.vault().addresses().stream()
             .filter(address -> !VaultAddressParser.isLoopback(address))

@@ -47,7 +47,7 @@ import vaultsnapshot.vault.VaultVariables;
  *
  * <ul>
  *   <li>{@link #execute}, which does all of the above.
- *   <li>{@link #promptFor} and {@link #reviewAndApply}, to add choices to the prompt in between.
+ *   <li>{@link #promptFor} and {@link #reviewAndApply}, to add choices. They ignore a saved plan.
  *   <li>{@link #showOnly}, for a plan that it is about to refuse.
  *   <li>{@link #addBackupAndHints}, its own question, and then {@link #applyWithoutSnapshot} or
  *       {@link #recordAndPrint}, for a plan that has no {@link ReviewableRun}.
@@ -97,11 +97,9 @@ public record PlanExecution(
   }
 
   /**
-   * Checks and describes the running cluster. Fails early, before the user enters any unseal key,
-   * if the cluster doesn't match the saved plan or {@code --confirm}, or if another run has paused
-   * it.
-   *
-   * @param revertsRun whether the command is from a revert.txt
+   * Checks and describes the running cluster. Fails before the user enters any unseal key if the
+   * cluster doesn't match the saved plan or {@code --confirm}, or if another run has paused it.
+   * {@code revertsRun} says whether the command is from a revert.txt.
    */
   public PlanReport.Cluster checkCluster(boolean revertsRun)
       throws IOException, InterruptedException {
@@ -130,8 +128,8 @@ public record PlanExecution(
   }
 
   /**
-   * {@code recover} skips the check if the token's uses may be limited. A paused cluster rejects
-   * its next request anyway, only with a less clear error.
+   * The check is a request, so {@code recover} skips it if the token allows only a limited number.
+   * A paused cluster rejects its next request anyway, only with a less clear error.
    */
   private boolean shouldCheckForPause() throws IOException, InterruptedException {
     return runRecorder.operation() == PlanReport.Operation.UNDO
@@ -185,7 +183,6 @@ public record PlanExecution(
     };
   }
 
-  /** Shows the prompt's plan, and applies it if it is approved. Ignores any saved plan. */
   public ReviewOutcome reviewAndApply(ApprovalPrompt prompt)
       throws IOException, InterruptedException {
     return reviewAndApply(prompt, /* unresolved= */ List.of());
@@ -256,8 +253,8 @@ public record PlanExecution(
 
   /**
    * Applies a plan that needs no decrypted snapshot, and that the user has approved on a terminal.
-   * It doesn't record its start, because only a pause or {@code --json} outputs the run's record,
-   * and such a plan has neither.
+   * It skips {@link RunRecorder#recordStart}, because that JSON record is only saved for a pause or
+   * printed for {@code --json}, and such a plan has neither.
    */
   public RunResult applyWithoutSnapshot(WritePlan writes, PlanReport report)
       throws IOException, InterruptedException {
@@ -299,6 +296,7 @@ public record PlanExecution(
     try {
       RunResult writeResult =
           revertRecorder.runWrites(runner, () -> runAndEndProgress(runner, pause, run));
+      // The runner's result covers only the writes. The final one adds skipped items and checks.
       RunResult result = run.finalResult(writeResult);
       if (runner.result().status() != Status.COMPLETE) {
         pauseReporter.ifPresent(PauseReporter::printPendingRestoreAdvice);
@@ -325,7 +323,7 @@ public record PlanExecution(
             .orElse(_ -> {}));
   }
 
-  /** Ends the progress line even after a failure, before the recorder prints how to revert. */
+  /** Ends the progress line even after a failure, before the writer prints how to revert. */
   private static RunResult runAndEndProgress(
       PlanRunner runner, PauseWriter pause, ReviewableRun run)
       throws IOException, InterruptedException {
@@ -378,6 +376,7 @@ public record PlanExecution(
         && (options.hasJsonOption() || !context().layouts().areMerged());
   }
 
+  /** Ends a run that isn't a dry run, whether it was applied, cancelled or has failed. */
   public RunResult recordAndPrint(PlanReport report, RunResult result) {
     runRecorder.finish(result);
     Layout.StreamLayouts layouts = context().layouts();

@@ -57,7 +57,7 @@ public record PromptPolicy(
       case OTHER_SEAL_KEY -> !isDryRun;
       case SEARCH_FOR_ABSENT -> !isDryRun && !needsSinglePlan();
       case PICK_INCIDENT -> isOnTerminal && !hasConfirmOption;
-      // With --out, nothing is asked: a person reviews the saved plan instead.
+      // This means that a person reviews the plan: at the prompt, or with --out, in the saved file.
       case WIDER_PERIOD -> hasOutOption || (isOnTerminal && !hasConfirmOption);
     };
   }

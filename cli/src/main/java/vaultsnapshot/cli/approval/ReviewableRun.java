@@ -20,14 +20,12 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 public interface ReviewableRun extends Replannable<ReviewableRun> {
 
   /**
-   * The confirmations that the user must give before anything is written.
-   *
-   * @param needsYes whether the user must answer "Apply?" or pass {@code --yes}
-   * @param clusterToConfirm the cluster whose host name the user must type or pass to {@code
-   *     --confirm}, if that is required
+   * What the user must give before anything is written: a yes (to "Apply?" or as {@code --yes}), a
+   * cluster's host name (typed or as {@code --confirm}), both, or neither.
    */
   record Confirmations(boolean needsYes, Optional<TargetCluster> clusterToConfirm) {}
 
+  /** Returns the planner's result, which has the writes. {@link #plan} only describes them. */
   PlannedRun<?> planned();
 
   @Override

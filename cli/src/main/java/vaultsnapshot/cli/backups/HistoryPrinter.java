@@ -37,6 +37,8 @@ record HistoryPrinter(CommandContext context, ExternalHistory history) {
             .listIncludingDuplicates(isPageStart, since.orElse(Instant.MIN), limit + 1L);
     List<HistoryFile> files = pageAndNext.stream().limit(limit).toList();
     Optional<HistoryFile> next = pageAndNext.stream().skip(limit).findFirst();
+    // The Raft index check begins at the page's position in the timeline. A duplicate, such as a
+    // copy in daily/, has no position, so use that of the same snapshot's preferred copy.
     Optional<HistoryFile> firstFile = history.timeline().findIncludingDuplicates(isPageStart);
     int startPosition =
         firstFile.isPresent()

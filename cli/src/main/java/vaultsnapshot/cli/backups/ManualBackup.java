@@ -69,9 +69,9 @@ public final class ManualBackup {
               logMode == LogMode.JSON_LOG
                   ? Log.to(log, context.clock())
                   : Log.toTerminal(log, context.clock()),
-              progress,
+              /* progressListener= */ progress,
               context.clock(),
-              Thread::sleep,
+              /* sleeper= */ Thread::sleep,
               context.temporaryDirectory());
       BackupRequest request =
           new BackupRequest(

@@ -166,7 +166,10 @@ final class StoredSnapshotVerifier {
     output.addResult(result, Optional.of(ObjectMetadata.takenAt(name, object)));
   }
 
-  /** Returns false if the AWS credentials may only read one object. */
+  /**
+   * Returns whether S3 may have expired the receipt first. The listing rules out most snapshots
+   * before the tag is read. Returns false if the AWS credentials may only read one object.
+   */
   private boolean isTaggedToExpire(SnapshotName name) throws IOException, InterruptedException {
     Optional<SnapshotExpiry> expiry = IoSupplier.emptyOnPermanentFailure(this::readSnapshotExpiry);
     return expiry.isPresent()
@@ -174,7 +177,7 @@ final class StoredSnapshotVerifier {
         && expiry.get().isTaggedToExpire(name);
   }
 
-  /** Isn't cached: downloads can take hours, and each {@code catalog()} starts a new deadline. */
+  /** Isn't cached, because downloads can take hours, and a catalog has a deadline. */
   private SnapshotExpiry readSnapshotExpiry() throws IOException, InterruptedException {
     return new SnapshotExpiry(
         connection.catalog(), listing.get(), retentionDays.get().orElse(RetentionDays.FOREVER));

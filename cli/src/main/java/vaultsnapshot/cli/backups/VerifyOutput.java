@@ -104,6 +104,7 @@ final class VerifyOutput {
   }
 
   private String badSnapshotAdvice() {
+    // The advice below is about receipts, which another tool's snapshots (--history) don't have.
     if (context.historyOption().location().isPresent()) {
       return "Don't restore a snapshot that is marked BAD.";
     }

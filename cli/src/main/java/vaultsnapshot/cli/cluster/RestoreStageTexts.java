@@ -60,7 +60,6 @@ public final class RestoreStageTexts {
     };
   }
 
-  /** Says whether a pause is still blocking clients, and if so, how to unblock them. */
   public static String describePauseState(PauseState state, String binary) {
     if (!state.quotasNotReverted().isEmpty()) {
       return stuckPauseAdvice(state.quotasNotReverted(), binary);

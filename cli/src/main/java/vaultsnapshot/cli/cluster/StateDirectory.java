@@ -22,7 +22,7 @@ public final class StateDirectory {
 
   private StateDirectory() {}
 
-  /** Stores a backup in a state directory, which may not exist yet, and returns the file. */
+  /** Saves a snapshot from before a change in a directory that may not exist. Returns the file. */
   @FunctionalInterface
   public interface BackupWriter {
     Path storeIn(Path directory) throws IOException, InterruptedException;

@@ -146,9 +146,8 @@ public record CommandContext(
   }
 
   /**
-   * Makes the output compact, if a person reads all of it on a terminal.
-   *
-   * @param typedArguments the command-line arguments, which a header doesn't repeat
+   * Makes the output compact, if a person reads all of it on a terminal. Headers then don't repeat
+   * the {@code typedArguments} from the command line.
    */
   public void useCompactModeOnTerminal(List<String> typedArguments) {
     if (isInteractive && layouts.areMerged() && !layouts.out().isPlain()) {
@@ -200,7 +199,6 @@ public record CommandContext(
     }
   }
 
-  /** Prints to standard error, in yellow. */
   public void warn(String line) {
     flushPendingLines();
     layouts.err().println(err, line, Layout.Colour.YELLOW);
@@ -225,9 +223,8 @@ public record CommandContext(
   }
 
   /**
-   * Prints a question and returns the answer with all whitespace removed.
-   *
-   * @param expectedAnswer what the error says was expected, if the input ends
+   * Prints a question and returns the answer with all whitespace removed. If the input ends, the
+   * error says that {@code answerDescription} was expected.
    */
   public String ask(String question, String expectedAnswer)
       throws IOException, InterruptedException {
@@ -320,7 +317,7 @@ public record CommandContext(
     return copy(in, out, err, newLayouts, workingDirectory);
   }
 
-  /** On standard error, redacts these secrets, and any in variables that become part of paths. */
+  /** Hides secrets in {@code err}: the redactor's, and any in the variables printed in paths. */
   public CommandContext withRedaction(ArgumentRedactor redactor) {
     List<String> values =
         VARIABLES_PRINTED_IN_PATHS.stream().map(name -> variables.getOrDefault(name, "")).toList();
@@ -350,7 +347,7 @@ public record CommandContext(
 
   /**
    * Returns the environment variables, including the bucket and cluster that {@code --cluster}
-   * selects. The result collects the problems found while reading them, and starts with none.
+   * selects. Each call returns a new object, which collects an error for each invalid value read.
    */
   public Environment environment() {
     return VaultVariables.withBaoVariables(

@@ -110,7 +110,7 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
           @Override
           public void write(byte[] bytes, int offset, int length) throws IOException {
             clear();
-            if (context.layouts().err().isPlain()) {
+            if (context.layouts().err().isPlain()) { // No colours or line wrapping.
               out.write(bytes, offset, length);
             } else {
               // The log writes one whole line per call, which becomes one wrapped warning.

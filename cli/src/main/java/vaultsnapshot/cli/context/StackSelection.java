@@ -63,7 +63,7 @@ public final class StackSelection {
     return isStackGuessed ? stack.map(BackupStack::clusterName) : clusterOption;
   }
 
-  /** Returns why the Region's stack search failed. Empty if it succeeded or didn't run. */
+  /** Returns why guessing the stack failed. Empty if it succeeded or didn't run. */
   public List<String> searchErrors() {
     return searchErrors;
   }
@@ -114,7 +114,7 @@ public final class StackSelection {
     isStackResolved = true;
   }
 
-  /** Uses {@code --cluster}, or else samconfig.toml, or else a search of the Region. */
+  /** Uses {@code --cluster}, or else samconfig.toml, or else guesses among the Region's stacks. */
   private void lookUpStack(CommandContext context, Optional<String> clusterVariable)
       throws IOException {
     try {
@@ -158,8 +158,8 @@ public final class StackSelection {
   }
 
   /**
-   * Searches the Region for the cluster's stack. A failure isn't thrown, because the user may have
-   * no stack. It is only added to the later error that SNAPSHOT_BUCKET isn't set.
+   * Looks among the Region's stacks. A failure isn't thrown, because the user may have no stack. It
+   * is only added to the later error that SNAPSHOT_BUCKET isn't set.
    */
   private void searchRegion(StackFinder finder, Optional<String> clusterVariable) {
     try {
@@ -184,8 +184,8 @@ public final class StackSelection {
   }
 
   /**
-   * VAULT_ADDR can point to any Vault, and staging's data must not become production's newest
-   * snapshot just because production's samconfig.toml is in the current directory.
+   * Only {@code --cluster} may choose where a command uploads. VAULT_ADDR may be staging, whose
+   * data must not become production's newest snapshot just because of a samconfig.toml.
    */
   Map<String, String> withStackVariablesIfClusterOption(Map<String, String> variables) {
     return clusterOption.isPresent() ? withStackVariables(variables) : variables;

@@ -38,10 +38,7 @@ public final class TokenFinder {
     this.environment = new Environment(variables, new InputProblems());
   }
 
-  /**
-   * Returns the stored token, or an empty string if there is none. The result is cached, because a
-   * token helper can prompt for a password.
-   */
+  /** Returns the stored token or "". It is cached, because a helper can prompt for a password. */
   synchronized String find() throws InvalidInputException {
     if (cachedToken.isEmpty()) {
       cachedToken = Optional.of(readStoredToken());
@@ -66,6 +63,7 @@ public final class TokenFinder {
     if (helperToken.isPresent()) {
       return helperToken.get();
     }
+    // bao also reads VAULT_ADDR, so its helper may have the token. If not, the file still may.
     Optional<String> baoHelperToken = usesBao ? Optional.empty() : runHelperIfConfigured(baoConfig);
     if (baoHelperToken.isPresent() && !baoHelperToken.get().isEmpty()) {
       return baoHelperToken.get();

@@ -17,8 +17,7 @@ import vaultsnapshot.cli.selection.TimeConverter;
 /**
  * Says which command-line argument is wrong, and what was probably meant. Any argument could be a
  * secret, so the message quotes only short words, and identifies other arguments by their position.
- *
- * @param arguments the complete command line, without the program name
+ * The {@code arguments} are the complete command line, without the program name.
  */
 public record ArgumentErrorText(List<String> arguments, ParameterException failure) {
   private static final Pattern SHORT_WORD = Pattern.compile("[a-z]{1,12}(-[a-z]{1,12})?");
@@ -182,6 +181,7 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
 
   /** Leaves out the invalid value, because it could be a secret, unless it is a time of day. */
   private String messageWithoutValue() {
+    // Picocli's "positional parameter at index 0 (FILE)" becomes "FILE".
     String message =
         Optional.ofNullable(failure.getMessage())
             .orElse("Invalid arguments.")
@@ -196,7 +196,7 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
         return "%s must be one of: %s."
             .formatted(name, String.join(", ", argSpec.completionCandidates()));
       }
-      if (type == int.class || type == Long.class) {
+      if (type == int.class || type == Long.class) { // Long comes from Optional<Long>.
         return name + (value.matches("\\d+") ? " is too large." : " must be a whole number.");
       }
       if (type == boolean.class) {

@@ -42,6 +42,7 @@ public record MistypedOptions(RawCommandLine line, CommandContext context) {
     return Optional.empty();
   }
 
+  /** A word that names an existing file is a real argument, even if it starts like an option. */
   private static boolean isDisguised(String word) {
     return DISGUISED_OPTION.matcher(word).matches() && SnapshotFile.findFile(word).isEmpty();
   }

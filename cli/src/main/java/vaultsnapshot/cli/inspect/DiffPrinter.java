@@ -63,13 +63,10 @@ record DiffPrinter(
   private static final int MAX_SUGGESTED_PATHS = 3;
 
   /**
-   * Two compared snapshots and their differences.
+   * Two compared snapshots and their differences. A location is an S3 URI, a file path, or the
+   * running cluster's address. In a history, the interval has the times that {@code list} shows.
+   * They can differ from the times in {@code diff}, which come from the Vault server's clock.
    *
-   * @param fromLocation the first snapshot's S3 URI or file path
-   * @param toLocation the second snapshot's S3 URI or file path, or the address of the running
-   *     cluster
-   * @param toTime in a history, the time that {@code list} shows for the second snapshot. It can
-   *     differ from {@code diff.to()}, which comes from the Vault server's clock
    * @param secretFields the changed fields of KV secrets, by path
    * @param gap the gap between the second snapshot and the later end time that the user asked for,
    *     if any. Changes in that gap aren't shown

@@ -34,8 +34,6 @@ import vaultsnapshot.recovery.undo.SecretFieldDiffs;
 /**
  * Opens and compares two states of a cluster for {@code diff}. The newer one is always opened
  * first, because its keyring also decrypts the older one, which saves a prompt for keys.
- *
- * @param listsSecretFields whether to find the changed fields of secrets, as for {@code --patch}
  */
 record DiffReader(
     CommandContext context, SnapshotGate gate, PathFilter filter, boolean listsSecretFields) {
@@ -51,7 +49,7 @@ record DiffReader(
       context.printStderr("From: " + from.location());
       context.printStderr("To:   " + to.location());
       try (SnapshotPair files = SnapshotPair.unpack(context, from, to)) {
-        // For --history files, the Raft index and node checks are either redundant or slow.
+        // For --history files, comparing Raft indexes and nodes is either redundant or slow.
         UnpackedSnapshot fromFile = files.first().postponeNeighborChecksIfExternal();
         UnpackedSnapshot toFile = files.second().postponeNeighborChecksIfExternal();
 
@@ -71,16 +69,15 @@ record DiffReader(
   }
 
   private Comparison compareUndamaged(
-      SelectedSnapshot from, CheckedSnapshot start, SelectedSnapshot to, CheckedSnapshot end)
+      SelectedSnapshot from, CheckedSnapshot openFrom, SelectedSnapshot to, CheckedSnapshot openTo)
       throws IOException, InterruptedException {
-    UnsealedSnapshot before =
-        DamageFilter.warnAndFilter(context, from.location(), start).decrypted();
-    UnsealedSnapshot after =
-        DamageFilter.warnAndFilterAgainst(context, to.location(), end, before).decrypted();
-    return compare(new State(from.location(), before), new State(to.location(), after));
+    UnsealedSnapshot fromData =
+        DamageFilter.warnAndFilter(context, from.location(), openFrom).decrypted();
+    UnsealedSnapshot toData =
+        DamageFilter.warnAndFilterAgainst(context, to.location(), openTo, fromData).decrypted();
+    return compare(new State(from.location(), fromData), new State(to.location(), toData));
   }
 
-  /** Compares the snapshot that an argument selects with a fresh one of the running cluster. */
   Comparison compareWithCluster(String fromArgument) throws IOException, InterruptedException {
     SnapshotArgumentErrors.requireNotVaultPath(context, fromArgument);
     try (VaultClient vault = ClusterLogin.newRetryingClient(context);
@@ -96,11 +93,11 @@ record DiffReader(
       try (UnsealedSnapshot live =
               LiveSnapshots.takeForReading(context, cluster, clusterFile, gate);
           UnpackedSnapshot fromFile = UnpackedSnapshot.unpack(context, from);
-          CheckedSnapshot start = openOlder(fromFile.postponeNeighborChecksIfExternal(), live)) {
-        UnsealedSnapshot before =
-            DamageFilter.warnAndFilter(context, from.location(), start).decrypted();
-        UnsealedSnapshot after = DamageFilter.warnAndFilterLive(context, live, before);
-        return compare(new State(from.location(), before), new State(address, after));
+          CheckedSnapshot openFrom = openOlder(fromFile.postponeNeighborChecksIfExternal(), live)) {
+        UnsealedSnapshot fromData =
+            DamageFilter.warnAndFilter(context, from.location(), openFrom).decrypted();
+        UnsealedSnapshot toData = DamageFilter.warnAndFilterLive(context, live, fromData);
+        return compare(new State(from.location(), fromData), new State(address, toData));
       }
     }
   }
@@ -125,16 +122,16 @@ record DiffReader(
   }
 
   /** Unlike {@link #compare}, accepts snapshots that are both older than the user's namespace. */
-  Comparison compareConsecutive(SnapshotWithFile start, SnapshotWithFile end)
+  Comparison compareConsecutive(SnapshotWithFile from, SnapshotWithFile to)
       throws IOException, InterruptedException {
-    SnapshotDiff diff = filter.resolveAndDiff(start.snapshot(), end.snapshot());
+    SnapshotDiff diff = filter.resolveAndDiff(from.snapshot(), to.snapshot());
     return new Comparison(
-        start.file().location(),
-        end.file().location(),
-        start.takenAt(),
-        end.takenAt(),
+        from.file().location(),
+        to.file().location(),
+        from.takenAt(),
+        to.takenAt(),
         diff,
-        findChangedSecretFields(start.snapshot(), end.snapshot(), diff),
+        findChangedSecretFields(from.snapshot(), to.snapshot(), diff),
         /* gap= */ Optional.empty());
   }
 
@@ -143,24 +140,24 @@ record DiffReader(
     return gate.open(file, new KeyChoice.NewerKeyringIfItFits(newer));
   }
 
-  private Comparison compare(State start, State end) throws IOException, InterruptedException {
-    filter.requireNamespace(start.data(), end.data());
-    SnapshotDiff diff = filter.resolveAndDiff(start.data(), end.data());
+  private Comparison compare(State from, State to) throws IOException, InterruptedException {
+    filter.requireNamespace(from.data(), to.data());
+    SnapshotDiff diff = filter.resolveAndDiff(from.data(), to.data());
     return new Comparison(
-        start.location(),
-        end.location(),
+        from.location(),
+        to.location(),
         diff.from(),
         diff.to(),
         diff,
-        findChangedSecretFields(start.data(), end.data(), diff),
+        findChangedSecretFields(from.data(), to.data(), diff),
         /* gap= */ Optional.empty());
   }
 
   private Map<String, List<FieldDiff>> findChangedSecretFields(
-      UnsealedSnapshot before, UnsealedSnapshot after, SnapshotDiff diff)
+      UnsealedSnapshot from, UnsealedSnapshot to, SnapshotDiff diff)
       throws IOException, InterruptedException {
     try {
-      return listsSecretFields ? SecretFieldDiffs.changedBetween(before, after, diff) : Map.of();
+      return listsSecretFields ? SecretFieldDiffs.changedBetween(from, to, diff) : Map.of();
     } catch (DamagedArchiveException damaged) {
       // The list of changes doesn't depend on the secrets' values, so it is still correct.
       context.warn("Warning: The changed fields of secrets aren't shown. " + damaged.getMessage());

@@ -27,10 +27,8 @@ record HistoryDiff(CommandContext context, SnapshotHistory history, DiffReader r
   record Series(List<Entry> readableNewestFirst, List<Entry> unreadableEntries) {}
 
   /**
-   * The changes in a series.
-   *
-   * @param comparisons one for each pair of consecutive snapshots, oldest first
-   * @param skippedEntries the unreadable snapshots, and then the damaged ones
+   * The changes in a series: one comparison for each pair of consecutive snapshots, oldest first.
+   * The skipped entries are the unreadable snapshots, and then the damaged ones.
    */
   record Result(List<Comparison> comparisons, List<Entry> skippedEntries, boolean foundDamage) {
     boolean hasNoChanges() {
@@ -60,6 +58,7 @@ record HistoryDiff(CommandContext context, SnapshotHistory history, DiffReader r
       } else {
         readable.add(entry);
       }
+      // An unreadable file in a folder such as daily/ may be just a copy, so look further back.
       boolean isBaseline = entry.time().isBefore(start) && !history.isUnusableTierFile(entry);
       if (isBaseline) {
         break;

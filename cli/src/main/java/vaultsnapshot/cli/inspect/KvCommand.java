@@ -207,7 +207,7 @@ public record KvCommand(CommandContext context) {
     return ExitCode.SUCCESS;
   }
 
-  /** If a path with surrounding whitespace is missing, retries without that and extra slashes. */
+  /** Tries the exact path first. If that is missing and has whitespace at an end, trims it. */
   private static KvSecret read(KvSecretReader secrets, String path, Optional<Long> version)
       throws IOException, InterruptedException {
     try {

@@ -59,7 +59,7 @@ public final class ClusterLogin {
     }
   }
 
-  /** Validates the Vault environment variables and creates a client, which the caller closes. */
+  /** Creates a client that doesn't wait out rate limits, for end-pause. The caller closes it. */
   public static VaultClient newClient(CommandContext context) throws InvalidInputException {
     return new VaultClient(requireSettings(context), Deadlines.forTransfer());
   }

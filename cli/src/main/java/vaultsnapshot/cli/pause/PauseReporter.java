@@ -34,10 +34,8 @@ public final class PauseReporter implements PauseRunner.Listener {
   }
 
   /**
-   * Creates the file for the pause's backup.
-   *
-   * @param adviceSaver receives the file and the advice to restore it, and returns whether it saved
-   *     that advice
+   * Creates the file for the pause's backup. {@code adviceSaver} receives the file and the advice
+   * to restore it, and returns whether it saved that advice.
    */
   public Path createBackupFile(BiPredicate<Path, String> adviceSaver) throws IOException {
     Path backup = SafetyBackup.createFile(context);
