@@ -8,7 +8,7 @@ import vaultsnapshot.cli.plan.text.PlanRenderer;
 import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.pause.PauseSchedule;
 
-/** The warnings about the timing of a pause. "Counters" are those of Vault's sys/metrics. */
+/** Warnings about a pause's timing. "Counters" (sys/metrics) tell expiries from client writes. */
 public final class PauseScheduleTexts {
   private static final int MAX_LISTED_ROLES = 5;
 

@@ -17,7 +17,7 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
 
-/** Explains why a snapshot lacks some of the requested paths. */
+/** Explains why a snapshot lacks some paths, before and after a search of older snapshots. */
 final class AbsentPathExplainer {
   private static final int MAX_EXPLAINED_PATHS = 3;
 
@@ -26,7 +26,7 @@ final class AbsentPathExplainer {
   private final PlanReport report;
   private final boolean mayNeedNamespaceHint;
 
-  // Each reason is printed once: some may come before a search, and the rest after it.
+  // Each reason is printed once: by reportBeforeSearch, or else by a later explainOnce.
   private boolean hasReportedBeforeSearch;
   private boolean hasExplainedAll;
 

@@ -29,7 +29,7 @@ record FieldPicker(
     return missing;
   }
 
-  /** Returns the chosen names, or an empty list if the user goes back to the plan. */
+  /** Returns no names to go back to the plan. {@code typedNames} is what followed "f", or "". */
   List<String> askForFields(String typedNames) throws IOException, InterruptedException {
     List<String> missing = FieldDiff.Edit.ADD.fieldNamesIn(diffs);
     List<String> offered =

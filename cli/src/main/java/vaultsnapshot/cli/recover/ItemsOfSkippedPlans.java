@@ -61,8 +61,8 @@ final class ItemsOfSkippedPlans {
     Set<FullPath> targets =
         paths.stream().map(path -> new FullPath(path.target())).collect(Collectors.toSet());
     Set<FullPath> sameItems = pathsRecreatedBy(next.plannedRun().plan());
-    // Ignore items outside the requested paths. They are in a mount that has moved, so their paths
-    // in the plan can't be compared with paths in the snapshots.
+    // Items outside the requested paths count as different, and get a warning. Their mount has
+    // moved, so their paths in the plan can't be compared with paths in the snapshots.
     sameItems.removeIf(item -> Collections.disjoint(targets, item.selfAndParents()));
     try {
       // Remove what differs between the snapshots. Only a single path can have a --to target.

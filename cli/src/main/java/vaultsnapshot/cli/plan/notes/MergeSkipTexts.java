@@ -20,7 +20,8 @@ import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 /**
  * The wording for why a change isn't reverted, and for how to resolve a conflict. The codes are
  * stored in plans, and {@link MergeSkipReason} explains each, with its note's paths and values.
- * "The run" is the earlier run that an {@code undo} reverts.
+ * "The run" is the earlier run that an {@code undo} reverts. A message follows the item's path: in
+ * lower case, or as sentences for most changes that can't be reverted.
  */
 public final class MergeSkipTexts {
   private static final String REVERT_ANYWAY_PREFIX = "To revert it anyway, ";
@@ -32,7 +33,7 @@ public final class MergeSkipTexts {
       case EDITED_LATER ->
           "edited again after the period being undone, so it keeps its current "
               + renderer.quotedFieldNames();
-      case EDITED_BESIDE ->
+      case EDITED_BESIDE -> // The later edit changed other fields than the incident did.
           "the later edit changed %s, and combining that edit with the old settings could be unsafe"
               .formatted(renderer.quotedFieldNames());
       case DELETED_LATER -> "someone deleted it after the period being undone";
@@ -47,7 +48,7 @@ public final class MergeSkipTexts {
           "its mount %s is now in another namespace".formatted(renderer.quotedPaths());
       case NOT_COMPARED ->
           "its mount was moved between namespaces, so the CLI can't check whether reverting it would overwrite later edits";
-      case BOUND_TO_PASSWORD ->
+      case BOUND_TO_PASSWORD -> // BOUND_TO_X: not reverted, because X isn't reverted either.
           "the change to %s isn't reverted, because the old settings may not work with its new password or key"
               .formatted(renderer.quotedValues());
       case BOUND_TO_RUN_CREDENTIALS ->
@@ -100,7 +101,7 @@ public final class MergeSkipTexts {
       case OWN_KEYS ->
           "The namespace has its own unseal keys, so only 'restore' can recover it from a snapshot. "
               + NamespaceReader.SEPARATE_KEYRING_ADVICE;
-      case FIXED_RECORD ->
+      case FIXED_RECORD -> // "Fixed" means that it must not change.
           "Reverting this storage entry alone could make newer data unreadable, because it may hold a salt or an engine's internal key. Use 'recover --whole' for the entire mount, or 'restore' for the entire cluster.";
       case INCOMPLETE_ENGINE ->
           "The FROM snapshot was taken while this mount was being disabled, so its data may be incomplete. Choose an earlier snapshot as FROM.";

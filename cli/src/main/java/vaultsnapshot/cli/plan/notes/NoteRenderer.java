@@ -158,7 +158,7 @@ public record NoteRenderer(
     return ":" + vaultCommand("write", arguments);
   }
 
-  /** Use only for values that can't come from the cluster, such as the CLI's own field names. */
+  /** Not for the cluster's values: without quotes, they could pass for part of the message. */
   String unquotedValues() {
     return TerminalText.escapeLine(String.join(", ", note.values()));
   }

@@ -46,10 +46,8 @@ public final class NoticeTexts {
               .formatted(
                   TerminalText.escapeLine(note.valueAt(0)),
                   TerminalText.escapeLine(note.lastValue()));
-
       case UNPROVEN_CLUSTER_ID ->
           "Warning: The snapshot claims this cluster's ID, but has none of this cluster's keys. Unless a restore replaced those keys, the snapshot is forged, so don't apply this plan.";
-
       case NEWER_SNAPSHOT ->
           "This plan recovers an outdated copy of %s. A later snapshot has a more recent copy. To use that copy, skip the path now with --exclude, then %s"
               .formatted(

@@ -244,6 +244,7 @@ final class ProblemTexts {
                       + ShellText.quote(String.join(",", note.values())));
       case RETRY_WITH_OVERWRITE ->
           "If a second run skips this path, " + renderer.recoverAdvice(Flag.OVERWRITE);
+      // These follow the path of an item that makes a saved plan out of date.
       case CHANGED_SINCE_SAVED -> "no longer matches the saved plan";
       case NOT_IN_SAVED_PLAN -> "also needs to be recovered now, but isn't in the saved plan";
       case NEEDS_UNLISTED_CHANGE -> "now depends on a change that isn't in the saved plan";

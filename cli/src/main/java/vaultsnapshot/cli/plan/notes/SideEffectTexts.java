@@ -44,7 +44,8 @@ final class SideEffectTexts {
       case RENUMBERED -> "version %s becomes version 1".formatted(renderer.quotedValues());
       case METADATA_ONLY ->
           "only its metadata is recovered, because the secret has no version in the snapshot";
-      case HAS_NO_VERSION -> "only the value is written, because its metadata already exists";
+      case HAS_NO_VERSION -> // The secret in the cluster has metadata, but no version.
+          "only the value is written, because its metadata already exists";
       case FROM_DESTROYED_VERSION ->
           "brings back the value of version %s, which someone has destroyed"
               .formatted(renderer.quotedValues());
@@ -57,7 +58,7 @@ final class SideEffectTexts {
       case LOSES_ALIAS_MEMBERS ->
           "this external group loses its current alias, so these entities leave it: "
               + renderer.quotedValues();
-      case UNDELETES_VERSIONS ->
+      case UNDELETES_VERSIONS -> // Unlike in UNDELETES, the deletion was automatic.
           "cancels the deletion that delete_version_after set for version "
               + renderer.quotedValues();
       case SHARED_PATH -> // Another item has the same path, and the write goes to that one.
@@ -101,7 +102,6 @@ final class SideEffectTexts {
       case DELETES_GROUP ->
           "deletes the current group with this name, whose members lose that group's policies";
       case LOSES_POLICIES -> "loses policies: " + renderer.quotedValues();
-
       case JOINS_GROUPS -> "rejoins groups: " + renderer.quotedValues();
       case REGAINS_SUBGROUPS -> "regains subgroups: " + renderer.quotedValues();
       case REVERTS_MFA_SECRETS -> "reverts its MFA secrets";

@@ -25,9 +25,8 @@ public final class PolicyDiff {
   private static final int CONTEXT_LINES = 2;
 
   /**
-   * The most lines or rules, in both policies together, that are compared. The diff algorithm's
-   * time grows with the square of the number of edits, so larger policies are shown as entirely
-   * replaced.
+   * The most lines or rules to compare, in both policies together. Larger policies are shown as
+   * entirely replaced, because the diff's time grows with the square of the number of edits.
    */
   private static final int MAX_ELEMENTS = 20_000;
 
@@ -150,9 +149,8 @@ public final class PolicyDiff {
   }
 
   /**
-   * Returns the colored diff of two policies. Long lines are split here and indented, because the
-   * terminal would continue them at the left margin, where they could be mistaken for lines of the
-   * plan.
+   * Returns the colored diff of two policies. Long lines are split and indented, or the terminal
+   * would continue them at the left margin, where they could be mistaken for lines of the plan.
    */
   public static List<Line> render(
       String indent, String oldPolicy, String newPolicy, Layout layout) {

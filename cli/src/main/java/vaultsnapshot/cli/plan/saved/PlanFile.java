@@ -66,7 +66,7 @@ public record PlanFile(
     }
   }
 
-  /** Reads and validates a file. An error starts with {@code errorPrefix}, such as "--plan". */
+  /** An error starts with {@code errorPrefix}, such as "--plan". */
   public static PlanFile read(Path file, String errorPrefix) throws InvalidInputException {
     JsonObject json = readJson(file, errorPrefix);
     Optional<Long> version = Json.wholeNumber(json, "formatVersion");
@@ -191,7 +191,9 @@ public record PlanFile(
         layout.terminal().rows() - Line.height(lines, layout) - Line.height(resultLines, layout);
     Layout remainingLayout =
         new Layout(layout.width(), new Layout.TerminalSize(rows, layout.terminal().columns()));
-    lines.addAll(new PlanRenderer(report, remainingLayout, now).renderToFit("press Enter"));
+    lines.addAll(
+        new PlanRenderer(report, remainingLayout, now)
+            .renderToFit(/* howToUnfold= */ "press Enter"));
     lines.addAll(resultLines);
     return lines;
   }
@@ -257,8 +259,8 @@ public record PlanFile(
       throw invalidFileError(errorPrefix, failure.getMessage() + ". Create a new plan with --out");
     } catch (JsonParseException
         | DateTimeException
-        | ArithmeticException
-        | UnsupportedOperationException failure) {
+        | ArithmeticException // An extreme number or time overflows.
+        | UnsupportedOperationException failure) { // Gson finds an object in place of a string.
       throw invalidFileError(
           errorPrefix, "a field in the file is missing or invalid. Create a new plan with --out");
     }

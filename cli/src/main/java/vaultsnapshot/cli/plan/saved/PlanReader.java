@@ -53,7 +53,7 @@ public final class PlanReader {
       List<JsonObject> fields,
       Optional<List<JsonObject>> comparedWithCurrent,
       List<NoteJson> notes,
-      List<Instant> writtenOutside,
+      List<Instant> writtenOutside, // Replaces writtenAt if all are outside the incident's times.
       List<Instant> writtenAt,
       Optional<AccessChange.HolderCounts> attachments,
       List<SecretId> secretIds) {

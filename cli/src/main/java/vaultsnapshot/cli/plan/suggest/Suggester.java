@@ -17,9 +17,8 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * Builds the advice in a plan. Each {@code ...Advice} method returns the end of a sentence, such as
  * the part after "To replace it, ". It has a {@link SuggestedCommand} if one is known to work, and
  * otherwise only names the options and the snapshot. Each {@code ...Command} method returns a whole
- * command, or nothing.
+ * command, or nothing. A command starts with a line break and ends without a period.
  *
- * @param snapshotArgument the argument that selects the snapshot to recover from
  * @param runningCommand the command that made the plan. It is empty when {@code show} prints the
  *     JSON record of a run, which doesn't store the command
  * @param differingPaths the sorted paths that differ between the FROM snapshot of {@code undo} and
@@ -96,7 +95,6 @@ public record Suggester(
         .map(SuggestedRecover.class::cast);
   }
 
-  /** Returns whether the running command has {@code --field} or {@code --live-version}. */
   public boolean runHasFieldsOrLiveVersion() {
     return asRecover().filter(command -> command.kvChoice().hasFieldsOrLiveVersion()).isPresent();
   }
@@ -129,7 +127,7 @@ public record Suggester(
                 + snapshotOption());
   }
 
-  /** Returns "add --FLAG" and the command. Without one, {@code recover} names its snapshot. */
+  /** Returns "add --FLAG" and the full command. If none works, a recover also gets --snapshot. */
   public String addOptionAdvice(Flag flag) {
     return "add "
         + flag.option()
@@ -144,6 +142,7 @@ public record Suggester(
     if (needsSourceCluster(flags)) {
       return NEEDS_SOURCE_CLUSTER_ADVICE;
     }
+    // Of these flags, only --overwrite can be combined with --to.
     if (hasOptionTo() && !Stream.of(flags).allMatch(Flag.OVERWRITE::equals)) {
       return "you need %sinstead of --to, which writes to the original path."
           .formatted(formatFlags(flags));
@@ -164,12 +163,12 @@ public record Suggester(
         .orElse("run 'recover' for the mount with --to NEW_PATH " + snapshotOption());
   }
 
-  /** Has no options, because with some of them, the prompt wouldn't offer the choice of fields. */
+  /** Omits all options, because some would keep the prompt from offering the choice of fields. */
   public Optional<String> bareRecoverCommand(FullPath secret) {
     return adjustedCommand(command ->
         command
             .asRecoverOfPlanPaths(List.of(secret))
-            .map(SuggestedRecover.class::cast) // Even an undo derives a recover here.
+            .map(SuggestedRecover.class::cast) // asRecoverOf... always returns a recover.
             .map(SuggestedRecover::withoutOptions));
   }
 
@@ -195,9 +194,8 @@ public record Suggester(
   }
 
   /**
-   * Returns the running {@code undo} command with {@code --old-credentials} added for these paths,
-   * so that one pause reverts the credentials along with everything else. Returns nothing for
-   * {@code recover}, which needs a separate run for them.
+   * Returns the running {@code undo} with {@code --old-credentials} for these paths, so that one
+   * pause reverts everything. Empty for {@code recover}, which needs a separate run for them.
    */
   public Optional<String> oldCredentialsUndoCommand(List<FullPath> paths) {
     return asUndo()
@@ -227,7 +225,6 @@ public record Suggester(
         paths, command -> command.withPeriod(command.snapshotArgument(), Optional.empty()));
   }
 
-  /** Returns an {@code undo} of the requested prefixes that lets the user pick an interval. */
   public Optional<String> interactiveUndoCommand() {
     return asRecover()
         .filter(_ -> canSuggestInteractiveUndo)

@@ -54,7 +54,7 @@ public record UndoArguments(
         toFullPaths(lines),
         toFullPaths(exclude),
         toFullPaths(oldCredentials),
-        Set.of());
+        /* unwritableIds= */ Set.of());
   }
 
   private static Set<FullPath> toFullPaths(List<String> paths) {

@@ -32,7 +32,6 @@ final class FoldedSections {
   private final Layout layout;
   private final int maxHeight;
 
-  /** The groups of each section, in the order of {@link #sections}. */
   private final List<List<RowGroup>> groupsBySection = new ArrayList<>();
 
   /** The current lines of each group. It starts with one, and grows while there is room. */
@@ -41,7 +40,6 @@ final class FoldedSections {
   /** The detail that each group has reached. A group that hasn't grown yet has no entry. */
   private final Map<RowGroup, Detail> detailByGroup = new HashMap<>();
 
-  /** The footers that fit, by the index of their section. */
   private final Map<Integer, List<Line>> footers = new HashMap<>();
 
   private FoldedSections(List<Section> sections, Layout layout, int maxHeight, int maxGroups) {
@@ -60,6 +58,7 @@ final class FoldedSections {
 
   /** Shortens the sections if necessary, and then adds a {@code hint} on how to see everything. */
   static List<Line> fit(List<Section> sections, Layout layout, int maxHeight, String hint) {
+    // Counting the rows first avoids rendering thousands that can't fit.
     if (sections.stream().mapToInt(section -> section.rows().size()).sum()
         <= Math.max(maxHeight, 0)) {
       List<Line> all = Section.renderInFull(sections, layout);

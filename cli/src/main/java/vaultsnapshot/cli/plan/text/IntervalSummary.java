@@ -28,7 +28,7 @@ public record IntervalSummary(
   private static final int LINES_KEPT_FOR_ADDED = 3;
   private static final List<Kind> KIND_ORDER = List.of(Kind.DELETED, Kind.CHANGED, Kind.ADDED);
 
-  /** Changes that may break clients come first, which {@link #lines} relies on. */
+  /** Changes that are worth naming come first, which {@link #lines} relies on. */
   private static final Comparator<Change> ORDER =
       Comparator.comparingInt((Change change) -> KIND_ORDER.indexOf(change.kind()))
           .thenComparing(change -> !mayBreakClients(change));
@@ -40,8 +40,7 @@ public record IntervalSummary(
       uncompared.add(Amounts.pluralize(diff.damagedItems().size(), "damaged item"));
     }
     List<Change> changes = diff.changes();
-    // Added items are only named if they may break clients, or there are no other changes, because
-    // users look for what was lost.
+    // Users look for what was lost, so ordinary additions are named only if nothing else changed.
     boolean hasOnlyAdded = changes.stream().allMatch(change -> change.kind() == Kind.ADDED);
     List<Change> sorted =
         changes.stream()
@@ -54,7 +53,7 @@ public record IntervalSummary(
         uncompared);
   }
 
-  /** Keeps room for a few added items that may break clients, which may be the outage's cause. */
+  /** Keeps room for a few added items that restrict clients, which may be the outage's cause. */
   private static List<Change> shorten(List<Change> sorted) {
     List<Change> added = sorted.stream().filter(change -> change.kind() == Kind.ADDED).toList();
     int room = MAX_LINES - Math.min(added.size(), LINES_KEPT_FOR_ADDED);
@@ -62,12 +61,10 @@ public record IntervalSummary(
     return Stream.concat(others.limit(room), added.stream()).limit(MAX_LINES).toList();
   }
 
-  /** True for every change or deletion, and for an added item that restricts clients. */
   private static boolean mayBreakClients(Change change) {
     return change.kind() != Kind.ADDED || ClientRestriction.ofPath(change.path()).isPresent();
   }
 
-  /** Returns a summary without changes, which only counts unreadable snapshots. */
   public static IntervalSummary ofUnreadable(int count) {
     List<String> uncompared =
         count == 0 ? List.of() : List.of(Amounts.pluralize(count, "unreadable snapshot"));
@@ -78,7 +75,7 @@ public record IntervalSummary(
     return countsByKind.isEmpty() && uncompared.isEmpty();
   }
 
-  /** Returns one line, with as many paths as fit after {@code indent} columns, but at least one. */
+  /** As in "- a, ~ b, and 2 added": the paths that fit after {@code indent}, but at least one. */
   public String text(Layout layout, int indent) {
     int namedCount = Math.min(firstChanges.size(), MAX_NAMED_PATHS);
     while (namedCount > 1
@@ -92,7 +89,7 @@ public record IntervalSummary(
     return String.join(", ", parts(namedCount));
   }
 
-  /** Returns a line for each change that may break clients, followed by the other counts. */
+  /** Returns a line for each change that is worth naming, followed by the other counts. */
   public List<String> lines(Layout layout, int indent) {
     int namedCount = (int) firstChanges.stream().filter(IntervalSummary::mayBreakClients).count();
     if (namedCount == 0) {

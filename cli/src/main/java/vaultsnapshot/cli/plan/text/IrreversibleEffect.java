@@ -48,7 +48,7 @@ enum IrreversibleEffect {
       case CREATED_ITEMS ->
           change.action() == PlannedChange.Action.CREATE && !change.hasNote(SideEffect.WHOLE_MOUNT);
       case RECOVERED_MOUNTS -> change.hasNote(SideEffect.WHOLE_MOUNT);
-      // Reverting a replaced role removes its revived secret IDs. But a recovered mount is kept.
+      // A revert keeps them, unless the change replaced a role by itself, not in a whole mount.
       case REVIVED_SECRET_IDS ->
           change.revivesSecretIds()
               && (change.action() != PlannedChange.Action.REPLACE

@@ -19,8 +19,8 @@ import vaultsnapshot.recovery.plan.SnapshotWarning;
 /**
  * The first lines of a plan: its cluster, its snapshots, and warnings about those snapshots.
  *
- * @param explanations the background that the command didn't print while it ran, to keep its output
- *     short
+ * @param snapshotsNeedingLocation those whose location the command neither printed nor was given
+ * @param explanations the background that the command left out earlier, to keep its output short
  * @param printedWarnings the warnings that the plan's reader has already seen
  */
 record PlanHeader(
@@ -61,7 +61,7 @@ record PlanHeader(
   private static List<PlanReport.Snapshot> findSnapshotsNeedingLocation(
       PlanReport report, CommandContext context) {
     if (context.outputMode().shows(TextKind.CHOSEN_SNAPSHOT)) {
-      return List.of();
+      return List.of(); // The command printed each location when it chose the snapshot.
     }
     return report.snapshots().stream()
         .filter(snapshot -> !context.outputState().isInCommandLine(snapshot.location()))

@@ -33,7 +33,6 @@ public final class PlanTimes {
     }
   }
 
-  /** Formats a time for a place that already names the time zone. */
   public static String formatWithoutZone(Instant time) {
     return DATE_TIME_FORMAT.format(time);
   }

@@ -33,7 +33,7 @@ record Row(
   /** The width of output for scripts, which has no terminal to measure. */
   private static final int SCRIPT_WIDTH = 100;
 
-  /** For a line that may be cut off: fields that lose their value come before added ones. */
+  /** For text that may be cut off or long, so that a lost value is hard to miss. */
   private static final List<FieldDiff.Edit> LOSSES_FIRST =
       List.of(FieldDiff.Edit.CHANGE, FieldDiff.Edit.REMOVE, FieldDiff.Edit.ADD);
 

@@ -71,6 +71,7 @@ final class RowGroup {
         "written " + times.getFirst() + (times.size() == 1 ? "" : " to " + times.getLast()));
   }
 
+  /** Returns "a/" for both "a/b" and "a/b/", and "" for "a/". */
   private static String parentOf(String path) {
     return path.substring(0, path.lastIndexOf('/', path.length() - 2) + 1);
   }
@@ -158,6 +159,7 @@ final class RowGroup {
         .toList();
   }
 
+  /** As in "+ secret/  5 items, each add x: a, b, ...". A long description moves or is cut. */
   private List<Line> headingAndNames(int nameCount, Layout layout) {
     String label = prefix.isEmpty() ? "(several mounts)" : ShellText.quote(prefix);
     boolean needsPause = rows.stream().anyMatch(Row::needsPause);
@@ -183,14 +185,14 @@ final class RowGroup {
     return withNames(heading + cut, nameCount, layout);
   }
 
-  private List<Line> withNames(String heading, int count, Layout layout) {
+  private List<Line> withNames(String heading, int nameCount, Layout layout) {
     Colour colour = rows.getFirst().marker().colour;
     List<Line> lines = new ArrayList<>();
-    String line = count == 0 ? heading : heading + ":";
-    for (int i = 0; i < count; i++) {
+    String line = nameCount == 0 ? heading : heading + ":";
+    for (int i = 0; i < nameCount; i++) {
       String name = ShellText.quote(rows.get(i).path().substring(prefix.length()));
       if (i < size() - 1) {
-        name += i < count - 1 ? "," : ", ...";
+        name += i < nameCount - 1 ? "," : ", ..."; // The dots stand for the unnamed rows.
       }
       if (line.length() + 1 + name.length() > layout.width()) {
         lines.add(new Line(line, colour));

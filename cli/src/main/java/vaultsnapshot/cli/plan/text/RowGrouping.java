@@ -20,10 +20,7 @@ import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 
-/**
- * Groups the similar rows of a plan's section, so that a shortened plan still shows the few unusual
- * rows among many similar ones.
- */
+/** Groups a section's similar rows, so that a shortened plan still shows the few unusual ones. */
 final class RowGrouping {
   /** A group this small counts as unusual, so it comes first and is the last to be shortened. */
   static final int MAX_TINY_GROUP_ROWS = 3;
@@ -72,9 +69,8 @@ final class RowGrouping {
   }
 
   /**
-   * Splits each group with {@code splitter}, unless that would make more than {@code maxGroups}
-   * groups. Small groups are split first, so that a few policies are still shown separately beside
-   * many users.
+   * Splits each group, unless that would make more than {@code maxGroups} groups. Small groups are
+   * split first, so that a few policies are still shown separately beside many users.
    */
   private void split(Function<RowGroup, Collection<List<Row>>> splitter, int maxGroups) {
     List<RowGroup> result = new ArrayList<>();
@@ -93,8 +89,8 @@ final class RowGrouping {
   }
 
   /**
-   * Partitions rows by the value of {@code classifier}. The {@code MAX_COMMON_VALUES} most common
-   * values get a partition each. Rare values share one, and all remaining values share another.
+   * Partitions rows by their {@code classifier} value. Rare values, which have only a tiny group of
+   * rows, share a partition. Of the others, the most common get one each, and the rest share one.
    */
   private static Collection<List<Row>> groupByCommonValues(
       List<Row> rows, Function<Row, Object> classifier) {

@@ -14,10 +14,8 @@ import vaultsnapshot.cli.terminal.TextKind;
 /**
  * One section of a plan or result: a heading with its rows.
  *
- * @param isRisky whether the section's rows have priority for screen space when the plan is
- *     shortened
- * @param sharedMessages the messages that apply to all of the section's rows, which are printed
- *     once below them
+ * @param isRisky whether its rows have priority for screen space when the plan is shortened
+ * @param sharedMessages the messages that apply to all of its rows, printed once below them
  * @param revertCommands the command that reverts each row, if the rows share one sentence of advice
  * @param isInline whether the rows' paths follow the heading on its line
  */
@@ -48,12 +46,12 @@ record Section(
     return new Section(title, isRisky, rows, List.of(reason));
   }
 
-  /** Returns a section of skipped items in fewer lines, if that hides no consequence. */
+  /** Puts a few skipped paths on the heading's line, or else their commands in the footer. */
   Section condensed(OutputMode outputMode) {
     if (rows.size() > MAX_ROWS_TO_CONDENSE) {
       return this;
     }
-    // How an untouched item differs from the snapshot is only an explanation.
+    // An untouched item's differing fields are shown only if the mode shows explanations.
     boolean needsOnlyPaths =
         rows.stream()
             .allMatch(row ->

@@ -34,13 +34,10 @@ import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
-/**
- * Sorts a plan's changes and skipped items into sections. Each change appears once, in the section
- * for its greatest risk.
- */
+/** Sorts a plan's items into sections. Each change appears once, under its greatest risk. */
 record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hint> hintsByPath) {
 
-  /** The limit for each skip category, because even a shortened plan prints every heading. */
+  /** Limits the sections of each skip category, as even a shortened plan prints every heading. */
   private static final int MAX_SHARED_REASON_SECTIONS = 3;
 
   /** The notes to omit if the row shows how the item differs from the one that it replaces. */
@@ -50,7 +47,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
   private enum Risk {
     IRREVERSIBLE,
     NEEDS_BACKUP,
-    OUTSIDE_WINDOW,
+    OUTSIDE_WINDOW, // Written outside the incident's times, as the user gave them to undo.
     CHANGES_ACCESS,
     NONE
   }
@@ -195,7 +192,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
   }
 
   private String title(Category category) {
-    // KEPT items differ, OMITTED parts are left out by design, and ADDED items are new.
+    // KEPT items differ from the snapshot, and OMITTED parts are left out by design.
     return switch (category) {
       case BLOCKER -> "Must be fixed before anything is written";
       case CONFLICT -> "Conflicts, skipped";
