@@ -24,8 +24,8 @@ import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.search.RepeatedEdits;
 
 /**
- * The menu choices that select fields or a version of a single KV secret. Each only builds a new
- * request, so it gives the same plan as an option such as {@code --field}.
+ * The choices that select fields or a version of one KV secret, at a plan's prompt or the question
+ * whether to search. Each only builds a new request, as an option such as {@code --field} does.
  */
 record KvSecretMenu(
     PlanExecution execution, Optional<RequestedSecret> secret, RecoveryRequest request) {
@@ -83,7 +83,6 @@ record KvSecretMenu(
     return change.hasNote(SideEffect.KEEPS_VERSION) || change.hasNote(SideEffect.LOSES_VALUE);
   }
 
-  /** An example is recovering version 3 when 6 is current. */
   private static boolean skipsLaterVersions(PlannedChange change) {
     return change.hasNote(SideEffect.REVERTS_WRITES)
         || change.hasNote(SideEffect.HAS_LATER_VERSIONS);
@@ -109,7 +108,7 @@ record KvSecretMenu(
       return true;
     }
     try {
-      // A plan for chosen fields doesn't show whether others are missing.
+      // A plan for chosen fields doesn't show others, so read the secret if the token has no limit.
       return request.kvChoice().isLimitedToFields()
           && !execution.backupDecider().tokenMayHaveUseLimit()
           && hasEdit(secret.orElseThrow().readFieldDiffs(request), FieldDiff.Edit.ADD);

@@ -127,7 +127,6 @@ final class NothingToRecoverAdvice {
     session.context().printError(failure + subject + " was changed.");
   }
 
-  /** Suggests a snapshot that a search skipped for its keys or cluster ID. */
   static void suggestSkippedSnapshot(
       RecoverSession session, RecoveryRequest request, String location) {
     String remedy =

@@ -26,9 +26,8 @@ import vaultsnapshot.recovery.write.api.MountClient;
 
 /**
  * Refuses a PATH argument that was meant as something else, such as the {@code 14:00} in {@code
- * --snapshot 2026-11-22 14:00}. A mount or a secret can have any name, so a word that {@link
- * PathHeuristics} finds suspicious is only refused if no such path exists. Each {@code index}
- * counts all words of the command line.
+ * --snapshot 2026-11-22 14:00}. Any word can be a path, so an obvious non-path is first looked up
+ * in the cluster, and a suspicious one in snapshots too. An {@code index} counts all typed words.
  */
 record PathArgumentCheck(
     PathHeuristics heuristics, RecoveryRequest request, RecoverSession session) {
@@ -80,10 +79,7 @@ record PathArgumentCheck(
         .anyMatch(path -> path.path().equals(fullPathAt(index)));
   }
 
-  /**
-   * Returns the path that a word without a mount spells together with the PATH before it, as in
-   * {@code secret/ app/db}, or {@code secret/old db} without quotes.
-   */
+  /** Finds a path that a space has split, as in {@code secret/ app/db} or {@code secret/old db}. */
   private Optional<String> findJoinedPath(SnapshotWithFile chosen, SnapshotMounts mounts, int index)
       throws IOException, InterruptedException {
     if (mounts.findMountOf(fullPathAt(index)).isPresent()
@@ -106,7 +102,7 @@ record PathArgumentCheck(
   private boolean mayHavePath(SnapshotMounts mounts, int index) throws IOException {
     String path = fullPathAt(index);
     String namespace = mounts.namespacePathOf(path + "/");
-    // The plan has its own refusals for a namespace, and for one that it can't decrypt.
+    // The path is a namespace, or is in one that can't be decrypted. The plan refuses both itself.
     if (namespace.equals(path) || mounts.namespace(namespace).isEmpty()) {
       return true;
     }
@@ -128,7 +124,7 @@ record PathArgumentCheck(
       new KvSecretReader(mounts.namespaceReaderOf(mount))
           .list(VaultPathConverter.trimSlashes(relativePath), _ -> isFound.set(true));
     } catch (ExplainedException partlyReadable) {
-      // The plan reports an incomplete or damaged engine.
+      // In an incomplete or damaged engine, only what was listed counts. A plan reports the rest.
     }
     return isFound.get();
   }
@@ -145,6 +141,7 @@ record PathArgumentCheck(
     }
     String name = path.substring(mount.get().path().length());
     LiveSecretReader reader = new LiveSecretReader(mount.get(), name);
+    // A secret that the token may not read counts as absent.
     return IoSupplier.emptyOnPermanentFailure(() -> reader.readCurrent().isPresent()).orElse(false);
   }
 

@@ -73,6 +73,7 @@ record PathCorrectionOffer(
     return !IoSupplier.emptyOnPermanentFailure(secret::listVersions).orElse(List.of()).isEmpty();
   }
 
+  /** Omits the paths from a {@code --paths} file, which only {@code selection()} includes. */
   private List<String> pathsAsTyped() {
     return request.commandLineSelection().paths().stream()
         .map(path -> request.relativePath(path.path()))
@@ -138,12 +139,12 @@ record PathCorrectionOffer(
     if (correction.kind() == PathCorrection.Kind.KV_API_PATH) {
       return true;
     }
-    // The other corrections can select a whole prefix. Nobody reviews that with --yes or --confirm,
-    // and a version or field needs one secret. They can also change the last segment, from which
-    // --to may have derived its target.
+    // Other corrections can select a whole prefix, which nobody reviews with --yes or --confirm.
     boolean isUnreviewed = promptPolicy.hasYesOption() || promptPolicy.hasConfirmOption();
+    // They can also change the last segment, from which --to may have derived its target.
     boolean hasTarget =
         request.commandLineSelection().paths().stream().anyMatch(RequestedPath::hasOtherTarget);
+    // A version or field needs one secret, not a prefix.
     boolean needsOneSecret =
         request.kvVersion().isPresent() || request.kvChoice().isLimitedToFields();
     if (isUnreviewed

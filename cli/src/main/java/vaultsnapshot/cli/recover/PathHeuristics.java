@@ -19,17 +19,15 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
 
 /**
- * Judges by spelling and position which PATH arguments of {@code recover} were meant as something
- * else, and builds the error. The parser makes a PATH of every word that it doesn't understand, so
- * such a command could write what nobody asked for. {@link PathArgumentCheck} then looks such a
- * word up, and throws the error if it is no path. Each {@code index} counts all words of the line.
+ * Judges by spelling and position which PATH arguments were meant as something else. The parser
+ * makes a PATH of every unknown word, so the command could write what nobody asked for. {@link
+ * PathArgumentCheck} throws the errors built here. An {@code index} counts all typed words.
  */
 record PathHeuristics(RawCommandLine line, CommandContext context) {
   private static final byte[] GZIP_MAGIC = {0x1f, (byte) 0x8b};
   private static final String EXCLUDE_OPTION = "--exclude";
   private static final String SNAPSHOT_OPTION = "--snapshot";
 
-  /** Returns the path that a word selects, relative to the user's namespace. */
   RequestedPath pathAt(int index) {
     return RequestedPath.of(new VaultPathConverter().convert(line.word(index)));
   }
@@ -60,7 +58,7 @@ record PathHeuristics(RawCommandLine line, CommandContext context) {
 
   private boolean isCoveredByOtherPath(int index, List<RequestedPath> listedPaths) {
     RequestedPath path = pathAt(index);
-    // With onlyPlace, an entry only moves a mount back, and selects none of its items.
+    // An entry that only moves a mount back to its place (onlyPlace) selects none of its items.
     return listedPaths.stream().anyMatch(other -> !other.onlyPlace() && other.contains(path))
         || line.positionalIndexes().stream()
             .anyMatch(other -> other != index && pathAt(other).contains(path));
@@ -89,10 +87,7 @@ record PathHeuristics(RawCommandLine line, CommandContext context) {
         && UnquotedTimes.continuesTime(line, index);
   }
 
-  /**
-   * A local file must have no directory, or start with /, ./ or ../. A name such as
-   * backups/vault.snap could be a secret.
-   */
+  /** Accepts vault.snap, or a file after /, ./ or ../, but backups/vault.snap could be a secret. */
   private static boolean isSnapshotLocation(String word) {
     return word.startsWith("s3://")
         || (word.matches("(?s)[^/]*|\\.{0,2}/.*") && isGzippedFile(word));

@@ -20,7 +20,10 @@ import vaultsnapshot.recovery.trust.CheckResult;
 import vaultsnapshot.recovery.trust.RecoverChecks;
 import vaultsnapshot.recovery.trust.TrustCheck;
 
-/** A decrypted snapshot, and the planner's output for it, whose {@code plan()} users review. */
+/**
+ * Keeps a planned run with its decrypted snapshot, how that was selected, and its trust checks. The
+ * run's {@code plan()} is what users review, and its {@code details()} guide the search.
+ */
 record PlanFromSnapshot(
     SnapshotWithFile source,
     SearchContext searchContext,
@@ -40,14 +43,14 @@ record PlanFromSnapshot(
     return source.file().location();
   }
 
-  /** Returns whether there is no change, failure, or mount for --overwrite to move back. */
+  /** Returns whether nothing changes or fails, and no moved mount waits for --overwrite. */
   boolean isEmpty() {
     return plannedRun.plan().changes().isEmpty()
         && plannedRun.plan().failures().isEmpty()
         && !plannedRun.plan().skipsMovingMountBack();
   }
 
-  /** Returns whether the plan found items, nothing differs, and the cluster ID isn't in doubt. */
+  /** Returns whether items were found and all match, with no notice or doubt about the cluster. */
   boolean matchesCluster() {
     Plan plan = plannedRun.plan();
     return isEmpty()
@@ -59,8 +62,8 @@ record PlanFromSnapshot(
   }
 
   /**
-   * Returns whether the plan reverts edits of existing items, so that an undo could replace it. It
-   * can't if the plan has {@code --to}, chosen fields or another cluster's snapshot.
+   * Returns whether the plan reverts edits, or would with {@code --overwrite}, so that an undo
+   * could replace it. It can't with {@code --to}, chosen fields or another cluster's snapshot.
    */
   boolean canSuggestUndo() {
     Plan plan = plannedRun.plan();

@@ -20,8 +20,8 @@ import vaultsnapshot.recovery.trust.CheckedSnapshot;
 import vaultsnapshot.recovery.trust.SameClusterGuard;
 
 /**
- * Runs {@code recover} up to the plan from the selected snapshot, and then hands over to a {@link
- * SnapshotWalk}. Whatever needs no unseal keys comes before the prompt for them.
+ * Runs {@code recover} up to its first plan. {@link SnapshotWalk} reviews that, and may move on to
+ * older snapshots. Whatever needs no unseal keys comes before the prompt for them.
  */
 record RecoverFlow(
     RecoverSession session,
@@ -37,6 +37,7 @@ record RecoverFlow(
       session.gate().checkRaftIndexAndNodes(file.checkResults());
       RetainedVersionOffer offer =
           new RetainedVersionOffer(session, typedRequest, file, file.readSealed().takenAt());
+      // If the user accepts a rollback, it is written here, and the snapshot is never decrypted.
       return switch (offer.offerAndApply(history.searchOlderChoice(file.location()))) {
         case RetainedVersionOffer.Ended ended ->
             ended.result().status() == RunResult.Status.COMPLETE;

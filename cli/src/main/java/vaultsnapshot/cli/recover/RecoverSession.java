@@ -52,7 +52,7 @@ import vaultsnapshot.recovery.trust.SnapshotGate;
 record RecoverSession(
     PlanExecution execution, PlanReport.Cluster targetCluster, CurrentClusterReader clusterReader) {
   record FinishedPlan(PlannedRecover plannedRun, PlanReport report, RunResult result) {
-    /** Returns whether the plan was declined or blocked. No search is offered then. */
+    /** Returns whether the plan was declined or blocked, which ends the command. */
     boolean isStopped() {
       return result.status() == Status.CANCELLED
           || result.unresolved().stream()
@@ -69,7 +69,7 @@ record RecoverSession(
           && RunResult.of(List.of(), skips, result.notices()).status() == Status.COMPLETE;
     }
 
-    /** Returns the paths that the snapshot lacks. The result has no skip for excluded ones. */
+    /** Returns the requested paths that the snapshot lacks, unless the user has excluded them. */
     List<RequestedPath> absentPaths() {
       Set<FullPath> unresolvedPaths =
           result.unresolved().stream().map(Skip::path).collect(Collectors.toSet());
@@ -172,6 +172,7 @@ record RecoverSession(
     ReviewableRecover reviewable =
         toReviewable(
             finalPlan,
+            // Like [o]lder, an interactive undo needs a terminal and a history of snapshots.
             searchOlderChoice.isPresent(),
             itemsOfSkippedPlans,
             repeatedEditHints,

@@ -26,8 +26,8 @@ record RepeatedEditHints(
   static final RepeatedEditHints NONE = new RepeatedEditHints("", "", RepeatedEdits.NONE);
 
   /**
-   * Finds the items that are also in the plan from the next newer snapshot, and so were edited
-   * again. {@code newerPlan} can be from any newer snapshot, which must be open.
+   * Plans from the snapshot that directly follows {@code plan}'s. Items in both plans were edited
+   * again. {@code newerPlan} lends its keyring, and can be from any newer snapshot that is open.
    */
   static RepeatedEditHints find(
       RecoverSession session,

@@ -37,7 +37,7 @@ import vaultsnapshot.recovery.write.api.RetainedVersion;
 
 /**
  * Offers to roll one KV v2 secret back to a live version: one that the running cluster still has.
- * This needs no unseal keys, because {@link RetainedVersion} picks it by the snapshot's time.
+ * This needs no unseal keys, because it picks the version by when the snapshot was taken.
  */
 record RetainedVersionOffer(
     RecoverSession session, RecoveryRequest request, UnpackedSnapshot file, Instant takenAt) {
@@ -55,7 +55,7 @@ record RetainedVersionOffer(
     return new RetainedVersionOffer(session, newRequest, file, takenAt);
   }
 
-  /** Offers nothing unless {@link RetainedVersionFinder} accepts the request as one secret's. */
+  /** Offers nothing unless the request is for one secret, whose path is on the command line. */
   Outcome offerAndApply(Optional<Choice> searchOlderChoice)
       throws IOException, InterruptedException {
     NeedsKeys needsKeys = new NeedsKeys(request, Optional.empty());
@@ -81,6 +81,7 @@ record RetainedVersionOffer(
     PlanExecution execution = session.execution();
     RequestedSecret secret = RequestedSecret.of(retained.secretReader());
     boolean hasFields = request.kvChoice().isLimitedToFields();
+    // A plan for the whole secret already has this notice.
     Plan plan =
         writePlan
             .reviewPlan()
@@ -108,7 +109,7 @@ record RetainedVersionOffer(
     };
   }
 
-  /** Returns nothing if only the snapshot can provide the exact value. */
+  /** Returns nothing if only the snapshot has the exact value, as when Vault rounds a number. */
   private Optional<WritePlan> planIfExact(RetainedVersion retained)
       throws IOException, InterruptedException {
     if (!request.kvChoice().isLimitedToFields()) {

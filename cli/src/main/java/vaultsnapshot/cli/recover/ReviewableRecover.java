@@ -30,7 +30,10 @@ import vaultsnapshot.recovery.trust.PlanWarnings;
 /** A plan of {@code recover} as the CLI shows and confirms it. */
 record ReviewableRecover(Inputs inputs, PlannedRecover planned) implements ReviewableRun {
 
-  /** The {@code hints} are about the plan's changes, so a plan without changes omits them. */
+  /**
+   * The {@code hints} are about the plan's changes, so a plan without changes omits them. Skipped
+   * plans are those left with {@code [o]lder}. A repeated edit is a second edit since the snapshot.
+   */
   record Inputs(
       CliClusterConnection connection,
       PlanReport.Cluster target,
@@ -84,14 +87,14 @@ record ReviewableRecover(Inputs inputs, PlannedRecover planned) implements Revie
   @Override
   public Confirmations confirmations(PauseOptions options)
       throws IOException, InterruptedException {
-    // API items need a "yes", and storage items need the cluster's host name (--confirm). An item
-    // counts as it is normally written, so that the questions don't depend on this plan's route.
+    // Items that normally use the API need a "yes", and those that normally use a pause need the
+    // host name (--confirm). That holds even if this run writes them the other way.
     boolean needsYes = planned.recoveryPlan().hasApiItems() || planned.impliesOverwrite();
     if (planned.recoveryPlan().hasStorageItems()) {
       return new Confirmations(needsYes, Optional.of(planned.readTargetCluster()));
     }
-    // A plan with neither has only follow-up steps, such as those left by an interrupted pause. It
-    // needs a "yes" too, or else --confirm, which is all that a script repeating that run passes.
+    // A plan with neither has only follow-up steps, as after an interrupted pause. It needs a
+    // "yes", but --confirm also does, because a script that repeats the pause passes only that.
     if (!needsYes && options.confirmedHost().isPresent()) {
       TargetCluster cluster = TargetCluster.read(inputs.connection().logIn());
       return new Confirmations(/* needsYes= */ false, Optional.of(cluster));

@@ -34,6 +34,7 @@ final class SearchPolicy {
   /**
    * The state that is carried from one event to the next.
    *
+   * @param pendingSearches the searches to offer or run. The first is the current one
    * @param nothingToDoPaths the paths at which an examined snapshot had nothing to recover. It
    *     isn't a failure if an older snapshot lacks such a path
    * @param hasAgreedToAbsentSearch whether the user has agreed to search older snapshots for
@@ -63,11 +64,7 @@ final class SearchPolicy {
   /** The user chose {@code [o]lder} instead of approving the plan. */
   record OlderRequested(List<RequestedPath> paths, int startNumber) implements Event {}
 
-  /**
-   * A plan was shown and then applied, declined or found to be empty. Under {@code
-   * prefixesWithOnlyKeptItems}, items differ, but none can be recovered without {@code
-   * --overwrite}.
-   */
+  /** A plan was shown and then applied, declined or found to be empty. */
   record PlanEnded(
       Result result,
       List<RequestedPath> absentPaths,
@@ -83,7 +80,7 @@ final class SearchPolicy {
   /** A search skipped all of its snapshots, or its question got no valid answer. */
   record SearchFailed() implements Event {}
 
-  /** The user chose a version of the only requested secret, and that version's plan has ended. */
+  /** At REVIEW or ASK, the user chose a version of the only secret, and its plan has ended. */
   record KvVersionEnded(boolean isComplete) implements Event {}
 
   /** The outcome of a plan. Requested paths that the snapshot lacks don't count against it. */
@@ -109,7 +106,7 @@ final class SearchPolicy {
     FINISH
   }
 
-  /** What to tell the user before the next step. The last two say how to find older deletions. */
+  /** What to tell the user before the next step. DELETIONS are those before the snapshot. */
   enum RemarkKind {
     EXPLAIN_ABSENT,
     NO_SEARCH_IN_DRY_RUN,

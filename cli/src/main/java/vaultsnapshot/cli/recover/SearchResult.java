@@ -18,10 +18,7 @@ record SearchResult(OlderSnapshots candidates, List<SnapshotOutcome> outcomes) {
   /** The snapshot meets the search's goal. It is still open, and the caller closes its plan. */
   record Found(PlanFromSnapshot plan) implements SnapshotOutcome {}
 
-  /**
-   * The snapshot was compared, and doesn't meet the goal. {@code kvUpgradeAdvice} has a text for
-   * each mount that is KV v1 in this snapshot, and KV v2 now.
-   */
+  /** The snapshot doesn't meet the goal. The advice is for mounts upgraded from KV v1 since. */
   record NoMatch(Entry entry, Map<Note, String> kvUpgradeAdvice) implements SnapshotOutcome {}
 
   /** The snapshot was skipped for its keys or cluster ID. */
@@ -51,7 +48,7 @@ record SearchResult(OlderSnapshots candidates, List<SnapshotOutcome> outcomes) {
 
   /**
    * Returns the time of the oldest snapshot that is known not to meet the goal. If the first
-   * candidate meets it, that is the next newer snapshot in the history.
+   * candidate meets it, that is the next newer one, which exists since a plan led to this search.
    */
   Instant oldestNoMatchTime() throws IOException, InterruptedException {
     List<NoMatch> noMatch = outcomesOf(NoMatch.class);
@@ -61,10 +58,7 @@ record SearchResult(OlderSnapshots candidates, List<SnapshotOutcome> outcomes) {
     return noMatch.getLast().entry().time();
   }
 
-  /**
-   * Returns the advice of all {@link NoMatch} snapshots, unless the user has seen it. An upgrade
-   * from KV v1 changes no secret, so the search doesn't stop for it.
-   */
+  /** An upgrade from KV v1 changes no secret, so the search passes it, and only collects advice. */
   List<String> newKvUpgradeAdvice(PlanFromSnapshot shownPlan) {
     Map<Note, String> advice = new LinkedHashMap<>();
     for (NoMatch noMatch : outcomesOf(NoMatch.class)) {

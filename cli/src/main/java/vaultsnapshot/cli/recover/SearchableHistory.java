@@ -13,9 +13,7 @@ import vaultsnapshot.cli.selection.SnapshotSelector;
 
 /**
  * The older snapshots to which one {@code recover} may move on. The history is opened on first use,
- * because most runs never need it.
- *
- * <p>{@link SearchPolicy} knows snapshots only by number: 1 is the newest in the history.
+ * because most runs never need it. The newest snapshot has number 1, and position 0.
  */
 final class SearchableHistory implements AutoCloseable {
   static final int NO_SNAPSHOT = 0;
@@ -72,7 +70,7 @@ final class SearchableHistory implements AutoCloseable {
     return snapshots.startPosition() + 1;
   }
 
-  /** Returns this snapshot and all older ones. Numbers start at 1, and positions at 0. */
+  /** Returns this snapshot and all older ones. */
   OlderSnapshots snapshotsFrom(int snapshotNumber) throws IOException, InterruptedException {
     return new OlderSnapshots(context, getOrOpen(), snapshotNumber - 1);
   }

@@ -8,10 +8,7 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.recover.model.KvChoice;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
 
-/**
- * The options of {@code recover} that choose fields or a version of one KV secret. {@code
- * --live-version} takes it from the running cluster, and {@code --secret-version} from a snapshot.
- */
+/** The options of {@code recover} that choose one KV secret's fields, or a version in Vault. */
 final class SecretOptions {
 
   private static final List<String> INCOMPATIBLE_OPTIONS =

@@ -47,13 +47,14 @@ final class SnapshotDecryptor implements AutoCloseable {
    * source's snapshots, and a restored cluster lacks those of later rotations.
    */
   private Optional<CheckedSnapshot> tryClusterKeyring(
-      UnsealedSnapshot cluster, UntrustedSnapshot file) throws IOException, InterruptedException {
+      UnsealedSnapshot clusterSnapshot, UntrustedSnapshot file)
+      throws IOException, InterruptedException {
     try {
-      CheckedSnapshot snapshot = gate().open(file, new KeyChoice.ClusterKeyring(cluster));
-      // The keyring may lack the snapshot's newest key, and still decrypt all that this run needs.
-      // So use it even then, if the snapshot's keys need a prompt because the seal keys differ.
+      CheckedSnapshot snapshot = gate().open(file, new KeyChoice.ClusterKeyring(clusterSnapshot));
+      // An incomplete keyring lacks the snapshot's newest key, but may decrypt all that is needed.
+      // Settle for it if the cluster's seal key doesn't fit the snapshot, to avoid another prompt.
       if (snapshot.decrypted().hasCompleteKeyring()
-          || !cluster.sealKeys().canDecryptBlobOf(file.readSealed().seal())) {
+          || !clusterSnapshot.sealKeys().canDecryptBlobOf(file.readSealed().seal())) {
         hasUsedClusterKeys = true;
         return Optional.of(snapshot);
       }
@@ -68,12 +69,12 @@ final class SnapshotDecryptor implements AutoCloseable {
     return Optional.empty();
   }
 
-  private CheckedSnapshot decryptWithSnapshotKeys(UnsealedSnapshot cluster, UntrustedSnapshot file)
+  private CheckedSnapshot decryptWithSnapshotKeys(
+      UnsealedSnapshot clusterSnapshot, UntrustedSnapshot file)
       throws IOException, InterruptedException {
-    // This can ask a question, so it must come before a script's piped yes or no is deferred.
+    // This can ask a question. Ask it now, because piped answers are set aside while keys are read.
     gate().checkSealKey(file.checkResults(), file.readSealed().seal());
-    // Unlike SEAL_OR_SPARE_KEY, this makes the prompt say whose keys it needs, as the run needs
-    // two.
+    // The cluster's keys were needed too, so the prompt must say that it wants the snapshot's.
     KeyChoice keys = new KeyChoice.SealOrSpareKey(KeyRequest.KeysOf.SNAPSHOT);
     CheckedSnapshot snapshot;
     try {
@@ -88,7 +89,7 @@ final class SnapshotDecryptor implements AutoCloseable {
 
     try {
       // That its own keys open a snapshot doesn't prove where it comes from.
-      if (!gate().compareClusterKeys(snapshot, cluster).isAuthentic()) {
+      if (!gate().compareClusterKeys(snapshot, clusterSnapshot).isAuthentic()) {
         throw new ExplainedException(SealedSnapshot.OTHER_CLUSTER_MESSAGE);
       }
       return snapshot;

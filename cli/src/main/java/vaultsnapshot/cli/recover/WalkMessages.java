@@ -28,8 +28,7 @@ import vaultsnapshot.recovery.snapshot.names.PolicyName;
 
 /**
  * Chooses the questions and remarks to print while {@link SnapshotWalk} moves from the first
- * snapshot to older ones. {@link SearchTexts} has most of their wording. Snapshots are numbered
- * from 1, the newest.
+ * snapshot to older ones. {@link SearchTexts} has most of their wording.
  */
 final class WalkMessages {
   private final RecoverSession session;
@@ -110,7 +109,7 @@ final class WalkMessages {
     if (search.reason() == Reason.PATHS_ABSENT) {
       absenceExplainer.orElseThrow().reportBeforeSearch(search.paths());
     }
-    // This only matters for an empty plan, where the paths that differ are passwords or keys.
+    // In an empty plan, the only paths left to recover are those whose credentials were kept.
     boolean credentialsDiffer = !plan.plannedRun().pathsToRecover().isEmpty();
     return texts.question(search, history.snapshotsFrom(search.startNumber()), credentialsDiffer);
   }

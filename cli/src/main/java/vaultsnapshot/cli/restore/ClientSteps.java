@@ -39,6 +39,7 @@ final class ClientSteps {
             && consequences.revertedCredentials().overdueRoles().isEmpty()
             && consequences.revertedCredentials().revertedPasswords().isEmpty()
             && consequences.secretIdChanges().rolesNeedingNewIds().isEmpty();
+    // Without a comparison with the target's data, the lists above may miss affected clients.
     if (consequences.isComparedWithTarget() && areClientsUnaffected) {
       return List.of();
     }
