@@ -18,17 +18,12 @@ import vaultsnapshot.recovery.restore.consequences.Consequences;
 import vaultsnapshot.recovery.restore.consequences.RevertedCredentials;
 import vaultsnapshot.recovery.snapshot.leases.Lease;
 
-/**
- * The part of a restore's plan about side effects on keys, passwords, tokens and leases. It shows
- * only the rows that apply.
- *
- * @param listAll whether to show the ID of each lease
- */
+/** The rows of a restore's plan about side effects on keys, passwords, tokens and leases. */
 record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit listLimit) {
   private static final int MIN_RISKS_SHOWN = 5;
 
   /**
-   * Returns the plan's rows about lost keys, reverted passwords, and affected tokens and leases.
+   * Returns the rows that apply. {@code row} omits one whose texts are empty.
    *
    * @param hasBackup whether the cluster's current data is backed up before the restore
    * @param backupHasNewerVersion whether that backup records a newer version than the server runs
@@ -184,6 +179,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
     boolean hasLeases =
         !consequences.invalidatedLeases().isEmpty()
             || !consequences.leaseChanges().revivedTokens().isEmpty();
+    // Omit the hint if the screen is so full that each list is cut to one entry or none.
     return hasLeases && !listAll && listLimit.maxEntries() > 1
         ? "To list their lease IDs for 'vault lease revoke -sync', run the command with --dry-run --list-all before you restore."
         : "";

@@ -55,7 +55,7 @@ record CopyOrMovePrompt(
         : "If the snapshot's source cluster is still running, add --copy. Without it, both clusters will manage the same database and cloud users, and this one will rotate or delete credentials that are still in use.\nIf the source cluster is gone, add --move.";
   }
 
-  /** A cluster with replaced nodes is "still running", but must not become a copy of itself. */
+  /** The target is then a clone, or the source itself, which must not become a test copy. */
   private static boolean mayBeSameCluster(ClusterComparison comparison) {
     return comparison.sourceRelation() == ClusterComparison.SourceRelation.SAME_ID_OTHER_NODES;
   }

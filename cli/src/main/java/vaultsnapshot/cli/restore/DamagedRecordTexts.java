@@ -9,7 +9,7 @@ import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecords;
 import vaultsnapshot.recovery.snapshot.damage.DecryptionScan;
 
-/** The messages of {@code restore} about damaged storage records that don't prevent the restore. */
+/** The messages about damaged records that don't prevent a restore. Empty rows are omitted. */
 record DamagedRecordTexts(DamagedRecordsInRestore damage) {
   String integritySummary() {
     if (!damage.snapshotDamage().isEmpty()) {
@@ -19,6 +19,7 @@ record DamagedRecordTexts(DamagedRecordsInRestore damage) {
       return "complete, records not checked";
     }
     DecryptionScan decryptionScan = damage.snapshotScan().get();
+    // A namespace that has separate unseal keys, or is being deleted, counts as another keyring.
     return decryptionScan.otherKeyringCount() + decryptionScan.uncheckedCount() == 0
         ? "complete and undamaged"
         : "complete, some records not checked";

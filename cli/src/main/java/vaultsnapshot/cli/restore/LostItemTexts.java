@@ -48,7 +48,7 @@ record LostItemTexts(ItemChanges changes, List<Consequences.AccessEffect> access
     return (paths + "\n" + namespaceWarning).strip();
   }
 
-  /** Lists whole mounts first, by size. In a tie, access changes come last: they have a row. */
+  /** Lists whole mounts first, by size. In a tie, paths in the plan's Access row come last. */
   private List<String> paths() {
     Set<String> accessPaths =
         accessEffects.stream().map(effect -> effect.path().text()).collect(Collectors.toSet());

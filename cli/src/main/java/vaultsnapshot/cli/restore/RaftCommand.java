@@ -28,7 +28,7 @@ import vaultsnapshot.vault.RaftApi;
 import vaultsnapshot.vault.RaftPeer;
 import vaultsnapshot.vault.VaultVariables;
 
-/** Shows and changes the members of a Raft cluster. */
+/** Only groups the subcommands. They don't inherit {@code LEAVES_CLUSTER_UNCHANGED}. */
 @Traits({Trait.LEAVES_CLUSTER_UNCHANGED, Trait.WITHOUT_AWS})
 @Command(
     name = "raft",

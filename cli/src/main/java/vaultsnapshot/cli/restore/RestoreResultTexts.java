@@ -39,8 +39,8 @@ final class RestoreResultTexts {
       return "Backed up this new cluster's current data (only the default mounts and policies) to %s"
           .formatted(location);
     }
-    // The snapshot's root tokens can survive a rollback, which re-encrypts the backup for this
-    // cluster. Such a restore keeps all root tokens that the cluster has at that time.
+    // Rolling back re-encrypts the backup, and so keeps the cluster's root tokens, which by then
+    // include the snapshot's. A copy never gets the snapshot's tokens.
     String rootTokenWarning =
         comparison.sourceRelation() == ClusterComparison.SourceRelation.SAME_CLUSTER
                 || plan.purpose() == RestorePurpose.COPY
@@ -61,12 +61,7 @@ final class RestoreResultTexts {
             : commands.onNewLine("restore", location));
   }
 
-  /**
-   * Returns advice on choosing another snapshot, in case the user restored the wrong one.
-   *
-   * @param startedAt the time at which this restore began
-   * @param historyOption the option that selected other tools' backups, or an empty string
-   */
+  /** {@code historyOption} is the option that selected other tools' backups, or an empty string. */
   static String wrongSnapshotAdvice(
       ClusterComparison comparison, Instant startedAt, String historyOption) {
     // If the target cluster was empty, recommend a snapshot from before the old cluster was lost. A

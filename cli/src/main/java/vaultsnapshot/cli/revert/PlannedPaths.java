@@ -59,9 +59,10 @@ final class PlannedPaths {
   }
 
   private static boolean selects(UndoSelection selection, FullPath path) {
-    // Selecting kv/ also selects sys/mounts/kv/tune, so match a tune path by its mount too.
+    // Selecting kv/ also selects sys/mounts/kv/tune, so the mount is the item's alternative path.
     FullPath mountOrSamePath =
         new FullPath(TUNE_PATH_PATTERN.matcher(path.text()).replaceFirst("$1"));
+    // The file has no IDs, so the path stands in for one.
     ItemRef item = new ItemRef(/* id= */ path.text(), path, List.of(mountOrSamePath));
 
     // The file doesn't say which paths are mounts, so try the path and each parent as one. The undo

@@ -20,8 +20,10 @@ import vaultsnapshot.recovery.undo.ManualRevertRules;
 import vaultsnapshot.recovery.undo.UndoLimitations;
 
 /**
- * Combines a run's {@code undo} step with {@code vault} commands for what it can't revert: the KV
- * v2 values of a run without snapshots, and the logins and secret IDs that a run brought back.
+ * Combines a run's {@code undo} step with {@code vault} commands that remove the logins and secret
+ * IDs that the run brought back. Without a backup, there is no such step, so commands roll back the
+ * KV v2 values. A sent write may have happened, and a confirmed one was read back. After the run,
+ * only confirmed writes get a rollback or a deletion, and the others are listed for review.
  */
 final class RevertInstructionBuilder {
   private final PlanReport report;
@@ -95,7 +97,6 @@ final class RevertInstructionBuilder {
         .toList();
   }
 
-  /** If there is an {@code undoStep}, it also reverts the KV values, so they need no rollback. */
   RevertInstructions instructionsForSentWrites(
       Set<FullPath> sentPaths, Set<FullPath> confirmedPaths, Optional<RevertStep> undoStep) {
     return new RevertInstructions(

@@ -69,8 +69,8 @@ record RevertInstructions(
           "These secrets have no rollback command. If this run changed them by mistake, write their former versions back by hand: "
               + joinPaths.apply(secretsToRevertByHand));
     }
-    // This warns that a revert leaves data behind, so it needs a revert to refer to. New access is
-    // a risk in itself, and is always listed.
+    // Say what a revert leaves behind only if there is a way to revert. New access is a risk in
+    // itself, and is always listed.
     if (!createdPaths.isEmpty() && isWorthSaving()) {
       paragraphs.add(
           "What this run created or undeleted stays after a revert. If the run was a mistake, review these paths: "

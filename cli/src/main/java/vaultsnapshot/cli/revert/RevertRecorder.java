@@ -35,8 +35,8 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * survive. No failure here changes the run's result.
  *
  * <p>A recorder serves one plan. Call {@link #backUpFirst}, and then pass the writes to {@link
- * #runWrites}. If the plan has a pause, {@code backUpFirst} does nothing, and the pause calls
- * {@link #trySaveWithPauseBackup} instead.
+ * #runWrites}. If the plan has a pause, the first call does nothing, and the pause calls {@link
+ * #trySaveWithPauseBackup} instead.
  */
 public final class RevertRecorder {
   private static final String SAVED_BEFORE_WRITES_CAVEAT =
@@ -46,16 +46,15 @@ public final class RevertRecorder {
   private final PlanReport report;
   private final RevertSelection selection;
   private final RevertInstructionBuilder instructionBuilder;
-  private final RunRecorder runRecorder;
+  private final RunRecorder runRecorder; // The record that --json prints
   private final RunFiles files;
 
-  /** False with {@code --no-backup}. Otherwise true, even if the plan needs no backup. */
+  /** False only with {@code --no-backup}, and true even if the plan needs no backup. */
   private final boolean mayWriteFiles;
 
   private final Instant startedAt;
   private Backup firstBackup = new Backup.None();
 
-  /** Whether the user was told before the writes where revert.txt is. */
   private boolean hasShownFilePath;
 
   /** What protects the run. It starts without a backup, and gets at most one before its writes. */
@@ -136,8 +135,7 @@ public final class RevertRecorder {
   }
 
   /**
-   * Takes the first snapshot, unless the plan has no backup or its pause takes one. Returns whether
-   * to apply the plan.
+   * Takes any planned first snapshot and saves the instructions, unless a pause will do both.
    *
    * @param mayAsk whether a person approved the plan on a terminal. A script has no answer for a
    *     further question

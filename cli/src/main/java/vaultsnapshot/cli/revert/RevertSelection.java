@@ -74,8 +74,8 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
   }
 
   /**
-   * Without {@code afterSnapshot}, the command keeps the current credentials, because someone may
-   * have rotated them since the run.
+   * Also passes unrecognized records as {@code --path}, or {@code undo} would skip them. Without
+   * {@code afterSnapshot}, it keeps the current credentials, which may have been rotated since.
    */
   CliCommand undoCommand(Path beforeSnapshot, Optional<Path> afterSnapshot, Path pathFile) {
     Set<FullPath> explicitPaths = typeablePathsOf(UndoLimitations::needsExactPath);

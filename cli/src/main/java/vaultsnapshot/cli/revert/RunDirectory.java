@@ -112,7 +112,7 @@ record RunDirectory(Path path) {
         .sum();
   }
 
-  /** Removes the directory of a run that has nothing to revert, or whose first snapshot failed. */
+  /** Ignores failures. A run whose first snapshot failed, or that wrote nothing, has no second. */
   void delete() {
     Stream.of(beforeSnapshot(), writtenPathsFile(), plannedPathsFile(), instructionsFile(), path)
         .forEach(file -> file.toFile().delete());

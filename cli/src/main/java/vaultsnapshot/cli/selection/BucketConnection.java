@@ -140,7 +140,7 @@ public record BucketConnection(StorageSettings settings, S3Client s3) implements
     Environment environment = new Environment(variables, new InputProblems());
     StorageSettings settings = StorageSettings.readWithOptionalCluster(environment);
     if (settings.bucket().isEmpty()) {
-      // The settings have reported the missing bucket. Each add() continues that with a sentence.
+      // The missing bucket is already reported. Each add() appends one sentence, given in halves.
       List<String> searchProblems = context.stackSelection().searchErrors();
       InputProblems problems = environment.problems();
       if (searchProblems.isEmpty()) {

@@ -10,7 +10,7 @@ import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecords;
 import vaultsnapshot.recovery.trust.CheckedSnapshot;
 
-/** Decrypts every storage record of a snapshot, and warns about the records that are damaged. */
+/** Decrypts every record of a snapshot, warns of damaged ones, and returns a view without them. */
 public final class DamageFilter {
   private DamageFilter() {}
 
@@ -19,7 +19,7 @@ public final class DamageFilter {
     return apply(context, location, snapshot, DamagedRecords.findInSnapshot(snapshot.decrypted()));
   }
 
-  /** Skips checking the records that are the same in {@code previous}, an earlier check's view. */
+  /** Saves time by skipping the records that {@code previous}, already filtered, has too. */
   public static CheckedSnapshot warnAndFilterAgainst(
       CommandContext context, String location, CheckedSnapshot snapshot, UnsealedSnapshot previous)
       throws IOException {

@@ -33,7 +33,7 @@ public final class DeletedSnapshotWarning {
     Predicate<SnapshotName> isNewerMatch =
         matchesArgument.and(name -> name.timestamp().isAfter(selectedName.timestamp()));
     try {
-      // A recovery host's credentials often can't list versions.
+      // Ignore a denial, because a recovery host's credentials often can't list versions.
       IoSupplier.emptyOnPermanentFailure(() ->
               new EarlyDeletionSearch(inBucket.connection().catalog())
                   .findStillMissing(isNewerMatch))

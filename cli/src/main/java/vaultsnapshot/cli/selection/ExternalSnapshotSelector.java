@@ -81,7 +81,7 @@ record ExternalSnapshotSelector(CommandContext context, ExternalHistory history)
   private void rejectOrWarnIfSkipped(
       SnapshotAtTime selection, SnapshotSelector.OnUnreadableFile onUnreadableFile)
       throws ExplainedException {
-    // These skipped files may hold newer data. They can fail the command, and are named first.
+    // This subset of the skipped files can fail the command, and is named first in a warning.
     List<HistoryFile> blockingFiles = selection.possiblyNewerFiles();
     if (onUnreadableFile == SnapshotSelector.OnUnreadableFile.FAIL && !blockingFiles.isEmpty()) {
       throw new ExplainedException(

@@ -11,10 +11,8 @@ import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.TerminalText;
 
 /**
- * Searches older snapshots for data that a newer snapshot doesn't have. Reads them one by one
- * instead of bisecting, because the data may have existed only for a short time.
- *
- * @param startPosition the position of the first snapshot to search, where 0 is the newest
+ * Searches older snapshots for data that a newer one lacks, from a position on (0 is the newest).
+ * Reads them one by one instead of bisecting, because the data may have existed only briefly.
  */
 public record OlderSnapshots(CommandContext context, SnapshotHistory history, int startPosition) {
 
@@ -27,7 +25,7 @@ public record OlderSnapshots(CommandContext context, SnapshotHistory history, in
     return history.nthNewest(startPosition + entries().size());
   }
 
-  /** Returns the snapshots that are older than the snapshot at a location, if there are any. */
+  /** Returns the snapshots older than the one at a location, unless all are unusable tier files. */
   public static Optional<OlderSnapshots> before(
       CommandContext context, SnapshotHistory history, String location)
       throws IOException, InterruptedException {
@@ -46,7 +44,7 @@ public record OlderSnapshots(CommandContext context, SnapshotHistory history, in
     return history.nthNewest(position).isPresent();
   }
 
-  /** Returns the snapshots up to a time, if there are any. */
+  /** Returns the snapshots up to a time, if the history lists any, whether readable or not. */
   public static Optional<OlderSnapshots> upTo(
       CommandContext context, SnapshotHistory history, Instant time)
       throws IOException, InterruptedException {
@@ -65,7 +63,6 @@ public record OlderSnapshots(CommandContext context, SnapshotHistory history, in
     return "%s (%s)".formatted(Amounts.pluralize(entries.size(), noun), Amounts.formatSize(bytes));
   }
 
-  /** Reads a snapshot, and returns whether the search can end. */
   @FunctionalInterface
   public interface SnapshotVisitor {
     boolean visitAndShouldStop(Entry entry) throws IOException, InterruptedException;

@@ -42,9 +42,9 @@ public final class SnapshotDownloads implements AutoCloseable {
   }
 
   /**
-   * Returns a verified local copy of a snapshot. The caller closes the copy. Its SHA-256 isn't
-   * computed, because only a plan needs that; see {@link UnpackedSnapshot#loadSha256}. Comparing it
-   * with its neighbors costs requests, so that waits until the caller asks the gate for it.
+   * Returns a verified local copy, which the caller closes. A caller that plans from it must still
+   * {@link UnpackedSnapshot#loadSha256 load its SHA-256}, and have {@code SnapshotGate} compare it
+   * with its neighbors. Both are postponed, because they cost time and requests.
    */
   public UnpackedSnapshot fetch(Entry entry) throws IOException, InterruptedException {
     if (!prefetches.containsKey(entry)) {

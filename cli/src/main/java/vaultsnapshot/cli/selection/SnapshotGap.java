@@ -41,6 +41,7 @@ public record SnapshotGap(
                 new ExplainedException(
                     selected.location()
                         + " was deleted while this command ran. Run the command again."));
+    // The time in the snapshot's name can be earlier than takenAt, if the backup started late.
     Instant listedTime = history.nthNewest(position).orElseThrow().time();
     if (requested.get().equals(listedTime)) {
       return Optional.empty();

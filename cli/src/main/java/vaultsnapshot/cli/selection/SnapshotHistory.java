@@ -16,7 +16,7 @@ public interface SnapshotHistory extends AutoCloseable {
    *
    * @param name the argument that selects exactly this snapshot, which messages show
    * @param location the snapshot's S3 URI or absolute path
-   * @param time the time by which the history is ordered; see {@link #takenAt}
+   * @param time the time in the snapshot's name, or in another tool's archive. It sets the order
    * @param isPreRestoreBackup whether this is the backup that preceded a restore, which may contain
    *     the bad data that led to the restore
    * @param isArchived whether the snapshot is in an archive storage class
@@ -43,10 +43,7 @@ public interface SnapshotHistory extends AutoCloseable {
    */
   Optional<Entry> nthNewest(int position) throws IOException, InterruptedException;
 
-  /**
-   * Returns when a snapshot was taken, which can be later than its entry's time. Returns nothing if
-   * that is unknown, as after a deletion.
-   */
+  /** Returns when the backup really ran, perhaps late. Empty if unknown, as after a deletion. */
   Optional<Instant> takenAt(Entry entry) throws IOException, InterruptedException;
 
   Optional<String> whyNotReadable(Entry entry) throws IOException, InterruptedException;
@@ -71,7 +68,7 @@ public interface SnapshotHistory extends AutoCloseable {
   }
 
   /**
-   * Fails if the snapshot at a position (0 is the newest) and those just before it seem to be from
+   * Fails if the snapshot at a position (0 is the newest) and the next older ones seem to be from
    * several clusters. This program's backups aren't checked here: the backup audit does that.
    */
   default void requireOneClusterFrom(int position) throws IOException, InterruptedException {}
@@ -99,7 +96,7 @@ public interface SnapshotHistory extends AutoCloseable {
   }
 
   /**
-   * Counts the snapshots after the one at a location and before a time. Duplicates count once, and
+   * Counts the snapshots between the one at a location and a later time. Duplicates count once, and
    * pre-restore backups don't count.
    */
   default long countBetween(String location, Instant end) throws IOException, InterruptedException {
@@ -127,8 +124,8 @@ public interface SnapshotHistory extends AutoCloseable {
   }
 
   /**
-   * Returns the entries after the one at a location, oldest first, or none if it isn't listed.
-   * Unusable tier files are left out.
+   * Returns the entries that are newer than the one at a location, oldest first, or none if it
+   * isn't listed. Unusable tier files are left out.
    */
   default List<Entry> newerEntries(String location) throws IOException, InterruptedException {
     return entriesFrom(0, positionOf(location).orElse(0)).reversed().stream()

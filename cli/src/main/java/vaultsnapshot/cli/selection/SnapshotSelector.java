@@ -26,7 +26,7 @@ public final class SnapshotSelector {
   /** What happens if an unreadable file may match a time better than the selected snapshot. */
   public enum OnUnreadableFile {
     WARN,
-    /** For commands that would revert too much, or report another snapshot as verified. */
+    /** For commands in which an older snapshot would revert too much, or hide a failed backup. */
     FAIL
   }
 

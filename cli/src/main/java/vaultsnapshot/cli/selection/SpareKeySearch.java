@@ -64,13 +64,13 @@ record SpareKeySearch(CommandContext context, Optional<SpareKey> givenKey)
           : new FoundSpareKeys(List.of(), SPARE_KEY_FILE_ADVICE);
     }
     if (context.environment().text("SNAPSHOT_BUCKET").isPresent()) {
-      return findInBucketOf(SnapshotSelector.NEWEST);
+      return findInBucketOf(SnapshotSelector.NEWEST); // This selects the configured bucket.
     }
     return new FoundSpareKeys(List.of(), SPARE_KEY_FILE_ADVICE);
   }
 
-  private FoundSpareKeys findInBucketOf(String snapshot) throws IOException, InterruptedException {
-    return findInBucket(() -> BucketConnection.openFor(context, snapshot));
+  private FoundSpareKeys findInBucketOf(String argument) throws IOException, InterruptedException {
+    return findInBucket(() -> BucketConnection.openFor(context, argument));
   }
 
   private FoundSpareKeys findInBucket(IoSupplier<BucketConnection> connectTask)

@@ -17,11 +17,7 @@ import vaultsnapshot.recovery.trust.SnapshotGate;
 import vaultsnapshot.recovery.trust.SnapshotPurpose;
 import vaultsnapshot.recovery.trust.TrustCheckDialog;
 
-/**
- * Prints the warnings, questions and refusals that follow from a snapshot's checks.
- *
- * @param mayAsk false in a dry run, which warns instead
- */
+/** Reports a snapshot's checks. In a dry run, {@code mayAsk} is false, and it warns instead. */
 public record TrustCheckPrompts(CommandContext context, SnapshotPurpose purpose, boolean mayAsk)
     implements TrustCheckDialog {
   /** Returns the gate through which the command opens its snapshots. The caller closes it. */
@@ -102,7 +98,7 @@ public record TrustCheckPrompts(CommandContext context, SnapshotPurpose purpose,
 
   @Override
   public void onSealKeyVerified(Seal seal) {
-    // This demotes "Decrypting with KEY" to the plan's details. A read-only command has no plan.
+    // Compact output names a verified key only in a plan's details. Read-only commands have none.
     if (purpose != SnapshotPurpose.READ) {
       context.outputState().markSealKeyVerified(seal.keyId());
     }

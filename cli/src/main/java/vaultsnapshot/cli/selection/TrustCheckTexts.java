@@ -25,12 +25,12 @@ public final class TrustCheckTexts {
             .code()
             .noteWithValues(warning.values().stream().map(TerminalText::escapeLine).toList());
     return switch ((SnapshotWarning) note.code()) {
-      case OTHER_CLUSTER ->
+      case OTHER_CLUSTER -> // The values are the cluster's ID and name.
           "Warning: The snapshot is from another cluster, %s (ID %s). That is expected if the target is a rebuild or a copy of that cluster. Otherwise, check that VAULT_ADDR and the snapshot are the ones you meant."
               .formatted(ShellText.quote(warning.valueAt(1)), ShellText.quote(warning.valueAt(0)));
       case TWO_SEAL_KEYS ->
           "This snapshot was sealed with two different keys. That is normal if you changed the cluster's seal key before it was taken. If you didn't, the snapshot has been tampered with, so don't use it.";
-      case SEAL_KEY_UNAVAILABLE ->
+      case SEAL_KEY_UNAVAILABLE -> // The values are the seal's type and key ID.
           "The snapshot can't be checked for tampering, because its seal key isn't available (seal type '%s'%s). Use the snapshot only if your cluster once had this seal."
               .formatted(
                   note.valueAt(0),

@@ -27,8 +27,8 @@ import vaultsnapshot.recovery.trust.UntrustedSnapshot;
 /**
  * A verified snapshot, unpacked into a temporary file. Closing it deletes the file.
  *
- * <p>The trust checks use the original's connection, so it must stay open as long as this object.
- * The caller closes the original, except after {@link #fetch} and {@link #unpackAndAdopt}.
+ * <p>The trust checks read through {@code selected}, so that must stay open as long as this object.
+ * The caller closes it, except after {@link #fetch} and {@link #unpackAndAdopt}.
  */
 public final class UnpackedSnapshot implements UntrustedSnapshot, AutoCloseable {
   private final TempFile file;
@@ -116,8 +116,8 @@ public final class UnpackedSnapshot implements UntrustedSnapshot, AutoCloseable 
   }
 
   /**
-   * Keeps the gate from comparing the Raft index and nodes with those of adjacent snapshots, unless
-   * the caller later asks it to. That saves requests when a command reads many snapshots.
+   * Keeps {@code SnapshotGate} from comparing the Raft index and nodes with those of adjacent
+   * snapshots, until the caller asks it to. That saves requests in a search of many snapshots.
    */
   public UnpackedSnapshot postponeNeighborChecks() {
     checkResults.postponeRaftIndexAndNodeChecks();
@@ -125,8 +125,8 @@ public final class UnpackedSnapshot implements UntrustedSnapshot, AutoCloseable 
   }
 
   /**
-   * Postpones those checks for a file of {@code --history}. Selecting by time has already checked
-   * the order, and for a named file, the check would read every newer file's header.
+   * Postpones the neighbor checks for another tool's snapshot. If a time selected it, the order is
+   * already checked. If the user typed its name, they would read every newer file's header.
    */
   public UnpackedSnapshot postponeNeighborChecksIfExternal() {
     if (original.neighbors() instanceof ExternalNeighbors) {

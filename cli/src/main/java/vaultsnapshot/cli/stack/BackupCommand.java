@@ -15,7 +15,6 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.stack.BackupInvoker;
 import vaultsnapshot.stack.BackupStack;
 
-/** Invokes the deployed backup function. */
 @Traits(Trait.LEAVES_CLUSTER_UNCHANGED)
 @Command(
     name = "backup",
@@ -56,7 +55,7 @@ public final class BackupCommand implements Callable<Integer> {
     return ExitCode.SUCCESS;
   }
 
-  /** Without a stack option, CLUSTER_NAME decides, not the default environment of SAM. */
+  /** Without an option, CLUSTER_NAME decides, not the default section of samconfig.toml. */
   private BackupStack findStack() throws IOException {
     return stackOptions.hasStackOption()
         ? stackOptions.find(context).stack()

@@ -95,7 +95,7 @@ public final class SetupCommand implements Callable<Integer> {
       SetupRequest request =
           new SetupRequest(
               cluster, role, sam.resolveFile(context), sam.environment, templateParameters());
-      // Warn before planning, which fails if the environment's Region is down.
+      // Warn before planning, which fails if the Region in samconfig.toml is down.
       warnIfRegionDiffers(request.chooseEnvironment());
       return reviewAndApply(setup, setup.plan(request), settings);
     }

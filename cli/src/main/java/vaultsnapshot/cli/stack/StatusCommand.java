@@ -26,7 +26,6 @@ import vaultsnapshot.stack.status.FoundStacks;
 import vaultsnapshot.stack.status.HealthHistory;
 import vaultsnapshot.stack.status.StatusReader;
 
-/** Shows whether the backups of all clusters are healthy, or their history. */
 @Traits(Trait.LEAVES_CLUSTER_UNCHANGED)
 @Command(
     name = "status",
@@ -106,8 +105,8 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   /**
-   * Returns the stacks to check for this one's cluster name, which would make them share metrics.
-   * With {@code --cluster}, the search may have found only the stack that samconfig.toml names.
+   * Returns the stacks, this one included, that might have its cluster name and so share its
+   * metrics. With {@code --cluster}, {@code found} may have only the stack in samconfig.toml.
    */
   private List<BackupStack> findOtherStacks(BackupStack stack, FoundStacks found) {
     try {

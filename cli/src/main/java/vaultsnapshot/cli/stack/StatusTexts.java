@@ -18,7 +18,6 @@ import vaultsnapshot.stack.status.HealthProblem;
 import vaultsnapshot.stack.status.LoggedError;
 import vaultsnapshot.stack.status.StatusColumn;
 
-/** Formats the output of {@code status}: its table, problems and notes, or its JSON. */
 final class StatusTexts {
   private StatusTexts() {}
 
@@ -57,6 +56,7 @@ final class StatusTexts {
     return String.join("\n", lines);
   }
 
+  /** The messages were already escaped for the terminal when the log was read. */
   static List<String> escapedErrorLines(BackupStatus status) {
     return Stream.concat(
             status.lastBackup().error().map(error -> describe("backup", error)).stream(),

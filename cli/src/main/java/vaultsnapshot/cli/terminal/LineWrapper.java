@@ -15,7 +15,7 @@ final class LineWrapper {
   /**
    * Matches a line's indentation, list marker or leading table columns, or else nothing. This
    * prefix is never broken, and continuation lines are indented to its width. Columns are two
-   * spaces apart, except that a plan's nine-letter labels are followed by only one.
+   * spaces apart, but a nine-letter label leaves room for only one, as in "Unchecked This plan".
    */
   private static final Pattern LINE_PREFIX =
       Pattern.compile(".*  (?:- |\\d\\. )?+|- |\\d\\d?\\. |[A-Z][a-z]{8} (?=[A-Z])|");

@@ -22,7 +22,7 @@ public record ListLimit(int maxEntries) {
 
   private static final int CHARACTERS_PER_ENTRY = 80;
 
-  /** Lowers the limit, in big steps at first, until the text fits in {@code maxLines}. */
+  /** Lowers the limit until the text fits, in big steps at first, as each try renders it. */
   public static ListLimit toFit(Layout layout, int maxLines, Function<ListLimit, String> text) {
     if (layout.isPlain()) {
       return UNLIMITED;

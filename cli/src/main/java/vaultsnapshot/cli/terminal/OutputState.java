@@ -59,7 +59,7 @@ public final class OutputState {
     return Set.copyOf(printedWarnings);
   }
 
-  /** Defers a line that names a snapshot. A plan's header replaces it, if one follows in time. */
+  /** Defers a line that names a snapshot until the next output, unless a plan's header has it. */
   public synchronized void addHeaderLine(String line) {
     headerLines.add(line);
   }

@@ -81,6 +81,7 @@ final class IntermediateSnapshots {
     context.printStderr(
         "Searching %s for the last copy of each deleted mount and transit key."
             .formatted(entry.name()));
+    // The neighbor checks never run here, because this search only reports a snapshot's location.
     try (UnpackedSnapshot file = UnpackedSnapshot.unpack(context, history.snapshotOf(entry));
         UnsealedSnapshot snapshot =
             connection

@@ -104,12 +104,12 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
     return hints;
   }
 
-  /** Returns the paths dropped at the prompt, as {@code --exclude} if that can select them. */
+  /** Passes the paths dropped at the prompt as {@code --exclude}, if that can select them. */
   private Exclusions promptExclusions() throws IOException {
     Set<FullPath> paths = planned.selection().droppedPaths().all();
     return planned.fitsExcludeOption(paths)
-        ? Exclusions.of(paths, /* promptExclusions= */ Set.of())
-        : Exclusions.of(Set.of(), /* promptExclusions= */ paths);
+        ? Exclusions.of(/* commandLinePaths= */ paths, /* promptExclusions= */ Set.of())
+        : Exclusions.of(/* commandLinePaths= */ Set.of(), /* promptExclusions= */ paths);
   }
 
   @Override
