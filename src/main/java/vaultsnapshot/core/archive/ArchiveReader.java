@@ -37,7 +37,7 @@ public final class ArchiveReader implements ArchiveCursor {
   private byte @Nullable [] sums;
   private byte @Nullable [] sealedSums;
 
-  /** Long-lived data excludes tokens and leases. Its size lets a backup detect a mass deletion. */
+  /** What a scan found. The size reveals a mass deletion, and the check an unknown kind of seal. */
   record EntrySummary(
       long entryCount, LongLivedSize longLivedSize, SealLayoutCheck sealLayoutCheck) {}
 

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.zip.Inflater;
 
-/** Reads the compressed archive and counts its bytes. */
+/** Reads the compressed archive, counts its bytes, and passes them to a receiver for hashing. */
 final class CompressedInput {
   private final InputStream in;
   private final byte[] buffer = new byte[256 << 10];
@@ -16,6 +16,7 @@ final class CompressedInput {
 
   @FunctionalInterface
   interface Receiver {
+    /** The buffer is reused after this call. At the end of the input, {@code length} is 0. */
     void accept(byte[] buffer, int length) throws IOException;
   }
 

@@ -26,7 +26,7 @@ public final class DamagedArchiveException extends ExplainedException {
     PERMANENT
   }
 
-  /** Creates a retryable exception, for damage that a new download might not have. */
+  /** Creates a retryable exception, because a new download might be intact. */
   public DamagedArchiveException(String problem) {
     this(MESSAGE_PREFIX + problem, problem, Kind.CORRUPT);
   }

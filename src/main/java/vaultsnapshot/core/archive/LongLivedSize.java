@@ -5,7 +5,7 @@ package vaultsnapshot.core.archive;
  * counters, which change constantly and can be most of a snapshot.
  */
 public record LongLivedSize(long entries, long bytes) {
-  /** This many bytes from the start of a storage entry show whether it is short-lived. */
+  /** {@link #isShortLived} may see only this much of an entry, so its prefixes must fit in it. */
   static final int KEY_PROBE_BYTES = 128;
 
   /**

@@ -124,7 +124,7 @@ public final class OuterGzip extends BulkReadInputStream {
     try {
       gzip.finish();
     } catch (DamagedArchiveException damaged) {
-      // Replace the advice to cut off the extra bytes, because they may be part of the snapshot.
+      // The original error advises 'head -c', but the extra bytes may be part of the snapshot.
       throw damaged.trailingDataOffset().isPresent()
           ? new DamagedArchiveException(
               "other data follows its outer gzip layer. Unpack it with gunzip, and try the new file")

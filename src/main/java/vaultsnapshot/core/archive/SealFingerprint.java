@@ -6,15 +6,16 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * The facts about a cluster's seal that can be read from a snapshot without decrypting it. The
- * hashes are of the encrypted storage entries, and are empty strings if the snapshot has no such
- * entry.
+ * The facts about a cluster's seal that can be read from a snapshot without decrypting it. Each
+ * hash is of an encrypted storage entry, or is empty if the snapshot has no such entry.
  *
  * @param kmsKeyArn the key that encrypted {@code SHA256SUMS.sealed}, if the seal is AWS KMS
  */
 public record SealFingerprint(
     String rootKeySha256, String recoveryKeySha256, Optional<String> kmsKeyArn) {
+  /** Despite its name, this entry has the root key, encrypted by the seal. */
   public static final String ROOT_KEY_PATH = "core/hsm/barrier-unseal-keys";
+
   public static final String RECOVERY_KEY_PATH = "core/recovery-key";
   public static final Pattern KMS_KEY_ARN_PATTERN =
       Pattern.compile("arn:[a-z0-9-]+:kms:[a-z0-9-]+:\\d+:key/[A-Za-z0-9-]+");

@@ -31,12 +31,12 @@ public record TarHeader(String name, char type, long sizeBytes, Instant time) {
       throw new DamagedArchiveException(
           "the tar header before " + nextPart + " has a wrong checksum");
     }
-    if (!parseText(block, 257, 5).equals("ustar")) { // The magic field.
+    if (!parseText(block, /* offset= */ 257, /* length= */ 5).equals("ustar")) { // Magic field.
       throw new DamagedArchiveException(
           "its tar archive is corrupt or in an unsupported format (no ustar header before %s)"
               .formatted(nextPart));
     }
-    String pathPrefix = parseText(block, 345, 155);
+    String pathPrefix = parseText(block, /* offset= */ 345, /* length= */ 155);
     String name = parseText(block, 0, 100);
     String time = parseText(block, 136, 12).strip();
     return new TarHeader(

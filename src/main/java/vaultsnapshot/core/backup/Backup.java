@@ -23,7 +23,7 @@ import vaultsnapshot.core.vault.VaultClient;
 public final class Backup {
   /**
    * The time after which no backup of an event is still running: longer than three Lambda attempts
-   * of 30 minutes each. No running backup will write the receipt of an older snapshot.
+   * of 30 minutes each. A receipt that is still missing after this time is lost.
    */
   public static final Duration MAX_EVENT_TIME = Duration.ofHours(2);
 

@@ -22,12 +22,10 @@ import vaultsnapshot.core.vault.login.AwsIamLoginRequest;
 import vaultsnapshot.core.vault.login.VaultToken;
 
 /**
- * The services and settings that a backup or setup check uses. The Lambda handler or the CLI
- * creates them.
+ * The services and settings that the Lambda handler or the CLI gives to a backup or setup check.
  *
  * @param buffers the buffers for multipart upload parts, shared by all uploads of this process
- * @param temporaryDirectory the directory for the downloaded snapshot if {@code STAGING} is {@code
- *     tmp}
+ * @param temporaryDirectory where the snapshot is downloaded to if {@code STAGING} is {@code tmp}
  */
 public record BackupServices(
     Settings settings,
@@ -56,10 +54,10 @@ public record BackupServices(
         .withRateLimitWait(RateLimitWait.upTo(MAX_RATE_LIMIT_WAIT));
   }
 
-  /** Marks a token from Secrets Manager, so that errors tell the user to replace it there. */
+  /** Logs in. A token from Secrets Manager is marked, so that errors say to replace it there. */
   public VaultSession logIn(VaultClient vault, ActiveNode node, Login login)
       throws VaultException, InterruptedException {
-    // This is needed for a token too, because it rejects a response-wrapping token.
+    // A token needs no login, but login() also rejects a response-wrapping token.
     VaultSession session = vault.login(node, login);
     return login instanceof Login.Token(Secret token) && !isInCli()
         ? new VaultSession(vault, node, new VaultToken(token, VaultToken.Kind.STORED))

@@ -9,7 +9,10 @@ import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.telemetry.Log;
 
-/** Logs problems that don't stop a backup, each with a log message and a text for terminals. */
+/**
+ * Logs problems that don't stop a backup. Don't reword a log message, because log filters match it.
+ * A terminal shows the explanation instead.
+ */
 record BackupWarnings(Log log) {
   private static final String TAGGING_INCOMPLETE_MESSAGE =
       "Not all old snapshots could be tagged. They are kept until a later backup tags them.";

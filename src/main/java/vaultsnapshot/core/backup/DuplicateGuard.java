@@ -24,7 +24,8 @@ record DuplicateGuard(BackupContext context, BackupState state) {
   /** Looks for an earlier attempt's snapshot, and rebuilds a lost receipt, without Vault. */
   AlreadyStored finishEarlierAttempt() throws IOException, InterruptedException {
     StageTimer timer = state.stageTimer();
-    // An event that is over a day old gets a new name, but its first delivery used the original.
+    // An event over a day old was sent by hand, so a new snapshot is named after the current time.
+    // But it may have been resent to rebuild a receipt, which has the event's original time.
     SnapshotName originalName = context.nameAtStaleEventTime().orElse(context.snapshotName());
     boolean isReceiptLost = timer.time(BackupStage.LOOKUP, () -> isReceiptLost(originalName));
     if (isReceiptLost) {

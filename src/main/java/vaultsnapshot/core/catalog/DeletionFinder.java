@@ -21,17 +21,14 @@ import vaultsnapshot.core.tasks.IoSupplier;
  * <p>Tags are ignored, because an attacker can set them.
  */
 public record DeletionFinder(SnapshotCatalog catalog) {
-  /**
-   * Returns the S3 keys of the early deletions among the snapshots that were stored after {@code
-   * time}, oldest first. It only lists object versions, and reads none of them.
-   */
+  /** Returns S3 keys, oldest first, of snapshots stored after {@code time}. Reads no object. */
   public List<String> findEarlyDeletionsStoredAfter(
       Instant time, SnapshotListing listing, RetentionDays retention)
       throws IOException, InterruptedException {
     return findEarlyDeletions(object -> object.storedAt().isAfter(time), listing, () -> retention);
   }
 
-  /** Returns S3 keys, oldest first. Runs {@code retention} only if a deletion follows the time. */
+  /** Returns S3 keys, oldest first. Reads {@code retention} only if there is such a deletion. */
   public List<String> findEarlyDeletionsAfter(
       Instant time, SnapshotListing listing, IoSupplier<RetentionDays> retention)
       throws IOException, InterruptedException {

@@ -11,12 +11,10 @@ import vaultsnapshot.core.text.JsonMapper;
 /**
  * The result of the latest backup audit: those fields of its JSON record in S3 that the CLI reads.
  *
- * @param problems the messages about the problems found, each saying what is affected and how to
- *     fix it
- * @param copy the replication status, under its name in stored records; absent if the stack had no
+ * @param problems one message for each problem, which says what is affected and how to fix it
+ * @param copy the replication status, which stored records call "copy"; absent if the stack had no
  *     replica bucket, or if the audit function is an older version
- * @param toolVersion the audit function's version; absent in records that the earliest version
- *     wrote
+ * @param toolVersion the audit function's version; absent in the earliest version's records
  */
 public record LastAudit(
     Instant finishedAt,

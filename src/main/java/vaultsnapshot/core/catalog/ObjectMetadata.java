@@ -60,6 +60,7 @@ public final class ObjectMetadata {
     metadata.put(KEY_SHARES, Integer.toString(node.keyShares()));
     metadata.put(KEY_THRESHOLD, Integer.toString(node.keyThreshold()));
     metadata.put(ACTIVE_NODE, node.address().toString());
+    // This is the highest applied index that any node reported.
     metadata.put(APPLIED_INDEX, Long.toString(node.highestRaftIndex()));
     metadata.put(TAKEN_AT, takenAt.toString());
     if (previousSnapshot.isPresent()) {
@@ -113,7 +114,6 @@ public final class ObjectMetadata {
     return Optional.ofNullable(object.metadata().get(name));
   }
 
-  /** Returns a metadata value as a number; empty if the value is missing or isn't a number. */
   public static Optional<Long> longValue(BucketObject object, String name) {
     return text(object, name).filter(value -> value.matches("\\d{1,18}")).map(Long::valueOf);
   }

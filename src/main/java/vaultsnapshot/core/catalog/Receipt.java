@@ -103,8 +103,8 @@ public record Receipt(
    * @param fresh whether the snapshot's Raft index is at least the index that the active node had
    *     applied before the download; absent if the node's index is unknown
    * @param entries the number of storage entries
-   * @param lasting the size of the long-lived data, without tokens and leases, under its name in
-   *     stored receipts; absent in receipts that earlier versions wrote
+   * @param lasting the size of the long-lived data, without tokens and leases, which stored
+   *     receipts call "lasting"; absent in receipts that earlier versions wrote
    * @param unknownContent parts of the archive that this program doesn't know, for example after a
    *     Vault upgrade
    */

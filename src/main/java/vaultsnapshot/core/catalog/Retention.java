@@ -48,10 +48,7 @@ public final class Retention {
       return snapshot.name();
     }
 
-    /**
-     * Extends the retention to the longest tier's period. This is for a snapshot whose data no
-     * later snapshot contains, such as the last one before a restore or rebuild.
-     */
+    /** For data that no later snapshot has, such as the state before a restore or rebuild. */
     RetentionPeriod extendedToLongestTier(RetentionDays days) {
       return extendedTo(snapshot.storedAt().plus(Duration.ofDays(days.longestDays())));
     }
@@ -61,9 +58,9 @@ public final class Retention {
     }
 
     /**
-     * Returns the tag value that makes S3 delete the snapshot: hourly for every scheduled one. The
-     * tag's lifecycle rule applies as soon as the tag is set, because by then the snapshot is at
-     * least as old as the rule's expiration days.
+     * Returns the tag value that makes S3 delete the snapshot. Scheduled snapshots of all tiers get
+     * "hourly", because no period ends before the hourly one. The snapshot is therefore already old
+     * enough for that tag's lifecycle rule, which applies as soon as the tag is set.
      */
     public String expiryTag() {
       return (snapshotName().isManual() ? RetentionTier.MANUAL : RetentionTier.HOURLY).tagValue();
@@ -108,7 +105,7 @@ public final class Retention {
               snapshot.name().isPreRestoreBackup() ? period.extendedToLongestTier(days) : period);
         } else {
           LocalDate previousSnapshotDay =
-              i == 0 ? LocalDate.MIN : scheduledDay(oldestFirst.get(i - 1), 0);
+              i == 0 ? LocalDate.MIN : scheduledDay(oldestFirst.get(i - 1), /* hoursEarlier= */ 0);
           ListedSnapshot next = oldestFirst.get(Math.min(i + 1, oldestFirst.size() - 1));
           periods.add(periodOfScheduled(previousSnapshotDay, snapshot, next, days));
         }
@@ -150,7 +147,9 @@ public final class Retention {
       LocalDate previousSnapshotDay,
       ListedSnapshot snapshot,
       ListedSnapshot next) {
-    LocalDate day = scheduledDay(snapshot, 0);
+    LocalDate day = scheduledDay(snapshot, /* hoursEarlier= */ 0);
+    // Go back a day from the next snapshot, to find the last unit that began before its day. If
+    // that unit began after this snapshot's day, then its first day had no snapshot.
     // Go back only 23 hours for the daily tier. When daylight saving time begins, two daily backups
     // can be 23 hours apart, on the same UTC day, and the second must count as the next day's.
     LocalDate lastUnitStart =

@@ -29,8 +29,8 @@ public final class RetentionHistory {
   private static final Duration DELAY = Duration.ofDays(DELAY_DAYS);
 
   /**
-   * While a decrease is pending, the hourly period is at least the delay, and the others a day.
-   * Only the snapshots around the change show when the delay began, so they must outlast it.
+   * Keeps hourly snapshots for the whole delay, because only those around the change show when it
+   * began. The other tiers need no minimum, so they get the lowest valid value.
    */
   private static final RetentionDays MIN_DURING_DELAY = new RetentionDays(DELAY_DAYS, 1, 1, 1);
 
@@ -135,8 +135,9 @@ public final class RetentionHistory {
   }
 
   /**
-   * Finds the first snapshot after {@code sample} that shows the decrease, by binary search.
-   * Returns nothing if no backup has run with the new setting yet.
+   * Finds the first snapshot after {@code sample} that shows the decrease, or nothing if no backup
+   * has run with the new setting yet. The binary search assumes that all later snapshots show it
+   * too. One whose setting is unknown can only make the result later.
    */
   private Optional<ListedSnapshot> findFirstLowered(
       ListedSnapshot sample, RetentionDays oldSetting, RetentionDays newSetting)

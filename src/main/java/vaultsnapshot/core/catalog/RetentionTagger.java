@@ -14,8 +14,7 @@ import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.s3.BucketException;
 
 /**
- * Tags the snapshots whose retention period has expired, so that S3 deletes them at the next
- * midnight.
+ * Tags snapshots whose retention period has expired, so that S3 deletes them at the next midnight.
  *
  * <p>An S3 listing doesn't contain tags, and reading each object's tags costs a request. So a
  * backup reads the tags of only some snapshots, and its cost doesn't grow with the bucket.
@@ -29,8 +28,8 @@ public final class RetentionTagger {
   private static final int MAX_EXAMINED = 1_000;
 
   /**
-   * The tagger gives up on a list after this many snapshots in a row that it doesn't tag, times the
-   * hours since the previous backup. Rare backups thus get as far as hourly ones.
+   * The tagger gives up on a list once it has left this many snapshots in a row unchanged. If the
+   * previous backup was N hours ago, the limit is N times as high, so rare backups get as far.
    */
   private static final int MAX_UNCHANGED_PER_HOUR = 5;
 
@@ -45,10 +44,7 @@ public final class RetentionTagger {
     this.catalog = catalog;
   }
 
-  /**
-   * Tags the expired snapshots and their receipts, and returns the number of snapshots. If one
-   * fails, it tags the others before it throws.
-   */
+  /** Tags receipts too, but counts only snapshots. If one fails, tags the others, then throws. */
   public int tagExpired() throws IOException, InterruptedException {
     SnapshotListing listing = catalog.readListing();
     // Use S3's time, because the clock of a machine that runs the CLI can be wrong.

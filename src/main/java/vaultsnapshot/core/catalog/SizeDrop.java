@@ -42,7 +42,8 @@ public final class SizeDrop {
    *
    * <ul>
    *   <li>The previous snapshot.
-   *   <li>The function's last snapshot, because the CLI and local runs publish no metric.
+   *   <li>The function's last snapshot. The CLI and local runs publish no metric, so a drop that
+   *       first shows in their snapshot would otherwise never raise the alarm.
    *   <li>With frequent backups, the scheduled snapshot of an hour earlier, because they can split
    *       one mass deletion into small steps.
    * </ul>
@@ -96,10 +97,7 @@ public final class SizeDrop {
         .findFirst();
   }
 
-  /**
-   * Returns the newest scheduled snapshot that is about an hour older than {@code newSnapshot}, but
-   * only if the schedule runs more often than hourly.
-   */
+  /** Considers only scheduled snapshots, and only if the schedule runs more often than hourly. */
   private Optional<SnapshotName> findSnapshotAnHourBefore(
       SnapshotName newSnapshot, SnapshotName previous) throws InterruptedException {
     Instant anHourEarlier = newSnapshot.timestamp().minus(ABOUT_AN_HOUR);

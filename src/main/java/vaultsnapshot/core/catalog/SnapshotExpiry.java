@@ -94,19 +94,16 @@ public final class SnapshotExpiry {
     return isOldEnoughForLifecycleRule && mayHavePeriodEnded;
   }
 
-  /**
-   * Like {@link #readExpiryTime}, but assumes the longest tier's period if a snapshot can't be
-   * read, because a failed read must never shorten retention.
-   */
+  /** Assumes the longest tier's end if a read fails, because that must never shorten retention. */
   public Instant readExpiryTimeOrLatest(RetentionPeriod period, Optional<String> tag)
       throws IOException, InterruptedException {
     return readExpiryTime(period, tag).orElse(period.extendedToLongestTier(days).end());
   }
 
   /**
-   * Returns when a backup may tag a snapshot for expiration, or nothing if that depends on a
-   * snapshot that can't be read. The existing retention tag can extend the period, and so can a
-   * change of the cluster just before or after the snapshot. Costs up to three S3 requests.
+   * Returns when a backup may set the expiry tag, or nothing if that depends on a snapshot that
+   * can't be read. The latest of these wins: the period's end, the existing tag's end, and, next to
+   * a change of the cluster, the longest tier's end. Costs up to three S3 requests.
    */
   public Optional<Instant> readExpiryTime(RetentionPeriod period, Optional<String> tag)
       throws IOException, InterruptedException {

@@ -42,8 +42,7 @@ public record StoredSnapshotCheck(
   }
 
   /**
-   * Checks one S3 object version of a snapshot. A missing or unreadable receipt also counts as a
-   * problem.
+   * Checks one S3 object version of a snapshot. A missing or unreadable receipt is a problem too.
    *
    * @param isExpiring tells whether S3 may have expired the receipt before the snapshot. It only
    *     runs if the receipt is missing
@@ -58,10 +57,7 @@ public record StoredSnapshotCheck(
     return check(version, new SealFingerprint.Collector(), lookup.receipt(), problems);
   }
 
-  /**
-   * Checks one S3 object version of a snapshot, and collects the facts about its seal. A missing or
-   * unreadable receipt doesn't count as a problem of the snapshot.
-   */
+  /** Also collects the seal's facts. A missing or unreadable receipt isn't a problem here. */
   public RestoreCheckResult checkForRestore(
       SnapshotName name, BucketObject version, SealFingerprint.Collector seal)
       throws IOException, InterruptedException {

@@ -18,10 +18,7 @@ public record GatewayHeaders(Map<String, Secret> valuesByName) {
   private static final Pattern NAME_PATTERN = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
   private static final Pattern VALUE_PATTERN = Pattern.compile("[ -~\\t]*");
 
-  /**
-   * Matches the names of headers that users may not configure, because this client sets them
-   * itself. Vault's CLI also refuses custom headers that start with X-Vault-.
-   */
+  /** This client sets these headers itself. Vault's CLI also refuses custom X-Vault-* headers. */
   private static final Pattern RESERVED_NAME =
       Pattern.compile(
           "(?i)X-Vault-.*|Host|Connection|Expect|Content-Length|(Accept|Transfer)-Encoding");
@@ -29,6 +26,7 @@ public record GatewayHeaders(Map<String, Secret> valuesByName) {
   /** Redacting a shorter header value, such as "1", would make error messages unreadable. */
   private static final int MIN_SECRET_LENGTH = 4;
 
+  /** A word in a header value that is long enough to be a secret, and so is redacted alone too. */
   private static final Pattern LONG_WORD = Pattern.compile("[^\\s;,=\"]{12,}");
 
   /**

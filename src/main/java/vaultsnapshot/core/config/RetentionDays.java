@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 /** How many days to keep each tier's snapshots: the template's parameter RetentionDays. */
 public record RetentionDays(int hourly, int daily, int weekly, int monthly) {
   /**
-   * The retention that applies while the configured retention is unknown. Scheduled snapshots then
-   * never expire. Manual snapshots still do, because their period doesn't depend on this setting.
+   * Applies while the configured retention is unknown, so that scheduled snapshots never expire.
+   * Manual snapshots still do, because their period doesn't depend on this setting.
    */
   public static final RetentionDays FOREVER = new RetentionDays(99_999, 99_999, 99_999, 99_999);
 
@@ -26,6 +26,7 @@ public record RetentionDays(int hourly, int daily, int weekly, int monthly) {
     Optional<String> text = environment.text(VARIABLE);
     Optional<RetentionDays> days = text.flatMap(RetentionDays::parse);
     if (text.isPresent() && days.isEmpty()) {
+      // This continues the message "RETENTION_DAYS is 'VALUE'".
       environment.addInvalid(VARIABLE, ". Set it to " + VALUE_DESCRIPTION);
     }
     return days;
@@ -65,7 +66,6 @@ public record RetentionDays(int hourly, int daily, int weekly, int monthly) {
     return IntStream.of(hourly, daily, weekly, monthly).max().orElseThrow();
   }
 
-  /** Returns the four periods in the format that {@link #parse} reads, such as "2,14,60,400". */
   public String text() {
     return "%d,%d,%d,%d".formatted(hourly, daily, weekly, monthly);
   }

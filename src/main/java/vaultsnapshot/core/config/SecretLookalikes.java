@@ -18,7 +18,7 @@ public final class SecretLookalikes {
   private static final Pattern FREE_FORM_SECRET =
       Pattern.compile("\\R|-----|\\{\\s*\"|:[^/]*@|\\?.*=|^\\p{XDigit}{8}-[\\p{XDigit}-]{27}$");
 
-  /** Also matches the older prefixes s., b. and r., but only before 24 or more characters. */
+  /** A Vault token: hvs., hvb. or hvr., or the older s., b. or r. before 24 or more characters. */
   private static final Pattern TOKEN =
       Pattern.compile("(?<!\\w)(?:hv)?[sbr]\\.[\\w.-]{24,}+|hv[sbr]\\.[\\w.-]{20,}+");
 
@@ -27,10 +27,7 @@ public final class SecretLookalikes {
 
   private static final Pattern BASE64_KEY = Pattern.compile("[A-Za-z0-9+/]{43,}+=*+");
 
-  /**
-   * The fewest capital letters that text needs to count as a Base64 key. A long path can consist
-   * entirely of Base64 characters, but has fewer capitals than a key.
-   */
+  /** A long path can consist entirely of Base64 characters, but has fewer capitals than a key. */
   private static final int MIN_CAPITALS = 6;
 
   /**

@@ -13,8 +13,8 @@ import vaultsnapshot.core.event.BackupRequest.Action;
 
 /**
  * Reads and validates the events of the backup function and the audit function. An event can have a
- * {@code time}, a {@code label} and an {@code action}. The label and the action may be at the top
- * level or in {@code detail}. Use a result only if no problems were added.
+ * {@code time}, a {@code label} and an {@code action}. {@link EventParser} moves a top-level label
+ * or action into {@code detail}. Use a result only if no problems were added.
  *
  * <p>An event can't set Vault's address. Otherwise anyone who can invoke the function could make it
  * send its credentials to their own host.
@@ -67,7 +67,6 @@ public final class EventReader {
     return new EventReader(event, parser).toBackupRequest(requestId, now);
   }
 
-  /** Reads an event of the audit function. */
   public static AuditAction readAuditAction(String event, InputProblems problems) {
     EventParser parser =
         new EventParser(

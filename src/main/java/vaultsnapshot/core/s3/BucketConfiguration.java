@@ -57,7 +57,6 @@ public record BucketConfiguration(Bucket bucket) {
         .toList();
   }
 
-  /** Returns the bucket policy as JSON, if there is one. */
   public Optional<String> readPolicy() throws BucketException, InterruptedException {
     GetBucketPolicyRequest request = GetBucketPolicyRequest.builder().bucket(bucket.name()).build();
     return bucket
@@ -66,8 +65,8 @@ public record BucketConfiguration(Bucket bucket) {
   }
 
   /**
-   * Returns the encryption headers' values for retrying a denied upload: SSE-KMS with the stack's
-   * KMS key if there is one, or else the bucket's default. Returns empty if that can't be read.
+   * Returns the encryption to request if a policy denies uploads without encryption headers:
+   * SSE-KMS with the stack's KMS key if any, or else the bucket's default, if that can be read.
    */
   Optional<ServerSideEncryptionByDefault> resolveEncryption() throws InterruptedException {
     if (bucket.settings().kmsKeyArn().isPresent()) {

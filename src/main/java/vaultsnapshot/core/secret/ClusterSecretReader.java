@@ -93,25 +93,27 @@ final class ClusterSecretReader {
       return;
     }
 
-    String key = normalize(spelling);
-    JsonElement value = flattenToString(key, member.getValue());
+    String normalizedKey = normalize(spelling);
+    JsonElement value = flattenToString(normalizedKey, member.getValue());
     if (value.isJsonNull() || (value.isJsonPrimitive() && value.getAsString().isBlank())) {
-      blankKeys.add(key);
+      blankKeys.add(normalizedKey);
       return;
     }
-    if (SecretKeyNames.isKnown(spelling) && json.has(key) && !json.get(key).equals(value)) {
+    if (SecretKeyNames.isKnown(spelling)
+        && json.has(normalizedKey)
+        && !json.get(normalizedKey).equals(value)) {
       problems.add(safeDisplayName(spelling), "is set twice, with different values. Remove one");
     }
-    json.add(key, value);
-    unreadKeys.put(key, spelling);
+    json.add(normalizedKey, value);
+    unreadKeys.put(normalizedKey, spelling);
   }
 
-  private static JsonElement flattenToString(String key, JsonElement value) {
+  private static JsonElement flattenToString(String normalizedKey, JsonElement value) {
     if (value.isJsonPrimitive()) {
       return new JsonPrimitive(value.getAsString());
-    } else if (value.isJsonObject() && key.equals("headers")) {
+    } else if (value.isJsonObject() && normalizedKey.equals("headers")) {
       return new JsonPrimitive(value.toString());
-    } else if (value.isJsonArray() && ARRAY_VALUED_KEYS.contains(key)) {
+    } else if (value.isJsonArray() && ARRAY_VALUED_KEYS.contains(normalizedKey)) {
       return new JsonPrimitive(
           value.getAsJsonArray().asList().stream()
               .map(item -> item.isJsonPrimitive() ? item.getAsString() : item.toString())
@@ -120,8 +122,8 @@ final class ClusterSecretReader {
     return value;
   }
 
-  private String safeDisplayName(String key) {
-    return SecretKeyNames.isSafeToLog(key) ? displayNameOf.apply(key) : "(hidden)";
+  private String safeDisplayName(String spelling) {
+    return SecretKeyNames.isSafeToLog(spelling) ? displayNameOf.apply(spelling) : "(hidden)";
   }
 
   private boolean hasKey(String key) {
@@ -136,14 +138,14 @@ final class ClusterSecretReader {
     ClusterSecret secret = consumeSettings(consumeLogin(method));
 
     List<String> unknownKeyNames = new ArrayList<>();
-    for (String key : unreadKeys.values()) {
-      if (SecretKeyNames.isCommentKey(key)) {
+    for (String spelling : unreadKeys.values()) {
+      if (SecretKeyNames.isCommentKey(spelling)) {
         continue;
       }
-      findKeyProblem(key, method)
+      findKeyProblem(spelling, method)
           .ifPresentOrElse(
-              mistake -> problems.add(safeDisplayName(key), mistake),
-              () -> unknownKeyNames.add(safeDisplayName(key)));
+              mistake -> problems.add(safeDisplayName(spelling), mistake),
+              () -> unknownKeyNames.add(safeDisplayName(spelling)));
     }
     if (!unknownKeyNames.isEmpty()) {
       checkMisnamedLogin(secret.login(), InputProblems.joinFirstTen(unknownKeyNames, ", "));
@@ -231,8 +233,8 @@ final class ClusterSecretReader {
             .map(
                 pem -> Pem.parseCertificateChain(displayNameOf.apply("client_cert"), pem, problems))
             .orElse(List.of());
-    Optional<String> key = consumeText("client_key");
-    if (!hasKey("client_cert") && key.isEmpty() && !isRequired) {
+    Optional<String> privateKeyPem = consumeText("client_key");
+    if (!hasKey("client_cert") && privateKeyPem.isEmpty() && !isRequired) {
       return Optional.empty();
     }
     for (String name : List.of("client_cert", "client_key")) {
@@ -242,7 +244,8 @@ final class ClusterSecretReader {
             "is missing. A client certificate requires both the certificate and its private key");
       }
     }
-    return key.flatMap(pem ->
+    return privateKeyPem
+        .flatMap(pem ->
             Pem.parsePrivateKey(displayNameOf.apply("client_key"), new Secret(pem), problems))
         .filter(_ -> !chain.isEmpty())
         .map(privateKey -> new ClientCertificate(chain, privateKey));

@@ -64,6 +64,7 @@ public final class Pem {
     if (bundle.certificates().isEmpty()) {
       return bundle;
     }
+    // Each block that was found has one END line, so any further END line lacks its BEGIN line.
     Stream<String> missingBeginReasons =
         CERTIFICATE_END
             .matcher(normalize(pem))

@@ -61,7 +61,7 @@ final class SecretKeyNames {
   }
 
   private static boolean isWithinEditDistance(int maxEdits, String first, String second) {
-    if (Math.abs(first.length() - second.length()) > maxEdits) {
+    if (Math.abs(first.length() - second.length()) > maxEdits) { // Also if maxEdits is negative.
       return false;
     } else if (first.isEmpty() || second.isEmpty()) {
       return true;

@@ -104,7 +104,7 @@ public final class TempFile extends OutputStream {
     }
   }
 
-  /** {@link #write} checks the space too. To fail early, call this if you know the total size. */
+  /** Also postpones the next check in {@link #write}. To fail early, pass the total size. */
   public void requireSpace(long bytes) throws IOException {
     long neededBytes = bytes + RESERVE_BYTES;
     long freeBytes = freeSpace.getAsLong();

@@ -51,6 +51,7 @@ public final class DeadlineCall {
     return IoSupplier.await(task);
   }
 
+  /** The message suits a snapshot's transfer. Other Vault requests replace it. */
   public static final class TimedOut extends ExplainedException {
     private TimedOut() {
       super(

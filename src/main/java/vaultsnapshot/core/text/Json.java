@@ -32,9 +32,8 @@ import java.util.stream.Stream;
  */
 public final class Json {
   /**
-   * The deepest nesting that {@link #parseObject(String)} accepts. The limit is above the 500
-   * levels that Vault allows in a secret by default, and below the 3,000 levels at which comparing
-   * values with Gson overflows the stack.
+   * This is above the 500 levels that Vault allows in a secret by default, and below the 3,000
+   * levels at which comparing values with Gson overflows the stack.
    */
   public static final int MAX_DEPTH = 1_000;
 
@@ -46,9 +45,8 @@ public final class Json {
       new GsonBuilder().setStrictness(Strictness.LEGACY_STRICT).create();
 
   /**
-   * The length at which a JSON number counts as too long for Gson, and is parsed separately. Gson
-   * reads numbers of at most 1,024 characters, but the key of an RSA-4096 CA is a number with 1,233
-   * digits.
+   * Numbers of this length are parsed separately. Gson reads numbers of at most 1,024 characters,
+   * but the key of an RSA-4096 CA is a number with 1,233 digits.
    */
   private static final int LONG_NUMBER_LENGTH = 1_000;
 
@@ -182,7 +180,7 @@ public final class Json {
     }
     try (JsonReader reader = gson.newJsonReader(new StringReader(text))) {
       reader.setNestingLimit(MAX_DEPTH);
-      // Gson rejects duplicate keys only in a Map. In a secret, they would hide a mistake.
+      // Duplicate keys would hide a mistake in a secret. Gson rejects them only if it reads a Map.
       Map<String, JsonElement> members =
           gson.fromJson(reader, new TypeToken<Map<String, JsonElement>>() {});
       JsonObject object = new JsonObject();

@@ -44,9 +44,8 @@ public final class VaultClient implements AutoCloseable {
   public static final int DEFAULT_PARALLELISM = 8;
 
   /**
-   * How many {@code sys/leader} requests are sent to detect a load balancer that routes each
-   * request separately. If it picks one of three nodes at random, this many detect it with 99.9%
-   * probability.
+   * If a load balancer picks one of three nodes at random for each request, this many {@code
+   * sys/leader} requests detect it with 99.9% probability.
    */
   private static final int BALANCER_PROBE_COUNT = 7;
 
@@ -94,7 +93,7 @@ public final class VaultClient implements AutoCloseable {
     return new VaultClient(sender.withRateLimitWait(wait), awsSigner);
   }
 
-  /** With a pin, the copy sends its requests only to the pinned node. */
+  /** With a pin, the copy sends its requests only to the pinned node. Empty removes the pin. */
   public VaultClient pinnedTo(Optional<ActiveNodePin> pin) {
     return new VaultClient(sender.withPin(pin), awsSigner);
   }
@@ -143,7 +142,7 @@ public final class VaultClient implements AutoCloseable {
     return new ClusterDiscovery(addresses(), sender).findActiveNodeOrDiagnose();
   }
 
-  /** Chooses the configured address for data reads and writes. Sends no token. */
+  /** Chooses a configured address for reads and writes, possibly a standby's. Sends no token. */
   public ServingAddress chooseDataAddress() throws VaultException, InterruptedException {
     sender.transport().closeIdleConnections();
     return new ClusterDiscovery(addresses(), sender).chooseAddress();

@@ -87,7 +87,10 @@ public record VaultSession(VaultClient client, ActiveNode node, VaultToken token
     }
   }
 
-  /** Skips a use-limited token, as renewing costs a use. The texts are for the function's token. */
+  /**
+   * Skips a use-limited token, as renewing costs a use. Only the function's setup check shows the
+   * texts, so they assume a token from Secrets Manager.
+   */
   private SessionEndResult renewIfNeeded() throws InterruptedException {
     try {
       TokenStatus status = lookUpToken();

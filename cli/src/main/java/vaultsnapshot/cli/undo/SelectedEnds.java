@@ -11,13 +11,12 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.TerminalText;
 
 /**
- * The start and end of an undo: the arguments FROM and TO as the user typed them, and the snapshots
- * that they select.
+ * The arguments FROM and TO of an undo, as the user typed them, and the snapshots that they select.
  *
- * @param toSnapshot the snapshot that TO selects; empty for the running cluster
- * @param endTimeGap the gap between that snapshot and the typed end time, if the end time is later.
- *     The snapshot then may not show the incident, so {@link UndoFlow} ends the period at the gap's
- *     next snapshot, or at the running cluster
+ * @param toSnapshot empty for the running cluster
+ * @param endTimeGap present if TO is a time after the snapshot that it selects, as when 13:45
+ *     selects the one of 13:00. That one may not show the incident, so {@link UndoFlow} ends the
+ *     period at the one of 14:00, or at the running cluster if there is none yet
  */
 record SelectedEnds(
     String fromText,

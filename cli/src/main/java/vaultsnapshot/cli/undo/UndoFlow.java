@@ -81,7 +81,7 @@ record UndoFlow(
     }
   }
 
-  /** The period for the typed times, with the verdict of {@link #mustRefuseEndTime}. */
+  /** The period for the typed times, and the result of {@link #mustRefuseEndTime}. */
   private record CheckedPeriod(Period period, boolean isRefused) {}
 
   RunResult run() throws IOException, InterruptedException {
@@ -109,7 +109,7 @@ record UndoFlow(
 
   /**
    * Reads the state at the end of the period. If the end time lies between two snapshots, {@code
-   * toSnapshot} is the earlier one and may lack part of the incident, so this uses the later one.
+   * selectedTo} is the earlier one and may lack part of the incident, so this uses the later one.
    * Without a later snapshot, it uses the running cluster.
    */
   private CheckedPeriod readPeriod(StartSnapshot start, UnsealedSnapshot runningCluster)
@@ -149,7 +149,7 @@ record UndoFlow(
     return new CheckedPeriod(periodOf(start, runningCluster, Optional.empty()), isRefused);
   }
 
-  /** Compares the period's two ends. {@code endFile} is empty for the running cluster. */
+  /** {@code end} may be closed afterwards. {@code endFile} is empty for the running cluster. */
   private Period periodOf(
       StartSnapshot start, UnsealedSnapshot end, Optional<UnpackedSnapshot> endFile)
       throws IOException, InterruptedException {
@@ -182,7 +182,10 @@ record UndoFlow(
         && !isUnchangedAroundEndTime(start, end, runningCluster);
   }
 
-  /** If the snapshots before and after the end time are equal, either gives the same plan. */
+  /**
+   * If the snapshots before and after the end time are equal, either gives the same plan. The
+   * earlier one is only compared here, so its checks against its neighbors can wait.
+   */
   private boolean isUnchangedAroundEndTime(
       StartSnapshot start, UnsealedSnapshot snapshotAfter, UnsealedSnapshot runningCluster)
       throws IOException, InterruptedException {
@@ -256,10 +259,7 @@ record UndoFlow(
     return result;
   }
 
-  /**
-   * Returns where to look for this CLI's earlier runs, to remind the user of their revert.txt.
-   * Returns nothing if this command is itself from such a file.
-   */
+  /** Selects the earlier runs whose revert.txt to mention, unless this command is from one. */
   private Optional<EarlierRuns.UndoScope> scopeForReminders(Period period)
       throws IOException, InterruptedException {
     EarlierRuns.UndoScope scope =
@@ -380,7 +380,7 @@ record UndoFlow(
 
   private PlannedUndo planWrites(Period period, CurrentClusterReader reader)
       throws IOException, InterruptedException {
-    IntermediateSnapshots later =
+    IntermediateSnapshots intermediate =
         new IntermediateSnapshots(
             connection(), freshSnapshot(reader), ends.fromSnapshot(), period.endLocation());
     return PlannedUndo.planFor(
@@ -390,7 +390,7 @@ record UndoFlow(
             isWiderThanRequested(period),
             connection(),
             reader,
-            later::findLastSnapshots),
+            intermediate::findLastSnapshots),
         arguments.toSelection(cluster.namespace()));
   }
 
@@ -403,7 +403,7 @@ record UndoFlow(
 
   /**
    * Returns a snapshot of the running cluster, whose keyring decrypts the stored snapshots. The
-   * reader takes it once, and owns it.
+   * reader caches and closes it. An undo may need no pause, so that permission isn't required here.
    */
   private static UnsealedSnapshot freshSnapshot(CurrentClusterReader reader)
       throws IOException, InterruptedException {

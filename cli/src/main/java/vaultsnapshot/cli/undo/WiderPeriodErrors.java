@@ -20,9 +20,9 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * Builds the errors of an unattended {@code undo} whose snapshots span a wider <em>period</em> than
- * the <em>window</em> between the typed times. Each suggests commands on separate lines. An empty
- * {@code to} means the running cluster.
+ * the <em>window</em> between the typed times. Each suggests commands on separate lines.
  *
+ * @param ends FROM and TO as typed, and the snapshots that they select
  * @param optionsToRepeat the typed options that a {@link SuggestedUndo} lacks, such as --confirm
  */
 record WiderPeriodErrors(
@@ -139,6 +139,10 @@ record WiderPeriodErrors(
     return render(undo, ends.fromSnapshot().location(), toSnapshotLocation(undo), Set.of());
   }
 
+  /**
+   * Returns the command after a line break, or empty if a path can't be written as an argument. An
+   * empty {@code to} means the running cluster.
+   */
   private Optional<String> render(
       ReviewableUndo undo, String from, Optional<String> to, Set<FullPath> excludedPaths) {
     return commandRenderer.render(

@@ -116,7 +116,7 @@ public final class ClusterDiscovery {
     return Optional.empty();
   }
 
-  /** False after a timeout, a node that is out of service, or a load balancer without nodes. */
+  /** False after a timeout, a sealed, uninitialized or removed node, or an empty load balancer. */
   private static boolean mayServeDespiteFailure(URI address, NodeSurvey survey) {
     VaultException failure = survey.failures().get(address);
     return failure != null
@@ -229,6 +229,7 @@ public final class ClusterDiscovery {
   private void searchBehindBalancers(NodeSurvey survey) throws InterruptedException {
     for (URI address : addresses) {
       VaultException firstFailure = survey.failures().get(address);
+      // A node that can't serve responds at once, and others behind its address may be fine.
       boolean wasOutOfService = firstFailure instanceof VaultException.CannotServe;
       boolean failedTransiently = firstFailure != null && firstFailure.canRetry();
       if (transport.seemsUnreachable(address) || (failedTransiently && !wasOutOfService)) {
