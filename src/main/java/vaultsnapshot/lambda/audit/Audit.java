@@ -55,10 +55,10 @@ public final class Audit {
   private final InstantSource clock;
   private final SnapshotCatalog catalog;
   private final StorageSettings settings;
-  private final Optional<String> replicaArn;
+  private final Optional<String> replicaArn; // Of the replica bucket, if any.
   private final ProblemList problems;
 
-  /** Runs once, until the catalog's deadline. {@code replicaArn} is the replica bucket, if any. */
+  /** An instance is for one run, which the catalog's deadline limits. */
   public Audit(SnapshotCatalog catalog, Optional<String> replicaArn, Log log, InstantSource clock) {
     this.replicaArn = replicaArn;
     this.catalog = catalog;
@@ -68,9 +68,7 @@ public final class Audit {
     this.problems = new ProblemList(log);
   }
 
-  /**
-   * Manual snapshots count only if there are no others: they don't show that the schedule works.
-   */
+  /** Manual snapshots don't show that the schedule works, so they are only a fallback. */
   public SnapshotAge readAge() throws IOException, InterruptedException {
     List<ListedSnapshot> snapshots = catalog.readListing().scheduledOrAllIfNone();
     if (snapshots.isEmpty()) {
@@ -87,8 +85,8 @@ public final class Audit {
   }
 
   /**
-   * Runs all checks, but stores no record for the next audit. This is for local test runs, whose
-   * record would mark problems as known, so that the next real audit would send no alert.
+   * Stores no record. A local test run's record would mark problems as known, so that the next real
+   * audit would send no alert.
    */
   public AuditReport runReadOnly() throws IOException, InterruptedException {
     return run(/* storesRecord= */ false);
@@ -182,7 +180,7 @@ public final class Audit {
                     .formatted(storageClass)));
   }
 
-  /** Both checks need the recent snapshots' metadata, so they share their requests. */
+  /** The lookup tests each snapshot's KMS key while it reads metadata for the prefix check. */
   private void checkPrefixAndKmsKeys(List<TrackedSnapshot> snapshots) throws InterruptedException {
     String prefix = catalog.keyPrefix();
     SharedPrefixCheck check = new SharedPrefixCheck(catalog);
@@ -208,9 +206,9 @@ public final class Audit {
   }
 
   /**
-   * Returns whether the snapshot has its expiry tag. The last audit's entry counts too, because if
-   * a weekly or monthly snapshot is deleted, an already tagged one can take its tier and no longer
-   * look expired.
+   * Returns whether the snapshot has its expiry tag, which is only read if the snapshot looks
+   * expired now or did in the last audit. An already tagged one can stop looking expired if it
+   * takes the tier of a deleted weekly or monthly snapshot.
    */
   private static boolean isExpiring(TrackedSnapshot snapshot, SnapshotExpiry expiry)
       throws InterruptedException {

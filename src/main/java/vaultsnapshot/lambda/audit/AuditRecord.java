@@ -67,10 +67,10 @@ record AuditRecord(
    *
    * @param storedAt when S3 stored the object. A different time shows that the object was replaced
    * @param verifiedAt when an audit last tried to verify the snapshot; absent if none has
-   * @param tag {@link TagCheck}'s prediction, not the tag in S3. An expiry tag means that S3 may
-   *     delete the snapshot before the next audit, and {@code until-DATE} that it must be kept
-   *     longer. Absent within the retention period. Releases up to 0.10 also stored other tiers
-   * @param tagReadAt when an audit last read the tag in S3; 1970 if it had a problem
+   * @param tag {@link TagCheck}'s prediction, not the tag in S3. It is absent within the retention
+   *     period, "hourly" or "manual" if S3 may delete the snapshot before the next audit, and
+   *     "until-DATE" if it must be kept longer. Releases up to 0.10 also stored tiers like "daily"
+   * @param tagReadAt when an audit last read the tag in S3; 1970 marks a problem, to read it first
    * @param defect the problem that the last verification found; absent if the snapshot was good
    */
   record AuditEntry(
@@ -86,13 +86,13 @@ record AuditRecord(
      * as last verified in 1970, so that the snapshot is read soon.
      */
     static AuditEntry of(ListedSnapshot listed, Optional<AuditEntry> previousEntry) {
-      Optional<Instant> verifiedAt = previousEntry.map(_ -> Instant.EPOCH);
+      Optional<Instant> epochIfReplaced = previousEntry.map(_ -> Instant.EPOCH);
       return previousEntry
           .filter(entry -> entry.storedAt().equals(listed.storedAt()))
-          .orElseGet(() -> blank(listed.name().key(), listed.storedAt(), verifiedAt));
+          .orElseGet(() -> blank(listed.name().key(), listed.storedAt(), epochIfReplaced));
     }
 
-    /** Only a receipt or delete marker is left, so the scheduled time replaces the upload's. */
+    /** For a deleted snapshot. Its {@code storedAt} is unknown, so use the time in its name. */
     static AuditEntry ofMissing(SnapshotName name) {
       return blank(name.key(), name.timestamp(), /* verifiedAt= */ Optional.empty());
     }

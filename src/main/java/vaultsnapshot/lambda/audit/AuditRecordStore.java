@@ -66,10 +66,7 @@ record AuditRecordStore(SnapshotCatalog catalog, SnapshotListing listing) {
     return Optional.of(AuditRecord.fromJson(key, json));
   }
 
-  /**
-   * If the cluster's whole S3 prefix is deleted, S3 still has a delete marker for the object at
-   * {@link #sentinelKey}, which tells this apart from a first audit.
-   */
+  /** The delete marker of {@link #sentinelKey} tells a deleted prefix apart from a first audit. */
   private boolean wasPrefixDeleted() throws IOException, InterruptedException {
     return objectKeys().isEmpty() && catalog.bucket().hasDeleteMarker(sentinelKey());
   }
@@ -79,9 +76,8 @@ record AuditRecordStore(SnapshotCatalog catalog, SnapshotListing listing) {
   }
 
   /**
-   * Without any records, the read failed while looking for the sentinel's delete marker. If the
-   * whole prefix was deleted, its records were older than every snapshot that exists now, so one
-   * old snapshot proves that they were old too.
+   * With no records listed, the whole prefix may have been deleted. Its records were then older
+   * than every snapshot that exists now, so one old snapshot proves that they were old too.
    */
   private boolean isNewestRecordOlderThan(Instant cutoff) {
     return objectKeys().isEmpty()
@@ -107,9 +103,7 @@ record AuditRecordStore(SnapshotCatalog catalog, SnapshotListing listing) {
     return listing.auditRecordKeys();
   }
 
-  /**
-   * The sentinel is an object among the records that never expires, so only a person deletes it.
-   */
+  /** The sentinel is an empty record that never expires, so it shows that audits have run. */
   private String sentinelKey() {
     return catalog.auditRecordKey(Instant.EPOCH);
   }

@@ -39,7 +39,7 @@ final class KmsProbingLookup implements SharedPrefixCheck.Lookup {
       }
       // A lookup without the checksum needs no KMS key. If it throws too, the key isn't the cause.
       Optional<BucketObject> storedObject = catalog.head(name);
-      // The subject is the prefix, so that the problem isn't new for each affected snapshot.
+      // Report the prefix, because each new snapshot's key would count as a new problem, and alert.
       problems.addFailure(
           ProblemCode.SNAPSHOT_UNREADABLE,
           catalog.keyPrefix(),

@@ -65,7 +65,6 @@ record LossCheck(
     problems.runOrReport("deleted snapshots", () -> deletedKeys.addAll(search.findInS3Versions()));
 
     Set<String> lostKeys = new TreeSet<>(deletedKeys);
-    // A snapshot's retention period depends on which others existed, including the deleted ones.
     lostKeys.addAll(search.findByLastAuditOrReceipt(deletedKeys));
     return lostKeys;
   }

@@ -52,8 +52,8 @@ record LostSnapshotSearch(
   /**
    * Returns the lost snapshots that the last audit's record lists, or whose receipts still exist.
    *
-   * @param deletedKeys the result of {@link #findInS3Versions}, which must run first. A snapshot's
-   *     retention period depends on which others existed, such as an earlier one that day
+   * @param deletedKeys the result of {@link #findInS3Versions}, because a snapshot's retention
+   *     period depends on which others existed. The two results can overlap
    */
   List<String> findByLastAuditOrReceipt(Set<String> deletedKeys) {
     Map<SnapshotName, AuditEntry> missingByName = missingSnapshots(deletedKeys);
@@ -107,13 +107,12 @@ record LostSnapshotSearch(
 
   /**
    * Returns whether a lifecycle rule, rather than a person, may have deleted a missing snapshot.
-   * The last audit recorded the expiry tag if it expected that, no tag if the retention period was
-   * still running, or until-DATE if the snapshot was kept longer. Old releases recorded its tier.
    */
   private boolean mayHaveExpired(RetentionPeriod period, Optional<String> recordedTag) {
     if (isTooYoungForLifecycleRule(period)) {
       return false;
     }
+    // The last audit recorded the tag that lets S3 delete a snapshot, if it expected that deletion.
     if (period.isExpiryTag(recordedTag)) {
       return true;
     }
@@ -125,7 +124,7 @@ record LostSnapshotSearch(
     }
     String tag = recordedTag.get();
     Instant expiry = RetentionTag.expiryTimeOf(tag, period.snapshot().storedAt(), currentDays);
-    // A tag that keeps the snapshot, such as until-2028-01-31, has a fixed date.
+    // The tag is either a fixed date, such as until-2028-01-31, or an old release's tier.
     boolean keepsSnapshot = !RetentionTier.isTierTagValue(tag);
     return !expiry.isAfter(keepsSnapshot ? now : nowWithSlack);
   }
@@ -147,7 +146,6 @@ record LostSnapshotSearch(
     if (previousRecord.isPresent()) {
       search = () -> searchVersionsStoredSince(previousRecord.get());
     } else if (new AuditRecordStore(catalog, listing).isOnlySentinelLeft()) {
-      // Audits have run before, but their records are gone.
       search = this::searchAllRecentDeletions;
     } else {
       // A new stack's bucket may have a history of which the audit knows nothing.
@@ -176,9 +174,7 @@ record LostSnapshotSearch(
             .toList();
   }
 
-  /**
-   * Returns the shortest periods that may have applied since that audit: a day if it is unknown.
-   */
+  /** Returns the shortest periods that may have applied since that audit, or a day if unknown. */
   private RetentionDays minPossibleDays(AuditRecord lastRecord) {
     return retentionDaysOf(lastRecord).orElse(MIN_RETENTION_DAYS).minPerTier(currentDays);
   }

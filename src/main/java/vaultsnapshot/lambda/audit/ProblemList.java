@@ -23,6 +23,7 @@ final class ProblemList {
 
   private KnownProblems knownProblems = KnownProblems.NONE;
 
+  /** A problem as the report shows it, and as the next audit recognizes it. */
   private record Entry(AuditProblem problem, CodedProblem codedProblem, boolean isNew) {}
 
   ProblemList(Log log) {
@@ -46,8 +47,9 @@ final class ProblemList {
   }
 
   /**
-   * Adds a problem. Its facts, such as a storage class, identify it across audits: an added fact
-   * makes it new. So facts must contain no wording, and nothing that changes by itself.
+   * Adds a problem. Its code, subject and facts identify it across audits (its text only does for
+   * releases up to 0.10). An added fact, such as a storage class, makes it new. So facts must
+   * contain no wording, and nothing that changes by itself.
    */
   void add(ProblemCode code, String subject, List<String> facts, String message) {
     // Ignore the request ID in S3's messages, which differs in every audit.

@@ -51,7 +51,6 @@ final class ReadBackCheck {
   /** A snapshot in the bucket, and what earlier audits found out about it. */
   record TrackedSnapshot(ListedSnapshot listed, AuditEntry entry) {}
 
-  /** What a read has found in an intact snapshot. */
   record Contents(SealFingerprint seal, List<String> unknownContent) {}
 
   /**
@@ -111,7 +110,7 @@ final class ReadBackCheck {
         : ProblemCode.RECEIPT_UNREADABLE;
   }
 
-  /** Takes the snapshots newest first. The backlog is what the last audit had no time for. */
+  /** Takes the snapshots newest first, and the reads that the last audit had no time for. */
   Result run(List<TrackedSnapshot> snapshots, Optional<Postponed> backlog)
       throws InterruptedException {
     Map<String, AuditEntry> entries = new LinkedHashMap<>();
@@ -182,7 +181,7 @@ final class ReadBackCheck {
       if (!isFirstRead) {
         return Optional.empty();
       }
-      // This read had all the time, so a retry won't help. A timeout disproves no earlier defect.
+      // This read had all the time, so a retry won't help. Keep an earlier defect, if there is one.
       String defect = snapshot.entry().defect().orElse(TOO_LARGE_MESSAGE);
       return Optional.of(Attempt.failed(withDefect(snapshot, defect)));
     }

@@ -32,8 +32,7 @@ import vaultsnapshot.lambda.audit.ReadBackCheck.TrackedSnapshot;
  * have failed to tag.
  *
  * <p>The tag that it records predicts the snapshot's fate, and needn't be the tag in S3. It is the
- * expiry tag if S3 may delete the snapshot before the next audit, and one such as {@code
- * until-2028-01-31} if the snapshot must be kept longer.
+ * expiry tag if S3 may delete it before the next audit, or until-DATE if it must be kept longer.
  *
  * <p>Each tag costs a request, so one audit reads only a few days' worth. If there are more, the
  * snapshots take turns, and the others keep what earlier audits have recorded.
@@ -205,8 +204,8 @@ final class TagCheck {
 
   /**
    * Collects an overdue snapshot for {@link #reportUntagged}, unless its receipt has the tag {@code
-   * retention=kept}. That can last for months, so it is reported separately. Otherwise the shared
-   * problem would already be known, and send no alert, if S3 later denied all tagging.
+   * retention=kept}. That can last for months, and only new problems send an alert. So it is
+   * reported separately, or it would hide that S3 later denies all tagging.
    */
   private void handleOverdue(RetentionPeriod period) throws IOException, InterruptedException {
     if (RetentionTag.KEEP_FOREVER_VALUE.equals(
@@ -224,10 +223,7 @@ final class TagCheck {
     }
   }
 
-  /**
-   * Reports one problem for all overdue snapshots without a tag. Their keys aren't among the facts
-   * that identify it, because more snapshots become overdue every day while it lasts.
-   */
+  /** The keys aren't identifying facts, because more snapshots become overdue every day. */
   private void reportUntagged() {
     if (!untaggedKeys.isEmpty()) {
       problems.add(
@@ -262,6 +258,7 @@ final class TagCheck {
     if (expiresAnyway) {
       markAsRead(period, entryFor(period).tag());
     } else {
+      // It is within its retention period again, so reset the entry.
       putEntry(entryFor(period).withTag(Optional.empty(), /* readAt= */ Optional.empty()));
     }
   }

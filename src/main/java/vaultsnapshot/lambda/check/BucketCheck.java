@@ -36,10 +36,7 @@ public record BucketCheck(Bucket bucket) {
   /** The minimum number of days in which a deleted or expired snapshot can be undeleted. */
   private static final int MIN_NONCURRENT_DAYS = 7;
 
-  /**
-   * The result of one check. Each fact is the ID of one fault. The backup audit stores the facts to
-   * recognize known faults, so don't change them.
-   */
+  /** The audit stores an identifying fact for each fault to recognize it, so don't change them. */
   public record BucketFinding(SetupReport.Check check, List<String> facts) {}
 
   private record Assessment(SetupReport.Result result, String text, Collection<String> facts) {
@@ -226,6 +223,7 @@ public record BucketCheck(Bucket bucket) {
     if (maybeMissing.isEmpty()) {
       return Assessment.passed("The bucket policy protects the snapshots.");
     }
+    // A denial is certainly missing if even the conditions that can't be evaluated don't supply it.
     Collection<String> missing = missingDenials(policy.assumingUnknownConditionsHold()).values();
     List<String> uncertain =
         maybeMissing.values().stream().filter(denial -> !missing.contains(denial)).toList();

@@ -15,7 +15,7 @@ import vaultsnapshot.vault.LogicalApi;
 
 /**
  * Counts the users, roles, entities and groups that have each policy by reading them through
- * Vault's API, so that recovering a policy needs no snapshot of the running cluster.
+ * Vault's API. Where that can't work, {@code NEEDS_SNAPSHOT} says that a snapshot could.
  */
 public final class LivePolicyHolders {
   /** Each user, role, entity and group costs one request while the user waits for the plan. */

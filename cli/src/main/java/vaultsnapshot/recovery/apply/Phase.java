@@ -8,7 +8,7 @@ import java.util.List;
  * have after it. No order can guarantee that for every deny rule or overlapping glob.
  *
  * <p>The {@code OPERATOR_} phases keep the operator's token working. The {@code DEFERRED_} phases
- * hold the steps that the token may only write once the run has restored its permissions.
+ * hold the steps that await a permission from the run. Only {@link WriteOrder} fills them.
  */
 public enum Phase {
   /** Writes storage records while clients are paused. They change atomically, in no order. */
@@ -30,10 +30,7 @@ public enum Phase {
    * plan moves is still at its current path in this phase.
    */
   DATA,
-  /**
-   * Moves mounts back to their old paths. Policies refer to mounts by path, so this must happen
-   * before access is granted again.
-   */
+  /** Moves mounts back before access is granted again, because policies refer to them by path. */
   MOUNT_MOVES,
   /**
    * Writes quotas and other settings in {@code sys/}. This follows the mount moves, because a quota
@@ -43,18 +40,15 @@ public enum Phase {
   /** Writes policy texts, unless {@link WriteOrder} moves them to a later phase. */
   POLICY_TEXTS,
   /**
-   * Attaches the policies that the operator's own entity and groups gain, so that the operator has
-   * them for the later phases. Usually the same request also detaches the policies that they lose.
+   * Writes which policies the operator's entity and groups have, so that the operator has the added
+   * ones for the later phases. Usually the same request also detaches the policies that they lose.
    */
   OPERATOR_ATTACH,
   /** Writes the text of the policies that {@link #OPERATOR_ATTACH} has detached. */
   POLICY_TEXTS_AFTER_DETACH,
-  /**
-   * Runs the checks and data writes that were denied at first, if any of them affects access, and
-   * so must precede the grants below. As in the phases that they come from, they aren't blocked.
-   */
+  /** Runs the deferred checks and data writes before the grants below, if any changes access. */
   DEFERRED_DATA_EARLY,
-  /** Writes the policy texts that were denied at first, or wait for those access changes. */
+  /** Writes the deferred policy texts, and those that must follow {@link #DEFERRED_DATA_EARLY}. */
   DEFERRED_POLICY_TEXTS,
   /**
    * Adds the operator to groups early, for the later phases. A group that {@code IDENTITIES} has
@@ -69,7 +63,7 @@ public enum Phase {
   ROLES,
   /** Adds or moves aliases, and enables entities. */
   ENABLE_LOGINS,
-  /** Runs the data writes that were denied at first, if none of them changes access. */
+  /** Runs the deferred data writes, if none of them changes access. */
   DEFERRED_DATA_LATE,
   /** Runs the writes that could lock the operator out, and on which no other write depends. */
   OPERATOR_ACCESS_LOSS;

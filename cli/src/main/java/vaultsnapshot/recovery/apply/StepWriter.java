@@ -17,10 +17,7 @@ import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.vault.WriteTracker;
 
-/**
- * Performs the writes of one plan step, and records the result of each. It rejects any item path
- * that the step doesn't list.
- */
+/** Performs one plan step's writes, and records their results. It rejects unlisted paths. */
 public final class StepWriter {
   /** An OpenBao standby serves reads itself, and shows a write only a moment later. */
   public static final Duration MAX_STANDBY_LAG = Duration.ofSeconds(2);
@@ -56,8 +53,8 @@ public final class StepWriter {
    * Writes one item, unless it has changed since the plan was made. Returns whether it has the
    * planned state afterwards.
    *
-   * @throws IOException if Vault no longer responds. This ends the run, so that thousands of writes
-   *     don't each have to time out
+   * @throws ExplainedException only if Vault no longer responds. This ends the run, so that
+   *     thousands of writes don't each time out. Other failures are recorded, and return false
    */
   public boolean tryWrite(FullPath path, WriteProbe probe)
       throws IOException, InterruptedException {

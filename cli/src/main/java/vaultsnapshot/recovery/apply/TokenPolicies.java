@@ -14,7 +14,7 @@ import java.util.Set;
  * is used to predict whether a plan locks the operator out. Policy texts aren't evaluated, so a
  * lockout is only certain once no policy but {@code default} is left.
  *
- * @param entityId empty if the token has no entity. That counts as unreadable, so as no lockout
+ * @param entityId empty if the token has no entity. No step can then detach any of its policies
  * @param policiesByIdentity the policy names of the operator's entity and groups, by entity or
  *     group ID. An entity or group that couldn't be read is missing
  * @param parentGroupsByIdentity the IDs of the groups of which each entity and group is a direct

@@ -7,14 +7,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Sorts a plan's steps by phase, and keeps the planner's order within each phase. Two kinds of step
- * move to a later phase, so that the operator's token keeps the permissions that it needs.
+ * Sorts a plan's steps by {@link Phase}, and keeps the planner's order within each phase. It moves
+ * steps to later phases, so that the operator's token keeps the permissions that it needs.
  *
- * <p>A step with a lockout risk goes last, or just before the first step that depends on it. For
- * example, a policy must be detached from the operator's group before its text grants more.
+ * <p>A step with a lockout risk, such as detaching a policy from the operator's group, goes last.
+ * If another step depends on it, such as widening that policy, it goes just before that one.
  *
- * <p>A step that the token is denied at first follows the steps that could restore its permissions,
+ * <p>A step that awaits a permission is deferred until after the steps that could restore it,
  * except in REVOKE_ACCESS, ROLE_POLICY_LISTS and MOUNT_MOVES, because every grant depends on those.
+ * A policy's text also moves if it must follow a deferred access change or a detachment.
  */
 final class WriteOrder {
   private static final Comparator<WriteStep> BY_PHASE_THEN_LOCKOUT_RISK =
@@ -35,8 +36,7 @@ final class WriteOrder {
   static List<WriteStep> sort(List<WriteStep> steps, TokenPolicies policies) {
     WriteOrder order = new WriteOrder(steps);
     List<WriteStep> sorted = new ArrayList<>(steps);
-    // Sort once before steps are moved to later phases, so that steps that end up in the same phase
-    // keep the order of their original phases.
+    // The sort is stable, so steps that move to one phase keep the order of their original phases.
     sorted.sort(BY_PHASE_THEN_LOCKOUT_RISK);
     sorted.replaceAll(step -> step.withPhase(order.deferredPhase(step)));
     sorted.sort(BY_PHASE_THEN_LOCKOUT_RISK);
@@ -65,7 +65,7 @@ final class WriteOrder {
     if (!step.isDeferred()) {
       return step.phase();
     }
-    // A precheck counts as changing access if the change that it checks does. The denied data
+    // A precheck counts as changing access if the change that it checks does. The deferred data
     // writes all move to one phase, because they can depend on each other.
     return switch (step.phase()) {
       case PRECHECK -> step.changesAccess() ? Phase.DEFERRED_DATA_EARLY : Phase.PRECHECK;
@@ -90,7 +90,7 @@ final class WriteOrder {
     if (policyStep.isDeferred() || (defersAccessChange && !policyStep.mayGiveOperatorAccess())) {
       return Phase.DEFERRED_POLICY_TEXTS;
     }
-    // An attach step can also detach this policy, and then its text must wait for that.
+    // If a step detaches this policy, its text must wait for that.
     return attachSteps.stream().anyMatch(policyStep::mustFollow)
         ? Phase.POLICY_TEXTS_AFTER_DETACH
         : Phase.POLICY_TEXTS;

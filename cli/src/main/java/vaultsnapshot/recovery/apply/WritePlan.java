@@ -22,7 +22,7 @@ public final class WritePlan {
   /** The pseudo item path under which a plan lists problems with the operator's own token. */
   public static final FullPath OPERATOR_TOKEN_PATH = new FullPath("auth/token/lookup-self");
 
-  private final List<WriteStep> plannerSteps;
+  private final List<WriteStep> plannerSteps; // In their original order and phases.
   private final List<WriteStep> steps;
   private final PauseContent pauseContent;
   private final IoRunnable ping;
@@ -35,28 +35,28 @@ public final class WritePlan {
    * @param ping a request that fails if the Vault node that gets the writes doesn't respond at all
    */
   public WritePlan(
-      List<WriteStep> steps,
+      List<WriteStep> plannerSteps,
       PauseContent pauseContent,
       List<Skip> skips,
       List<Note> notices,
       int unchangedCount,
       IoRunnable ping) {
     this(
-        WriteOrder.sort(steps, TokenPolicies.UNKNOWN),
+        WriteOrder.sort(plannerSteps, TokenPolicies.UNKNOWN),
         pauseContent,
         ping,
-        Plan.of(changesOf(steps), skips, notices, unchangedCount)
-            .plusNotices(lockoutNotices(steps)),
-        steps);
+        Plan.of(changesOf(plannerSteps), skips, notices, unchangedCount)
+            .plusNotices(lockoutNotices(plannerSteps)),
+        plannerSteps);
   }
 
   private WritePlan(
-      List<WriteStep> steps,
+      List<WriteStep> orderedSteps,
       PauseContent pauseContent,
       IoRunnable ping,
       Plan reviewPlan,
       List<WriteStep> plannerSteps) {
-    this.steps = steps;
+    this.steps = orderedSteps;
     this.pauseContent = pauseContent;
     this.ping = ping;
     this.reviewPlan = reviewPlan;
@@ -78,8 +78,8 @@ public final class WritePlan {
       return this;
     }
     TokenPolicies policies = mayLoseAccess ? rights.readPolicySources() : TokenPolicies.UNKNOWN;
-    // Deferring a denied step only helps if another step may give the token the permission. Sort
-    // the planner's steps, because the first sort has changed the phases of some.
+    // Moving a denied step to a later phase only helps if another step may grant the permission.
+    // WriteOrder.sort also changes phases, so start again from the planner's steps.
     List<WriteStep> orderedSteps =
         WriteOrder.sort(
             mayGainAccess ? rights.markDeferredSteps(plannerSteps) : plannerSteps, policies);

@@ -39,6 +39,7 @@ public final class ActiveNodeRoute {
     return pinned.orElse(session);
   }
 
+  /** Without standbys, no pin is needed. Empty if a load balancer routes each request anew. */
   private static Optional<VaultSession> tryPin(VaultSession session, TargetCluster target)
       throws IOException, InterruptedException {
     if (SessionPinning.isPinned(session) || target.standbyAddresses().isEmpty()) {

@@ -11,10 +11,7 @@ import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.vault.LogicalApi;
 
-/**
- * Finds out when Raft autopilot runs its periodic health check, called a tick here. It polls
- * autopilot's state, which changes only on a tick.
- */
+/** Times Raft autopilot's health checks (ticks) by polling its state, which only a tick changes. */
 public final class AutopilotWatch {
   /**
    * The default time between two autopilot health checks (ticks). Autopilot also reconciles every
@@ -69,8 +66,8 @@ public final class AutopilotWatch {
   }
 
   /**
-   * Lets a retried read outlast any rate limit. The fast polling can trigger a quota's {@code
-   * block_interval}, which would otherwise fail the caller's next request.
+   * Waits for a rate limit to end, by a read that the client retries. The fast polling can trigger
+   * a quota's {@code block_interval}, which would otherwise fail the caller's next request.
    */
   private void readUntilNotRateLimited() throws InterruptedException {
     try {

@@ -149,7 +149,7 @@ public record NodeStatusReader(RequestSender sender) {
     }
   }
 
-  /** With a pin, throws unless the pinned node responds. An unset pin takes the first leader. */
+  /** With a pin, throws unless the pinned node responds. The first leader to do so gets pinned. */
   public LeaderStatus readLeaderStatus(URI address) throws VaultException, InterruptedException {
     JsonObject leader = sender.sendForJson(address, VaultRequest.of(VaultOperation.LEADER));
     if (sender.pin().isPresent() && !sender.pin().get().pinOrMatch(leader)) {
@@ -190,8 +190,8 @@ public record NodeStatusReader(RequestSender sender) {
       return response;
     }
     String message = VaultOperation.HEALTH.errorPrefix(address) + "the node " + problem;
-    // CannotServe makes the caller try another node. That wouldn't help for a disaster recovery
-    // secondary, all of whose nodes return 472.
+    // CannotServe makes the caller try another node, even if canRetry says not to repeat the whole
+    // search. That wouldn't help for a disaster recovery secondary, whose nodes all return 472.
     throw response.status() == 472
         ? new VaultException(message)
         : new VaultException.CannotServe(message, /* canRetry= */ false);

@@ -58,7 +58,7 @@ final class NodeSurvey {
     return standbysWithoutLeader.contains(address);
   }
 
-  /** Returns whether an unsealed node has responded, or a load balancer without healthy nodes. */
+  /** {@code NoTarget} comes from a load balancer that has no healthy node. */
   boolean reachedNodeOrBalancer() {
     return !nodes.isEmpty() || hasFailure(VaultException.NoTarget.class);
   }
@@ -133,6 +133,7 @@ final class NodeSurvey {
     }
   }
 
+  /** Says that no usable node was found. Unlike {@link #noLeaderError}, a leader may exist. */
   VaultException searchFailedError() {
     List<String> reasons =
         Stream.concat(
@@ -155,6 +156,7 @@ final class NodeSurvey {
                 : "No active node was found. ")
             + InputProblems.joinFirstTen(reasons, ". ")
             + hint.map(text -> ". " + text).orElse("");
+    // An address counts by its main failure. Those in failuresBehindBalancer only add detail.
     boolean isPermanent =
         nodes.isEmpty() && failures.values().stream().noneMatch(VaultException::canRetry);
     return isPermanent ? new VaultException(message) : VaultException.retryable(message);

@@ -23,6 +23,7 @@ public final class ActiveNodePin {
   /** Empty until the first {@code sys/leader} response of an active node arrives. */
   private Optional<String> pinnedNodeIdentity = Optional.empty();
 
+  /** How many connections in a row were closed right after their {@code sys/leader} check. */
   private int consecutiveCloseCount;
 
   /**
@@ -56,10 +57,7 @@ public final class ActiveNodePin {
     return hasKeepAlive && !verifiedConnections.contains(connection);
   }
 
-  /**
-   * Returns and remembers whether a connection may carry pinned requests: its {@code sys/leader}
-   * response must come from the pinned node, and it must remain open.
-   */
+  /** Returns and remembers whether a connection may carry pinned requests. */
   synchronized boolean verifyConnection(
       HttpClientConnection connection, JsonObject leaderJson, boolean staysOpen) {
     boolean isPinnedNode = pinOrMatch(leaderJson);

@@ -182,10 +182,7 @@ public record ConnectionErrorMapper(
         + ". Or set tls_server_name in the Secrets Manager secret (command line: VAULT_TLS_SERVER_NAME)";
   }
 
-  /**
-   * Replaces an HTTP parsing error with a generic one, because it quotes received data, which can
-   * contain a secret or a part of a snapshot.
-   */
+  /** An HTTP parsing error quotes received data, which can be a secret or part of a snapshot. */
   public static IOException withoutResponseData(IOException failure) {
     return failure instanceof ClientProtocolException
             || failure instanceof MalformedChunkCodingException

@@ -80,7 +80,7 @@ public final class HttpTransport implements Closeable {
   private final CloseableHttpClient client;
   private final Timeout connectTimeout;
 
-  /** The index of the IP address that new connections try first, if a DNS name has several. */
+  /** Which of a DNS name's IP addresses to try first. It changes, so a retry reaches another. */
   private final AtomicInteger firstIpIndex = new AtomicInteger();
 
   private final int parallelism;
@@ -182,7 +182,7 @@ public final class HttpTransport implements Closeable {
         hasRespondedByAddress.put(address, true);
         VaultRequest redacting = request.alsoRedacting(settings.headers().secrets());
         return new OpenResponse(redacting, address, exchange, response, knownVaultAddresses);
-      } catch (RequestExecutor.UnprovenConnectionException unverifiedConnection) {
+      } catch (RequestExecutor.UnprovenConnectionException notVerifiedToReachPinnedNode) {
         rotateIpAndSleep(start);
       } catch (IllegalArgumentException invalidStatus) {
         // The HTTP client throws this for a response with status 000.
@@ -280,7 +280,6 @@ public final class HttpTransport implements Closeable {
     }
   }
 
-  /** Rotates a name's IP addresses, so that a retry connects to another node. */
   private final class RotatingResolver extends SystemDefaultDnsResolver {
     @Override
     public InetAddress[] resolve(String host) throws UnknownHostException {

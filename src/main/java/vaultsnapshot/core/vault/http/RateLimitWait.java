@@ -33,8 +33,8 @@ public final class RateLimitWait {
    *
    * @param maxWait how long one request may keep retrying
    * @param rejectsAll the check whether a node's quota lets no request through at all, as during a
-   *     pause, so that waiting is pointless. It is only called until a request has waited for the
-   *     first time
+   *     pause, so that waiting is pointless. It costs a request, so it is skipped after the first
+   *     wait. A pause that begins later then delays a request for up to {@code maxWait}
    * @param onFirstWait runs once, before the first wait of any request
    */
   public RateLimitWait(Duration maxWait, Predicate<URI> rejectsAll, Runnable onFirstWait) {

@@ -92,14 +92,13 @@ final class RedirectChain {
     }
   }
 
-  /** Returns the leader's address in Vault's own redirect, and throws for any other redirect. */
+  /** Returns the address to which Vault's 307 or a gateway's 308 leads. Throws for the rest. */
   static String requireLeaderAddress(OpenResponse redirect) throws VaultException {
     String path = redirect.request().path();
     String location = redirect.header("Location").orElse("");
     String leader = location.substring(0, Math.max(0, location.length() - path.length()));
-    // Vault's own redirect is a 307 to the leader's address plus the request's path. A gateway's
-    // 308 passes too, because it also keeps the method and the body. Reject a query,
-    // because a login page's URL can end with that path too, as a parameter.
+    // Both keep the method and the body, and append the request's path to the address. Reject a
+    // query, because a login page's URL can end with that path too, as a parameter.
     if (redirect.status() < 307 || !location.endsWith(path) || leader.contains("?")) {
       throw redirect.nonVaultRedirectError();
     }

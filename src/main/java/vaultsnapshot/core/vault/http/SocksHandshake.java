@@ -48,7 +48,7 @@ final class SocksHandshake {
     this.out = out;
   }
 
-  /** Connects to a target, whose name the proxy resolves. */
+  /** Connects to a target, whose name the proxy resolves. Credentials are "user:password". */
   void connect(InetSocketAddress target, Optional<Secret> credentials) throws IOException {
     try {
       logIn(credentials);
@@ -61,6 +61,7 @@ final class SocksHandshake {
   }
 
   private void logIn(Optional<Secret> credentials) throws IOException {
+    // The second byte is the number of auth methods that follow.
     out.write(
         credentials.isPresent()
             ? new byte[] {VERSION, 2, AUTH_NONE, AUTH_PASSWORD}

@@ -44,6 +44,7 @@ public record TrustedHosts(VaultSettings settings) {
               .formatted(errorPrefix, leader, node.getScheme()));
     }
     List<URI> leaderAddresses = routesTo(leader);
+    // Several routes are all configured and differ only in their path, so one check covers them.
     if (!isTrusted(leaderAddresses.getFirst())) {
       throw new VaultException(
           "%sthe request wasn't sent to the leader %s, because the CLI and the function only trust hosts that you have configured. If this node belongs to your cluster, add %s to VAULT_ADDR (a comma-separated list). For the function, add it to the stack parameter VaultAddr, or its host to allowed_hosts in the Secrets Manager secret"
@@ -76,7 +77,10 @@ public record TrustedHosts(VaultSettings settings) {
     }
   }
 
-  /** Without TLS, an address needs loopback or a configured path, and no remote proxy. */
+  /**
+   * The first rule that applies decides: no plaintext through a remote proxy, only configured
+   * addresses at a gateway, only loopback without TLS, and otherwise any trusted host.
+   */
   public boolean isTrusted(URI target) {
     URI address = normalized(target);
     if (settings.proxy().sendsPlaintextOffHost(address)) {

@@ -97,7 +97,7 @@ public sealed class VaultException extends ExplainedException {
     }
   }
 
-  /** One request's failure: a load balancer has no node to which it could send the request. */
+  /** A load balancer has no node for one request. That is never a 4xx, so it needs no status. */
   public static final class NoTarget extends VaultException {
     public NoTarget(VaultException failure) {
       super(failure.getMessage(), true, failure.retryAfter, failure.getCause());

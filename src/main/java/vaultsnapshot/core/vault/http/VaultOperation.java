@@ -8,7 +8,7 @@ import vaultsnapshot.core.errors.ConnectionHelp;
 /** The requests to Vault, each with its path and the capabilities that the token needs. */
 public enum VaultOperation {
   HEALTH("health", "sys/health", "read"),
-  PRODUCT("product", "sys/health", "read"), // Reads the server's version.
+  PRODUCT("product", "sys/health", "read"),
   SEAL_STATUS("seal status", "sys/seal-status", "read"),
   INITIALIZE("initialization", "sys/init", "update"),
   LEADER("leader status", "sys/leader", "read"),

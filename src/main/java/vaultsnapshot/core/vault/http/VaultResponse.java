@@ -202,7 +202,10 @@ public record VaultResponse(
     return "'%s'".formatted(isTooLong ? errors.substring(0, MAX_ERROR_LENGTH) + "..." : errors);
   }
 
-  /** Also removes control characters, which could manipulate a terminal. */
+  /**
+   * Turns Vault's "*" bullet list into a list with commas, and removes control characters, which
+   * could manipulate a terminal.
+   */
   private static String toOneLine(String error) {
     return error
         // Remove the heading, such as "2 errors occurred:". Its number may have been redacted, if a

@@ -68,6 +68,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
     Optional<JsonObject> authJson = response.json().flatMap(json -> Json.object(json, "auth"));
     JsonObject auth = authJson.orElseThrow(() -> response.missingContentError("token"));
     String token = Json.text(auth, "client_token").orElse("");
+    // A login that still needs MFA returns 200, but no token.
     if (token.isEmpty()) {
       throw new VaultException(
           "%sVault requires a second factor (MFA). Disable MFA for this role or user, or use another auth method"

@@ -18,8 +18,8 @@ import vaultsnapshot.core.vault.http.VaultErrorHints;
  * @param ttl the token's remaining lifetime; zero if it never expires, which is only possible for
  *     root tokens
  * @param isPeriodic whether renewals can keep the token valid forever
- * @param roleIfRenewable the token's role, whose period may keep it valid; empty if the token isn't
- *     renewable or has an explicit max TTL. The lookup omits a role's period
+ * @param roleIfRenewable the token's role, which may have a period that the lookup doesn't show.
+ *     Empty if no period could help, because the token isn't renewable or has an explicit max TTL
  * @param namespace the path of the token's namespace, without a trailing slash
  * @param creationPath the endpoint that issued the token, relative to its namespace
  * @param entityId the ID of the token's entity; empty if it has none
