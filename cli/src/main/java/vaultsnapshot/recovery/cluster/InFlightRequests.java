@@ -32,9 +32,8 @@ public record InFlightRequests(VaultSession session, Poller poller) {
   private static final Duration TYPICAL_REQUEST_TIME = Duration.ofSeconds(1);
 
   /**
-   * Matches the in-flight requests that a pause doesn't wait for: the command's own, and health
-   * checks. Other reads don't match, because they can cause writes, for example by creating a
-   * lease.
+   * Matches what a pause doesn't wait for: this command's requests, and health checks. Other reads
+   * don't match, because they can cause writes, for example by creating a lease.
    */
   private static final Pattern HARMLESS_REQUEST =
       Pattern.compile(
@@ -61,7 +60,7 @@ public record InFlightRequests(VaultSession session, Poller poller) {
       return;
     }
     onWait.accept(printableRequests(running));
-    // Don't use pollUntil, which ignores errors. An error shows that the node has failed.
+    // Unlike the brief pollUntil above, this long wait must end on an error: the node has failed.
     Instant deadline = poller.clock().instant().plus(MAX_WAIT);
     while (!retainStillRunning(running).isEmpty()) {
       if (poller.clock().instant().isAfter(deadline)) {

@@ -31,6 +31,7 @@ public record MetricsInterval(Instant start, Map<String, Long> counts) {
   private static final DateTimeFormatter GO_TIME_FORMAT =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss '+0000 UTC'", Locale.ROOT);
 
+  /** Counts requests (route.update.kv-), tokens, leases (expire.register) and database calls. */
   private static final Pattern WRITE_METRIC_NAME =
       Pattern.compile("(?s)(?:^|[.])(route[.].+|(?:token|expire|database)[.][^.]+)$");
 

@@ -19,8 +19,7 @@ import vaultsnapshot.vault.LogicalApi;
  * listed and can be tuned, but fails all requests.
  *
  * @param errorsByMount Vault's error for each failing mount, by its path including the namespace
- * @param uncheckedNamespaces the namespaces whose mounts the token can't list. The root namespace
- *     is the empty string
+ * @param uncheckedNamespaces the namespaces whose mounts the token can't list; "" for the root
  */
 public record MountCheck(Map<String, String> errorsByMount, List<String> uncheckedNamespaces) {
   public static final MountCheck UNCHECKED = new MountCheck(Map.of(), List.of(""));
@@ -59,11 +58,11 @@ public record MountCheck(Map<String, String> errorsByMount, List<String> uncheck
   }
 
   /** Returns "" for the root, and the path of each OpenBao namespace with a trailing slash. */
-  static List<String> listNamespaces(VaultSession retrying, boolean isOpenBao)
+  static List<String> listNamespaces(VaultSession session, boolean isOpenBao)
       throws VaultException, InterruptedException {
     List<String> namespaces = new ArrayList<>(List.of(""));
     if (isOpenBao) {
-      namespaces.addAll(LogicalApi.of(retrying, "").listNamespaces());
+      namespaces.addAll(LogicalApi.of(session, "").listNamespaces());
     }
     return namespaces;
   }
@@ -73,7 +72,7 @@ public record MountCheck(Map<String, String> errorsByMount, List<String> uncheck
     return errorsByMount.values().stream().anyMatch(MountCheck::isTainted);
   }
 
-  /** Returns whether a mount fails without being tainted. The usual cause is its plugin. */
+  /** The usual cause of such an error is the mount's plugin. */
   public boolean hasErrorBesidesTaint() {
     return !errorsByMount.values().stream().allMatch(MountCheck::isTainted);
   }

@@ -14,14 +14,14 @@ import vaultsnapshot.vault.NodeApi;
 /**
  * The measured latency and upload speed of the network between this machine and the cluster.
  *
- * @param snapshotBytes the size of the snapshot to upload
- * @param uploadTime the estimated time to upload that snapshot; empty if it couldn't be measured
+ * @param uploadTime the estimated time to upload the snapshot; empty if it couldn't be measured
  */
 public record NetworkSpeed(Duration roundTrip, long snapshotBytes, Optional<Duration> uploadTime) {
   /** A connection without any delay, for a server on this machine. */
   public static final NetworkSpeed LOCAL =
       new NetworkSpeed(Duration.ZERO, 0, Optional.of(Duration.ZERO));
 
+  /** Below 256 KiB, because Go's HTTP server reads no more of an unused body. */
   private static final int PROBE_BYTES = 240 << 10;
   private static final int LATENCY_PROBE_COUNT = 3;
 
@@ -47,14 +47,13 @@ public record NetworkSpeed(Duration roundTrip, long snapshotBytes, Optional<Dura
       Duration probeUploadTime =
           measureFastestProbe(probeSession, PROBE_BYTES, UPLOAD_PROBE_COUNT, clock)
               .minus(roundTrip);
-      Duration upload =
+      Duration uploadTime =
           probeUploadTime.isNegative()
               ? Duration.ZERO
               : probeUploadTime.multipliedBy(snapshotBytes).dividedBy(PROBE_BYTES);
-      return new NetworkSpeed(roundTrip, snapshotBytes, Optional.of(upload));
+      return new NetworkSpeed(roundTrip, snapshotBytes, Optional.of(uploadTime));
     } catch (VaultException probeFailure) {
-      // Leave the upload time unknown instead of failing. Some gateways reject the test request,
-      // which is a GET with a body.
+      // Don't fail, because some gateways reject the test request, which is a GET with a body.
       return new NetworkSpeed(roundTrip, snapshotBytes, Optional.empty());
     }
   }
@@ -77,15 +76,15 @@ public record NetworkSpeed(Duration roundTrip, long snapshotBytes, Optional<Dura
   }
 
   /**
-   * Estimates how long the upload's last bytes take to reach the server after they were written,
-   * because they wait in network buffers.
+   * Estimates how long the upload's last bytes wait in network buffers after they were written: the
+   * rest of the upload time, but no longer than it takes to send a full buffer.
    *
    * @param sendTime how long it took to hand the upload to the operating system
    */
   public Duration bufferDrainTime(Duration sendTime) {
-    long upload = uploadTime.orElse(Duration.ZERO).toMillis();
+    long uploadMillis = uploadTime.orElse(Duration.ZERO).toMillis();
     long fullBufferMillis =
-        upload * MAX_BUFFERED_BYTES / Math.max(MAX_BUFFERED_BYTES, snapshotBytes);
-    return Duration.ofMillis(Math.clamp(upload - sendTime.toMillis(), 0, fullBufferMillis));
+        uploadMillis * MAX_BUFFERED_BYTES / Math.max(MAX_BUFFERED_BYTES, snapshotBytes);
+    return Duration.ofMillis(Math.clamp(uploadMillis - sendTime.toMillis(), 0, fullBufferMillis));
   }
 }

@@ -15,10 +15,7 @@ import vaultsnapshot.recovery.snapshot.items.Quotas;
  * can be recognized even if the state that the pause stored in the cluster is lost.
  */
 final class PauseQuotas {
-  /**
-   * The API path of the global quota that a pause adds if the cluster has none. The paths of all
-   * other quotas that a pause adds begin with it.
-   */
+  /** Added if the cluster has no global quota. The other added quotas' API paths begin with it. */
   static final String GLOBAL_QUOTA_PATH = "sys/" + Quotas.PAUSE_QUOTA_PREFIX;
 
   private static final double LOWEST_RATE = 0.0001;
@@ -42,9 +39,8 @@ final class PauseQuotas {
   private PauseQuotas() {}
 
   /**
-   * Returns the high-rate quotas that keep the endpoints for ending a pause reachable, by their API
-   * paths. Vault allows only one quota per path, so an existing quota on such an endpoint is raised
-   * instead of adding one.
+   * Returns the high-rate quotas that keep {@link #UNPAUSE_ENDPOINTS} reachable, by API path. Vault
+   * allows only one quota per endpoint, so an existing one is raised instead of adding another.
    */
   static Map<String, JsonObject> quotasToRaise(RateLimits original) {
     Map<String, JsonObject> quotas = original.quotasByPath();
@@ -62,10 +58,7 @@ final class PauseQuotas {
     return raised;
   }
 
-  /**
-   * Returns the quotas that block clients during a pause, by their API paths: the cluster's quotas
-   * at the lowest rate, and a global quota if it has none.
-   */
+  /** Returns all other quotas at the lowest rate, by API path. Adds a global one if none exists. */
   static Map<String, JsonObject> quotasToLower(RateLimits original) {
     Map<String, JsonObject> quotas = original.quotasByPath();
     Map<String, JsonObject> lowered = new TreeMap<>();

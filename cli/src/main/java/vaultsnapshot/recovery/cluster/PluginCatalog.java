@@ -28,7 +28,7 @@ public final class PluginCatalog implements Plugin.Catalog {
     return catalog.isPresent();
   }
 
-  /** Returns true if the catalog is unreadable, so that no mount's data is left out. */
+  /** If the catalog is unreadable, assumes that the cluster has the plugin. */
   @Override
   public boolean has(Plugin plugin) {
     return catalog.isEmpty() || versions(plugin.catalogPath()).contains(plugin.version());
@@ -38,6 +38,7 @@ public final class PluginCatalog implements Plugin.Catalog {
   @Override
   public Set<String> versions(String name) {
     if (catalog.isEmpty()) {
+      // Returning no version would make a restore leave out the data of the plugin's mounts.
       return Set.of("");
     }
     // Vault 1.12 added plugin versions. A versioned plugin appears only in the "detailed" list.

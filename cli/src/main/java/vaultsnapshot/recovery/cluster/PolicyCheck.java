@@ -20,7 +20,7 @@ import vaultsnapshot.vault.LogicalApi;
  * stricter than older ones.
  *
  * @param errorsByPolicy Vault's error for each invalid policy, by its path including the namespace
- * @param isComplete whether the token may read all policies
+ * @param isComplete false if a listing failed, or if the token may not read some policy
  */
 public record PolicyCheck(Map<String, String> errorsByPolicy, boolean isComplete) {
   public static final PolicyCheck UNCHECKED = new PolicyCheck(Map.of(), /* isComplete= */ false);

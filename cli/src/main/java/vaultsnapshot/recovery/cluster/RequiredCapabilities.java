@@ -57,8 +57,8 @@ public enum RequiredCapabilities {
           """);
 
   /**
-   * The rules for restoring a snapshot, which a pause does too. The list request has an exact rule,
-   * because Vault would prefer a user's rule for {@code sys/*} to {@code sys/quotas/rate-limit/*}.
+   * The rules for restoring a snapshot, which a pause does too. {@code sys/quotas/rate-limit} has a
+   * row without a wildcard, because a user's rule for {@code sys/*} would otherwise win for a list.
    */
   private static final String SNAPSHOT_RULES =
       """

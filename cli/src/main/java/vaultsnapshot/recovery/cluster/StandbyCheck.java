@@ -47,6 +47,7 @@ public record StandbyCheck(VaultSession session, TargetCluster target, Poller po
     }
   }
 
+  /** Expects no values, so it sends no reads and doesn't notice a stale or paused standby. */
   public List<StandbyProblem> findUncheckable() throws IOException, InterruptedException {
     return findProblems(List.of());
   }

@@ -19,12 +19,13 @@ import vaultsnapshot.vault.LogicalApi;
  * The writes that end a pause. They are derived from the current quotas, so changes that others
  * made during the pause are kept.
  *
- * @param steps the writes in execution order. The exempt paths and the <i>unpause quotas</i> come
- *     last, because the other writes need them. Those are the high-rate quotas, added or raised by
- *     the pause, that keep the endpoints for ending it reachable
+ * @param steps the writes in execution order. The quotas that block clients come first. The config,
+ *     with its exempt paths, and the <i>unpause quotas</i> follow, because the other writes need
+ *     them. Unpause quotas, added or raised by the pause, keep the endpoints that end it reachable
  */
 public record UnpausePlan(List<Step> steps) {
   public enum Action {
+    /** Writes the original back. A quota that no longer has the pause's rate is rewritten as is. */
     REVERT,
     DELETE,
     /** The quota's original rate is unknown, so it gets a rate that blocks no client. */
@@ -50,8 +51,7 @@ public record UnpausePlan(List<Step> steps) {
    *
    * @param originalQuotas the quotas from before the pause, if they are still known
    * @param currentQuotas the cluster's current quotas, by their API paths
-   * @param config the content to write to {@code sys/quotas/config}; empty if the current content
-   *     has no trace of a pause
+   * @param config what to write to {@code sys/quotas/config}; empty if it has no trace of a pause
    */
   static UnpausePlan of(
       Optional<RateLimits> originalQuotas,

@@ -23,7 +23,8 @@ import vaultsnapshot.vault.StatusApi;
  * create, update and delete a marker in the token's cubbyhole, and trusts the counters only if they
  * show those writes.
  *
- * <p>Call {@link #start}, and later {@link #awaitEndOfInterval()} before each read of the counts.
+ * <p>Call {@link #start}, let the restore create its marker, and then call {@link
+ * #awaitEndOfInterval()} before each read of the counts.
  */
 public final class WriteDetector implements AutoCloseable {
   private static final String MARKER_CREATE_METRIC = "route.create.cubbyhole-";
@@ -74,7 +75,7 @@ public final class WriteDetector implements AutoCloseable {
     }
   }
 
-  /** {@code serverTime} must follow the active node's clock. Get it from {@link ServerClock}. */
+  /** The timer serves only to tell the active node's time and to sleep. See {@link ServerClock}. */
   public WriteDetector(VaultSession session, Poller serverTime) {
     this.session = session;
     this.serverTime = serverTime;
@@ -84,6 +85,7 @@ public final class WriteDetector implements AutoCloseable {
   public static Optional<UnusableReason> findUnusableReason(VaultSession session, Poller serverTime)
       throws InterruptedException {
     try (WriteDetector detector = new WriteDetector(session, serverTime)) {
+      // Unlike start(), don't wait for a new interval: earlier requests do no harm in this trial.
       detector.countingSince = detector.readAndStoreInterval().start();
       detector.sendTestRequests();
       // Poll slowly. This runs before the pause exempts sys/metrics, so fast polling could exceed
@@ -102,12 +104,11 @@ public final class WriteDetector implements AutoCloseable {
     // The node shows its last finished interval, so the one that has just begun is the next.
     countingSince = intervals.lastKey().plus(MetricsInterval.LENGTH);
     sendTestRequests();
-    // Poll in the background: the node reports only its last interval, and taking a snapshot can
-    // last minutes.
+    // Poll in the background: the node shows only one interval, and a snapshot can take minutes.
     pollingThread.start();
   }
 
-  /** Returns a time up to which all finished requests are counted. */
+  /** Returns a time up to which all finished requests are counted: the last poll before the end. */
   public Instant awaitEndOfInterval() throws UnusableException, InterruptedException {
     return awaitEndOfInterval(FAST_POLL_DELAY);
   }
@@ -134,8 +135,7 @@ public final class WriteDetector implements AutoCloseable {
 
   /**
    * Returns the counts by metric name of all intervals that have finished since {@link #start},
-   * without this command's own writes. Those are the test writes, and the one cubbyhole marker that
-   * the restore has created since.
+   * without the test writes and the one cubbyhole marker that the restore has created since.
    */
   public Map<String, Long> readCountsOfOtherClients() throws UnusableException {
     Map<String, Long> commandCounts = new TreeMap<>(TEST_WRITE_COUNTS);

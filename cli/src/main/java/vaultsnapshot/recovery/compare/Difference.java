@@ -58,10 +58,7 @@ public record Difference(
   public enum State {
     /** The item doesn't exist in the running cluster. */
     MISSING,
-    /**
-     * The item differs, but the write destroys no secret value. For example, KV v2 keeps the
-     * current value as an older version.
-     */
+    /** The item differs, but the write destroys no secret: KV v2, for example, keeps a version. */
     DIFFERENT,
     /** The item differs, and the write would destroy its current value. */
     WOULD_OVERWRITE,
@@ -72,7 +69,10 @@ public record Difference(
   }
 
   public enum WriteFlag {
-    /** The cluster has a different item of this name, usually one that somebody recreated. */
+    /**
+     * The cluster has a different item of this name: a recreated one, or a key with other versions.
+     * Only {@link SideEffect#RECREATED} tells the user that it was recreated.
+     */
     RECREATED,
     /** The write deletes the current entity or group, to make room for the snapshot's. */
     DELETES_CURRENT,
@@ -186,7 +186,7 @@ public record Difference(
         .plusFlag(WriteFlag.RECREATED);
   }
 
-  /** Adds values to the hash. Unlike the remarks, it reveals a later edit of the same fields. */
+  /** Hashes the live values that the write replaces, so that an edit after planning shows. */
   public Difference plusLiveValuesHash(Object... liveValues) {
     if (state == State.SAME) {
       return this;

@@ -23,8 +23,8 @@ public final class IdChanges {
   final Set<String> removedIds;
 
   /**
-   * The {@link ItemRecord#id} of each current item that the write replaces, even if the ID stays. A
-   * renamed item's {@link #droppedReferences} are found by it.
+   * The {@link ItemRecord#id} of each current item that the write replaces, even if the ID stays.
+   * {@link ReferenceCheck} finds the write by it if the item now has another path.
    */
   final Set<String> overwrittenIds;
 

@@ -34,7 +34,7 @@ public final class ItemDependencies {
 
   private ItemDependencies() {}
 
-  /** Returns the item's dependency ID, or empty if nothing can depend on its kind of item. */
+  /** Returns empty if nothing can depend on this kind of item. */
   static Optional<String> idOf(ItemRecord item, NamespacedMount mount) {
     boolean canBeDependency =
         mount.tableEntry().baseType().matches("identity|database|system")
@@ -64,6 +64,7 @@ public final class ItemDependencies {
       case "database" ->
           Json.text(fields, "db_name").ifPresent(name -> names.add("config/" + name));
       case "system" -> {
+        // A key, whose API path ends in configs/CONFIG/keys/KEY, needs configs/CONFIG.
         if (item.parsedKey().relativeKey().startsWith("external-keys/keys/")) {
           names.add(item.parsedKey().relativePath().replaceFirst("/keys/[^/]+$", ""));
         }
@@ -94,6 +95,7 @@ public final class ItemDependencies {
       ParsedStorageKey item, UnsealedSnapshot snapshot) throws IOException {
     Set<String> externalKeyPaths = new HashSet<>();
     if (item.storageKey().matches("(namespaces/[^/]+/)?" + KEY_CONFIGS_PREFIX + ".+")) {
+      // The config is stored at configs/CONFIG, and its keys at keys/CONFIG/KEY.
       String prefix = item.storageKey().replaceFirst("/configs/", "/keys/") + "/";
       snapshot.scan(
           List.of(prefix),

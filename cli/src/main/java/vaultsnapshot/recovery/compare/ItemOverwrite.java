@@ -138,8 +138,8 @@ final class ItemOverwrite {
     }
     List<String> unrecoveredCredentials =
         lostCredentials.stream().filter(name -> !refilledPasswords.contains(name)).toList();
-    // If the item was recreated and lost credentials, the plan must say so. Remarks only describe a
-    // write, and there is none, so report it among the omissions: the parts that aren't recovered.
+    // The plan must say if the item was recreated and lost credentials. Remarks only describe a
+    // write, and there is none, so report it as an omission: a part that isn't recovered.
     if (difference.state() == State.SAME
         && comparison.isRecreated()
         && !unrecoveredCredentials.isEmpty()) {

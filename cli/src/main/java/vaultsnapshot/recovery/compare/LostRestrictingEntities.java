@@ -45,8 +45,8 @@ public final class LostRestrictingEntities {
       Plan plan, SnapshotMounts olderMounts, SnapshotMounts currentMounts) throws IOException {
     LostRestrictingEntities finder = new LostRestrictingEntities(olderMounts, currentMounts);
     Set<FullPath> entities = new TreeSet<>();
-    for (Map.Entry<String, Set<String>> aliasKeys : finder.aliasKeysCreatedBy(plan).entrySet()) {
-      entities.addAll(finder.findIn(aliasKeys.getKey(), aliasKeys.getValue()));
+    for (Map.Entry<String, Set<String>> entry : finder.aliasKeysCreatedBy(plan).entrySet()) {
+      entities.addAll(finder.findIn(entry.getKey(), entry.getValue()));
     }
     // The plan recovers these entities itself.
     plan.changes().forEach(change -> entities.remove(change.path()));
@@ -55,28 +55,28 @@ public final class LostRestrictingEntities {
         : List.of(PlanNotice.RESTRICTIONS_MISSING.noteAbout(List.copyOf(entities)));
   }
 
-  /** Returns the new logins as {@code accessor/name} or {@code accessor/roleId}, by namespace. */
+  /** An alias key names a login that the plan creates, as accessor/name or accessor/roleId. */
   private Map<String, Set<String>> aliasKeysCreatedBy(Plan plan) throws IOException {
-    Map<String, NamespacedMount> mounts = new HashMap<>();
+    Map<String, NamespacedMount> mountsByItemPath = new HashMap<>();
     for (PlannedChange change : plan.changes()) {
       if (change.action() == PlannedChange.Action.CREATE && change.accessChange().isPresent()) {
         olderMounts
             .findMountOf(change.path().text())
             .filter(mount -> mount.tableEntry().baseType().matches("userpass|approle"))
-            .ifPresent(mount -> mounts.put(change.path().text(), mount));
+            .ifPresent(mount -> mountsByItemPath.put(change.path().text(), mount));
       }
     }
-    Map<String, Set<String>> aliasKeys = new HashMap<>();
+    Map<String, Set<String>> aliasKeysByNamespace = new HashMap<>();
     List<String> prefixes =
-        mounts.values().stream().map(olderMounts::storagePrefixOf).distinct().toList();
-    for (StoredItem item : readOlderItems(prefixes, mounts.keySet())) {
-      NamespacedMount mount = Objects.requireNonNull(mounts.get(item.path()));
+        mountsByItemPath.values().stream().map(olderMounts::storagePrefixOf).distinct().toList();
+    for (StoredItem item : readOlderItems(prefixes, mountsByItemPath.keySet())) {
+      NamespacedMount mount = Objects.requireNonNull(mountsByItemPath.get(item.path()));
       String name = Json.text(item.fields(), "role_id").orElse(item.path().replaceFirst(".*/", ""));
-      aliasKeys
+      aliasKeysByNamespace
           .computeIfAbsent(mount.namespace(), _ -> new HashSet<>())
           .add((mount.accessor() + "/" + name).toLowerCase(Locale.ROOT));
     }
-    return aliasKeys;
+    return aliasKeysByNamespace;
   }
 
   private List<FullPath> findIn(String namespace, Set<String> aliasKeys) throws IOException {

@@ -36,9 +36,6 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * and computes the records that recover it. An item that still exists keeps its current
  * credentials, because clients and other systems know only those, unless the caller asks for the
  * old ones.
- *
- * <p>For a deleted item, all records are written, including those that still exist, because the
- * server can tidy them away at any time.
  */
 public final class RecordComparison {
   private final Optional<StoredItem> oldItem;
@@ -46,12 +43,7 @@ public final class RecordComparison {
   private final boolean revertsCredentials;
   private final Write write;
 
-  /**
-   * The write that recovers an item.
-   *
-   * @param records all of the item's records after the write, by storage key. The write deletes
-   *     each current record that isn't among them
-   */
+  /** {@code records} is the whole item after the write, by storage key. Its others are deleted. */
   record Write(Difference difference, Map<String, byte[]> records) {}
 
   /**
@@ -106,7 +98,7 @@ public final class RecordComparison {
     return new Write(differenceOfMissingItem(oldItem), records);
   }
 
-  /** Returns whether the running cluster has an item, and not only records that one left behind. */
+  /** False if the running cluster has only records that a deleted item left behind. */
   private boolean existsInCluster() {
     return currentItem.flatMap(StoredItem::mainRecord).isPresent();
   }
@@ -139,7 +131,7 @@ public final class RecordComparison {
     return revertsCredentials;
   }
 
-  /** Renames the current item instead of overwriting it, so it stays next to the recovered one. */
+  /** Renames the current item, a cryptographic key, so that it stays next to the recovered one. */
   public RecordComparison withCurrentKeyRenamed(String newName, FullPath newPath)
       throws IOException {
     StoredItem current = currentItem.orElseThrow();
@@ -166,8 +158,8 @@ public final class RecordComparison {
     // A rename has the state of an overwrite, because another key takes over the path.
     Difference rename =
         Difference.of(State.WOULD_OVERWRITE, List.of(SideEffect.RENAMES_KEY.noteAbout(newPath)));
-    // A key that was only rotated is renamed too, if its old versions are requested. The planner
-    // needs the RECREATED flag for it as well, but the user must not be told that it was recreated.
+    // A key that was only rotated is renamed too, if its old versions are requested. It counts as a
+    // different item, but gets no remark, because the user must not be told that it was recreated.
     boolean wasRecreated = write.difference().hasRemark(SideEffect.RECREATED);
     Difference difference =
         wasRecreated ? rename.asRecreated() : rename.plusFlag(Difference.WriteFlag.RECREATED);

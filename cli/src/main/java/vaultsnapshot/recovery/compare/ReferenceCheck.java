@@ -40,8 +40,8 @@ public final class ReferenceCheck {
   private final Map<String, List<Note>> unchecked = new TreeMap<>();
 
   /**
-   * The findings of the check, each by the Vault path of the affected item. Refusing an item can
-   * break further references, so check again without the refused items.
+   * The findings, under the same keys as the changes. Refusing an item can break further
+   * references, so check again without the refused items.
    */
   public record Result(
       Map<String, List<Note>> refusals,
@@ -59,16 +59,15 @@ public final class ReferenceCheck {
       createdIds.addAll(change.createdIds);
       removedIds.addAll(change.removedIds);
       Stream.concat(Stream.of(path), change.overwrittenIds.stream())
-          .forEach(item -> changesByItem.computeIfAbsent(item, _ -> new ArrayList<>()).add(change));
+          .forEach(key -> changesByItem.computeIfAbsent(key, _ -> new ArrayList<>()).add(change));
     });
   }
 
   /**
    * Checks all writes of one plan together.
    *
-   * @param changes the effect of each write on IDs, by the item's full Vault path
-   * @param apiLookup the lookup of the running cluster's IDs through Vault's API; empty to look
-   *     them up in a fresh snapshot instead
+   * @param changes the effect of each write on IDs, by the item's full Vault path or its item ID
+   * @param apiLookup finds current IDs through the API; empty to use a fresh snapshot instead
    */
   public static Result run(
       Map<String, IdChanges> changes, IdIndexes indexes, Optional<ItemIdLookup> apiLookup)
@@ -122,7 +121,7 @@ public final class ReferenceCheck {
         addNote(dangling, path, ItemProblem.DEAD_REFERENCE.noteAbout(target, oldItem.kind())));
   }
 
-  /** Needs no look at the removed IDs: a dependency's ID is its name, which an overwrite keeps. */
+  /** Dependencies are items needed by name. That is their ID, so an overwrite never removes it. */
   private void checkDependencies(String path, IdChanges change)
       throws IOException, InterruptedException {
     for (String id : new TreeSet<>(change.dependencyIds)) {
@@ -153,11 +152,11 @@ public final class ReferenceCheck {
   private void checkRemovedIds(String path, IdChanges change) {
     Set<FullPath> referrers = new TreeSet<>();
     for (String id : change.removedIds) {
-      for (ItemIdLookup.Referrer item : currentIds.referrersOf(id)) {
+      for (ItemIdLookup.Referrer referrer : currentIds.referrersOf(id)) {
         if (!createdIds.contains(id)
-            && !dropsReference(item.id(), id)
-            && !dropsReference(item.path(), id)) {
-          referrers.add(new FullPath(item.path()));
+            && !dropsReference(referrer.id(), id)
+            && !dropsReference(referrer.path(), id)) {
+          referrers.add(new FullPath(referrer.path()));
         }
       }
     }

@@ -134,7 +134,7 @@ public final class ReferenceIndex implements ItemIdLookup {
         .collect(Collectors.toSet());
   }
 
-  /** Never returns empty, and ignores the old item, because the index has all IDs. */
+  /** Always knows, and needs no old item to look for, because the index has all IDs. */
   @Override
   public Optional<Boolean> checkExists(String id, Optional<IdentifiedItem> oldItem) {
     return Optional.of(itemsById.containsKey(id));

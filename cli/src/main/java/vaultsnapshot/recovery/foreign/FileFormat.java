@@ -15,13 +15,13 @@ enum FileFormat {
       "(?=" + FileFormat.TEXT_CHAR_REGEX + "*+\\x1f\\x8b\\x08)(?=.*\\r\\n)(?!.*(?<!\\r)\\n)",
       "terminal output with altered line endings, such as from 'ssh -t' or 'kubectl exec" + " -t'",
       Kind.CONVERTIBLE),
-  // After its 512-byte tar header, Consul's state.bin starts with MessagePack for LastIndex.
+  // Gunzipped, Consul's state.bin has a 512-byte tar header, and then MessagePack for LastIndex.
   CONSUL(
       "meta\\.json\\x00.*state\\.bin\\x00.{502}\\x81\\xa9LastIndex",
       "a Consul snapshot",
       Kind.UNUSABLE,
       "If Consul was Vault's storage, restore it with 'consul snapshot restore'."),
-  // A tar archive that starts with meta.json, and has no SHA256SUMS before state.bin.
+  // Gunzipped, a tar archive that starts with meta.json, and has no SHA256SUMS before state.bin.
   SNAPSHOT(
       "meta\\.json\\x00(?>.*?(?=state\\.bin\\x00|SHA256SUMS|\\z))(?!SHA)",
       "a complete snapshot",
@@ -142,7 +142,6 @@ enum FileFormat {
    */
   enum Kind {
     UNPACK_FAILED,
-    /** The file has nothing to do with a snapshot. */
     UNRELATED,
     /** The file is a backup or a part of one, but can't be turned into a snapshot. */
     UNUSABLE,

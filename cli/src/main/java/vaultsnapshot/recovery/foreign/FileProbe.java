@@ -10,21 +10,15 @@ import vaultsnapshot.core.errors.Failures;
 
 /** What the first bytes of a file say about it. No checksum covers them. */
 public sealed interface FileProbe {
-  /**
-   * The file starts like a snapshot.
-   *
-   * @param time when the server began to write the snapshot, from its tar header
-   */
+  /** A snapshot with a usable start. Its tar header says when the server began to write it. */
   record Snapshot(Instant time, long raftIndex, Set<String> nodes) implements FileProbe {}
 
   /**
    * The file can't be used as a snapshot.
    *
    * @param problem a sentence that says why
-   * @param mayContainSnapshot whether the content suggests a snapshot, which may be packed,
-   *     encrypted or damaged
-   * @param startsLikeSnapshot whether the file starts with a snapshot's first member, as a
-   *     truncated one does
+   * @param mayContainSnapshot whether it may be a compressed, encrypted or corrupt snapshot
+   * @param startsLikeSnapshot whether it begins as a snapshot, as a truncated one does
    */
   record Unusable(String problem, boolean mayContainSnapshot, boolean startsLikeSnapshot)
       implements FileProbe {}
@@ -59,7 +53,7 @@ public sealed interface FileProbe {
         outerFormat == FileFormat.GZIP
             ? FileFormat.detect(OuterGzip.gunzipHead(firstBytes))
             : outerFormat;
-    // A file with only a checksum looks like base64 too, so that format alone proves nothing.
+    // A checksum file looks like base64 too, so the outer bytes must also show a wrapped archive.
     return format == FileFormat.BASE64
         ? FileFormat.isCommonWrapper(firstBytes)
         : format.kind == FileFormat.Kind.CONVERTIBLE || format.kind == FileFormat.Kind.ENCRYPTED;

@@ -162,7 +162,7 @@ record NestedFormatProbe(String newDirectory) {
     return finder.diagnoseBestMember("unzip -p /dev/stdin", "unzip -q /dev/stdin -d", newDirectory);
   }
 
-  /** Drops the "=" padding, so that text after it is still decoded, as {@code base64 -d} does. */
+  /** Also drops "=": Java's decoder would stop there, whereas {@code base64 -d} reads on. */
   private static boolean keepOnlyBase64(int value, int unusedNext) {
     return value == '+' || value == '/' || (value < 128 && Character.isLetterOrDigit(value));
   }

@@ -17,7 +17,11 @@ import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.foreign.FileFormat.Kind;
 
-/** Finds the snapshot in an archive, either as one member or unpacked into its four files. */
+/**
+ * Finds the snapshot in an archive, either as one member or unpacked into its four files. The
+ * resulting diagnosis describes each nested format (a layer), and has a shell pipeline that
+ * extracts the snapshot. Both are built from the inside out, so outer commands are prepended.
+ */
 final class SnapshotMemberFinder {
   private static final List<String> SNAPSHOT_FILES =
       List.of("meta.json", "state.bin", "SHA256SUMS", "SHA256SUMS.sealed");
@@ -87,6 +91,7 @@ final class SnapshotMemberFinder {
       byte[] firstBytes = content.readNBytes(MAX_SUMS_BYTES);
       hash.update(firstBytes);
       content.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), hash));
+      // An empty file counts as missing, because a snapshot needs content in all four.
       if (firstBytes.length > 0) {
         hashesByFileName.put(name, HexFormat.of().formatHex(hash.digest()));
       }
@@ -99,10 +104,8 @@ final class SnapshotMemberFinder {
   /**
    * Returns the diagnosis of the archive member that is most likely the backup.
    *
-   * @param printCommand the shell command that writes one member to stdout, to which the member's
-   *     name is appended
-   * @param unpackCommand the shell command that unpacks the whole archive, to which the target
-   *     directory is appended
+   * @param printCommand the shell command that prints one member, whose name is appended
+   * @param unpackCommand the shell command that unpacks everything, into an appended directory
    * @param newDirectory an unused name for that directory
    */
   FormatDiagnosis diagnoseBestMember(

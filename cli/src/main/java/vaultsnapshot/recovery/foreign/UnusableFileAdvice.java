@@ -20,7 +20,7 @@ public final class UnusableFileAdvice {
   private final String awsOptions;
   private final Path directory;
 
-  /** The name of the file that the suggested extraction command creates, without its extension. */
+  /** The suggested command writes to this name plus {@code .snap}. */
   private final String outputBaseName;
 
   private UnusableFileAdvice(String location, String awsOptions, Path directory) {
@@ -44,7 +44,8 @@ public final class UnusableFileAdvice {
     InputStream in = NestedFormatProbe.bufferWithoutClosing(file);
     byte[] firstBytes = NestedFormatProbe.peekFirstBytes(in);
     UnusableFileAdvice adviser = new UnusableFileAdvice(location, awsOptions, directory);
-    // Scripts rely on exit code 3 (failed) for a common wrapper, and 1 (problem found) otherwise.
+    // Scripts rely on exit code 3 (ExplainedException) for a wrapper such as zip, and on 1
+    // (DamagedArchiveException) for any other file.
     return new NestedFormatProbe(adviser.outputBaseName)
         .diagnoseIfUnusable(firstBytes, in)
         .map(adviser::unusableFileMessage)

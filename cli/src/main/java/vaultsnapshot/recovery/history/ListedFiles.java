@@ -26,7 +26,7 @@ record ListedFiles(List<ListingEntry> files, List<String> skippedFolders) {
       Pattern.compile(
           "\\d{8}T\\d{6}Z(-[a-z0-9-]+)?\\.json|audit/|spare-keys/|(.*/)?lost\\+found/|(.*/)?\\._[^/]*");
 
-  /** Lists a history. If it is too large, skips tier folders, but not those like {@code 2027/}. */
+  /** If the history is too large, skips tier folders. A name without letters (2027/) isn't one. */
   static ListedFiles list(HistoryLocation folderLocation, SnapshotFolder folder)
       throws IOException, InterruptedException {
     List<ListingEntry> entries = folder.list(SubfolderFilter.DATES_OR_TIERS_ONLY);

@@ -11,9 +11,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The files whose names differ from one snapshot's only in their numbers, such as a counter or a
- * date. An unreadable file shows no time, and copying resets its storage time, so only these
- * numbers can show that it is the newer backup.
+ * Tells from its name whether an unreadable file is newer than a given snapshot. Such a file shows
+ * no time, and copying resets its storage time. A series consists of the names that differ from the
+ * snapshot's only in their numbers, such as a counter or a date.
  */
 final class NumberedSeries {
   /** A job that starts to compress or encrypt its backups adds an extension. */

@@ -5,8 +5,8 @@ import java.util.Optional;
 import vaultsnapshot.recovery.history.SnapshotFolder.ListingEntry;
 
 /**
- * Supplies what the checks for a snapshot from another cluster compare it with. Sends no request,
- * because tier folders must neither stop nor slow down a run that needs nothing from them.
+ * Compares a history's tier folders with the rest of it, because they may hold another cluster's
+ * snapshots. Sends no request, so that they can't stop or slow a run that doesn't need them.
  */
 public final class ReferenceSnapshots {
   private final List<ListingEntry> listing;

@@ -34,6 +34,7 @@ public record SnapshotAtTime(
     List<HistoryFile> files = history.timeline().filesReadSoFar();
     List<HistoryFile> chosenAndCopies =
         files.stream().filter(file -> hasSameTimeAndIndex(file, chosen)).toList();
+    // Runners-up may have been stored before the chosen file. mayMatchBetter() has an example.
     List<HistoryFile> runnersUp = new ArrayList<>(chosenAndCopies);
     runnersUp.removeIf(file -> file.sizeBytes() >= chosen.sizeBytes());
     history.referenceSnapshots().findChoiceOutsideTiers(chosen).ifPresent(runnersUp::add);
@@ -109,7 +110,7 @@ public record SnapshotAtTime(
 
   private static boolean mayHaveBeenTakenBetween(
       HistoryFile file, HistoryFile snapshot, Instant cutoff) {
-    // An equal time counts as later, because S3's times have only whole seconds.
+    // The file has only a storage time. An equal one counts as later: S3 has only whole seconds.
     return !file.storedAt().isBefore(snapshot.storedAt()) && mayHaveBeenTakenBy(file, cutoff);
   }
 
@@ -117,6 +118,7 @@ public record SnapshotAtTime(
     return !file.storedAt().minus(MAX_UPLOAD_TIME).isAfter(cutoff);
   }
 
+  /** An empty file has no data. A misdated one fits any time, so it would stop every run. */
   private static boolean mayBeLostBackup(HistoryFile skipped) {
     return skipped.state() != HistoryFile.State.EMPTY
         && skipped.state() != HistoryFile.State.MISDATED

@@ -54,7 +54,7 @@ public record TierClusterMismatch(List<HistoryFile> sample) {
     return tierFoldersAddDrops ? Optional.of(new TierClusterMismatch(sample)) : Optional.empty();
   }
 
-  /** Tiers aren't needed if a job still stores snapshots elsewhere. An old manual one won't do. */
+  /** True if a job still stores snapshots outside the tiers. An old snapshot there isn't enough. */
   boolean shouldSkipTierFolders() {
     HistoryFile newest = sample.getFirst();
     return sample.stream()

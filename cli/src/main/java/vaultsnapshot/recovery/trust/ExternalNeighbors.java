@@ -67,9 +67,9 @@ public record ExternalNeighbors(StoredHistory history, String location, ArchiveO
 
   @Override
   public TrustFinding compareNodes() throws IOException, InterruptedException {
-    ReferenceSnapshots references = history.referenceSnapshots();
+    ReferenceSnapshots tierComparison = history.referenceSnapshots();
     return findCheckedFile()
-        .flatMap(checked -> NodeAddressMismatch.find(references, checked))
+        .flatMap(checked -> NodeAddressMismatch.find(tierComparison, checked))
         .map(mismatch -> warningAbout(mismatch, history.folderLocation()))
         .map(warning -> new TrustFinding(CheckResult.OTHER_NODES, warning))
         .orElse(TrustFinding.NOT_RUN); // This check has no result for a pass.

@@ -60,6 +60,7 @@ public record DiffScope(String namespace, List<String> paths) {
     return contains(prefix) || (prefix.endsWith("/") && isParentOfScope);
   }
 
+  /** Removes the namespace from a path, unless that would leave nothing to show. */
   String relativize(String fullPath) {
     return fullPath.startsWith(namespace) && !fullPath.equals(namespace)
         ? fullPath.substring(namespace.length())

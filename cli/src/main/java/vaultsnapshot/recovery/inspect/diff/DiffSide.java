@@ -52,7 +52,10 @@ final class DiffSide implements Closeable {
     return keyParser.parse(reader.key());
   }
 
-  /** Maps a path from the other snapshot to this one. Empty unless its user mount exists here. */
+  /**
+   * Maps a path from the other snapshot to this one. A moved mount keeps its storage keys, so
+   * parsing the key here gives its path here. Empty if the mount is built in, or missing here.
+   */
   Optional<String> pathAfterMountMove(ParsedStorageKey otherKey, String path) {
     return keyParser.isUserMountPrefix(otherKey.mountStoragePrefix())
             && path.startsWith(otherKey.mountPath())
