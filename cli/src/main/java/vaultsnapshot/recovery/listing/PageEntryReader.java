@@ -25,7 +25,7 @@ import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.tasks.IoSupplier;
 
 /**
- * Reads an entry of a {@link SnapshotPage}: pass {@link #readFacts}'s result to {@link #readEntry}.
+ * Reads an entry of a {@link SnapshotPage}: read its facts, then pass them to {@link #readEntry}.
  *
  * @param lastAudit the last backup audit's result, if it could be read
  * @param textIfNoExpiry the retention to show if no expiry can be calculated
@@ -67,7 +67,7 @@ record PageEntryReader(
 
   static String failureSummary(ExplainedException failure) {
     if (!(failure instanceof BucketException refusal) || refusal.status() == 404) {
-      // Besides S3's errors, only the one that readFacts creates for a 404 gets here.
+      // Besides S3's errors, only the one that this class creates for a 404 gets here.
       return "listed, but not found";
     }
     if (refusal.hasUnusableKmsKey()) {
@@ -76,7 +76,6 @@ record PageEntryReader(
     return refusal.status() == 403 ? "access denied" : "refused by S3";
   }
 
-  /** Returns nothing if the snapshot has been deleted since the listing. */
   Optional<StoredFacts> readFacts(ListedSnapshot listed) throws IOException, InterruptedException {
     SnapshotName name = listed.name();
     try {
@@ -160,8 +159,8 @@ record PageEntryReader(
 
     Optional<String> tag = tagUnlessRefused.get();
     Instant storedAt = period.snapshot().storedAt();
-    // If the function has already tagged the snapshot to expire, the tag's lifecycle rule sets the
-    // time. Otherwise, the time is when a later backup may tag it.
+    // If the snapshot is already tagged to expire, the tag's lifecycle rule sets the time. If not,
+    // it is when a backup may tag it, or after a failed read, the longest tier's end.
     Instant expiryTime =
         period.isExpiryTag(tag)
             ? RetentionTag.expiryTimeOf(period.expiryTag(), storedAt, expiry.days())

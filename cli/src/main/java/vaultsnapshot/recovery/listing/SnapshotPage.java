@@ -17,7 +17,7 @@ import vaultsnapshot.core.text.JsonMapper;
  * @param total the number of snapshots on all pages
  * @param nextPageKey the S3 key of the next page's first snapshot; absent on the last page
  * @param earliestExpiryByKey when each snapshot can expire at the earliest, if the settings are
- *     known. Unlike {@code keptUntil}, it ignores tags, and that the newest are always kept
+ *     known. Unlike {@code keptUntil}, it ignores tags and the rule that keeps the newest ones
  * @param newestReadError why the cluster's newest snapshot, or its newest scheduled one, can't be
  *     read, even if it is on another page
  */

@@ -96,7 +96,7 @@ public record SnapshotPageReader(
         .toList();
   }
 
-  /** The snapshots' RetentionDays, and the retention to show for one that has no expiry time. */
+  /** The RetentionDays found, if any, and the text to show for a snapshot with no expiry time. */
   private record RetentionSetting(Optional<RetentionDays> days, String textIfNoExpiry) {
     static final RetentionSetting NONE = of(Optional.empty());
     static final RetentionSetting UNREADABLE =

@@ -25,9 +25,9 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
  * <p>{@code old} is an alias before the incident, {@code after} right after it, and {@code now} its
  * current state. The merge decides on all aliases before it changes the draft.
  *
- * <p>By default, {@code recover} runs without {@link IdentityMergeOptions#overwritesExisting}, and
- * its incident is everything since the snapshot. It only recovers deleted aliases, which can
- * displace an entity that a login created.
+ * <p>With {@link IdentityMergeOptions#overwritesExisting}, added and edited aliases are reverted
+ * too. By default, {@code recover} only recovers those deleted since the snapshot. If a login has
+ * meanwhile made Vault create a new entity for such an alias, that entity may be removed.
  */
 final class AliasMerge {
   private final IdentityDraft draft;
@@ -226,7 +226,6 @@ final class AliasMerge {
     }
   }
 
-  /** Returns whether the incident recreated this alias, and the new one has been deleted since. */
   private boolean wasSuccessorDeleted(OwnedAlias old) {
     return draft.after.get(old.owner().id()).stream()
         .flatMap(owner -> owner.aliases().stream())
@@ -265,7 +264,6 @@ final class AliasMerge {
         .isPresent();
   }
 
-  /** Returns whether somebody has given the owner an equal alias since the incident. */
   private boolean isRepairedByHand(OwnedAlias old) {
     return draft.now.get(old.owner().id()).stream()
         .flatMap(owner -> owner.aliases().stream())
@@ -303,10 +301,7 @@ final class AliasMerge {
         List.of(draft.currentPathOf(conflict.owner().id()), methodPathOf(conflict)));
   }
 
-  /**
-   * Removes the aliases that conflict with reverted ones. {@link #dropConflictingReverts} has left
-   * only those that may be removed. An entity that a login created for such an alias goes with it.
-   */
+  /** {@link #dropConflictingReverts} has left only conflicts with aliases that may be removed. */
   private void removeConflicting() {
     RemainingAliases remaining = findRemainingAliases();
     for (OwnedAlias old : aliasesToRevert.values()) {

@@ -43,7 +43,7 @@ public final class CaRecords {
         && item.parsedKey().relativeKey().startsWith("config/issuer/");
   }
 
-  /** Returns the mount plus the certificate or key, which a reimport with a new ID keeps. */
+  /** Returns the mount's prefix plus the raw certificate or key, which survive a reimport. */
   public static Optional<String> materialIdOf(StoredItem item) {
     if (!item.parsedKey().type().holdsKeyMaterial()
         || !item.parsedKey().type().format().isStoredById()) {

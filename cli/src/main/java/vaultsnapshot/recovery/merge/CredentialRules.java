@@ -9,8 +9,8 @@ import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
 /**
- * Decides which credentials an item has lost, and whether the merge reverts them. {@code old} is
- * the item before the incident, {@code after} right after it, and {@code now} the current one.
+ * Decides whether the merge reverts an item's <i>lost</i> (changed or removed) credentials. {@code
+ * old} is the item before the incident, {@code after} right after it, and {@code now} at present.
  *
  * <p>The incident can be a <i>run</i>: an earlier {@code recover} or {@code undo}, which may have
  * made old credentials valid again. Reverting a run must not lose credentials from after it.
@@ -29,12 +29,11 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
         : old.credentialsLostIn(later);
   }
 
-  /** Returns the names of the credentials that the incident removed, and that are still missing. */
   List<String> lostAndStillMissing(StoredItem old, StoredItem after, StoredItem now) {
     return lostBetween(old, now).stream().filter(lostBetween(old, after)::contains).toList();
   }
 
-  /** Applies only if the edit lost credentials, or changed their account's username or URL. */
+  /** True if they may be reverted, and the edit lost some or changed their username or URL. */
   boolean revertsCredentialsOfEdit(ItemRef item, StoredItem old, StoredItem after, StoredItem now) {
     boolean wasAccountEdited =
         old.fieldRules().credentialGroups().stream()
@@ -44,8 +43,8 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
   }
 
   /**
-   * Returns {@code after} without the secret IDs that only it has. Destroying those that a run made
-   * valid again is part of reverting that run, so it doesn't count as later work.
+   * Secret IDs that only {@code after} has are gone again, which doesn't count as later work: a
+   * user who reverts a run also destroys the secret IDs that it revived.
    */
   private static StoredItem withoutTemporarySecretIds(
       StoredItem old, StoredItem after, StoredItem now) {
@@ -55,19 +54,18 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
     return after.withoutSecretIds(destroyedKeys);
   }
 
-  /** Returns whether the user asked for the old credentials, and the mode allows them. */
   boolean mayRevertCredentials(ItemRef item, StoredItem after, StoredItem now) {
     return selection.wantsOldCredentials(item)
         && mode.mayReplaceCredentials(wouldLoseNewerCredentials(after, now));
   }
 
-  /** Returns whether a deleted item may replace the one that the incident created in its place. */
+  /** A <i>successor</i> is the item that the incident created in place of a deleted one. */
   boolean mayReplaceSuccessor(ItemRef item, StoredItem old, StoredItem successor, StoredItem now) {
     if (!mode.revertsEarlierRun() || lostBetween(old, now).isEmpty()) {
-      return true;
+      return true; // Only the revert of a run protects a successor's different credentials.
     }
-    // Key material needs no --old-credentials. A run renames the key that it replaces to
-    // NAME-replaced, so the undo command that it prints lacks that option.
+    // Key material needs no --old-credentials, because a replaced key isn't lost: it is renamed to
+    // NAME-replaced. The undo command that a run prints therefore lacks that option.
     return old.parsedKey().type().holdsKeyMaterial()
         ? mode.mayReplaceCredentials(/* wouldLoseNewer= */ false)
         : mayRevertCredentials(item, successor, now);

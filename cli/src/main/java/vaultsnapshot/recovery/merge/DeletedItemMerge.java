@@ -10,8 +10,9 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
 /**
- * Merges a role, user, key or the like that the incident has deleted. If the incident also created
- * another item in its place, that is its <i>successor</i>.
+ * Merges a role, user, key or the like that the incident has deleted. {@code old} is the item
+ * before the incident, {@code successor} any item that the incident created in its place, and
+ * {@code now} whatever is in its place at present.
  */
 final class DeletedItemMerge {
   private final MergeInputs inputs;
@@ -61,7 +62,7 @@ final class DeletedItemMerge {
     return wholeItemWrite(item, mount, Optional.of(now), old);
   }
 
-  /** Keeps its settings too, as the old ones could give its password or key more access. */
+  /** Keeps its credentials, and also its settings, as the old ones could give them more access. */
   private MergeResult keepSuccessor(ItemRef item, StoredItem old, StoredItem now) {
     List<String> settings =
         new ArrayList<>(old.fieldRules().differingFields(old.fields(), now.fields()));

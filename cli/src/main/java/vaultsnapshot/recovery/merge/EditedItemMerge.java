@@ -17,8 +17,9 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.PolicyName;
 
 /**
- * Merges a role, user, key or the like that the incident has edited. Throughout, {@code old} is the
- * item before the incident, {@code after} the item right after it, and {@code now} the current one.
+ * Merges a role, user, key or the like that the incident has edited. {@code old} is the item before
+ * the incident, less any secret IDs or key versions that must not return. {@code after} is the item
+ * right after it, and {@code now} the current one. For <i>lost</i>, see {@link CredentialRules}.
  */
 final class EditedItemMerge {
   private final MergeInputs inputs;
@@ -30,7 +31,7 @@ final class EditedItemMerge {
     this.inputs = inputs;
     this.selection = selection;
     this.credentialRules = new CredentialRules(inputs.mode, selection);
-    // Only the revert of an earlier run needs the deny rules, as they are now, before any write.
+    // Only reverting an earlier recover or undo needs these. No writes means the current policies.
     this.denyPolicies =
         inputs.mode.revertsEarlierRun()
             ? DenyPolicies.afterWrites(MergeResult.NOTHING, inputs.now)
@@ -108,7 +109,7 @@ final class EditedItemMerge {
     return mergeFieldsAndCredentials(item, mount, old, after, now.get());
   }
 
-  /** Merges the fields, and refuses a result that would reopen access. */
+  /** Refuses a result that would reopen access. */
   private MergeResult mergeFieldsAndCredentials(
       ItemRef item, NamespacedMount mount, StoredItem old, StoredItem after, StoredItem now) {
     boolean revertsCredentials = credentialRules.revertsCredentialsOfEdit(item, old, after, now);
@@ -162,6 +163,7 @@ final class EditedItemMerge {
       return MergeResult.ofFieldMerge(item, merged.withNeedsWrite(), write);
     }
 
+    // Report the lost credentials that aren't written back. Both lists hold display names.
     List<String> writtenFields =
         MergeResult.displayNames(old.fieldRules().differingFields(merged.fields(), now.fields()));
     List<String> unreverted =

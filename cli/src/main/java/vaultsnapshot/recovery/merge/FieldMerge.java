@@ -43,7 +43,6 @@ public final class FieldMerge {
           "(.*[._])?(ttl|ttl_duration)|(Max)?TTL|description|(custom_)?metadata|"
               + VALUE_HASH_FIELD);
 
-  /** The fields with lists of policies, whose elements are merged one by one. */
   private static final Set<String> POLICY_FIELDS = Set.of("token_policies", "policies", "Policies");
 
   /** Maps each TTL field to its max TTL field. The server rejects a TTL above the maximum. */
@@ -66,7 +65,7 @@ public final class FieldMerge {
           "token_max_ttl", List.of("max_ttl", "MaxTTL"));
 
   private final FieldRules rules;
-  private final JsonObject before;
+  private final JsonObject before; // The states are copies, with deprecated fields renamed.
   private final JsonObject after;
   private final JsonObject now;
   private final JsonObject merged;
@@ -181,8 +180,8 @@ public final class FieldMerge {
   }
 
   /**
-   * Returns the fields that need no further merge. A credential group is one account: its password
-   * fields, and the other fields that are bound to them, such as a username or URL.
+   * Returns the fields that need no further merge. The credential fields include each group's
+   * password fields. Its account fields are the username or URL that the password is valid for.
    */
   private Set<String> mergeCredentials(boolean revertsCredentials) {
     Set<String> handledFields = new HashSet<>(rules.credentialFields());

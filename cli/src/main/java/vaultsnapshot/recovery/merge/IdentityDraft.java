@@ -38,7 +38,7 @@ final class IdentityDraft {
 
   private final Map<String, String> originalIdByRemovedId = new HashMap<>();
 
-  /** By group ID, the deleted members and parents that it regains, and may still list. */
+  /** By group ID, the IDs that {@link #markMembershipIfStale} has marked. */
   private final Map<String, Set<String>> staleIdsByGroup = new HashMap<>();
 
   private final Set<String> idsToRevertMfa = new HashSet<>();
@@ -62,7 +62,7 @@ final class IdentityDraft {
     this.now = inputs.now.identitiesIn(identityMount.storagePrefix());
   }
 
-  /** An ID that the store lacks isn't mapped: it is a leftover in a group, and no membership. */
+  /** A group may still list a deleted ID. Mapping that one would invent a membership. */
   private IdentityStore withRecreatedIds(IdentityStore store) {
     UnaryOperator<String> ids =
         id -> store.get(id).isPresent() ? recreatedIdByOriginalId.getOrDefault(id, id) : id;
@@ -73,7 +73,6 @@ final class IdentityDraft {
     return recreatedIds.contains(id);
   }
 
-  /** Returns the other entity or group that has this one's old name after the merge. */
   Optional<Identity> holderOfOldName(String id) {
     Identity old = before.get(id).orElseThrow();
     return now.findWithSameName(old)
@@ -147,6 +146,7 @@ final class IdentityDraft {
     return before.get(id).isPresent() && after.get(id).isEmpty();
   }
 
+  /** The user can select it by its earliest path, or by its path after the incident. */
   ItemRef itemRefOf(String id) {
     Identity earliest = before.get(id).or(() -> after.get(id)).or(() -> now.get(id)).orElseThrow();
     return ItemRef.of(id, resolveInMount(earliest.namePath()))
@@ -186,6 +186,7 @@ final class IdentityDraft {
               && target.isPresent()
               && current.get().changesFrom(target.get()).isSame();
       if (!isUnchanged) {
+        // A removal is listed under the path of the original that takes its place.
         ItemRef item = ItemRef.of(id, itemRefOf(originalIdByRemovedId.getOrDefault(id, id)).path());
         wantedWrites.add(
             new WantedWrite.EntityOrGroup(

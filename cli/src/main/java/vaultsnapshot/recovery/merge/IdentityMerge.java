@@ -19,8 +19,8 @@ import vaultsnapshot.recovery.snapshot.names.PolicyName;
 
 /**
  * Merges the entities and groups of a namespace. They are matched by ID, so a different entity or
- * group with the same name inherits nothing from the original, unless it is an exact {@link
- * RecreatedIdentities copy}, which counts as <i>recreated</i>. Any other is a <i>successor</i>.
+ * group with the same name, a <i>successor</i>, inherits nothing from the original. The exception
+ * is an exact {@link RecreatedIdentities copy}, which counts as the original, <i>recreated</i>.
  *
  * <p>This class decides which entities and groups exist, and their names, policies and metadata. It
  * then runs {@link MembershipMerge} and {@link AliasMerge} for their memberships and aliases.
@@ -221,7 +221,7 @@ public final class IdentityMerge {
     draft.markMfaReverted(old.id()); // A deleted entity has no current MFA secrets to keep.
   }
 
-  /** A successor is replaced only if the incident created it, and it is unedited. */
+  /** Only an unedited successor from the incident is replaced. Deleting it later is a conflict. */
   private Optional<MergeSkipReason> findConflictReason(
       Optional<Identity> successorAfter, Optional<Identity> successorNow) {
     if (successorNow.isEmpty()) {

@@ -15,10 +15,9 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
- * Merges roles, users, keys, CAs, policies and all other items that have storage records of their
- * own. It finds the selected items, and passes each to {@link EditedItemMerge} or {@link
- * DeletedItemMerge}. It merges a mount's settings itself, which always exist, because they have
- * defaults.
+ * Merges roles, users, keys, CAs, policies and other items with separate storage records. It passes
+ * each selected item to {@link EditedItemMerge} or {@link DeletedItemMerge}, except for a mount's
+ * config records, such as {@code pki/config/urls}. Those have defaults, so it merges their fields.
  */
 final class ItemMerge {
   private final MergeInputs inputs;

@@ -38,7 +38,6 @@ final class MembershipMerge {
   private final Map<String, Set<String>> memberIdsByGroup = new HashMap<>();
   private final Map<String, Set<String>> parentIdsByGroup = new HashMap<>();
 
-  /** The running cluster's memberships, less those that {@link #revertAddition} removes. */
   private final Set<Membership> remaining;
 
   MembershipMerge(
@@ -113,6 +112,7 @@ final class MembershipMerge {
       return;
     }
 
+    // The referenced side isn't written, so only an exclusion or being unwritable protects it.
     if (mustNotAffect(referencedId)) {
       reportLeftOut(storingId, referencedId);
     } else {
@@ -295,7 +295,6 @@ final class MembershipMerge {
         id, MergeSkipReason.LINK_LEFT_OUT, List.of(draft.itemRefOf(otherSideId).path().text()));
   }
 
-  /** Returns whether the membership's group is its member, or is directly or indirectly in it. */
   private boolean wouldFormCycle(Membership membership) {
     return selfAndAncestorIds(membership.groupId()).contains(membership.memberId());
   }

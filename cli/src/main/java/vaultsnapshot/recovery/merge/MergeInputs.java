@@ -12,7 +12,7 @@ public final class MergeInputs {
   public final ClusterState before;
   public final ClusterState after;
   public final ClusterState now;
-  public final UndoMode mode;
+  public final UndoMode mode; // Whether the incident is an earlier recover or undo.
   private final Map<String, MountState> oldMountsByPrefix = new HashMap<>();
 
   public MergeInputs(ClusterState before, ClusterState after, ClusterState now) {
@@ -44,9 +44,8 @@ public final class MergeInputs {
   }
 
   /**
-   * Runs the merge of an item, passing it the item's mount in the running cluster. If that mount or
-   * its namespace is no longer available, it reports that instead, unless the item is recovered
-   * with its mount.
+   * Runs {@code merge} with the item's current mount. If the mount or its namespace is unavailable,
+   * the item is reported as unreverted, unless recovering the mount brings it back.
    */
   MergeResult mergeIfMounted(
       MountState old, ItemRef item, Function<NamespacedMount, MergeResult> merge) {

@@ -27,8 +27,7 @@ public record MergeResult(
 
   public static MergeResult of(MergeInputs inputs, UndoSelection selection) {
     MergeResult mountResult = new MountMerge(inputs, selection).run();
-    // A quota or alias can only be reverted if its mount exists afterwards, so collect the mounts
-    // that are recovered.
+    // A quota or alias can only be reverted if its mount exists afterwards.
     Set<String> recoveredUuids =
         mountResult.wantedWrites().stream()
             .filter(WantedWrite.MountRecovery.class::isInstance)
@@ -57,8 +56,8 @@ public record MergeResult(
   }
 
   /**
-   * Reports a deleted namespace once, by dropping the entries for the items in it. Its own entry
-   * has the namespace's path as its detail, and survives because it is listed under {@code sys/}.
+   * Reports a deleted namespace once, by dropping the entries under its path. The namespace's entry
+   * remains, because its item path is under {@code sys/}, and only its detail is the namespace.
    */
   private MergeResult withoutItemsOfGoneNamespaces() {
     Set<FullPath> namespaces =
@@ -123,6 +122,7 @@ public record MergeResult(
         List.of(), List.of(new UnrevertedChange(item, reason, List.of(details))));
   }
 
+  /** The reasons have printed names that can't change. {@link FieldMerge.Result} explains them. */
   static MergeResult ofFieldMerge(
       ItemRef item, FieldMerge.Result result, Supplier<WantedWrite> write) {
     return (result.needsWrite() ? ofWrite(write.get()) : NOTHING)

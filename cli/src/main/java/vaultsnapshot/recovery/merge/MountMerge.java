@@ -156,7 +156,7 @@ public final class MountMerge {
         new WantedWrite.MountRecovery(item, old.mount(), successor, waitsForMove));
   }
 
-  /** A mount must give up the path if it is new and empty, or if the incident enabled it. */
+  /** Only a mount that is new and empty, or that the incident enabled, can lose its path. */
   private boolean mayBeDisplaced(MountState successor) {
     return successor.isNewAndEmpty()
         || inputs
@@ -166,7 +166,7 @@ public final class MountMerge {
             .isPresent();
   }
 
-  /** Moving a mount aside deletes nothing, but clients would read the old values again. */
+  /** True if written to after the incident. Moving it aside would give clients the old values. */
   private static boolean hasLaterWork(MountState successor) {
     return !successor.isNewAndEmpty() && !successor.pathsChangedLater().isEmpty();
   }

@@ -16,7 +16,8 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * Merges rate limit quotas. A quota for a mount stores that mount's path, but belongs to the mount
- * itself: Vault moves and deletes the quota along with the mount.
+ * itself: Vault moves and deletes the quota along with the mount. {@code old} is the quota before
+ * the incident. Its {@code path()} and {@code id()} identify the quota's record, not its mount.
  */
 final class QuotaMerge {
   /**
@@ -78,10 +79,9 @@ final class QuotaMerge {
   }
 
   /**
-   * Reports a quota whose old mount is gone. That is a conflict if the mount was disabled after the
-   * incident and the quota still exists, because the quota then keeps limiting whatever the
-   * incident pointed it at. Otherwise a note only says that the quota's reference to its mount is
-   * left out.
+   * Reports a quota that isn't written, because its old mount is gone. That is a conflict if the
+   * mount was disabled after the incident and the quota still exists, because it then keeps
+   * limiting whatever the incident pointed it at. Otherwise it is only a note.
    */
   private MergeResult missingMountResult(ItemRef item, StoredItem old, MountState oldMount) {
     boolean outlivedItsMount =
@@ -161,8 +161,8 @@ final class QuotaMerge {
   private List<MountState> likelyMounts(StoredItem quota, ClusterState state, StoredItem old) {
     Optional<MountState> oldMount = mountAtStoredPath(old, inputs.before);
     List<MountState> candidates = new ArrayList<>();
-    // The quota has kept its ID and path until now, so the running server knows its mount.
-    if (inputs.now.item(quota.id()).filter(now -> hasSameIdAndMount(quota, now)).isPresent()) {
+    // It has kept its id field and mount path until now, so the running server knows its mount.
+    if (inputs.now.item(quota.id()).filter(each -> hasSameIdAndMount(quota, each)).isPresent()) {
       mountReportedByServer(quota).ifPresent(candidates::add);
     }
     // The incident didn't point it elsewhere, so it has followed its old mount.

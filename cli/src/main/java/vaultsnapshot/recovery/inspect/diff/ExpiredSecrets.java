@@ -91,7 +91,7 @@ final class ExpiredSecrets {
     }
     Change change =
         Change.of(Change.Kind.DELETED, scope.relativize(path), Change.Subject.EXPIRED_SECRET);
-    Set<String> ids = Set.of(parsedKey.mountStoragePrefix() + metadata.name());
-    return Optional.of(new ChangedItem(change, parsedKey, ids, Set.of(path), Optional.empty()));
+    Set<String> itemIds = Set.of(parsedKey.mountStoragePrefix() + metadata.name());
+    return Optional.of(new ChangedItem(change, parsedKey, itemIds, Set.of(path), Optional.empty()));
   }
 }

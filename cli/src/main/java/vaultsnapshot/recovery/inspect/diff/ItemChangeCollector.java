@@ -24,10 +24,11 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 
 /**
  * Collects the records that differ between two snapshots, and combines them into one change per
- * item. An {@link ItemRecord} is what one storage record holds of one item.
+ * item. An {@link ItemRecord} is what one storage record holds of one item. An item exists if its
+ * <i>main</i> record does. Its <i>preferred</i> record is the main one, or else a secondary one.
  */
 final class ItemChangeCollector {
-  static final String SAME_VALUE_CATEGORY = "rewrites";
+  static final String SAME_VALUE_CATEGORY = "rewrites"; // Written again, but unchanged.
 
   private static final Set<String> ID_LIST_FIELDS = Set.of("members", "parent_groups");
 
@@ -285,8 +286,7 @@ final class ItemChangeCollector {
             keepFromSecond(record);
           }
         });
-    // The remaining secret IDs belong to roles that were deleted before the first snapshot, so
-    // count their removal as routine.
+    // The other secret IDs outlived roles deleted before the first snapshot, so they are routine.
     roleKeysToFind.forEach(
         roleKey -> countRoutineChange.accept(SnapshotComparer.SECRET_IDS_CATEGORY));
   }
@@ -308,9 +308,8 @@ final class ItemChangeCollector {
   }
 
   /**
-   * Returns whether the scope has the path that a deleted item would have in its moved mount. For
-   * example, {@code new/db} selects the deleted {@code old/db}, unless another changed item has
-   * that path.
+   * In a moved mount, {@code new/db} selects the deleted {@code old/db}, unless another changed
+   * item has that path.
    */
   private boolean isSelectedThroughMovedMount(
       DiffScope scope, DifferingItem item, Set<String> changedPaths) {

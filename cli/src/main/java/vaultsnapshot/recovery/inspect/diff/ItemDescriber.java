@@ -107,8 +107,7 @@ record ItemDescriber(
   }
 
   private static boolean isRevocation(ItemRecord record) {
-    // Only revocation records are recovered by exact path alone. Issued certificates are ignored as
-    // routine, so a change at a certificate's path is always about its revocation.
+    // Issued certificates are routine, so a change at a certificate's path is about its revocation.
     return record.type().isRecoveredOnlyByExactPath();
   }
 

@@ -12,8 +12,8 @@ import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 
 /**
  * Counts the AppRole secret IDs that differ between two snapshots. A secret ID's record doesn't
- * name its role, so the storage prefix of its secret IDs serves as a <i>role key</i>. The results
- * are complete only after the comparison has passed all records.
+ * name its role, so a role is identified by its <i>ID prefix</i>, the storage prefix of its secret
+ * IDs. The results are complete only after the comparison has passed all records.
  */
 final class SecretIdCounts {
   private final DiffSide first;
@@ -40,7 +40,7 @@ final class SecretIdCounts {
     return first.readItemRecords(deletedKey).getFirst().isSecretIdSurelyValidAt(latestTime);
   }
 
-  /** Counts an added or deleted secret ID. Its role sorts first, so it was already compared. */
+  /** Roles sort before secret IDs, so {@link #addChangedRole} has already been called. */
   void count(ParsedStorageKey parsedKey, boolean wasDestroyed) {
     String roleKey = parsedKey.secretIdPrefix();
     boolean hasRoleChanged = changedRoleKeys.contains(roleKey);
@@ -55,19 +55,18 @@ final class SecretIdCounts {
     }
   }
 
-  /** Returns the role keys of the destroyed secret IDs, except those of changed roles. */
+  /** Covers only the roles that have destroyed secret IDs. */
   Set<String> unchangedRoleKeys() {
     Set<String> roleKeys = new HashSet<>(destroyedCounts.keySet());
     roleKeys.removeAll(changedRoleKeys);
     return roleKeys;
   }
 
-  /** Returns the storage prefixes under which the unchanged roles are stored. */
   Set<String> prefixesToSearch() {
     return prefixesToSearch;
   }
 
-  /** Counts the secret IDs added or deleted with a role, or destroyed in a remaining role. */
+  /** Counts all of an added or deleted role's secret IDs, but another role's destroyed ones. */
   Optional<Long> countFor(DifferingItem role) {
     Map<String, Long> counts = role.kind() == Kind.CHANGED ? destroyedCounts : addedOrDeletedCounts;
     return role.mainRecords()

@@ -97,7 +97,7 @@ final class SnapshotComparer {
     if (wasPaused && parsedKey.storageKey().startsWith(QUOTAS_PREFIX)) {
       countRoutineChange("rate limit quotas");
     } else if (format == RecordFormat.ROUTINE) {
-      countRoutineChange(parsedKey.type().pathTemplate()); // A routine type has its category there.
+      countRoutineChange(parsedKey.type().pathTemplate()); // For this format, it is the category.
     } else if (kind != Kind.ADDED && isCaBundleRenamedToBak(parsedKey)) {
       countRoutineChange(ItemTable.BOOKKEEPING_CATEGORY);
     } else if (format == RecordFormat.UNDECRYPTABLE
@@ -112,7 +112,7 @@ final class SnapshotComparer {
     }
   }
 
-  /** An added or deleted mount is one change, unless the scope selects only a part of it. */
+  /** An added or deleted mount is one change, in the scope or not, unless the scope splits it. */
   private boolean isListedAsWholeMount(ParsedStorageKey parsedKey, DiffSide side) {
     DiffSide otherSide = side.equals(first) ? second : first;
     return side.keyParser.isUserMountPrefix(parsedKey.mountStoragePrefix())
@@ -235,8 +235,9 @@ final class SnapshotComparer {
   /** Damaged records are hidden from the comparison, so their items would look added or deleted. */
   private void removeDamaged(List<ChangedItem> changes, DamagedItems damagedItems)
       throws IOException {
-    // A mount may have moved, so match damaged items by their paths in both snapshots. A mount and
-    // its tuning are in the mount table, so damage under its path doesn't affect them.
+    // Both sets hold both snapshots' damage, by the first's paths and by the second's, as a mount
+    // may have moved. A mount and its tuning are in the mount table, so damage under its path
+    // doesn't affect them.
     DamagedRecords damageInFirst = DamagedRecords.hiddenIn(first.snapshot);
     DamagedItems damagedInSecondPaths = new DamagedItems(second.snapshot, List.of(damageInFirst));
     changes.removeIf(item ->
