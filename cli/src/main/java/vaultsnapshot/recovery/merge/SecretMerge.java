@@ -28,7 +28,7 @@ final class SecretMerge {
   MergeResult run() {
     return MergeResult.join(
         inputs.before.secrets().entrySet().stream()
-            .map(old -> merge(old.getKey(), old.getValue())));
+            .map(entry -> merge(entry.getKey(), entry.getValue())));
   }
 
   private MergeResult merge(String id, SecretState old) {
@@ -58,12 +58,12 @@ final class SecretMerge {
     SecretState after = maybeAfter.get();
     MergeResult merged = MergeResult.NOTHING;
     if (wasEdited(old, after)) {
-      Function<NamespacedMount, MergeResult> merge =
+      Function<NamespacedMount, MergeResult> revert =
           mount ->
               now.isPresent()
                   ? revertEdit(item, mount, old, after, now.get())
                   : removedLater(item, old, after);
-      merged = inputs.mergeIfMounted(engine, item, merge);
+      merged = inputs.mergeIfMounted(engine, item, revert);
     }
     if (after.hasExpiredSince(old)) {
       merged =
@@ -120,8 +120,8 @@ final class SecretMerge {
       ItemRef item, NamespacedMount engine, SecretState old, SecretState after, SecretState now) {
     FieldMerge.Result result = mergeEditedFields(old, after, now);
     if (hadNoValueBeforeRun(old) && !result.conflicts().isEmpty()) {
-      // The run revived the secret, so only its metadata can conflict. That has a separate reason:
-      // the usual advice, another undo, would count the revived secret as added, and keep it.
+      // With no old value, only the metadata was merged. Its conflict isn't EDITED_LATER, whose
+      // advice is another undo: that would count the revived secret as added, and keep it.
       MergeResult merged =
           result.needsWrite()
               ? MergeResult.ofWrite(wantedWrite(item, engine, old, now, result))

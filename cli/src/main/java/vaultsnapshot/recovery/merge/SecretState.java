@@ -20,7 +20,7 @@ import vaultsnapshot.recovery.snapshot.items.FieldRules;
  * @param name the secret's path below the engine
  * @param valueHash the hash of the newest version's value, or empty if that version is deleted or
  *     there is none; {@link #UNREAD_HASH} if the value wasn't read
- * @param fieldHashes a hash for each key in the value, only used to show which keys differ
+ * @param fieldHashes a hash for each entry of the value, only used to show which keys differ
  * @param settings the secret's metadata settings, such as its version limit, in the API's format;
  *     empty for KV v1
  * @param version the number of the newest version; 0 for KV v1
@@ -82,6 +82,7 @@ public record SecretState(
         && !destroyedVersions.contains(Long.toString(version));
   }
 
+  /** The merge compares each metadata setting as one field, and the whole value as another. */
   JsonObject comparableFields() {
     JsonObject fields = settings.deepCopy();
     valueHash.ifPresent(value -> fields.addProperty(FieldMerge.VALUE_HASH_FIELD, value));

@@ -97,7 +97,7 @@ final class SettingsMerge {
     Optional<MountState> mount = inputs.oldMountAtPrefix(prefix);
     boolean isSelected =
         mount
-            .map(old -> inputs.isSelected(selection, old, item))
+            .map(each -> inputs.isSelected(selection, each, item))
             .orElseGet(() -> selection.selects(item));
     Optional<ItemRecord> before = inputs.before.customFormatItem(itemRecord.id());
     Optional<ItemRecord> after = inputs.after.customFormatItem(itemRecord.id());
@@ -119,15 +119,15 @@ final class SettingsMerge {
     return switch (type.format()) {
       case AUDIT_DEVICES -> MergeResult.ofUnreverted(item, MergeSkipReason.AUDIT_DEVICE);
       case NAMESPACE -> unrevertedNamespaceResult(item, before.get(), now);
-      default -> MergeResult.ofUnreverted(item, MergeSkipReason.FIXED_RECORD);
+      default -> MergeResult.ofUnreverted(item, MergeSkipReason.FIXED_RECORD); // Such as a salt.
     };
   }
 
   private static MergeResult unrevertedNamespaceResult(
-      ItemRef item, ItemRecord old, Optional<ItemRecord> now) {
+      ItemRef item, ItemRecord before, Optional<ItemRecord> now) {
     if (now.isEmpty()) {
       return MergeResult.ofUnreverted(
-          item, MergeSkipReason.NAMESPACE_DELETED, Json.text(old.fields(), "path").orElse(""));
+          item, MergeSkipReason.NAMESPACE_DELETED, Json.text(before.fields(), "path").orElse(""));
     }
     JsonObject namespace = now.get().fields();
     return NamespaceReader.isLocked(namespace)

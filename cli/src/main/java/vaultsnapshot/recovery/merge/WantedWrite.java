@@ -117,8 +117,8 @@ public sealed interface WantedWrite {
   }
 
   /**
-   * Reverts, recreates or removes an entity or group. A removal is listed under the path of the
-   * original that replaces the removed entity or group.
+   * Reverts, recreates or removes an entity or group. One is removed to make room for a recovered
+   * one, and the plan lists the removal under the recovered one's path.
    *
    * @param revertsMfaSecrets whether the entity gets the MFA secrets that it had before the
    *     incident

@@ -95,6 +95,7 @@ public record ClusterActivity(
   /** Unlike the counters, the Raft index can't tell a client's write from a lease expiry. */
   static ClusterActivity ofRaftIndex(
       long writes, List<String> rotationPaths, List<String> inFlightRequests) {
+    // A rotation writes to storage, so an unchanged index proves that none has run.
     List<String> rotations = writes == 0 ? List.of() : describeRotations(rotationPaths);
     return new ClusterActivity(writes, rotations, inFlightRequests, List.of());
   }

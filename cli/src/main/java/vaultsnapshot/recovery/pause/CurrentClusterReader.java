@@ -55,7 +55,8 @@ public final class CurrentClusterReader implements IoSupplier<ClusterWithSnapsho
       return cluster.get();
     }
     VaultSession session = connection.logIn();
-    // This only chooses which rules a denial suggests. Those for undo include those for a pause.
+    // This checks nothing: it only chooses the policy that a denial suggests. It is undo that skips
+    // the pause check, and its policy also covers a pause, which it may need later.
     RequiredCapabilities required =
         checksPausePermission ? RequiredCapabilities.PAUSE : RequiredCapabilities.UNDO;
     PermissionCheck check = new PermissionCheck(session, required);

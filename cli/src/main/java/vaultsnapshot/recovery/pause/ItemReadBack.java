@@ -76,7 +76,7 @@ public final class ItemReadBack {
         (item, response) -> {
           Optional<String> problem = findProblemMessage(item.apiPath(), response);
           problem.ifPresent(text -> problems.put(item, text));
-          // Status 405 means that the endpoint is write-only, so the item isn't unverified.
+          // A write-only endpoint (405) has nothing to read back, so it counts as verified.
           if (problem.isPresent() || Set.of(200, 204, 405).contains(response.status())) {
             unverifiedPaths.remove(item.apiPath());
           }

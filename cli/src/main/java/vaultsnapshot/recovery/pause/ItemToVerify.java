@@ -95,6 +95,7 @@ public record ItemToVerify(String reportedPath, String apiPath, boolean wasMissi
     if (!isVerifiableByApi(parsedKey.type())) {
       return Optional.empty();
     }
+    // These types have one item per record, and its path doesn't depend on the snapshot's time.
     ItemRecord item = RecordParser.parse(parsedKey, bytes, Instant.EPOCH).getFirst();
     String path =
         parsedKey.type().format() == RecordType.RecordFormat.KV_METADATA
@@ -107,16 +108,10 @@ public record ItemToVerify(String reportedPath, String apiPath, boolean wasMissi
     return isVerifiableByApi(item.type()) ? Optional.of(path) : Optional.empty();
   }
 
-  /**
-   * Settings aren't user-managed items, and reading them always returns a value. Reading an unknown
-   * record's path could issue credentials. The type that needs an exact path is a revoked
-   * certificate, which is read from another record. An external call can fail for unrelated
-   * reasons.
-   */
   private static boolean isVerifiableByApi(RecordType type) {
-    return type.format().isUserManaged()
-        && type.format() != RecordType.RecordFormat.UNKNOWN
-        && !type.isRecoveredOnlyByExactPath()
-        && type.isReadableWithoutExternalCall();
+    return type.format().isUserManaged() // Excludes settings, which always return a value.
+        && type.format() != RecordType.RecordFormat.UNKNOWN // A read could issue credentials.
+        && !type.isRecoveredOnlyByExactPath() // A revoked certificate is read from another record.
+        && type.isReadableWithoutExternalCall(); // Such a call can fail for unrelated reasons.
   }
 }

@@ -27,8 +27,8 @@ public record LdapLibraries(PauseContent pauseContent, SnapshotMounts clusterMou
   private static final Pattern LIBRARY_OR_STATIC_ROLE = Pattern.compile("(library|static-role)/.+");
 
   /**
-   * Returns the changes that create the missing check-out records. Each marks its account as
-   * checked out, so that nobody can borrow it until {@link LdapCheckIn} has rotated its password.
+   * Returns the changes that create the missing check-out records. An account's password may be
+   * stale, so each record keeps anyone from borrowing it until {@link LdapCheckIn} has rotated it.
    */
   List<RecordChange> planCheckOuts() throws IOException {
     Map<String, RecordChange> checkOuts = new HashMap<>();

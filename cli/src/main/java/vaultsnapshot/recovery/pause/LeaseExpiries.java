@@ -15,7 +15,10 @@ import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.leases.Lease;
 import vaultsnapshot.recovery.snapshot.leases.Leases;
 
-/** When the tokens and leases of a fresh snapshot expire, unless clients renew them. */
+/**
+ * When the tokens and leases of a fresh snapshot expire, unless clients renew them. Each expiry
+ * writes to storage, which can abort a pause. Times beyond {@link #HORIZON} look free of expiries.
+ */
 public final class LeaseExpiries {
   /** To bound memory use, expiries are tracked only this far ahead, and in whole seconds. */
   private static final Duration HORIZON = Duration.ofHours(2);

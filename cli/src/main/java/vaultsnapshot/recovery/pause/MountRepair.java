@@ -132,7 +132,7 @@ public final class MountRepair {
     }
   }
 
-  /** Deleting an issuer also deleted its CRL. Returns an error message if the rebuild fails. */
+  /** A recovered PKI issuer lacks its CRL, which was deleted with it. Returns any error. */
   public static Optional<String> rebuildCrls(LogicalApi api, String mount)
       throws InterruptedException {
     try {

@@ -114,6 +114,10 @@ public record PauseContent(
     return "content of a pause";
   }
 
+  /**
+   * Returns the unexpired AppRole secret IDs that the pause makes valid again, by writing their
+   * records or their whole mount. {@code sourceMounts} is the snapshot to recover from.
+   */
   public List<SecretId> revivedSecretIds(SnapshotMounts sourceMounts) throws IOException {
     Set<String> writtenKeys =
         recordChanges().stream()

@@ -81,10 +81,10 @@ public record PauseItem(
   }
 
   /**
-   * Returns whether OpenBao standbys keep a stale copy of this item until they restart. They read
-   * roles and users on each request, but cache all settings. They cache policies, entities and
-   * groups too, but an API write after the pause refreshes those. That isn't possible for an entity
-   * or group that was removed.
+   * Returns whether OpenBao standbys keep a stale copy of this item until they restart. They cache
+   * everything but roles, users and TOTP keys ({@code key/}). An API write after the pause
+   * refreshes policies, entities and groups, but can't do so for an entity or group that was
+   * removed.
    */
   public boolean isStaleOnStandbys() {
     if (!identityChanges.isEmpty()) {

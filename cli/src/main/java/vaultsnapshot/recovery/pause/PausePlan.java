@@ -124,7 +124,6 @@ public record PausePlan(
     return target().isOpenBao() && !target().standbyAddresses().isEmpty();
   }
 
-  /** Returns the items that OpenBao standbys serve from a stale cache until they restart. */
   public List<String> pathsCachedByStandbys() {
     return standbysServeReads()
         ? items.stream().filter(PauseItem::isStaleOnStandbys).map(PauseItem::path).toList()

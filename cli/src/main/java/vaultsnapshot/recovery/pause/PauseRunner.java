@@ -23,10 +23,7 @@ import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
 
-/**
- * Pauses the clients, writes a plan's storage records by restoring a modified snapshot, and checks
- * that the recovered items work.
- */
+/** Pauses the clients, restores a snapshot with the plan's records, and checks the items. */
 public final class PauseRunner implements PauseWriter {
   private final ClusterConnection connection;
   private final PausePlan plan;
@@ -35,6 +32,7 @@ public final class PauseRunner implements PauseWriter {
 
   /** Receives the progress events of a pause, in the order in which these methods are declared. */
   public interface Listener {
+    /** Returns the listener for the events up to the end of the restore. */
     PauseListener restoreListener();
 
     /** The restore is over, whether or not it has succeeded. */
@@ -120,7 +118,9 @@ public final class PauseRunner implements PauseWriter {
     }
     try (TempFile file = TempFile.createIn(connection.temporaryDirectory())) {
       UnpackedArchive content = connection.takeSnapshot(session, file);
-      SealedSnapshot sealed = new SealedSnapshot(() -> content.openCursor(_ -> {}, () -> {}));
+      SealedSnapshot sealed =
+          new SealedSnapshot(
+              () -> content.openCursor(/* onPosition= */ _ -> {}, /* onClose= */ () -> {}));
       try (UnsealedSnapshot fresh = sealed.unsealWithKeysOf(plan.cluster().snapshot())) {
         plan.snapshotMerge().requireApplicableTo(fresh);
       }

@@ -40,10 +40,7 @@ public record PauseSchedule(
   /** The estimated time that the server needs to check and lower one rate limit quota. */
   private static final Duration TIME_PER_QUOTA = Duration.ofMillis(50);
 
-  /**
-   * The estimated number of round trips to begin a pause: from the last check of the rate limit
-   * quotas until clients are blocked and no request is running.
-   */
+  /** The estimated round trips from the last check of the quotas until no client request runs. */
   private static final int REQUESTS_TO_BEGIN = 18;
 
   private static final int REQUESTS_TO_BEGIN_PER_QUOTA = 4;
@@ -62,6 +59,7 @@ public record PauseSchedule(
    */
   private static final int DOWNLOAD_FACTOR = 2;
 
+  /** The estimated time until the user confirms the plan, which is when the pause can start. */
   private static final Duration PLAN_REVIEW_TIME = Duration.ofMinutes(1);
 
   /** The limit on waiting for a gap in expiries and rotations, besides the gap's own length. */
@@ -165,14 +163,14 @@ public record PauseSchedule(
 
   /**
    * Estimates how long the clients will get errors if the first attempt succeeds. It adds up the
-   * restore, the attempt, ending the pause (two more round trips for each quota), and beginning it.
-   * Without counters, the beginning counts as only one round trip for each quota.
+   * restore, the attempt, ending the pause, and beginning it. With counters, the pause begins
+   * early, to be ready for a metrics interval. Otherwise beginning it takes a round trip per quota.
    */
   public Duration expectedDowntime() {
     Duration length =
         MIN_RESTORE_TIME
             .plus(attemptTime())
-            .plus(network.timeForRoundTrips(REQUESTS_PER_STAGE + 2 * quotaCount));
+            .plus(network.timeForRoundTrips(REQUESTS_PER_STAGE + 2 * quotaCount)); // To end it.
     return plansToUseCounters()
         ? length.plus(timeToBegin()).plus(metricsWaitTime())
         : length.plus(network.timeForRoundTrips(quotaCount));

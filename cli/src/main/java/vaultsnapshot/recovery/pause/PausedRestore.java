@@ -55,7 +55,7 @@ import vaultsnapshot.vault.SnapshotApi;
  * {@link LateWriteCheck}.
  */
 public final class PausedRestore {
-  /** How long a node may take to begin an uploaded restore. It also limits the leader search. */
+  /** How long a node may take to begin an uploaded restore, or to respond in the leader search. */
   private static final Duration MAX_RESTORE_START_DELAY = Duration.ofSeconds(5);
 
   /** The upload, the check for late writes and the polling of metrics run at the same time. */
@@ -86,10 +86,7 @@ public final class PausedRestore {
   private final Poller localClock;
   private RestoreEffect effect = RestoreEffect.UNCHANGED;
 
-  /**
-   * The cluster activity that the last check for late writes found. Volatile, because the HTTP
-   * client runs that check on its own thread.
-   */
+  /** What the last check for late writes found. Volatile: the HTTP client's thread runs it. */
   private volatile ClusterActivity activity = ClusterActivity.NONE;
 
   /**
@@ -202,7 +199,7 @@ public final class PausedRestore {
     return pinnedSession;
   }
 
-  /** Waits for the scheduled start while clients can still work. Returns the server's clock. */
+  /** Waits for the scheduled start while clients can still work. Returns the server's time. */
   private Poller awaitStart(VaultSession pinnedSession) throws IOException, InterruptedException {
     recheckCluster(pinnedSession);
     Poller serverClock = ServerClock.estimate(pinnedSession, localClock);

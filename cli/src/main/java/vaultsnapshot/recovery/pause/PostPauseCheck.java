@@ -52,8 +52,8 @@ public record PostPauseCheck(
       refreshPolicyOnStandbys(LogicalApi.of(session, policy.mount().namespace()), policy)
           .ifPresent(expected::add);
     }
-    // Unlock users before the mounts are tuned below. Tuning a recovered mount can make an OpenBao
-    // standby reload everything, and the standby then keeps any lockouts that it finds.
+    // Finishing an item unlocks its user, and must precede MountRepair, which tunes each mount.
+    // Tuning can make an OpenBao standby reload everything, and keep any lockouts that it finds.
     for (PauseItem item : plan.items()) {
       problems.put(
           item.path(), item.finishRecovery(LogicalApi.of(session, item.mount().namespace())));
@@ -127,8 +127,8 @@ public record PostPauseCheck(
 
   /**
    * Writes a recovered policy again, and returns the text that the standbys should show afterwards.
-   * OpenBao standbys enforce the previous text until such a write. It is also sent without such
-   * standbys, because it puts the policy into Vault's audit log.
+   * OpenBao standbys enforce the previous text until such a write. Every cluster gets the write,
+   * because it also puts the policy into Vault's audit log.
    */
   private static Optional<ExpectedValue> refreshPolicyOnStandbys(LogicalApi api, PauseItem item)
       throws IOException, InterruptedException {
@@ -138,6 +138,7 @@ public record PostPauseCheck(
             StoredJson.parse(path, item.recordChanges().getFirst().after().orElseThrow()), "Raw");
     writeIgnoringVaultError(() -> {
       JsonObject livePolicy = api.read(path).orElse(Json.of());
+      // This test and cas protect a client's newer edit. The removed fields aren't settings.
       if (Json.text(livePolicy, "policy").equals(text)) {
         Json.wholeNumber(livePolicy, "version")
             .ifPresent(version -> livePolicy.addProperty("cas", version));

@@ -65,7 +65,7 @@ public record Rotation(
       JsonObject account = Json.objectOrEmpty(json, "static_account");
       Duration period = Duration.ofNanos(Json.wholeNumber(account, "rotation_period").orElse(0L));
       // The AWS engine stores "expiration". The other engines store next_vault_rotation, or in
-      // OpenBao only last_vault_rotation.
+      // OpenBao only last_vault_rotation. The filter drops Go's zero time, which means unset.
       Optional<Instant> scheduledAt =
           parseTime(json, "expiration")
               .or(() -> parseTime(account, "next_vault_rotation").filter(Instant.EPOCH::isBefore))

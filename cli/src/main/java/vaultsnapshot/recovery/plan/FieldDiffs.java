@@ -87,7 +87,7 @@ public final class FieldDiffs {
         && field.name().equals(AuthMethodKind.GITHUB_POLICY_FIELD);
   }
 
-  /** RADIUS's "unregistered_user_policies" can be a list. A KV key of that name is sensitive. */
+  /** These policies can be a Value or a ListDiff. A KV key of the same name is Sensitive. */
   public static boolean isRadiusPolicies(FieldDiff field) {
     return !(field instanceof FieldDiff.Sensitive)
         && field.name().equals(AuthMethodKind.RADIUS_POLICY_FIELD);

@@ -3,7 +3,8 @@ package vaultsnapshot.recovery.plan;
 /**
  * The codes of the notes on why an item can't be written or won't work afterwards, on how a failed
  * write ended, and on what to do next. "The path" and "the value" are the note's arguments, and
- * "the token" runs the command. The three-way merge's reasons are in {@link MergeSkipReason}.
+ * a code without a comment has neither. "The token" runs the command. The names appear in the JSON
+ * output, so they can't change. The three-way merge's reasons are in {@link MergeSkipReason}.
  */
 public enum ItemProblem implements Note.Code {
   /** An error occurred, in Vault or while reading a snapshot. The value is its message. */
@@ -11,10 +12,7 @@ public enum ItemProblem implements Note.Code {
   NOT_IN_SNAPSHOT,
   /** Tells the user how to type a path that wasn't found. */
   PATH_SYNTAX,
-  /**
-   * Suggests alternatives for a path that the snapshot lacks. The note's paths are the most similar
-   * ones in the snapshot, and its value is the number of further paths that aren't listed.
-   */
+  /** The snapshot lacks the item. The paths are the closest ones, and the value counts the rest. */
   SIMILAR_PATHS,
   /** The snapshot lacks the requested item. The paths are items with the same last segment. */
   SAME_NAME_ELSEWHERE,
@@ -36,10 +34,7 @@ public enum ItemProblem implements Note.Code {
   OUTSIDE_MOUNTS,
   /** Nothing under the path can be recovered by itself, only with its whole mount. */
   NO_SINGLE_ITEMS,
-  /**
-   * An SSH engine's {@code config/ca} can't be selected by that path, because OpenBao stores the CA
-   * as an issuer. The note's path is the SSH mount.
-   */
+  /** OpenBao stores an SSH CA as an issuer, not at {@code config/ca}. The path is the mount. */
   SSH_CA_IS_ISSUER,
   /** The write would replace a current value, and {@code --overwrite} wasn't given. */
   NEEDS_OVERWRITE,
@@ -99,8 +94,8 @@ public enum ItemProblem implements Note.Code {
   /** The transit key was trimmed after the snapshot. The value is its oldest version now. */
   KEY_TRIMMED,
   /**
-   * Some fields, such as a username or URL, aren't reverted because their old values may not work
-   * with the item's current password or key. The note's values are their names.
+   * The item keeps its current account: fields such as a username or URL aren't reverted, because
+   * their old values may not work with its current password or key. The values are their names.
    */
   ACCOUNT_KEPT,
   ROLE_ID_TAKEN,
@@ -155,10 +150,7 @@ public enum ItemProblem implements Note.Code {
    * it. The note's value is the policy's name.
    */
   TOKEN_GAINS_DENIAL,
-  /**
-   * A write would leave the token with only the default policy, while other writes must still
-   * follow. The note's paths are those that this write changes.
-   */
+  /** Writing the paths would leave the token only the default policy, with more writes to come. */
   TOKEN_LOCKED_OUT,
   /** Moving the auth method may revoke the token, whose parent is unknown. */
   TOKEN_PARENT_UNKNOWN,

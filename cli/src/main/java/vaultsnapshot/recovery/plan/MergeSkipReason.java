@@ -20,10 +20,7 @@ public enum MergeSkipReason implements Note.Code {
   CREATED_AGAIN(Kind.CONFLICT),
   /** The incident created another item with the same name, and that one was edited afterwards. */
   SUCCESSOR_EDITED(Kind.CONFLICT),
-  /**
-   * The incident replaced a secrets engine, and the new one was written to afterwards. The details
-   * are the paths of those items.
-   */
+  /** The incident replaced an engine, and the new one has later writes. The details are paths. */
   NEW_MOUNT_EDITED(Kind.CONFLICT),
   /** Like {@link #NEW_MOUNT_EDITED} for two KV engines, whose secrets can be combined. */
   NEW_KV_MOUNT_EDITED(Kind.CONFLICT),
@@ -133,10 +130,7 @@ public enum MergeSkipReason implements Note.Code {
    * longer exists. The detail is the target's path.
    */
   LINK_LEFT_OUT(Kind.INFO),
-  /**
-   * A group membership is recovered for a recreated copy of a deleted entity or group, instead of
-   * for the original. The detail is the copy's path.
-   */
+  /** A membership goes to a recreated copy of a deleted entity or group. The detail is its path. */
   LINKED_TO_COPY(Kind.INFO),
   /** The item is a KV secret that is already soft-deleted in the snapshot to recover from. */
   ALREADY_DELETED(Kind.INFO),

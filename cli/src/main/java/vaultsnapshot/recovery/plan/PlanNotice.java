@@ -7,10 +7,7 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 public enum PlanNotice implements Note.Code {
   /** The snapshots of an undo span a longer period than the user asked for. */
   WIDER_THAN_REQUESTED,
-  /**
-   * The undo reverts an earlier {@code recover} or {@code undo}, which wrote every line of the
-   * {@code --paths} file.
-   */
+  /** The undo reverts an earlier recover or undo, which wrote every line of {@code --paths}. */
   REVERTS_RUN,
   /**
    * The undo changes access, but keeps the identities, policies, users or roles that an earlier run
@@ -100,22 +97,21 @@ public enum PlanNotice implements Note.Code {
   CREDENTIALS_CHANGED_SINCE,
   /**
    * The {@code undo} command hasn't revoked the secret IDs and tokens that were issued since the
-   * snapshot from before the incident. The note's values are the number of secret IDs and the
-   * number of tokens.
+   * snapshot from before the incident. The values are the numbers of each, in that order.
    */
   ISSUED_SINCE,
   /** Unexpired tokens vanished between the snapshots, for good. The value is their number. */
   TOKENS_REVOKED,
-  /**
-   * A mount already exists, so {@code --whole} doesn't replace it, and its items are compared one
-   * by one. The note's path is the mount.
-   */
+  /** The mount at the path exists, so despite {@code --whole}, its items are compared singly. */
   ALREADY_MOUNTED,
   /** The changes at the paths could take access away from the token that runs the command. */
   AFFECTS_OWN_TOKEN,
   /** The plan attaches missing policies, which can lock users out. The paths are the policies. */
   POLICIES_MISSING,
-  /** The plan recreates logins without the entities that restricted them, which are the paths. */
+  /**
+   * The plan recreates users or AppRoles without their entities, which were disabled or had a deny
+   * rule. The paths are the entities.
+   */
   RESTRICTIONS_MISSING,
   /** Failed writes have blocked other access changes. The paths are the failed writes. */
   ACCESS_CHANGES_BLOCKED,

@@ -10,8 +10,8 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 /**
  * What a command has done with its plan.
  *
- * @param writtenPaths the paths that were written and verified, except those that also have a
- *     failure in {@code unresolved}
+ * @param writtenPaths the paths that were written and verified, except those that also failed in
+ *     part or need repair (see {@link Skip#isFailure})
  * @param unresolved the items that still don't match the snapshot, including those that the plan
  *     has skipped
  */

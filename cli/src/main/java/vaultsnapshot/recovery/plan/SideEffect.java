@@ -1,6 +1,9 @@
 package vaultsnapshot.recovery.plan;
 
-/** The codes of the notes on what a write does beyond changing fields, with their arguments. */
+/**
+ * The codes of the notes on what a write does beyond changing fields. A code without a comment
+ * has no arguments. The names appear in the JSON output, so they can't change.
+ */
 public enum SideEffect implements Note.Code {
   /** The current item isn't the original, but was recreated after the snapshot. */
   RECREATED,
@@ -12,10 +15,7 @@ public enum SideEffect implements Note.Code {
    * all.
    */
   KEEPS_VERSION,
-  /**
-   * The change reverts several writes of a KV secret. The note's first value is their number, and
-   * the other values are the times of the most recent ones.
-   */
+  /** Several KV writes are reverted. The values are their number, then the latest ones' times. */
   REVERTS_WRITES,
   /** Only some fields of a KV secret are written. The note's values are their names. */
   ONLY_FIELDS,
@@ -27,12 +27,9 @@ public enum SideEffect implements Note.Code {
   MAY_ROUND_NUMBERS,
   /** The write lowers {@code max_versions}, so writing a value destroys the oldest versions. */
   DESTROYS_VERSIONS,
-  /**
-   * The new KV version exceeds {@code max_versions}, so Vault permanently deletes the oldest
-   * versions. The note's values are their numbers.
-   */
+  /** The new KV version exceeds {@code max_versions}. The values are the versions it destroys. */
   EVICTS_VERSIONS,
-  /** The write undeletes the KV secret's current version. The value is its number. */
+  /** The write undeletes the KV secret's soft-deleted current version. The value is its number. */
   UNDELETES,
   /**
    * Vault will delete the recovered KV version. The value is the {@code delete_version_after} that
@@ -45,17 +42,11 @@ public enum SideEffect implements Note.Code {
   RENUMBERED,
   /** Only the KV secret's metadata is recovered, because it has no version in the snapshot. */
   METADATA_ONLY,
-  /**
-   * Only the KV secret's value is written. The secret already has the wanted metadata but no
-   * version, which an interrupted run can cause.
-   */
+  /** Only the value is written: the secret has just its metadata, as after an interrupted run. */
   HAS_NO_VERSION,
   /** The write recovers the data of a destroyed KV version. The value is its number. */
   FROM_DESTROYED_VERSION,
-  /**
-   * The write cancels the deletion that {@code delete_version_after} has scheduled for KV versions.
-   * The note's values are their numbers.
-   */
+  /** The write cancels {@code delete_version_after} for KV versions. The values are the numbers. */
   UNDELETES_VERSIONS,
   /**
    * The write goes to the second of two items that share a path: the {@code config} endpoint of a
@@ -67,6 +58,7 @@ public enum SideEffect implements Note.Code {
   EXPIRES_AT,
   /** The recovered OpenBao workflow can be run without a token. */
   UNAUTHENTICATED,
+  /** The write resets the current settings to Vault's defaults. */
   RESETS_TO_DEFAULTS,
   /** The write replaces Vault's default settings with the snapshot's. */
   REPLACES_DEFAULTS,
@@ -94,13 +86,12 @@ public enum SideEffect implements Note.Code {
   IMPORTS_KEY,
   /** The snapshot's default issuer becomes the default again. */
   SETS_DEFAULT_ISSUER,
+  /** The item is recovered with the ID that it has in the snapshot, unlike with {@link #NEW_ID}. */
   ORIGINAL_ID,
   NEW_ID,
+  /** The entity is recreated as disabled, as it was in the snapshot. */
   RECREATED_DISABLED,
-  /**
-   * The entity gets its alias back from a duplicate entity that Vault created at a login. The
-   * note's value is the duplicate's name.
-   */
+  /** The entity gets its alias back from a duplicate that a login created. The value names that. */
   TAKES_ALIAS,
   /** The write deletes a duplicate entity that Vault created at a login. The value is its name. */
   DELETES_LOGIN_ENTITY,

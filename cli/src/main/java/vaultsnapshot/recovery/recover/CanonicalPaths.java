@@ -13,10 +13,7 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 
-/**
- * Finds the items that the user has typed in another form that Vault's API also accepts: in a
- * different case, or by ID instead of by name.
- */
+/** Finds the items that were typed in another case or by ID, which Vault's API also accepts. */
 record CanonicalPaths(SnapshotMounts oldMounts) {
   /**
    * Maps typed paths to their spelling in the snapshot, such as {@code auth/userpass/users/Ann} to
@@ -53,7 +50,10 @@ record CanonicalPaths(SnapshotMounts oldMounts) {
     return storedByTyped;
   }
 
-  /** Returns an item's path with its ID in place of its name, such as {@code pki/issuer/ID}. */
+  /**
+   * Returns an item's path with its Vault ID in place of its name, such as {@code pki/issuer/UUID}.
+   * The {@code itemId} is this tool's ID for the item, and has the Vault ID after its last slash.
+   */
   private static String pathById(String path, String itemId) {
     String prefix =
         IdentityPath.parseNamePath(path)

@@ -165,6 +165,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
         .anyMatch(Router::appliesToWholePrefix);
   }
 
+  /** The caller assumes {@code --overwrite} for typed paths, and passes a notice to say so. */
   public boolean impliesOverwrite() {
     return callerNotices.contains(PlanNotice.OVERWRITE_ASSUMED.note());
   }

@@ -20,6 +20,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * of a path is a namespace, and in what form the server stored a name.
  */
 record RequestNormalizer(SnapshotMounts oldMounts) {
+  /** Covers all requested paths, those on the command line, and those of --old-credentials. */
   RecoveryRequest normalize(RecoveryRequest typed) throws IOException {
     return new RecoveryRequest(
         typed.api(),
