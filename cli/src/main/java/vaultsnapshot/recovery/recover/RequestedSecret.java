@@ -51,15 +51,15 @@ public final class RequestedSecret {
       return Optional.of(new RequestedSecret(live, /* snapshotReader= */ Optional.empty()));
     }
     return SnapshotSecretReader.at(mounts, path)
-        .map(secret -> new RequestedSecret(() -> findLive(secret, request), Optional.of(secret)));
+        .map(reader -> new RequestedSecret(() -> findLive(reader, request), Optional.of(reader)));
   }
 
   private static Optional<LiveSecretReader> findLive(
-      SnapshotSecretReader secret, RecoveryRequest request)
+      SnapshotSecretReader snapshotReader, RecoveryRequest request)
       throws IOException, InterruptedException {
     return new LiveMounts(request.api())
-        .findByUuidOrPath(secret.mount())
-        .map(engine -> new LiveSecretReader(engine, secret.name()));
+        .findByUuidOrPath(snapshotReader.mount())
+        .map(engine -> new LiveSecretReader(engine, snapshotReader.name()));
   }
 
   public Optional<LiveSecretReader> findInCluster() throws IOException, InterruptedException {
@@ -94,9 +94,9 @@ public final class RequestedSecret {
   /** Returns how all fields of the request's version differ from the current value. */
   public List<FieldDiff> readFieldDiffs(RecoveryRequest request)
       throws IOException, InterruptedException {
-    LiveSecretReader secret = findInCluster().orElseThrow(RequestedSecret::changedSincePlanError);
-    return secret.diffFields(
-        secret
+    LiveSecretReader reader = findInCluster().orElseThrow(RequestedSecret::changedSincePlanError);
+    return reader.diffFields(
+        reader
             .readCurrent()
             .orElseThrow(() ->
                 new ExplainedException(

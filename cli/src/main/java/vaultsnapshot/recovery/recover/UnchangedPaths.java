@@ -22,15 +22,12 @@ import vaultsnapshot.recovery.snapshot.names.PathPrefixes;
 import vaultsnapshot.recovery.write.api.LiveMounts;
 import vaultsnapshot.recovery.write.api.MountClient;
 
-/**
- * Finds the paths on the command line that a plan doesn't list because the cluster already matches
- * the snapshot there.
- */
+/** Finds the command line's paths that a plan doesn't list, as they already match the snapshot. */
 final class UnchangedPaths {
   private final SnapshotMounts oldMounts;
   private final LiveMounts liveMounts;
 
-  /** The paths that the plan lists, or that were dropped from it. */
+  /** The paths that the plan lists. Dropped paths count too, because they may still differ. */
   private final Set<String> listedPaths = new HashSet<>();
 
   private final Set<String> listedPathsAndParents = new HashSet<>();
@@ -41,8 +38,8 @@ final class UnchangedPaths {
     this.oldMounts = oldMounts;
     this.liveMounts = liveMounts;
     plan.changes().forEach(change -> add(change.path()));
-    // An OMITTED item matches apart from what can't be recovered, so it doesn't count as listed,
-    // unless it wasn't compared or keeps its current credentials.
+    // Add the skipped items that may differ. An OMITTED item matches as far as it can be recovered,
+    // so add it only if it wasn't compared or keeps its current credentials.
     plan.skipped().stream()
         .filter(skip ->
             skip.category() != Skip.Category.OMITTED
@@ -87,8 +84,8 @@ final class UnchangedPaths {
       return true;
     }
     if (!mount.tableEntry().isUserMountedOrToken()) {
-      // The plan shows a local alias under its entity's path. So an alias counts as listed if the
-      // plan lists anything in the identity mount.
+      // This is a built-in mount, such as identity/. The plan shows a local alias under its
+      // entity's path, so an alias counts as listed if the plan lists anything in that mount.
       return listedPaths.contains(path.withoutTrailingSlashOrSpace().path())
           || (name.startsWith("entity-alias/")
               && listedPathsAndParents.contains(mount.fullPathText()));

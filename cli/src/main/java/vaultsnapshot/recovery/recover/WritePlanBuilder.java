@@ -47,7 +47,8 @@ import vaultsnapshot.recovery.write.roles.RoleWrites;
 /**
  * Turns the planner's decisions into the steps of a {@link WritePlan}. If the draft assigns only
  * roles to the pause, the API may write them instead, and the run then doesn't pause. So this class
- * also makes the last changes to the draft, which depend on whether it does.
+ * also makes the last changes to the draft, which depend on whether it does. The draft's keys are
+ * paths, with a suffix only if two items share one.
  */
 record WritePlanBuilder(
     RecoveryRequest request,
@@ -60,7 +61,7 @@ record WritePlanBuilder(
   WritePlan build(
       List<WantedWrite.Repair> repairs, List<Skip> absentPathSkips, List<Note> extraNotices)
       throws IOException, InterruptedException {
-    // These calls can take the cluster's snapshot, so they precede all tests of hasClusterSnapshot.
+    // Deciding on the pause can snapshot the cluster, so it precedes tests of hasClusterSnapshot.
     RoleWrites roleWrites = findRoleWrites();
     if (roleWrites.isEmpty()) {
       moveAccessItemsIntoPause();
@@ -250,7 +251,7 @@ record WritePlanBuilder(
     return changes;
   }
 
-  /** Prefers the cluster's snapshot to the API, but takes one just for this only with --exact. */
+  /** Uses the API unless the cluster's snapshot is loaded. With --exact, loads it if needed. */
   private PolicyHolders policyHoldersIn(String namespace) throws IOException, InterruptedException {
     if (pausePlanner.hasClusterSnapshot() || request.hasOption(RecoverOption.EXACT)) {
       return PolicyHolders.countIn(pausePlanner.currentMounts(), namespace);

@@ -67,8 +67,8 @@ public enum ApiMountKind {
   }
 
   /**
-   * Collects the selected entities and groups that the snapshot has, without comparing them. They
-   * refer to each other, so they are planned together later, not each as an {@link ApiItem}.
+   * Passes the paths of the snapshot's entities and groups to {@link MountItemPlanner}, which keeps
+   * the selected ones. They refer to each other, so they are compared and planned together later.
    */
   private static void collectIdentityPaths(MountContext context) throws IOException {
     if (context.hasOtherTarget()) {

@@ -32,8 +32,8 @@ import vaultsnapshot.recovery.write.api.Policies;
 /**
  * Collects the items that {@code recover} has compared through the API, and turns those that the
  * final plan writes into steps. When a step runs, it compares each item with the cluster again, and
- * makes the write that this new comparison yields. An item's key is its target path, plus a suffix
- * if two items share that path.
+ * makes the write that this new comparison yields. An item's key is its full target path. Only if
+ * two items share that path does one get a suffix, which {@link PlanDraft#pathOf} removes.
  */
 public final class ApiSteps {
   private final List<ItemGroup> groups = new ArrayList<>();
@@ -98,7 +98,7 @@ public final class ApiSteps {
             .min(Map.Entry.comparingByKey())
             .ifPresent(first -> steps.add(mount.createStep(first.getValue()))));
 
-    // Each change is claimed by the first step that has its key. Identities remain unclaimed.
+    // The first step with a change's key claims it. The caller adds steps for entities and groups.
     Map<String, PlannedChange> unclaimed = new HashMap<>(changes);
     for (Map.Entry<String, PolicyItem> entry : policies.entrySet()) {
       PolicyItem policy = entry.getValue();
@@ -149,6 +149,7 @@ public final class ApiSteps {
     ItemAction write =
         (key, compare) -> {
           FullPath path = PlanDraft.pathOf(key);
+          // The feed also supplies items that need no write, or that have moved to another step.
           if (pending.remove(key) && writer.isInStep(path)) {
             new GuardedWrite(draft.differenceOf(key), compare, newEngine.isPresent())
                 .write(path, writer);

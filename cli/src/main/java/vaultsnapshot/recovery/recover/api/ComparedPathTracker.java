@@ -82,6 +82,7 @@ final class ComparedPathTracker implements ComparedPaths {
       throws IOException, InterruptedException {
     Optional<String> current = mount.isEmpty() ? Optional.empty() : readCurrentPath(mount.get());
     if (current.isEmpty()) {
+      // The cluster has no original mount for this path, but another may have received the items.
       return path.selfAndParents().stream()
           .map(FullPath::text)
           .anyMatch(comparedMountPaths::contains);

@@ -23,6 +23,7 @@ final class DefaultIssuer {
   private final JsonObject snapshotConfig;
   private final boolean wasUnsetDuringPlanning;
 
+  /** Reads the live default, so it must be called during planning, before any import. */
   DefaultIssuer(MountClient mountClient, LiveIssuers liveIssuers, JsonObject snapshotConfig)
       throws IOException, InterruptedException {
     this.mountClient = mountClient;

@@ -19,7 +19,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 /**
  * Writes an item only if it still differs from the snapshot as it did in the plan. {@link
  * StepWriter#tryWrite} calls {@link #read} before and after the write, so {@link #write} then finds
- * the outcome in {@code lastDifference}.
+ * the last read's result in {@code lastDifference}.
  */
 final class GuardedWrite implements WriteProbe {
   private final Difference planned;
@@ -62,9 +62,8 @@ final class GuardedWrite implements WriteProbe {
 
   void write(FullPath path, StepWriter writer) throws IOException, InterruptedException {
     if (writer.tryWrite(path, this)) {
-      // Report the unrecovered parts (omissions) that the plan hasn't shown. Drop them if this
-      // write gave the item a new ID, because it then only looks as if somebody else had recreated
-      // it.
+      // Report the unrecovered parts (omissions) that the plan hasn't shown. If this write gave the
+      // item a new ID, they would wrongly say that somebody else recreated it, so drop them.
       List<Note> notes =
           new ArrayList<>(
               lastDifference.flags().contains(Difference.WriteFlag.RECREATED)

@@ -46,7 +46,8 @@ public final class LiveIdLookup implements ItemIdLookup {
       throws IOException, InterruptedException {
     NamespacedMount mount = oldItem.mount();
     if (!mount.tableEntry().isUserMountedOrToken()) {
-      // apiPath is relative to the mount, except for MFA methods, whose path lies outside it.
+      // The item is in a built-in mount, such as identity/ or sys/. Its apiPath is relative to that
+      // mount, except for MFA methods, whose path lies outside it.
       String prefix =
           oldItem.path().startsWith(mount.fullPathText()) ? mount.tableEntry().path() : "";
       LogicalApi namespaceApi = api.inNamespace(mount.namespace());
@@ -71,7 +72,7 @@ public final class LiveIdLookup implements ItemIdLookup {
             yield id.equals(mount.accessor() + "/" + Json.text(role, "role_id").orElse(""));
           }
           case IDENTITY, OTHER -> {
-            // Identities were handled above, so this is issuer/ID or key/ID. List "issuers" or
+            // Only issuer/ID and key/ID get here, as identity/ is built in. List "issuers" or
             // "keys", because Vault responds to a read of a missing one with an error, not 404.
             String[] kindAndId = oldItem.apiPath().split("/", 2);
             String listPath = mountClient.get().path() + kindAndId[0] + "s";

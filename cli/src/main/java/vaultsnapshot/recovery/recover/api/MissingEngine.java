@@ -83,10 +83,7 @@ final class MissingEngine {
         writer -> isEnabled = writer.tryWrite(this::probeAndAwaitReady));
   }
 
-  /**
-   * Returns whether this run failed to enable the engine, and if so, marks the step's remaining
-   * items as failed. They mustn't be written, because somebody else's engine may be at that path.
-   */
+  /** Returns true if it marks the items as failed, as somebody else's engine may be at the path. */
   boolean failItemsIfNotEnabled(StepWriter writer) {
     return !isEnabled && writer.failIfBlockedBy(pathInPlan.orElseThrow());
   }

@@ -24,12 +24,13 @@ public final class MountContext {
   public final MountClient mountClient;
   private final Selection mountSelection;
   private final Predicate<String> markSeenAndShouldRead;
+
+  /** Tests whether a full target path was excluded, or isn't in the saved plan being applied. */
   private final Predicate<String> isDropped;
 
   /** Computed once, because each item needs it, and a request can have 100,000 paths. */
   private final boolean hasOtherTarget;
 
-  /** The first predicate takes full paths in the snapshot, and the second full target paths. */
   public MountContext(
       RecoveryRequest request,
       SnapshotMounts oldMounts,
@@ -56,7 +57,7 @@ public final class MountContext {
     return new ServerProducts(oldNamespace().isOpenBao(), mountClient.api().isOpenBao());
   }
 
-  /** Returns the requested paths, relative to the mount. The mount itself is an empty string. */
+  /** The mount itself has the empty name. */
   public List<String> requestedNames() {
     return mountSelection.paths().stream()
         .map(path -> path.path().substring(oldMount.fullPathText().length()))
@@ -68,7 +69,7 @@ public final class MountContext {
         .anyMatch(name -> name.startsWith(prefix) || prefix.startsWith(name));
   }
 
-  /** Records that the snapshot has this item, and returns whether to read it. */
+  /** Returns whether to read an item, and records which paths and exclusions match it. */
   public boolean markSeenAndShouldRead(String name) {
     return markSeenAndShouldRead.test(oldMount.fullPathText() + name);
   }
@@ -82,6 +83,7 @@ public final class MountContext {
         && !isDropped.test(mountClient.fullPath() + targetOf(name));
   }
 
+  /** Returns whether the user requested the item itself, and not only a prefix of it. */
   public boolean hasExactPath(String name) {
     return mountSelection.hasExactPath(oldMount.fullPathText() + name);
   }

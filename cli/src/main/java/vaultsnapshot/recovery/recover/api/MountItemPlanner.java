@@ -38,7 +38,7 @@ import vaultsnapshot.recovery.write.api.Policies;
 /**
  * Compares the requested items of one mount with the running cluster. It adds the decisions to the
  * draft, and the writes to the steps. It reads the mount from the snapshot once, however many
- * requested paths lie in it.
+ * requested paths lie in it. A requested path is <em>found</em> if it matches a usable item.
  */
 final class MountItemPlanner {
   private final RecoveryRequest request;
@@ -46,10 +46,7 @@ final class MountItemPlanner {
   private final ApiSteps steps;
   private final ComparedPathTracker comparedPaths;
   private final NamespacedMount mount;
-
-  /** The mount that receives the items. If it doesn't exist, the plan enables it. */
   private final MountClient mountClient;
-
   private final ApiMountKind kind;
   private final Selection selection;
   private final MountContext context;
@@ -61,10 +58,7 @@ final class MountItemPlanner {
 
   private final Set<String> identityPaths = new HashSet<>();
 
-  /**
-   * What planning a mount has found besides decisions and steps. The {@code identityPaths} are the
-   * selected entities, groups and local aliases, which aren't compared.
-   */
+  /** {@code identityPaths} has the selected entities, groups and local aliases, uncompared. */
   record Result(
       Set<String> identityPaths,
       List<Skip> skipped,
@@ -216,7 +210,7 @@ final class MountItemPlanner {
         .equals(Optional.of(Difference.SAME));
   }
 
-  /** Plans to enable the receiving mount if it is missing, and returns the notice that says so. */
+  /** Records an existing mount as compared, or plans to enable it and returns a notice of that. */
   private Optional<Note> planMissingEngine() {
     if (mountClient.existedAtPlan()) {
       if (mount.tableEntry().isUserMountedOrToken()) {
@@ -231,7 +225,7 @@ final class MountItemPlanner {
     return Optional.of(PlanNotice.ENABLES_ENGINE.noteAbout(livePath(), engine.equivalentCommand()));
   }
 
-  /** Says what the API can't recover if the snapshot's engine was disabled or replaced. */
+  /** Says what the API can't recover if the snapshot's engine is gone: disabled or replaced. */
   private List<Note> goneEngineNotices(LiveMounts liveMounts)
       throws IOException, InterruptedException {
     List<Note> notices = new ArrayList<>();
@@ -267,7 +261,7 @@ final class MountItemPlanner {
     if (kind == ApiMountKind.KV || selection.paths().stream().noneMatch(RequestedPath::isPrefix)) {
       return List.of();
     }
-    // Search a lost engine too, so that an exclusion of such an item counts as used.
+    // Search even if the engine is gone, so that an exclusion of such an item counts as used.
     Set<String> paths =
         UncomparedItems.findPaths(
             context.oldMounts, mount, kind, this::markSeenAndIsSelectedForApi);
@@ -294,7 +288,7 @@ final class MountItemPlanner {
             new OrderedItemFeed(reader, draft, settings, issuerKeys)));
   }
 
-  /** Returns the requested paths that {@link #plan} didn't find, each with the reasons. */
+  /** Call after {@link #plan}. Returns the paths that it didn't find, each with the reasons. */
   Map<RequestedPath, List<Note>> explainAbsentPaths() throws IOException {
     List<RequestedPath> absent =
         selection.paths().stream().filter(path -> !draft.pathMatches().isFound(path)).toList();

@@ -44,6 +44,7 @@ record MovedMount(RecoveryRequest request, NamespacedMount mount) {
     }
     List<Note> effects =
         List.of(SideEffect.MOVES_MOUNT.noteAbout(currentPath), SideEffect.REVOKES_LEASES.note());
+    // Hashing the current path stops the move if somebody moves the mount again after planning.
     Difference difference =
         Difference.of(State.WOULD_OVERWRITE, effects)
             .plusPathsToWrite(List.of(currentPath))

@@ -11,7 +11,7 @@ import vaultsnapshot.recovery.write.api.KvVersionLimits;
  * Supplies one mount's items to its step when the plan is applied: first the settings, then the
  * other items. It holds back the items that would be unsafe after a failed write.
  *
- * @param issuerKeys the draft's keys of the PKI issuers that the step writes
+ * @param issuerKeys the PKI issuers that the step writes, by draft key (an item's target path)
  */
 record OrderedItemFeed(
     MountItemReader reader, PlanDraft draft, List<ApiItem> settings, List<String> issuerKeys)

@@ -47,20 +47,14 @@ final class PkiIssuers {
   private final Predicate<String> isSelected;
   private final FullPath oldMountPath;
   private final PkiKeys keys;
-
-  /** The snapshot's issuers by their IDs. */
   private final Map<String, StoredIssuer> oldIssuers = new TreeMap<>();
-
   private final LiveIssuers liveIssuers;
   private final DefaultIssuer defaultIssuer;
 
   /** The imports that have begun but not finished, by the issuer's ID in the snapshot. */
   private final Map<String, UnfinishedImport> unfinishedImports = new HashMap<>();
 
-  /**
-   * What the comparison after a failed write must know, to tell whether the write left the mount
-   * with the wrong default issuer.
-   */
+  /** Lets the comparison after a failed write tell whether it left the wrong default issuer. */
   private record UnfinishedImport(Optional<String> defaultIdBefore) {}
 
   /**
@@ -239,11 +233,13 @@ final class PkiIssuers {
       return differenceOfMissingItem(issuer.id());
     }
     if (remainsMissing(issuer)) {
+      // A missing issuer can't become the default, so write nothing and only report it.
       return Difference.SAME.plusOmissions(
           List.of(
               OmissionReason.ISSUER_NOT_RECOVERED.noteAbout(oldMountPath.append(nameOf(issuer)))));
     }
     if (!liveIssuers.liveIdOf(issuer.id()).equals(currentId)) {
+      // The hash stops the write if somebody chooses another default after planning.
       return Difference.of(State.DIFFERENT, List.of(SideEffect.SETS_DEFAULT_ISSUER.note()))
           .plusLiveValuesHash(currentId.get());
     }
@@ -265,10 +261,7 @@ final class PkiIssuers {
     return new DifferenceAndWrite(differenceOf(issuer), () -> write(issuer));
   }
 
-  /**
-   * Compares an issuer from the snapshot with the running cluster. An issuer whose certificate
-   * exists without its private key counts as missing, because it can't issue certificates.
-   */
+  /** An issuer without its private key counts as missing, because it can't issue certificates. */
   private Difference differenceOf(StoredIssuer issuer) throws IOException, InterruptedException {
     if (liveIssuers.isNameTaken(issuer)) {
       return Difference.wontWrite(ItemProblem.ISSUER_NAME_IN_USE.note());
@@ -332,10 +325,7 @@ final class PkiIssuers {
     return changes;
   }
 
-  /**
-   * Notes the roles that refer to the issuer by its old ID, which isn't recovered. They can't issue
-   * certificates once the issuer has a new ID.
-   */
+  /** Notes the roles that can't issue certificates after the import, as they use the old ID. */
   private List<Note> newIdNotesFor(StoredIssuer issuer) {
     List<FullPath> roles =
         PkiItems.recordsUnder(records, "role/").entrySet().stream()

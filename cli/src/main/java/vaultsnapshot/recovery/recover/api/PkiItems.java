@@ -25,10 +25,7 @@ import vaultsnapshot.recovery.write.api.MountClient;
 import vaultsnapshot.recovery.write.api.PkiComparer;
 import vaultsnapshot.recovery.write.api.ServerProducts;
 
-/**
- * The items of a PKI engine in a snapshot, in the order in which they are written: issuers, keys
- * without a certificate, and roles.
- */
+/** A snapshot's PKI items, in the order of writing: issuers, keys without a certificate, roles. */
 public final class PkiItems implements EngineItems {
   private static final Pattern RECORD_KEY_PATTERN =
       Pattern.compile("config/(issuer/.+|key/.+|issuers|ca_bundle|cluster|crl)|urls|role/.+");
@@ -39,7 +36,7 @@ public final class PkiItems implements EngineItems {
   private final PkiIssuers issuers;
   private final PkiRoles roles;
 
-  /** Unlike the first predicate, {@code isSelected} is also true for items that a pause writes. */
+  /** {@code isSelected} is true for any item that this run recovers, even in a pause. */
   PkiItems(
       Map<String, JsonObject> records,
       MountClient mountClient,
