@@ -15,8 +15,8 @@ import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.RootTokens;
 
 /**
- * How the operator can log in after a restore. Even a rewrite may keep nothing, because a
- * self-initialized cluster has neither a root token nor recovery keys to keep.
+ * How the operator can log in after a restore. If the snapshot is rewritten for the target's seal,
+ * the target keeps its root tokens and keys, but a self-initialized cluster has neither.
  *
  * @param keepsRootTokens whether the target cluster has root tokens, and they stay valid
  * @param carriedOverRootTokens the target cluster's root tokens that stay valid although the
@@ -50,7 +50,6 @@ public record AccessAfterRestore(
     Optional<List<String>> loginMethods =
         losesToken ? restoredLogins.describeLoginMethods() : Optional.empty();
 
-    // The target keeps its unseal or recovery keys and root tokens only in a rewritten snapshot.
     if (!(payload instanceof RewrittenPayload rewritten)) {
       return new AccessAfterRestore(
           /* keepsRootTokens= */ false,

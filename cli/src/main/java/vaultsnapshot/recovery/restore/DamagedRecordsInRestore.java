@@ -40,6 +40,7 @@ public record DamagedRecordsInRestore(
     BestEffortChecks clusterChecks = new BestEffortChecks();
     AtomicReference<Optional<DecryptionScan>> result = new AtomicReference<>(Optional.empty());
     List<DamagedRecord> clusterRecords = new ArrayList<>();
+    // Another thread scans the target while this one scans the source, and run() awaits both.
     ParallelCalls.run(calls -> {
       calls.add(() ->
           tryScan(decrypted.target(), clusterChecks)
@@ -104,9 +105,9 @@ public record DamagedRecordsInRestore(
   }
 
   /**
-   * Removes the dropped leases from the payload, given the views from {@link
-   * #withoutDamagedRecords}. Dropping any other record could grant access: a missing policy loses
-   * its denials, and a missing entity lets a disabled user log in.
+   * Takes the result of {@link #withoutDamagedRecords}, but the new archive has the other hidden
+   * records again. Dropping those could grant access: a missing policy loses its denials, and a
+   * missing entity lets a disabled user log in.
    */
   public SameSealPayload withoutDamagedLeases(SameSealPayload payload, DecryptedSnapshots views)
       throws IOException {
@@ -141,7 +142,7 @@ public record DamagedRecordsInRestore(
         result.policyCheck().withoutPolicies(paths));
   }
 
-  /** Fails if a damaged record can seal the cluster, and the predicate accepts its storage key. */
+  /** Fails if the upload has a damaged record that can seal the cluster. Dropped leases can't. */
   public void requireNoUnsealRisk(Predicate<String> isUploaded) throws DamagedArchiveException {
     List<DamagedRecord> risky =
         snapshotDamage().unsealRisks().stream()

@@ -20,7 +20,7 @@ import vaultsnapshot.vault.LogicalApi;
 final class DeclarationsReader {
   private DeclarationsReader() {}
 
-  /** Returns nothing if there is no fresh snapshot, and the API denies the token. */
+  /** Uses the API if there is no fresh snapshot. The result is empty if it denies the token. */
   static Optional<ConfigFileDeclarations> read(
       LogicalApi api, TargetCluster target, Optional<UnsealedSnapshot> freshSnapshot)
       throws IOException, InterruptedException {

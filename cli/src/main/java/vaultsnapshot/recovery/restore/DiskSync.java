@@ -30,7 +30,7 @@ public final class DiskSync {
         throw failure;
       }
     }
-    trySyncDirectory(file.toAbsolutePath().resolveSibling(""));
+    trySyncDirectory(file.toAbsolutePath().resolveSibling("")); // The parent, but never null.
   }
 
   /** Tries to sync a directory, which stores the names of its new and renamed files. */

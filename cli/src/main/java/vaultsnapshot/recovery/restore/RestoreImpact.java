@@ -17,12 +17,11 @@ import vaultsnapshot.vault.LogicalApi;
 /**
  * Compares a snapshot with the servers' configuration files, external systems and clients, and
  * removes conflicts with those files from the payload. Most checks need the unseal keys. A check
- * that can't run never stops the restore.
+ * that can't run is skipped, and {@code skipReason} has the first reason.
  *
- * @param finalPayload the data to upload. If that could be checked, it lacks the audit devices and
- *     plugins that conflict with the configuration file
- * @param declarations the audit devices and plugins in the target's configuration file; empty if
- *     the CLI couldn't read them
+ * @param finalPayload the data to upload. If {@code isAdaptedToConfigFile}, it lacks the audit
+ *     devices and plugins that conflict with the configuration file
+ * @param declarations the audit devices and plugins in that file; empty if they couldn't be read
  * @param consequences the effects on clients and external systems; empty if the snapshot isn't
  *     decrypted, and with {@code --copy}, because a copy doesn't affect them
  * @param isAuthentic whether the CLI has verified that the snapshot wasn't tampered with
@@ -111,7 +110,7 @@ public record RestoreImpact(
         && ServerVersion.lastInstalled(decrypted.source().get()).isOlderThan(recorded);
   }
 
-  /** Returns nothing if conflicts with the configuration file may remain. A rewrite has none. */
+  /** Returns nothing if conflicts may remain. A snapshot rewritten for the target has none. */
   private static Optional<RestorePayload> tryRemoveConflicts(
       RestorePayload payload,
       Optional<ConfigFileDeclarations> declarations,

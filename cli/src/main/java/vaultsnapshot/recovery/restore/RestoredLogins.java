@@ -63,7 +63,7 @@ record RestoredLogins(
     }
     List<String> logins = new ArrayList<>();
     for (Mount mount : snapshot.get().namespace("").mounts()) {
-      // The only auth method that is always supported is the built-in token method.
+      // Skip the token method, which is the only auth method that needs no plugin catalog entry.
       if (mount.isAuthMethod() && !mount.needsNoCatalogEntry()) {
         logins.add("%s (%s)".formatted(mount.path(), mount.type()));
       }

@@ -40,7 +40,7 @@ public record SameSealPayload(
     this(incomingSnapshot, archiveOpener, sizeBytes, report, keepsRecoveryKeys, List.of());
   }
 
-  /** Returns this restore with the cluster's unseal keys. The caller zeroes them afterwards. */
+  /** The caller zeroes the keys afterwards. */
   public SameSealPayload withUnsealKeys(List<byte[]> keys) {
     return new SameSealPayload(
         incomingSnapshot, archiveOpener, sizeBytes, report, keepsRecoveryKeys, keys);

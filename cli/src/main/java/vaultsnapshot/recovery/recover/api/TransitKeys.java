@@ -45,7 +45,7 @@ final class TransitKeys implements EngineItems {
     return new ApiItem(
             name,
             target -> compare(target, backup.read()),
-            () -> TransitComparer.KEY_MISSING_DIFFERENCE)
+            /* differenceIfNoMount= */ () -> TransitComparer.KEY_MISSING_DIFFERENCE)
         .plusOmissionNotes(() ->
             products.lostFieldNotes(
                 ProductDifferences.TRANSIT, TransitComparer.storedKeyOf(backup.read())));
@@ -60,6 +60,7 @@ final class TransitKeys implements EngineItems {
       Note reason = ItemProblem.DIFFERENT_KEY.note(ItemProblem.IN_OTHER_MOUNT);
       result = DifferenceAndWrite.withNoOpWrite(Difference.wontWrite(reason));
     }
+    // IdChanges also lists what an item needs to work: here, keys in an external KMS.
     Set<String> dependencies =
         ItemDependencies.externalKeyPathsOf(context.oldMount, TransitComparer.storedKeyOf(backup));
     return new DifferenceAndWrite(

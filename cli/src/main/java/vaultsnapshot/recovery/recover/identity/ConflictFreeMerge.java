@@ -20,9 +20,9 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
- * Repeats {@code undo}'s merge of entities and groups until no requested one has a new conflict,
- * leaving out each one that does. Recovering one in part, such as without a conflicting alias,
- * would be worse: through the API it would get a new ID, and the next run would take it for a
+ * Runs {@code undo}'s merge, leaves out each requested identity that has a conflict, and repeats
+ * until no new conflict appears. A partial recovery, such as without a conflicting alias, would be
+ * worse: through the API the identity would get a new ID, and the next run would take it for a
  * different identity with the same name.
  *
  * @param refusedPaths the paths that other checks have refused
@@ -35,12 +35,7 @@ record ConflictFreeMerge(
     Map<String, Identity> requestedByPath,
     Set<String> refusedPaths,
     DroppedPaths dropped) {
-  /**
-   * The result of the last merge.
-   *
-   * @param conflictsById the conflict of each entity or group that was left out, by its ID in the
-   *     snapshot
-   */
+  /** The last merge, and the conflict of each identity that was left out, by its original ID. */
   record MergeOutcome(
       IdentityStore beforeMerge,
       MergedIdentities merged,
@@ -69,7 +64,7 @@ record ConflictFreeMerge(
     }
   }
 
-  /** Returns the first conflict of each requested entity and group, by its ID in the snapshot. */
+  /** Returns the first conflict of each requested identity, by its original ID. */
   private Map<String, UnrevertedChange> conflictsOfRequested(MergedIdentities merged) {
     Map<String, UnrevertedChange> conflictsByMergedId = new HashMap<>();
     for (UnrevertedChange change : merged.mergeResult().unrevertedChanges()) {
@@ -106,8 +101,9 @@ record ConflictFreeMerge(
         Stream.concat(refusedPaths.stream(), request.selection().exclusions().stream())
             .map(FullPath::new)
             .collect(Collectors.toCollection(HashSet::new));
-    // Names can contain slashes. In an UndoSelection, excluding the group /dev would also exclude
-    // the group /dev/eu, but 'recover' means only /dev. So pass such exclusions as exact paths.
+    // Names can contain slashes. An UndoSelection's paths and exclusions also match as prefixes, so
+    // excluding the group /dev would exclude a selected group /dev/eu. Only its listed and dropped
+    // paths match exactly, so the selection and such exclusions are passed as those.
     Set<FullPath> selectedAndParents =
         selectedPaths.stream()
             .flatMap(path -> path.selfAndParents().stream())

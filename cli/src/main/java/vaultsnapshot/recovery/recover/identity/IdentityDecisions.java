@@ -34,14 +34,17 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.write.IdentityComparer;
 import vaultsnapshot.recovery.write.IdentityRouter;
 
-/** Turns a merge of entities and groups into one {@link Decision} for each entry of the plan. */
+/**
+ * Turns a merge of entities and groups into one {@link Decision} for each entry of the plan.
+ * Omissions are notes on the parts that are left out, and problems also make the command fail.
+ */
 final class IdentityDecisions {
   private final RecoveryRequest request;
   private final FullPath mountPath;
   private final IdentityComparer comparer;
   private final PlanDraft draft;
 
-  /** The merge whose writes this run applies. */
+  /** The merge whose writes this run applies. It keeps the original IDs only in a pause. */
   private final MergeOutcome outcome;
 
   /** Shows what only {@code --overwrite} would write. With that option, it is {@link #outcome}. */
@@ -51,7 +54,6 @@ final class IdentityDecisions {
   private final Map<String, List<UnrevertedChange>> unrevertedById;
   private final Map<FullPath, Set<FullPath>> cyclicSubgroups;
 
-  /** What the plan says about a requested entity, group or local alias. */
   private enum Verdict {
     /** A conflict, such as a name that is taken, prevents its recovery. */
     BLOCKED,
@@ -83,14 +85,12 @@ final class IdentityDecisions {
   }
 
   /**
-   * Adds a decision for each requested entity and group, and returns the IDs that each covers.
-   *
-   * @param requestedByPath the snapshot's identities by full path. A local alias maps to its entity
+   * Adds a decision for each requested identity, and returns the IDs that each covers, by its key
+   * in the draft. In {@code requestedByPath}, the path of a local alias maps to its entity.
    */
   Map<String, Set<String>> addToDraft(Map<String, Identity> requestedByPath) {
     Map<String, Set<String>> idsByDraftKey = new TreeMap<>();
-    // A write is listed once, even if the user requests two local aliases of the same entity. So it
-    // is removed from this map, which is a copy.
+    // Two requested local aliases can share an entity, whose write only the first one lists.
     Map<String, List<WantedWrite.EntityOrGroup>> unlisted = outcome.merged().writesById();
     requestedByPath.forEach((path, original) -> {
       String id = outcome.merged().idAfterMerge(original);
@@ -245,7 +245,7 @@ final class IdentityDecisions {
   }
 
   /**
-   * Notes that an identity with the same name but another ID stands in for the original. With
+   * Notes that a <em>copy</em>, with the same name but another ID, stands in for the original. With
    * {@code --overwrite}, a pause could bring back the original ID, unless it is another cluster's.
    */
   private Difference withRecreatedIdNote(Difference difference) {
@@ -274,10 +274,7 @@ final class IdentityDecisions {
             original.toRecordWithoutStorageKey(), current.get().toRecordWithoutStorageKey());
   }
 
-  /**
-   * Notes the memberships and aliases that aren't recovered, or go to a recreated identity. The
-   * stored note codes call a recreated identity a copy, and another of the same name a namesake.
-   */
+  /** Notes the memberships and aliases that aren't recovered, or go to a recreated identity. */
   private Difference withUnrevertedChangeNotes(Difference difference, Identity original) {
     String id = outcome.merged().idAfterMerge(original);
     List<Note> omissions = new ArrayList<>();
@@ -285,6 +282,7 @@ final class IdentityDecisions {
     List<Note> recreatedIdNotes = new ArrayList<>();
     for (UnrevertedChange change : unrevertedById.getOrDefault(id, List.of())) {
       switch (change.reason()) {
+        // A namesake has the original's name, but isn't accepted as its copy.
         case LINK_TO_NAMESAKE -> problems.add(change.asNote());
         case LINKED_TO_COPY ->
             recreatedIdNotes.add(

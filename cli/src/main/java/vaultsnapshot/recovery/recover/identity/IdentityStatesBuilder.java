@@ -28,9 +28,7 @@ final class IdentityStatesBuilder {
 
   private final Map<String, MountState> oldAuthMethodsByUuid = new HashMap<>();
 
-  /**
-   * Those of {@link #oldAuthMethodsByUuid} that the running cluster may have, or this run recovers.
-   */
+  /** The snapshot's auth methods that this run recovers, or that the cluster may still have. */
   private final Map<String, MountState> currentAuthMethodsByUuid = new HashMap<>();
 
   IdentityStatesBuilder(

@@ -19,10 +19,8 @@ import vaultsnapshot.recovery.write.IdentityRouter;
 /** Describes what one merge changes in the running cluster to recover an entity or group. */
 record IdentityWriteDescriber(FullPath mountPath, IdentityComparer comparer, MergeOutcome outcome) {
   /**
-   * Returns the difference for the plan entry of an entity or group in the snapshot.
-   *
-   * @param writes its write, and the removals of the identities that it replaces
-   * @param stateIfDifferent the result's state, such as {@code MISSING}, unless nothing differs
+   * Describes the writes that recover {@code original} and remove any identities that it replaces.
+   * The state starts as {@code SAME}. The first remark or diff makes it {@code stateIfDifferent}.
    */
   Difference describe(
       Identity original, List<WantedWrite.EntityOrGroup> writes, State stateIfDifferent) {
@@ -39,7 +37,7 @@ record IdentityWriteDescriber(FullPath mountPath, IdentityComparer comparer, Mer
     SideEffect gain = original.isEntity() ? SideEffect.JOINS_GROUPS : SideEffect.REGAINS_SUBGROUPS;
     List<Note> gainRemarks =
         gain.noteIfAny(gainedGroups.stream().map(Identity::name).sorted().toList());
-    // Add the gained groups to the hash too, so that a membership change after planning shows.
+    // The hash reveals changes after planning, so it must cover the gained groups too.
     difference =
         difference
             .plusRemarks(stateIfDifferent, gainRemarks)
@@ -49,7 +47,7 @@ record IdentityWriteDescriber(FullPath mountPath, IdentityComparer comparer, Mer
     if (outcome.replacesSameNamed(original)) {
       return difference.asRecreated();
     }
-    // Flag what a pause would recover more exactly. The NEW_ID remark only covers missing items.
+    // Flag any write that only a pause makes exactly, even to an existing identity's aliases.
     boolean getsNewId = !keepsIds && writes.stream().anyMatch(IdentityRouter::needsPause);
     return getsNewId ? difference.plusFlag(WriteFlag.GETS_NEW_ID) : difference;
   }

@@ -20,9 +20,9 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.write.api.MountClient;
 
 /**
- * Reads the selected entities and groups from the running cluster through the API. It also reads
- * the related ones that the merge needs: entities and groups with the same names, members,
- * containing groups, and the current owners of the aliases.
+ * Reads the current state of the requested <em>originals</em>, which are a snapshot's entities and
+ * groups, through the API. It also reads the related ones that the merge needs: those with the same
+ * names, members, containing groups, and the current owners of the aliases.
  */
 final class LiveIdentityReader {
   /** From this many members on, listing all entities once is faster than reading each member. */
@@ -61,7 +61,7 @@ final class LiveIdentityReader {
       Runnable onProgress)
       throws IOException, InterruptedException {
     Optional<Set<String>> entityIds = Optional.empty();
-    if (selected.stream().mapToInt(group -> group.internalMemberIds().size()).sum()
+    if (selected.stream().mapToInt(each -> each.internalMemberIds().size()).sum()
         >= LISTING_THRESHOLD) {
       entityIds =
           IoSupplier.emptyOnPermanentFailure(

@@ -23,10 +23,9 @@ import vaultsnapshot.vault.LogicalApi;
 /**
  * The planned writes to the entities and groups of one namespace.
  *
- * @param idsByDraftKey the IDs of the entities and groups that each decision covers. A draft key is
- *     normally the item's full path
- * @param snapshotForPause a fresh snapshot of the running cluster; empty if the writes can't be
- *     made in a pause
+ * @param idsByDraftKey the IDs that each entry of the {@link PlanDraft} covers. An entry's key is
+ *     its full path, with a suffix only if two entries share that path
+ * @param snapshotForPause a fresh snapshot of the cluster; empty if only the API can write these
  */
 public record PlannedIdentities(
     NamespacedMount mount,
@@ -60,6 +59,7 @@ public record PlannedIdentities(
     }
   }
 
+  /** Call this only if the writes aren't assigned to the pause. */
   public List<WriteStep> apiSteps(
       Map<String, PlannedChange> changesByDraftKey, OperatorAccess operator, LogicalApi api) {
     Map<String, List<PlannedChange>> changesById = new HashMap<>();
@@ -74,7 +74,7 @@ public record PlannedIdentities(
             currentIdentities,
             writes,
             changesById,
-            path -> changesByDraftKey.containsKey(path.text()),
+            /* isPathRewritten= */ path -> changesByDraftKey.containsKey(path.text()),
             operator,
             () -> api)
         .build();

@@ -26,7 +26,7 @@ public record Decision(Action action, Difference difference) {
     NONE,
     /** The item needs no write, but Vault will delete it, as after {@code delete_version_after}. */
     LET_EXPIRE,
-    /** The item can't be written. The remarks of the decision's {@code Difference} say why. */
+    /** The item can't be written. The remarks say why. */
     REFUSE
   }
 
@@ -57,7 +57,7 @@ public record Decision(Action action, Difference difference) {
   }
 
   private static Action actionForMatchingItem(Difference difference, boolean mayReplace) {
-    // A problem is a part that differs but can't be written. A remark here announces an expiry.
+    // SAME only means that no write would help. Problems can remain, and a remark means an expiry.
     if (!mayReplace && !difference.problems().isEmpty()) {
       return Action.KEEP_CURRENT;
     }

@@ -9,8 +9,8 @@ import vaultsnapshot.recovery.snapshot.kv.KvVersion;
 /**
  * Which fields and version of a single KV secret the user has chosen to recover.
  *
- * <p>{@code SecretEdit} applies the choice to the current value. Choosing a live version opens no
- * snapshot, so a saved plan has no secret key for its MACs, and they must not cover secret values.
+ * <p>{@code SecretEdit} applies the choice to the current value. A live version needs no snapshot,
+ * so a saved plan for it has no secret key, and that plan's MACs must not cover secret values.
  *
  * @param fields the top-level fields to recover, or an empty list for the whole value
  * @param liveVersion a version that the running cluster retains, to recover instead of a snapshot's

@@ -59,7 +59,7 @@ public final class PlanDraft {
   /** The pause's items that the API would have written if the run needed no pause. */
   private final Set<String> apiWritableKeys = new HashSet<>();
 
-  /** Creates a draft that records no decision for the items at the dropped paths. */
+  /** Items that the prompt or a saved plan has {@code dropped} get no decision. */
   public PlanDraft(RecoveryRequest request, DroppedPaths dropped, Runnable onCompared) {
     this(request, dropped, onCompared, new PathMatches());
   }
@@ -83,7 +83,7 @@ public final class PlanDraft {
     return copy;
   }
 
-  /** Records the decision for a compared item. An unchanged item is only counted. */
+  /** Only counts an unchanged item. {@code hasExactPath} means not just selected by a prefix. */
   public void add(String key, Difference difference, boolean hasExactPath, IdChanges changes) {
     boolean mayOverwrite =
         request.allowsOverwrite()
@@ -118,7 +118,7 @@ public final class PlanDraft {
     }
   }
 
-  /** Refuses an item, even if it was already planned. */
+  /** Reports an item as failed instead of writing it, even if it was already planned. */
   public void refuse(String key, Note reason) {
     refuse(key, List.of(reason));
   }
@@ -137,7 +137,7 @@ public final class PlanDraft {
     return new FullPath(key.replace(SHARED_PATH_SUFFIX, ""));
   }
 
-  /** Changes an item's difference, such as by adding a note, unless the item is kept or refused. */
+  /** Changes an item's difference, unless its action is {@code KEEP_CURRENT} or {@code REFUSE}. */
   public void amend(String key, UnaryOperator<Difference> change) {
     Decision old = decisions.getOrDefault(key, new Decision(Decision.Action.NONE, Difference.SAME));
     if (old.isWrittenOrSame()) {
@@ -222,7 +222,7 @@ public final class PlanDraft {
     return decisions.keySet().stream().anyMatch(key -> key.startsWith(prefix) && willWrite(key));
   }
 
-  /** Returns the input for the reference check. An unwritten item has only its dependencies. */
+  /** Feeds the check for broken references. An unwritten item keeps only the IDs it depends on. */
   public Map<String, IdChanges> idChanges() {
     Map<String, IdChanges> changesByKey = new HashMap<>(idChangesByKey);
     changesByKey.replaceAll((key, change) -> willWrite(key) ? change : change.dependenciesOnly());

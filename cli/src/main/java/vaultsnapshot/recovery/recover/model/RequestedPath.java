@@ -12,8 +12,7 @@ import vaultsnapshot.recovery.snapshot.names.PolicyName;
 /**
  * A path that the user has asked to recover.
  *
- * @param path the Vault path in the snapshot. With a trailing slash, it selects everything under a
- *     prefix or in a mount
+ * @param path the Vault path in the snapshot. With a trailing slash, it selects all items below it
  * @param target the Vault path to write to. It differs from the source path only with {@code --to}
  * @param onlyPlace whether to only move a mount back to this path, without recovering its contents.
  *     Only a {@code --paths} file sets it, and saved plans store this name
@@ -90,8 +89,8 @@ public record RequestedPath(String path, String target, boolean onlyPlace) {
   }
 
   /**
-   * Normalizes the part after the namespace {@code prefix}, as {@link #of} does, once the snapshot
-   * reveals it. Skips a mount move, the namespace itself, and a target outside the namespace.
+   * Repeats {@link #of} on the part after the namespace {@code prefix}, which is known only once
+   * the snapshot is open. Skips a mount move, the namespace itself, and a target outside it.
    */
   public RequestedPath normalizedInNamespace(String prefix) {
     if (onlyPlace || path.equals(prefix) || !target.startsWith(prefix)) {

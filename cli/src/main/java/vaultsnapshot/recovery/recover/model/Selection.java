@@ -22,7 +22,7 @@ public final class Selection {
   public Selection(Collection<RequestedPath> paths, Collection<String> exclusions) {
     this.paths = paths.stream().distinct().toList();
     this.exclusions = Set.copyOf(exclusions);
-    // A path that only moves a mount back to its place selects no items.
+    // An onlyPlace path just moves a mount back, and selects none of its items.
     paths.stream().filter(path -> !path.onlyPlace()).forEach(path -> byPath.put(path.path(), path));
   }
 

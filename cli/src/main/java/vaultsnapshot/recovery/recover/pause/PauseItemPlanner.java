@@ -79,8 +79,8 @@ final class PauseItemPlanner {
         new RecordComparison(Optional.of(item), current, wantsOldCredentials);
     Difference difference = comparison.difference();
     if (isNeededByIssuer && item.isSettings()) {
-      // These settings name the default issuer or key, and the engine has none now. Setting one
-      // replaces nothing, so it needs no --overwrite.
+      // An issuer needs these settings only if the engine now has no default issuer or key. Setting
+      // one replaces nothing, so it needs no --overwrite.
       difference = Difference.MISSING;
     } else if (replacesUnknownImplicitly(item, difference)) {
       difference = Difference.wontWrite(MergeSkipReason.UNKNOWN_RECORD.note());
@@ -104,7 +104,7 @@ final class PauseItemPlanner {
 
   /**
    * A record of an unknown type, such as an external plugin's, is only overwritten if its exact
-   * path is on the command line. Neither a prefix nor a line in a file of paths is enough.
+   * path is on the command line. This detects a replacement by a prefix or a file of paths.
    */
   private boolean replacesUnknownImplicitly(StoredItem item, Difference difference) {
     boolean isUnknown = item.parsedKey().type().format() == RecordType.RecordFormat.UNKNOWN;
@@ -163,6 +163,7 @@ final class PauseItemPlanner {
     PauseItem pauseItem = PauseItem.of(path, currentMount, item, comparison);
     IdChanges idChanges = comparison.idChanges(mount);
     if (difference.state() == State.MISSING) {
+      // If this is OpenBao's config for an external KMS, its keys were deleted with it.
       idChanges =
           idChanges.plusDependencies(
               ItemDependencies.externalKeysDeletedWith(

@@ -39,7 +39,6 @@ public final class PausePlanner {
   final PlanDraft draft;
   public final IdIndexes idIndexes;
 
-  /** Tests whether a storage record's item could also be recovered through the API. */
   final BiPredicate<NamespacedMount, ParsedStorageKey> isWritableByApi;
 
   private final IoSupplier<ClusterWithSnapshot> clusterReader;
@@ -64,9 +63,8 @@ public final class PausePlanner {
   }
 
   /**
-   * Plans to recover a mount with all its storage records, except those of excluded items.
-   *
-   * @param isDataWritableByApi whether the API would write its data if the run needed no pause
+   * Plans all of a mount's storage records, except those of excluded items. The flag says whether
+   * the API would have written the data if the run needed no pause.
    */
   public void planWholeMount(NamespacedMount mount, boolean isDataWritableByApi)
       throws IOException, InterruptedException {
@@ -119,7 +117,7 @@ public final class PausePlanner {
         .toList();
   }
 
-  /** Recovers a disabled mount whole, not through the API, if it had data and its path is free. */
+  /** Takes over a disabled mount from the API planner, if it had data and its path is free. */
   public void planWholeMountIfDisabled(NamespacedMount mount)
       throws IOException, InterruptedException {
     SnapshotMounts now = currentMounts();
@@ -141,7 +139,7 @@ public final class PausePlanner {
     }
   }
 
-  /** Skips mounts that the running cluster doesn't have in the same namespace. */
+  /** Runs last, and only if the run may pause. Skips mounts that are gone from their namespace. */
   public void planApiItemsNeedingPause(Map<RequestedPath, NamespacedMount> paths)
       throws IOException, InterruptedException {
     Map<RequestedPath, NamespacedMount> stillMountedPaths = new LinkedHashMap<>();
