@@ -75,11 +75,12 @@ public record ServerSettingsImpact(
     if (decrypted.source().isPresent() && decrypted.target().isPresent()) {
       Keyring sourceKeyring = decrypted.source().get().keyring();
       Keyring targetKeyring = decrypted.target().get().keyring();
-      // A copy has unrelated keys, so its rollback reverts no rotation.
+      // Unrelated keyrings, as when rolling back an earlier restore --copy, show no rotation.
       return !sourceKeyring.hasAllKeysOf(targetKeyring)
           && sourceKeyring.sharesKeyWith(targetKeyring);
     }
     int term = comparison.snapshotOrigin().keyFingerprints().keyringTerm();
+    // Each rotation raises the term, which is 0 if unknown.
     return term > 0 && term < comparison.target().keyFingerprints().keyringTerm();
   }
 

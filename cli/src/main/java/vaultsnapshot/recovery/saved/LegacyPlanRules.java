@@ -10,13 +10,12 @@ import vaultsnapshot.recovery.plan.PlannedChange.Action;
 import vaultsnapshot.recovery.plan.SideEffect;
 
 /**
- * The exceptions that let a plan from an earlier version apply. docs/dev/formats.md lists the
- * versions. A new exception must recognize an older file by a MAC, never by a missing field alone,
- * because anyone can remove a field to hide it from the reviewer.
+ * The exceptions that let a plan from an earlier version apply. docs/dev/formats.md lists what each
+ * version's files lack. A new exception must recognize an older file by a MAC, never by a missing
+ * field alone, because anyone can remove a field to hide it from the reviewer. Only {@link
+ * #mayLackReplacedDiff} and the note {@code REGAINS_SUBGROUPS} have no such MAC.
  *
- * <p>The oldest format has no MAC of the exclusions. Some later ones add a <em>mark</em>, a string
- * in a MAC's input: to that MAC for role constraints, and to a change's MAC for the hash of a moved
- * mount, and for GitHub's and RADIUS's policies.
+ * <p>A <em>mark</em> is a string that a newer format adds to a MAC's input: see {@link PlanMacs}.
  *
  * @param macs the result of {@link #macsForFile} for this file
  */
@@ -74,7 +73,7 @@ record LegacyPlanRules(ApprovedPlan savedPlan, PlanMacs macs, boolean isUndo) {
           SideEffect.LOSES_ALIAS_MEMBERS ->
           isOldestFormat();
       case SideEffect.IN_MOVED_MOUNT -> isUndo && isOldestFormat();
-      // No MAC shows whether a file had this note, but the approved snapshot fixes the subgroups.
+      // Removing this note can't change the subgroups, which come from the approved snapshot.
       case SideEffect.REGAINS_SUBGROUPS -> isUndo;
       default -> false;
     };
@@ -123,7 +122,6 @@ record LegacyPlanRules(ApprovedPlan savedPlan, PlanMacs macs, boolean isUndo) {
                 && !diff.removed().isEmpty());
   }
 
-  /** Removing this field gains nothing, because {@link #macsForFile} then picks another key. */
   private boolean isOldestFormat() {
     return savedPlan.excludedMac().isEmpty();
   }

@@ -88,7 +88,6 @@ final class ReviewCheck {
         || legacyRules.acceptsExclusions();
   }
 
-  /** Returns whether the saved change shows all that the fresh change would do. */
   boolean wasReviewed(PlannedChange saved, PlannedChange fresh) {
     return matchesMacAndAction(saved, fresh)
         && saved.accessChange().isPresent() == fresh.accessChange().isPresent()
@@ -107,7 +106,7 @@ final class ReviewCheck {
         : wasReviewed(path, note);
   }
 
-  /** Returns whether the item's current values match the saved MAC, and the action is the same. */
+  /** Checks the saved MAC, and also the action unless the item is a KV secret without a version. */
   private boolean matchesMacAndAction(PlannedChange saved, PlannedChange fresh) {
     boolean matchesMac =
         savedPlan.matchesMac(fresh, macs.macOfChange(fresh)) || legacyRules.acceptsMac(fresh);
@@ -134,7 +133,7 @@ final class ReviewCheck {
                 .anyMatch(savedField -> includes(savedField, field)));
   }
 
-  /** The saved change must show all that differs from the entity or group that it replaces. */
+  /** Like {@link #coversFields}, for what differs from a replaced entity or group. */
   private static boolean coversReplacement(PlannedChange saved, PlannedChange fresh) {
     if (saved.diffFromReplacedItem().isEmpty()) {
       return fresh.diffFromReplacedItem().isEmpty() || LegacyPlanRules.mayLackReplacedDiff(fresh);
@@ -160,7 +159,7 @@ final class ReviewCheck {
     return Set.copyOf(superset).containsAll(subset);
   }
 
-  /** These notes explain to the user why the saved plan is outdated. */
+  /** These only explain why the saved plan is outdated, and don't decide whether it is. */
   List<Note> unreviewedNotes(PlannedChange fresh) {
     return fresh.notes().stream().filter(note -> !wasReviewed(fresh.path(), note)).toList();
   }
@@ -194,10 +193,9 @@ final class ReviewCheck {
   }
 
   /**
-   * Returns whether a notice of the fresh plan was reviewed or needs no review. Two notices need
-   * review, because the mount can have different readers: that the run enables a new mount, and
-   * that it writes to a different mount than the snapshot's. A saved notice about a new mount
-   * covers both, because an interrupted run may have enabled that mount.
+   * Only two notices need review, because the mount can have different readers: that the run
+   * enables a new mount, and that it writes to a different mount than the snapshot's. A saved
+   * notice about a new mount covers both, because an interrupted run may have enabled that mount.
    */
   boolean wasNoticeReviewed(Note fresh) {
     return !(fresh.is(PlanNotice.ENABLES_ENGINE) || fresh.is(PlanNotice.DIFFERENT_ENGINE))

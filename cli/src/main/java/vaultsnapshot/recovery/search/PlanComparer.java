@@ -32,12 +32,11 @@ public record PlanComparer(PlannedRecover older) {
     }
     try {
       if (older.request().kvChoice().isLimitedToFields()) {
-        // The request takes only some fields of a KV secret, so no others matter.
         return chosenFieldsDiffer(older.request(), newer);
       }
       if (newer.request().kvChoice().wantsAllMissingFields()) {
-        // The user wants only the fields that a KV secret lacks now, but the older plan is for the
-        // whole secret. So a difference counts only if it is in one of those fields.
+        // The user wants only the fields that a KV secret lacks now, so only those count. The older
+        // plan is for the whole secret, because each snapshot can have other fields.
         return writtenValuesDiffer(newer) && missingFieldsDiffer(newer);
       }
       return writtenValuesDiffer(newer);
@@ -106,9 +105,9 @@ public record PlanComparer(PlannedRecover older) {
       Change change, Set<FullPath> plannedPaths, Set<FullPath> keptPaths) {
     FullPath path = new FullPath(change.path());
     return switch (change.kind()) {
-      // A changed item counts, unless either plan keeps the cluster's current item instead.
+      // The diff has only requested paths, so a change counts unless a plan keeps the item as is.
       case CHANGED -> !keptPaths.contains(path);
-      // What only one snapshot has counts if it is a mount, or at or under a planned path.
+      // Both plans write the same paths, so outside of those only a mount can make a difference.
       case ADDED, DELETED ->
           change.isMount() || path.selfAndParents().stream().anyMatch(plannedPaths::contains);
     };

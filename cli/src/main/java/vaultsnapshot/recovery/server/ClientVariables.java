@@ -36,7 +36,7 @@ public final class ClientVariables {
     return environment;
   }
 
-  /** For vault and bao in another shell, which may have a namespace set even if this one hasn't. */
+  /** Returns commands for another shell. They always unset the namespace, which it may have set. */
   public String exportCommands(Map<String, String> userEnvironment) {
     Set<String> namesToUnset = new TreeSet<>(Set.of("VAULT_NAMESPACE", "BAO_NAMESPACE"));
     userEnvironment.keySet().stream()

@@ -84,6 +84,7 @@ public record ServerBinary(Path program, ServerVersion version) {
     ProcessBuilder builder =
         new ProcessBuilder(program.toString(), "version")
             .redirectError(ProcessBuilder.Redirect.DISCARD);
+    // Pass only PATH, so that the program sees none of the user's tokens or settings.
     builder.environment().keySet().retainAll(Set.of("PATH"));
     Process process = builder.start();
     process.getOutputStream().close();

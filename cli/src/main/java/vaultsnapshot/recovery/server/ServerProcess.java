@@ -43,7 +43,7 @@ final class ServerProcess implements AutoCloseable {
   private static final int MAX_LOG_LINES = 5;
   private static final int CLOSE_TIMEOUT_SECONDS = 20;
 
-  /** Ctrl-C can end the server first. Sleeping this long lets the interrupt replace the error. */
+  /** How long to wait before reporting the server's exit, in case Ctrl-C has caused it. */
   private static final Duration INTERRUPT_WAIT = Duration.ofSeconds(3);
 
   private final Process watchdog;

@@ -73,7 +73,6 @@ public final class TemporaryServer implements AutoCloseable {
     this.session = session;
   }
 
-  /** Starts an empty server in a new subdirectory of the given one. */
   public static TemporaryServer start(ServerBinary server, Path parentDirectory)
       throws IOException, InterruptedException {
     List<Integer> ports = findFreePorts();
@@ -163,18 +162,18 @@ public final class TemporaryServer implements AutoCloseable {
     }
   }
 
-  /** Loads a snapshot that was taken by {@code version}, and reports what was left out. */
+  /** Loads a snapshot, and reports what was left out. */
   public RewriteReport load(UnsealedSnapshot snapshot, ServerVersion version, Instant deadline)
       throws IOException, InterruptedException {
     VaultSession cluster = session.withDeadline(deadline);
     try (UnsealedSnapshot emptySnapshot = openSnapshotOfEmptyServer(cluster)) {
-      // This plugin catalog lists every plugin as built in, which the empty version stands for.
       RewrittenPayload payload =
           RewrittenPayload.prepare(
               snapshot,
               version,
               emptySnapshot,
               SnapshotRewriter.Purpose.ISOLATED_COPY,
+              // Claim that the server has every plugin built in, which is version "".
               /* plugins= */ _ -> Set.of(""),
               /* operatorAccessor= */ Optional.empty());
       TargetCluster target = TargetCluster.read(cluster);

@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 import vaultsnapshot.core.archive.ArchiveCursor;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
-/** A view of an archive that skips the records whose storage keys match {@code isLeftOut}. */
+/** A view of an archive without some records. Its checksums still cover all of the records. */
 public record FilteredArchive(SealedSnapshot.Archive unfilteredArchive, Predicate<String> isLeftOut)
     implements SealedSnapshot.Archive {
   @Override

@@ -19,6 +19,7 @@ import vaultsnapshot.recovery.snapshot.mounts.Mount;
  * @param storagePrefix the namespace's storage prefix; empty for the root namespace
  */
 public record MountTables(UnsealedSnapshot snapshot, String storagePrefix) {
+  /** Matches the entries of all {@link #TABLE_KEYS}, in any namespace and either format. */
   public static final String TABLE_KEY_REGEX =
       "(namespaces/[^/]+/)?core/(local-)?(mounts|auth)(/.*)?";
 

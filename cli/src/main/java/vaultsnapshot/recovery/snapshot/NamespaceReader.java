@@ -107,7 +107,6 @@ public final class NamespaceReader {
     return !Json.text(namespaceRecord, "unlock_key").orElse("").isEmpty();
   }
 
-  /** Returns whether the namespace is encrypted with its own keyring instead of the cluster's. */
   public static boolean hasSeparateKeyring(UnsealedSnapshot snapshot, String prefix) {
     return snapshot.rawCoreEntries().containsKey(prefix + Keyring.STORAGE_KEY)
         || hasDeletedKeyring(snapshot, prefix);
@@ -122,7 +121,7 @@ public final class NamespaceReader {
         return false;
       }
     }
-    // The prefix is namespaces/UUID/, and the parent's record of it ends in core/namespaces/UUID.
+    // For the prefix namespaces/UUID/, find the parent's record: .../core/namespaces/UUID.
     return snapshot.rawCoreEntries().keySet().stream()
         .anyMatch(key -> (key + "/").endsWith("core/" + prefix) && isBeingDeleted(snapshot, key));
   }
@@ -224,7 +223,6 @@ public final class NamespaceReader {
         .anyMatch(key -> !key.startsWith(storagePrefix + "core/"));
   }
 
-  /** Returns whether users have stored nothing in a mount. */
   public boolean isMountEmpty(Mount mount) throws IOException {
     String prefix = storagePrefixOf(mount);
     try (EntryReader reader = openEntryReader()) {

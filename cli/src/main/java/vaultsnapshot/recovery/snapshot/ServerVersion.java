@@ -37,7 +37,7 @@ public record ServerVersion(boolean isOpenBao, Optional<Version> number) {
     return new ServerVersion(isOpenBao(snapshot.rawCoreEntries().keySet()), number);
   }
 
-  // Each storageKeys below must have the keys in core/, plus VAULT_2_POLICY_KEY if it exists.
+  /** Like the methods below, needs the keys in core/, and {@link #VAULT_2_POLICY_KEY} if stored. */
   public static ServerVersion highestEverRun(Set<String> storageKeys) {
     return new ServerVersion(
         isOpenBao(storageKeys),
@@ -80,7 +80,6 @@ public record ServerVersion(boolean isOpenBao, Optional<Version> number) {
             || withoutSuffix(other.number.get()).compareTo(withoutSuffix(number.get())) > 0);
   }
 
-  /** Returns the version without its patch number, such as 2.7. */
   public ServerVersion withoutPatch() {
     return new ServerVersion(
         isOpenBao,

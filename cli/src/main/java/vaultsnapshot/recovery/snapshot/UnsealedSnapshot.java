@@ -100,8 +100,8 @@ public record UnsealedSnapshot(
   }
 
   /**
-   * Returns the keys for a test copy into this cluster. They depend on its combined Shamir key, or
-   * with auto-unseal on its stored recovery key, so a rekey changes them.
+   * Returns the keys that this snapshot's cluster gets as the target of {@code restore --copy}.
+   * They depend on its combined Shamir key or its stored recovery key, so a rekey changes them.
    */
   public KeysForTestCopy keysForTestCopy() throws IOException {
     return new KeysForTestCopy(
@@ -203,7 +203,6 @@ public record UnsealedSnapshot(
     return value == null ? Optional.empty() : Optional.of(decryptJson(key, value));
   }
 
-  /** Maps the decrypted JSON of one of {@link #rawCoreEntries} to a Java record. */
   public <T extends Record> Optional<T> readCoreAs(String key, Class<T> recordClass)
       throws IOException {
     Optional<JsonObject> json = readCoreJson(key);

@@ -40,7 +40,7 @@ final class MountTableCheck {
     if (tableSize.bytes() <= SAFE_FRACTION * limit.orElse(DEFAULT_LIMIT_BYTES)) {
       return Optional.empty();
     }
-    // A server has already stored any other table, but none has accepted one that the CLI built.
+    // Fail only for a table that the CLI built. A server has already stored an unchanged one.
     if (tableSize.isBuiltByCli() && limit.isPresent() && tableSize.bytes() > limit.get()) {
       throw new ExplainedException(
           ("The mount table would be %,d bytes, but this Vault limits a storage entry to"

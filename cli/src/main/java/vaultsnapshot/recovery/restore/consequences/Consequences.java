@@ -28,7 +28,7 @@ public record Consequences(
     SecretIdChanges secretIdChanges,
     boolean hasTransitKey) {
 
-  /** {@code targetSnapshot} is absent if it is unavailable, or the clusters are unrelated. */
+  /** The target's {@code current} data is absent if unavailable, or the clusters are unrelated. */
   public static Consequences of(
       UnsealedSnapshot snapshot, Optional<UnsealedSnapshot> targetSnapshot, Instant now)
       throws IOException, InterruptedException {

@@ -50,7 +50,7 @@ record ExternallyUsedSecrets(
    *
    * @param versions a fingerprint of each version, by version number. A transit key's versions
    *     start at 1, and any other key has only version 0
-   * @param oldestVersion the oldest version that hasn't been permanently deleted
+   * @param oldestVersion a transit key's oldest version that wasn't trimmed; unused for other keys
    */
   record CryptoKey(
       String path,

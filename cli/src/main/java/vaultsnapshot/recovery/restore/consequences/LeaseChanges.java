@@ -91,9 +91,9 @@ public record LeaseChanges(
         pendingIds.isEmpty() ? Map.of() : readChildIdsByToken(snapshot);
     Set<String> revokedIds = new HashSet<>();
     while (!pendingIds.isEmpty()) {
-      String name = pendingIds.remove();
-      if (revokedIds.add(name)) {
-        pendingIds.addAll(children.getOrDefault(name, List.of()));
+      String id = pendingIds.remove();
+      if (revokedIds.add(id)) {
+        pendingIds.addAll(children.getOrDefault(id, List.of()));
       }
     }
     return allLeases.stream()
@@ -128,7 +128,7 @@ public record LeaseChanges(
     return name.contains(".") ? name.substring(0, name.indexOf('.')) : name;
   }
 
-  /** Root tokens from operator init and generate-root have no lease, so they need this check. */
+  /** Finds the root tokens that have no lease, as from operator init, and no longer exist. */
   private static List<RootTokens.Token> revivedRootTokens(
       UnsealedSnapshot snapshot, UnsealedSnapshot current, Collection<Lease> leases)
       throws IOException {

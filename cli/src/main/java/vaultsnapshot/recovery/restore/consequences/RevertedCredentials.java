@@ -57,7 +57,7 @@ public record RevertedCredentials(
     List<String> passwords = new ArrayList<>();
     for (Map.Entry<String, Password> entry : current.passwords().entrySet()) {
       Password old = snapshot.passwords().get(entry.getKey());
-      // Leave out a role that is due for rotation, because it gets a new password anyway.
+      // Leave out a role whose rotation is overdue, because it gets a new password anyway.
       if (old != null
           && !old.isRotationOverdue(now)
           && revertsToOlderPassword(old, entry.getValue())) {
@@ -106,6 +106,7 @@ public record RevertedCredentials(
 
   private static List<String> missingNamespaces(String namespace, ExternallyUsedSecrets snapshot) {
     List<String> missing = new ArrayList<>();
+    // The path ends with a slash, so this adds the namespace itself after its parents.
     for (int end = namespace.indexOf('/'); end > 0; end = namespace.indexOf('/', end + 1)) {
       missing.add(namespace.substring(0, end));
     }
@@ -114,9 +115,9 @@ public record RevertedCredentials(
   }
 
   /**
-   * Returns whether the snapshot's copy of a key ({@code old}) has this version of the current key.
-   * Versions below {@code min_decryption_version} are stored only in the transit key's archive,
-   * which isn't read, so they are assumed to match.
+   * Returns whether the snapshot's copy of a key has this version. One below the lowest listed
+   * version ({@code min_decryption_version}) is assumed to match, because it is stored only in the
+   * transit key's archive, which isn't read.
    */
   private static boolean hasSameVersion(CryptoKey old, CryptoKey key, long version) {
     String fingerprint = old.versions().get(version);

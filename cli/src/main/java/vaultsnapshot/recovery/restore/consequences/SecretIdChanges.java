@@ -25,7 +25,7 @@ import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
  * What a restore does to the secret IDs of AppRoles.
  *
  * @param revivedIds the secret IDs that were destroyed or used up since the snapshot, and become
- *     valid again
+ *     valid again; also empty if the cluster's current data is unavailable
  * @param rolesNeedingNewIds the paths of the roles whose clients may need a new secret ID for their
  *     next login, because the role's secret IDs have a use limit, or some were created after the
  *     snapshot

@@ -90,9 +90,8 @@ public final class AutopilotTickGuard {
   }
 
   /**
-   * Waits until it is safe to send the last bytes. Unlike after {@link #awaitSafeMoment}, the
-   * caller must then send them at once. Doesn't wait at all if the wait would exceed the limit,
-   * because a shorter wait would only move autopilot's stop closer to the tick.
+   * Unlike after {@link #awaitSafeMoment}, no request may precede the last bytes. Skips a wait
+   * longer than {@code maxWait}, because a shorter one would only bring the stop nearer the tick.
    */
   public void awaitSafeMomentIfWithin(Duration limit) throws InterruptedException {
     Duration delay = delayUntilSafe(NARROW_MARGINS.widenedBy(networkSpeed.timeForRoundTrips(2)));

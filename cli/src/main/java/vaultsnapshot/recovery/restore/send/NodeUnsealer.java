@@ -32,7 +32,7 @@ final class NodeUnsealer {
     return unsealedAddresses.contains(node) && Collections.frequency(target.addresses(), node) == 1;
   }
 
-  /** Returns whether every node at a trusted address has been unsealed, now or earlier. */
+  /** Returns whether every trusted node has been found sealed and sent the keys, in any call. */
   boolean unsealNodes(List<byte[]> keys) throws IOException, InterruptedException {
     boolean areAllUnsealed = true;
     for (URI address : target.addresses()) {

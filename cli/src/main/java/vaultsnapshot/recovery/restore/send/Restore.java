@@ -56,7 +56,7 @@ public final class Restore {
   /** The caller's session. In a pause, it is pinned to the node that must receive the snapshot. */
   private final VaultSession callerSession;
 
-  /** It starts at the receiving node, but has no pin, because another node can become active. */
+  /** The caller's session without its pin, so that it can also reach a newly active node. */
   private final VaultSession receiverSession;
 
   private final TargetCluster target;
@@ -75,7 +75,7 @@ public final class Restore {
 
   private boolean nodeSealedItself;
 
-  /** When the active node began to respond only with errors. */
+  /** When the active node first responded with an error. A later success doesn't reset it. */
   private Optional<Instant> refusingSince = Optional.empty();
 
   /** The API address of the node that receives the snapshot, unless its listener redacts it. */
@@ -100,7 +100,6 @@ public final class Restore {
     this.activeNode = callerSession.node();
   }
 
-  /** Returns a session with the node that was most recently seen to be active. */
   public VaultSession session() {
     return receiverSession.withNode(activeNode);
   }
@@ -115,10 +114,10 @@ public final class Restore {
   }
 
   /**
-   * Returns the nodes that haven't reloaded their data by being unsealed, in the order in which to
-   * restart them. Until then, OpenBao's standbys use the policies and mounts from before the
-   * restore. {@link TargetCluster#addresses} has the active node last: once restarted, the standbys
-   * use the restored keys for cluster traffic, and can't reach a node that has the previous keys.
+   * Returns the nodes to restart, because OpenBao's standbys keep using the old policies and
+   * mounts. A node that was unsealed has already reloaded them. The active node comes last, as in
+   * {@link TargetCluster#addresses}: restarted standbys use the restored keys for cluster traffic,
+   * and can't reach a node that has the previous keys.
    */
   public List<URI> nodesToRestart() {
     return target.standbyAddresses().isEmpty()
@@ -127,8 +126,8 @@ public final class Restore {
   }
 
   /**
-   * Sends the snapshot, and waits until the node has applied it or has sealed itself. Afterwards,
-   * call {@link #unsealIfSealed} or {@link #confirmIfSealed}.
+   * Sends the snapshot, and waits until the node has applied it or has sealed itself. The
+   * restore has succeeded only once {@link #unsealIfSealed} or {@link #confirmIfSealed} returns.
    *
    * @param force whether to use {@code snapshot-force}, so that the node accepts a snapshot that
    *     its seal can't decrypt
@@ -184,8 +183,7 @@ public final class Restore {
 
   /**
    * Polls whether the snapshot has been applied, or the receiving node has sealed itself. It also
-   * checks whichever node is active now, because the receiving node can fail and another one take
-   * over.
+   * checks the active node, because another one takes over if the receiving node fails.
    *
    * @param startDeadline the time from which the cluster's old data means a failure
    */
@@ -252,10 +250,7 @@ public final class Restore {
     return NodeApi.of(shortTimeoutSession().client()).readLeaderAddress(activeNode.address());
   }
 
-  /**
-   * Returns true if the old data is still there. Persistent errors end the wait: a node whose audit
-   * device fails is active, but rejects every request.
-   */
+  /** Persistent errors end the wait: with a failed audit device, a node rejects every request. */
   private boolean activeNodeHasMarker() throws IOException, InterruptedException {
     try {
       return marker.existsOn(shortTimeoutSession().withNode(activeNode));

@@ -31,7 +31,6 @@ import vaultsnapshot.vault.SessionPinning;
  * only once the active node proves to still have the marker.
  */
 final class RestoreUpload {
-  /** How long to look for an active node that confirms a refusal. */
   private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(20);
 
   /** This is over a minute, so that a read can wait for a rate limit quota with that interval. */
@@ -49,7 +48,6 @@ final class RestoreUpload {
   /** Whether an upload was refused after its end was sent, and the marker is yet to be read. */
   private volatile boolean isRefusalUnconfirmed;
 
-  /** The upload reports its progress in {@code effect}, which matters most if it fails. */
   RestoreUpload(
       VaultSession uploadSession,
       TargetCluster target,
@@ -67,7 +65,8 @@ final class RestoreUpload {
 
   /**
    * Returns once a node has accepted the snapshot. Each attempt runs {@code beforeLastBytes}, which
-   * can fail it while nothing is restored yet. The unpinned session reads the marker.
+   * can fail it while nothing is restored yet. After a refusal, the unpinned session reads the
+   * marker, because another node may be active by then.
    */
   void run(
       VaultSession unpinned,
@@ -154,6 +153,7 @@ final class RestoreUpload {
     Instant start = poller.clock().instant();
     IoRunnable awaitDelivery =
         () -> poller.sleeper().sleep(networkSpeed.bufferDrainTime(elapsedSince(start)));
+    // The probes notice that a standby has closed the connection, before the end is sent.
     InputStream archive =
         mayReachStandby()
             ? StandbyRejection.withConnectionProbes(
@@ -170,7 +170,6 @@ final class RestoreUpload {
         });
   }
 
-  /** Returns the archive as a stream that makes the effect unclear as soon as its end is read. */
   private InputStream trackEnd(InputStream archive, long sizeBytes) {
     return new ProgressInputStream(
         archive,

@@ -38,7 +38,7 @@ public record DamagedRecord(
     ITEM_UNREADABLE,
     /** Comparisons don't need the record: a token, a lease, or an old version of a KV secret. */
     NOT_NEEDED,
-    /** Commands still see the record, so one that reads it fails. */
+    /** Unlike the others, the record isn't hidden from commands, so one that reads it fails. */
     COMMAND_FAILS
   }
 
@@ -58,7 +58,6 @@ public record DamagedRecord(
     return TerminalText.escapeLine(detail.isEmpty() ? path : "%s (%s)".formatted(path, detail));
   }
 
-  /** Returns the records' names, sorted, one per indented line. */
   public static String formatList(List<DamagedRecord> records) {
     return records.stream()
         .map(record -> "  " + record.displayName())

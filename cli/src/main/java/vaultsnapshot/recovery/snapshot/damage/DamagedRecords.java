@@ -45,7 +45,7 @@ public record DamagedRecords(List<DamagedRecord> records, boolean isInCluster) {
 
   /**
    * Saves time by skipping the records that are identical in {@code scanned}, if that is undamaged.
-   * It must come from {@link #viewWithoutDamage}, or its damage is unknown and gets skipped too.
+   * Pass a result of {@link #viewWithoutDamage}: any other snapshot is taken to be undamaged.
    */
   public static DamagedRecords findInSnapshot(UnsealedSnapshot snapshot, UnsealedSnapshot scanned)
       throws IOException {

@@ -33,7 +33,7 @@ final class EncryptionExpectations {
     ENCRYPTED_IF_HEADER,
     /** The record isn't checked: its namespace has its own keys, or is being deleted or damaged. */
     SKIPPED_NAMESPACE,
-    /** It is tried, but may fail to decrypt, like a large write's chunks or a disabled mount. */
+    /** A failure to decrypt isn't damage, as in a large write's chunks or a disabled mount. */
     ANY_FORM
   }
 

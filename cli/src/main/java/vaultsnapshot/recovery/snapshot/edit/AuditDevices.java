@@ -54,9 +54,8 @@ public final class AuditDevices {
   }
 
   /**
-   * Removes from the snapshot the audit devices that the target cluster must not get, and reports
-   * them. A device stays unless it conflicts with the target's configuration file, or only the
-   * source cluster's configuration file declares it.
+   * Removes and reports the devices that conflict with the target's configuration file, or that
+   * only the source cluster's file declares.
    */
   static void removeUnrestorable(
       UnsealedSnapshot snapshot,
@@ -70,6 +69,7 @@ public final class AuditDevices {
       for (JsonObject device : stored) {
         if (isDeclaredInConfigFile(device)
             && declaredByTarget.stream().anyMatch(other -> haveSameSettings(other, device))) {
+          // The target already writes to this device, so there is no prerequisite to report.
           kept.add(device);
         } else if (declaredByTarget.stream().anyMatch(other -> pathsOverlap(other, device))) {
           report.addSkipped(

@@ -102,12 +102,12 @@ public final class ConfigFileDeclarations {
         report);
   }
 
-  /** Removes the plugins declared in either the source's file or this one, but not in both. */
+  /** A registration conflicts if only the source's file, or only this one, declares its plugin. */
   void removeConflictingPlugins(UnsealedSnapshot snapshot, EntryEdits edits, RewriteReport report)
       throws IOException {
     List<Plugin> sourcePlugins = readFrom(snapshot).plugins;
     for (Plugin plugin : Plugin.registeredIn(snapshot.rawCoreEntries().keySet())) {
-      // Skip the registrations that the rewrite has already replaced with the target's own.
+      // SnapshotRewriter may already have replaced a registration with the target's. Keep those.
       if (plugins.contains(plugin) != sourcePlugins.contains(plugin)
           && !edits.isDeletedOrReplaced(plugin.registrationKey())) {
         edits.deleteKeyOrPrefix(plugin.registrationKey());
