@@ -54,7 +54,7 @@ final class EntryEdits implements RewrittenArchive.EntryWriter {
     droppedTokens = Optional.of(tokens);
   }
 
-  /** Returns whether the entry is removed and not replaced. Streamed replacements don't count. */
+  /** Returns whether the entry is removed and not put back. A streamed one counts as removed. */
   boolean isDeleted(String key) {
     return isDeletedOrReplaced(key) && !addedValueSize.containsKey(key);
   }
@@ -84,7 +84,7 @@ final class EntryEdits implements RewrittenArchive.EntryWriter {
     return Optional.ofNullable(addedValueSize.get(key));
   }
 
-  /** Replaces everything under a prefix with entries that may not fit in memory. */
+  /** Replaces a key, or everything under a prefix, with entries that may not fit in memory. */
   void replacePrefix(String prefix, RewrittenArchive.EntryWriter entries) {
     deleteKeyOrPrefix(prefix);
     addedWriters.put(prefix.getBytes(StandardCharsets.UTF_8), entries);
@@ -111,7 +111,7 @@ final class EntryEdits implements RewrittenArchive.EntryWriter {
     }
   }
 
-  /** Adding an entry first deletes its key, and tokens are dropped only after their leases. */
+  /** This set shows all edits: a put deletes its key, and tokens go only with deleted leases. */
   boolean isEmpty() {
     return deletedOrReplacedKeys.isEmpty();
   }

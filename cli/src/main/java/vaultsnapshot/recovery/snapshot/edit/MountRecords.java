@@ -36,10 +36,10 @@ final class MountRecords {
   private byte[] hash;
 
   /**
-   * Reads the records once, to get their size and hash.
+   * Reads the records once, to get their hash, and their size, which re-encryption doesn't change.
    *
    * @param valuesToRotate the encrypted values that replace those of static roles and library
-   *     check-outs, by storage key. They are marked as needing a rotation
+   *     check-outs, by storage key. They mark the passwords as needing a rotation
    */
   MountRecords(
       UnsealedSnapshot older,

@@ -17,7 +17,7 @@ import vaultsnapshot.recovery.snapshot.origin.SnapshotOrigin;
  * @param version empty if the plugin is built in, or was registered without a version
  */
 public record Plugin(String catalogPath, String version) {
-  /** Vault's pinned plugin versions override the mounts' own versions. */
+  /** These catalog keys hold pinned versions, which {@link PluginRequirements} applies. */
   static final String PIN_PREFIX = SnapshotRewriter.PLUGIN_CATALOG_PREFIX + "pinned/";
 
   private static final Pattern REGISTRATION_KEY =

@@ -50,6 +50,7 @@ record PluginRequirements(
     }
   }
 
+  /** Vault can pin a plugin to one version, which overrides the version that a mount names. */
   private Plugin withPinnedVersion(Plugin plugin) throws IOException {
     String pinKey = Plugin.PIN_PREFIX + plugin.catalogPath();
     if (edits.isDeletedOrReplaced(pinKey)) {

@@ -236,8 +236,7 @@ final class ProductConversion {
 
   /**
    * Converts one storage entry of an OpenBao SSH engine for Vault. Vault supports only one CA per
-   * engine, so only the default CA is kept. The other direction needs no conversion, because
-   * OpenBao migrates Vault's format by itself.
+   * engine, so only the default CA is kept. OpenBao migrates Vault's format by itself.
    */
   private void convertSsh(MountStorageEntry entry) throws IOException {
     if (entry.relativeKey().startsWith("config/issuer/")) {
@@ -245,9 +244,8 @@ final class ProductConversion {
       edits.deleteKeyOrPrefix(entry.storageKey());
     } else if (entry.relativeKey().matches("config/(issuers|migrationLog)")
         && !edits.isDeletedOrReplaced(entry.storageKey())) {
-      // config/issuers and config/migrationLog sort after the CAs, so all CAs have now been read.
-      // Either record triggers the conversion, because config/issuers is missing if no CA was ever
-      // the default.
+      // These two records sort after the CAs, so all CAs have now been read. Either triggers the
+      // conversion, because config/issuers is missing if no CA was ever the default.
       keepDefaultSshIssuer(entry);
     } else if (entry.relativeKey().startsWith("roles/")) {
       // Drop a role that uses a non-default CA, because in Vault it would sign with the wrong one.

@@ -96,7 +96,7 @@ record RestoreFilter(
     filterEntries(kept, conversion);
   }
 
-  /** Returns whether the source cluster keeps running. An isolated server is a copy too. */
+  /** Returns true for both a test copy and an isolated copy: the source keeps running. */
   private boolean isCopy() {
     return purpose != Purpose.MOVE;
   }
@@ -163,7 +163,7 @@ record RestoreFilter(
 
     Map<String, KeptMount> kept = new HashMap<>();
     for (Mount mount : mounts) {
-      // The same product also has the mounts that the source server made by itself, such as sys/.
+      // A server of the same product can run the source's internal mounts, such as sys/.
       boolean isPartOfTarget = scope.isSameProduct() && !mount.isUserMountedOrToken();
       if (isPartOfTarget || canRun(mount)) {
         kept.put(prefix + mount.storagePrefix(), new KeptMount(scope.path(), mount));

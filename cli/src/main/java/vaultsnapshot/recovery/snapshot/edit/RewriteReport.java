@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import vaultsnapshot.core.text.TerminalText;
 
-/** Lists what won't work in the target cluster as it did in the source, one line per reason. */
+/** Lists what a snapshot's rewrite drops, converts or leaves to the user, one line per reason. */
 public final class RewriteReport {
   private final Map<String, Set<String>> widenedAccess = new TreeMap<>();
   private final Map<String, Set<String>> prerequisites = new TreeMap<>();
@@ -26,7 +26,6 @@ public final class RewriteReport {
     prerequisites.computeIfAbsent(requirement, _ -> new TreeSet<>()).add(path);
   }
 
-  /** Reports data or a setting that the target cluster doesn't get. */
   void addSkipped(String reason, String path) {
     skipped.computeIfAbsent(reason, _ -> new TreeSet<>()).add(path);
   }
@@ -36,7 +35,6 @@ public final class RewriteReport {
     manualSteps.computeIfAbsent(task, _ -> new TreeSet<>()).add(path);
   }
 
-  /** Reports an item whose settings were converted, so that it works as before. */
   void addConversion(String change, String path) {
     conversions.computeIfAbsent(change, _ -> new TreeSet<>()).add(path);
   }

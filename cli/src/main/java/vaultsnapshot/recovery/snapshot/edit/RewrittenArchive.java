@@ -55,7 +55,7 @@ public final class RewrittenArchive {
   interface EntryWriter {
     void writeTo(OutputStream out) throws IOException;
 
-    /** Makes writes of the same sizes as {@link #writeTo}, with any content. */
+    /** Like {@link #writeTo}, but with any content: archives aren't compressed, so sizes match. */
     default void writeForSize(OutputStream out) throws IOException {
       writeTo(out);
     }

@@ -102,7 +102,6 @@ final class RotatedRecords {
     return fields;
   }
 
-  /** Blanks what a rotation changes in a database connection or static role. */
   private static JsonObject blankRotatedFields(JsonObject record) {
     record.remove(StalePasswords.NEEDS_ROTATION_FIELD);
     for (String part : List.of("connection_details", "static_account")) {

@@ -17,9 +17,8 @@ public final class SourceTrustCheck {
   private SourceTrustCheck() {}
 
   /**
-   * Fails unless the running cluster can trust and read the older snapshot's entries under these
-   * storage prefixes. Its {@link Provenance} must allow a pause, and the server's version must
-   * support their format.
+   * Fails unless the running cluster can trust the older snapshot's entries under these storage
+   * prefixes, and is the same product in the same or a newer version, so that it can read roles.
    */
   public static void requireTrusted(
       UnsealedSnapshot current, UnsealedSnapshot older, List<String> recoveredPrefixes)
@@ -28,13 +27,14 @@ public final class SourceTrustCheck {
     VersionGuard.between(older, current).requireCompatibleRoles();
   }
 
-  /** Runs the checks of {@link #requireTrusted}, except that of the versions. */
+  /** A snapshot that isn't authentic (proven unaltered) can still be trusted for some records. */
   static Provenance requireFromRunningCluster(
       UnsealedSnapshot current, UnsealedSnapshot older, List<String> recoveredPrefixes)
       throws IOException {
     Provenance provenance = Provenance.of(older, current);
     if (!provenance.isTrustedForMerge()) {
-      // The checksums have another seal key than the root key, and that key isn't the cluster's.
+      // True if the checksums and the root key have different seal keys, and the checksums' key
+      // isn't the cluster's.
       boolean hasUnknownChecksumsKey =
           older.authenticity() == Authenticity.TWO_SEAL_KEYS && !provenance.isAuthentic();
       throw new ExplainedException(

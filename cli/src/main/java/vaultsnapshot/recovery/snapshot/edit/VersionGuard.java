@@ -27,7 +27,7 @@ record VersionGuard(ServerVersion snapshotVersion, ServerVersion clusterVersion)
     }
   }
 
-  /** Fails unless the cluster can read the changes. A rotation adds no field that it lacks. */
+  /** Fails unless the cluster can read the changes. Rotations pass, as they add no new field. */
   void requireCompatible(SnapshotMerge.Changes changes, SnapshotMounts clusterMounts)
       throws IOException {
     requireSameProduct();

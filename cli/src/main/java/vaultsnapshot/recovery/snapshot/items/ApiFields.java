@@ -7,9 +7,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * How the API spells fields, and which are durations. A field has up to three names: the stored
- * one, the API's, and its {@link FieldRules#displayName}. JSON output and saved plans keep the
- * last, because scripts and earlier files rely on it.
+ * How the API spells fields, and which are durations. A field has up to three names: stored ({@code
+ * AllowedDNSSANs}), {@link FieldRules#displayName} ({@code allowed_dnssans}) and API ({@code
+ * allowed_dns_sans}). JSON output and saved plans keep the display name, because scripts and
+ * earlier files rely on it.
  */
 public final class ApiFields {
   private static final Map<String, String> IRREGULAR_NAMES =

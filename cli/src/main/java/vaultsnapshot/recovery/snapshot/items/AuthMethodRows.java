@@ -19,7 +19,9 @@ import vaultsnapshot.recovery.snapshot.mounts.AuthMethodKind;
  * a template for the API path, in which {@code $0} is the whole key. {@code json} is an item,
  * {@code settings} a configuration with defaults, and {@code routine} is only counted, under a
  * category. Diffs and plans hide values unless a call such as {@code showing} or {@code
- * jsonWithTokenSettings} allows them. {@link EngineRows} explains the rest of the format.
+ * jsonWithTokenSettings} allows them. Field names are separated by spaces. {@code
+ * withCredentialFor} takes a credential's fields, and then those of the account that it is valid
+ * for. {@link EngineRows} explains the rest of the format.
  */
 final class AuthMethodRows {
   private AuthMethodRows() {}

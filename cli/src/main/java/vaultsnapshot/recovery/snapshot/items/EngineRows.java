@@ -157,6 +157,7 @@ final class EngineRows {
             .showing("min_encryption_version deletion_allowed exportable soft_deleted")
             .showing("allow_plaintext_backup")
             .showingDurations("auto_rotate_period")
+            // The version counters count as credentials, because ciphertexts depend on them.
             .withCredentials("keys latest_version min_available_version")
             .withRotatedFields("archive_version archive_min_version")
             .notComparing("backup_info restore_info")
@@ -255,6 +256,7 @@ final class EngineRows {
             .notComparing("name static_account.schedule"));
   }
 
+  /** Rotated fields are all that a rotation changes, including its times. They aren't compared. */
   private static RecordType staticRole(String pathTemplate) {
     return json("static-role/(.+)", pathTemplate)
         .showing("static_account.username")

@@ -28,7 +28,7 @@ import vaultsnapshot.core.text.Json;
  *   <li>Go stores {@code null}, {@code ""}, 0, {@code false}, {@code []} or {@code {}} for a field
  *       that nobody has set, so these values are equal.
  *   <li>An entry of a map is never unset: {@code {"permit-pty": ""}} allows something. A nested
- *       object counts as a map unless the rules say that the server defines its fields.
+ *       object counts as a map unless it was passed to {@link #ignoreUnsetFieldsIn}.
  * </ul>
  *
  * <p>The methods that add rules take field names as one space-separated string. {@code a.b} is the
@@ -105,9 +105,9 @@ public final class FieldRules {
     return addFields(credentialFields, fields);
   }
 
-  FieldRules addCredentialGroup(String passwordFields, String otherFields) {
+  FieldRules addCredentialGroup(String passwordFields, String accountFieldNames) {
     Set<String> accountFields = new LinkedHashSet<>();
-    addFields(accountFields, otherFields);
+    addFields(accountFields, accountFieldNames);
     credentialGroups.add(
         new CredentialGroup(List.of(passwordFields.split(" ")), List.copyOf(accountFields)));
     return markCredentials(passwordFields);
@@ -135,7 +135,7 @@ public final class FieldRules {
     return addFields(freeFormMaps, field);
   }
 
-  /** Use this only for nested objects whose fields the server defines, without users' maps. */
+  /** Treats unset and missing fields in these objects as equal. They must hold no user's map. */
   FieldRules ignoreUnsetFieldsIn(String fields) {
     return addFields(fixedSchemaFields, fields);
   }
@@ -309,10 +309,10 @@ public final class FieldRules {
     if (isEmpty(one) && isEmpty(other)) {
       return true;
     }
-    if (one instanceof JsonObject entries && other instanceof JsonObject otherFields) {
-      return entries.keySet().equals(otherFields.keySet())
-          && entries.keySet().stream()
-              .allMatch(key -> isSame(entries.get(key), otherFields.get(key)));
+    if (one instanceof JsonObject fields && other instanceof JsonObject otherFields) {
+      return fields.keySet().equals(otherFields.keySet())
+          && fields.keySet().stream()
+              .allMatch(key -> isSame(fields.get(key), otherFields.get(key)));
     }
     return Json.equalsExactly(one, other);
   }

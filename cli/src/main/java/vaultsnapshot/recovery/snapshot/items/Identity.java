@@ -90,7 +90,6 @@ public final class Identity {
         .withAliases(alias.map(Alias::fromApi).stream());
   }
 
-  /** Copies string fields of an API response into the protobuf fields with the given numbers. */
   static ProtobufMessage textsToProtobuf(JsonObject apiJson, Map<String, Integer> fieldNumbers) {
     ProtobufMessage message = ProtobufMessage.empty();
     for (Map.Entry<String, Integer> field : fieldNumbers.entrySet()) {
@@ -214,7 +213,6 @@ public final class Identity {
         Stream.of(namePath()), aliases().stream().filter(Alias::isLocal).map(Alias::path));
   }
 
-  /** Returns the identity's by-ID API path, relative to {@code identity/}. */
   public String idPath() {
     return (isEntity() ? "entity/id/" : "group/id/") + id();
   }
@@ -308,9 +306,8 @@ public final class Identity {
   }
 
   /**
-   * Returns a copy with other {@link #settings}. The policies come from {@code settings}. Each
-   * other field that differs is copied as stored from {@code source}, which must have the new
-   * value.
+   * Returns a copy with other {@link #settings}. The policies come from {@code settings}. Any other
+   * changed field is copied as stored from {@code source}, which must have the new value.
    */
   public Identity withSettings(JsonObject settings, Identity source) {
     Map<String, Integer> fieldNumbers =
@@ -446,7 +443,7 @@ public final class Identity {
         && !one.fields().get(ALIAS_IDS_FIELD).equals(other.fields().get(ALIAS_IDS_FIELD));
   }
 
-  /** Compares as {@code diff} does. Each change leads from the later state back to this one. */
+  /** Returns the changes that turn the later state back into this one, by {@code diff}'s rules. */
   public ItemComparison changesFrom(Identity later) {
     return ItemComparison.backward(toRecordWithoutStorageKey(), later.toRecordWithoutStorageKey());
   }

@@ -106,7 +106,7 @@ public final class IdentityBucket {
     return identities;
   }
 
-  /** Adds or replaces the message for an entity or group, or removes it if the message is empty. */
+  /** Adds or replaces the message for an entity or group, or removes it if none is given. */
   public void putOrRemove(Kind kind, String id, Optional<ProtobufMessage> message) {
     if (message.isEmpty()) {
       items.remove(id);
@@ -123,9 +123,7 @@ public final class IdentityBucket {
             .withMessages(BucketItemField.MESSAGE, List.of(anyMessage)));
   }
 
-  /**
-   * Serializes the bucket without compression. The server compresses buckets, but reads both forms.
-   */
+  /** Serializes the bucket uncompressed. The server compresses buckets, but reads both forms. */
   public byte[] toBytes(String relativeKey) {
     return ProtobufMessage.empty()
         .withTexts(BucketField.KEY, List.of(relativeKey))

@@ -29,7 +29,6 @@ public final class IdentityStore {
   /** Has each alias under its ID, and under its alias key: its mount accessor and name. */
   private final Map<String, Identity> byAlias = new HashMap<>();
 
-  /** Maps an entity's ID to its groups, and a group's ID to its child groups. */
   private final Map<String, List<Identity>> groupsByReferencedId = new HashMap<>();
 
   private IdentityStore(Map<String, Identity> byId) {
@@ -91,7 +90,6 @@ public final class IdentityStore {
     return new IdentityStore(identitiesById);
   }
 
-  /** Returns the sorted names of the entities in an internal or external group. */
   public Set<String> memberNames(Identity group) {
     return group.storedMemberIds().stream()
         .flatMap(id -> get(id).stream())
@@ -146,11 +144,7 @@ public final class IdentityStore {
     return Optional.ofNullable(byAlias.get(aliasIdOrKey));
   }
 
-  /**
-   * Returns the groups whose stored records contain this identity's ID. For an entity, these are
-   * the internal groups that it is a member of. For a group, these are its child groups, because a
-   * child stores the IDs of its parents.
-   */
+  /** Returns an entity's internal groups, or a group's children, which store their parents' IDs. */
   public List<Identity> groupsReferencing(Identity identity) {
     return groupsByReferencedId.getOrDefault(identity.id(), List.of()).stream()
         .filter(group -> !identity.isEntity() || group.kind() == Identity.Kind.INTERNAL_GROUP)

@@ -17,8 +17,8 @@ import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvVersionReader;
 
 /**
- * The part of an item, such as a secret or a role, that one storage record holds. An item can span
- * several records. A part's fields can contain secrets.
+ * What one storage record holds of one item, such as a secret or a role. An item can span several
+ * records. The fields can contain secrets.
  */
 public final class ItemRecord {
   /** The pseudo-field that holds a hash of content which must not be displayed. */
@@ -68,7 +68,10 @@ public final class ItemRecord {
     return path;
   }
 
-  /** Returns the fields under their stored names, {@linkplain FieldRules#flatten flattened}. */
+  /**
+   * Returns the {@linkplain FieldRules#flatten flattened} fields. JSON records keep their stored
+   * names. Other formats get names from {@link RecordParser}, such as {@code stored_versions}.
+   */
   public JsonObject fields() {
     return fields;
   }
@@ -83,10 +86,7 @@ public final class ItemRecord {
     return isSoftDeleted;
   }
 
-  /**
-   * Returns whether a login or the server created this item, and not a user. Examples are an
-   * auto-created entity, a local alias and the {@code sys/} mount.
-   */
+  /** Returns whether a login or the server made the item, as with a local alias or {@code sys/}. */
   public boolean isAutoCreated() {
     return isAutoCreated;
   }
@@ -105,12 +105,10 @@ public final class ItemRecord {
     return changedAt;
   }
 
-  /** If this part is a mount's tuning, returns the path of that mount. */
   public Optional<String> tunedMountPath() {
     return tunedMountPath;
   }
 
-  /** Returns the time of the snapshot that this part was read from. */
   public Instant takenAt() {
     return takenAt;
   }
@@ -179,12 +177,12 @@ public final class ItemRecord {
     return kvStoragePrefix() + "salt";
   }
 
+  /** KV v2's relative keys start with a second UUID, as in {@code UUID/metadata/NAME}. */
   private String kvStoragePrefix() {
     return parsedKey.mountStoragePrefix()
         + parsedKey.relativeKey().substring(0, parsedKey.relativeKey().indexOf('/') + 1);
   }
 
-  /** Returns the storage prefix of an AppRole's secret IDs. */
   public Optional<String> secretIdPrefix() {
     String prefix = Json.text(fields, "secret_id_prefix").orElse("");
     String name = parsedKey.relativeKey().substring(parsedKey.relativeKey().indexOf('/') + 1);
@@ -213,7 +211,6 @@ public final class ItemRecord {
                 .orElse(true));
   }
 
-  /** Returns whether this AppRole secret ID was issued before {@code time}. */
   public boolean wasIssuedBefore(Instant time) {
     return Json.text(fields, "creation_time").map(Instant::parse).filter(time::isAfter).isPresent();
   }

@@ -36,12 +36,13 @@ public final class ItemTable {
   /** The category of routine records that hold the server's internal state. */
   public static final String BOOKKEEPING_CATEGORY = "bookkeeping";
 
-  /** The pseudo mount type for records that are outside all mounts. */
+  /** The {@linkplain #mountKindOf mount kind} for records that are outside all mounts. */
   static final String CORE_KIND = "";
 
-  /** {@link StorageKeyParser} uses this for Vault's {@code sys/}, with one more built-in policy. */
+  /** The kind of {@code sys/} in Vault, which has one more built-in policy than in OpenBao. */
   static final String VAULT_SYSTEM_KIND = "system of Vault";
 
+  // No mount lists the next three rows. StorageKeyParser and RecordParser assign them directly.
   public static final RecordType UNKNOWN = row(RecordFormat.UNKNOWN, ".*", "$0");
   static final RecordType UNDECRYPTABLE = row(RecordFormat.UNDECRYPTABLE, ".*", "/");
   public static final RecordType TUNING =
@@ -67,7 +68,7 @@ public final class ItemTable {
   /** Write-ahead log (WAL) entries, which any mount except KV v1 can have. */
   private static final RecordType WAL_ROW = routine("wal/[0-9a-f-]{36}", BOOKKEEPING_CATEGORY);
 
-  /** The rows for each mount type. The first matching row wins. */
+  /** The rows for each mount kind. The first matching row wins. */
   private static final Map<String, List<RecordType>> ROWS = allRows();
 
   private ItemTable() {}
@@ -168,7 +169,7 @@ public final class ItemTable {
         row(RecordFormat.SECONDARY_RECORD, "uiconfig_plaintext", "config/ui/headers"),
         row(RecordFormat.MFA_METHOD, "login-mfa/method/(.+)", "/identity/mfa/method/$1")
             .showing("name")
-            .withExtraRecord("mfa/totpkeys/$1/"),
+            .withExtraRecord("mfa/totpkeys/$1/"), // These keys are recovered with the method.
         // The entities' TOTP keys count as routine, because a change to one also shows in its
         // entity's mfa_secrets.
         routine("mfa/totpkeys/.*", "MFA keys"),

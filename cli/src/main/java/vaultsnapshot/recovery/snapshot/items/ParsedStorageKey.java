@@ -10,7 +10,7 @@ import vaultsnapshot.recovery.snapshot.NamespaceReader;
  * @param mountPath the mount's path, including its namespace. For a record outside all mounts, it
  *     is {@code sys/raw/} followed by the namespace's storage prefix
  * @param mountStoragePrefix the mount's storage prefix, or outside all mounts the namespace's
- * @param relativeKey the storage key relative to that prefix
+ * @param relativeKey the storage key after {@link #storagePrefix}
  */
 public record ParsedStorageKey(
     RecordType type,
@@ -24,9 +24,8 @@ public record ParsedStorageKey(
   }
 
   /**
-   * Returns the prefix that precedes the name in the record's storage key. It differs from the
-   * mount's storage prefix only for OpenBao's workflows, which belong to {@code sys/} but are
-   * stored outside that mount's prefix.
+   * Returns the mount's storage prefix, except for OpenBao's workflows, which belong to {@code
+   * sys/} but are stored outside that mount's prefix.
    */
   public String storagePrefix() {
     return relativeKey.startsWith(NamespaceReader.WORKFLOWS_PREFIX)
@@ -37,8 +36,7 @@ public record ParsedStorageKey(
 
   /**
    * Returns the Vault path of the record's item, including its namespace. For some records, such as
-   * KV v2 metadata, this is only the start of the path, because the item's name is in the encrypted
-   * content.
+   * KV v2 metadata, it lacks the item's name, which is in the encrypted content.
    */
   public String path() {
     return (type.pathTemplate().startsWith("/") ? namespace : mountPath) + relativePath();
@@ -89,7 +87,6 @@ public record ParsedStorageKey(
     return mountStoragePrefix.matches("(namespaces/[^/]+/)?auth/.+");
   }
 
-  /** Returns whether the record is a CRL of an auth method. */
   public boolean isRevocationList() {
     return belongsToAuthMethod() && relativeKey.startsWith("crls/");
   }

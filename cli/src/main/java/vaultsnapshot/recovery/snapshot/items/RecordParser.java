@@ -31,7 +31,7 @@ public final class RecordParser {
     this.content = content;
   }
 
-  /** Content that lacks its row's format gets the unknown type, with a hash as its only field. */
+  /** Parses the content in its key's format. If that fails, returns one record with only a hash. */
   public static List<ItemRecord> parse(
       ParsedStorageKey parsedKey, byte[] content, Instant takenAt) {
     List<ItemRecord> records;
@@ -91,11 +91,13 @@ public final class RecordParser {
     return recordByName("", fields);
   }
 
+  /** For an item whose name is in the content. The name completes both its ID and its path. */
   private ItemRecord recordByName(String name, JsonObject fields) {
     String id = parsedKey.itemId(name);
     return new ItemRecord(parsedKey, parsedKey.type(), id, parsedKey.path() + name, fields);
   }
 
+  /** The item's ID is the storage key. A name, if any, replaces the path's last segment. */
   private ItemRecord recordByStorageKey(String name, JsonObject fields) {
     String path = parsedKey.path();
     String namedPath = name.isEmpty() ? path : path.substring(0, path.lastIndexOf('/') + 1) + name;

@@ -169,6 +169,7 @@ public final class RecordType {
         .showingDurations("token_ttl token_max_ttl token_explicit_max_ttl token_period");
   }
 
+  /** Lets diffs and plans display these fields. Lists among them are compared without order. */
   RecordType showing(String fieldNames) {
     fieldRules.markVisibleAndUnordered(fieldNames);
     return this;
@@ -189,7 +190,6 @@ public final class RecordType {
     return this;
   }
 
-  /** Declares a credential, and the fields of the account that it is valid for. */
   RecordType withCredentialFor(String passwordFields, String accountFields) {
     fieldRules.addCredentialGroup(passwordFields, accountFields);
     return this;
@@ -206,6 +206,7 @@ public final class RecordType {
     return this;
   }
 
+  /** For nested objects without users' maps, in which an unset field equals a missing one. */
   RecordType ignoringUnsetFieldsIn(String fieldNames) {
     fieldRules.ignoreUnsetFieldsIn(fieldNames);
     return this;
@@ -221,6 +222,7 @@ public final class RecordType {
     return withCredentials(fieldNames).notComparing(fieldNames);
   }
 
+  /** Marks fields that the server downloads. They count as equal while the URL is the same. */
   RecordType withDownloadedFields(String fieldNames, String urlField) {
     fieldRules.markDownloaded(fieldNames, urlField);
     return this;
@@ -281,7 +283,7 @@ public final class RecordType {
     return holdsKeyMaterial;
   }
 
-  /** Returns whether a recreation always shows. An OIDC key's shows only if it had clients. */
+  /** Returns whether diffs always notice a recreation. They miss an OIDC key without clients. */
   public boolean canDetectRecreation() {
     return format.isStoredById()
         || (!recreationDetector.equals(RecreationDetector.UNDETECTABLE)

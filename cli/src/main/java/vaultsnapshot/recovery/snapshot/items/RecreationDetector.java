@@ -42,7 +42,7 @@ interface RecreationDetector {
     return compareSharedVersions(earlier, later).contains(false);
   }
 
-  /** The same key without its newest versions counts as recreated, because its version fell. */
+  /** Returns whether the later state is the same transit key, but without its newest versions. */
   static boolean isTransitKeyRolledBack(ItemRecord earlier, ItemRecord later) {
     return isTransitKeyRecreated(earlier, later)
         && compareSharedVersions(earlier, later).equals(Set.of(true));

@@ -7,7 +7,8 @@ import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
 /** The secrets engines that rotate the passwords of static roles on their own. */
 public enum RotatingEngine {
-  // The last argument is the maxRotationDelay in seconds.
+  // The last argument is the maxRotationDelay in seconds: how often the engine looks for rotations
+  // to run (AWS once a minute, the others every 5 s), plus a margin.
   DATABASE("database", StalePasswords.STATIC_ROLE_PREFIX, "static-roles/", 7),
   LDAP("ldap", StalePasswords.STATIC_ROLE_PREFIX, "static-role/", 7),
   OPENLDAP("openldap", StalePasswords.STATIC_ROLE_PREFIX, "static-role/", 7),
@@ -41,10 +42,6 @@ public enum RotatingEngine {
     return apiPrefix;
   }
 
-  /**
-   * Returns how late a rotation can run. The AWS engine looks for due ones once a minute, and the
-   * others every 5 s.
-   */
   public Duration maxRotationDelay() {
     return maxRotationDelay;
   }

@@ -45,9 +45,8 @@ public final class StalePasswords {
   }
 
   /**
-   * Returns new records, by storage key, that flag all of a mount's passwords for rotation: each
-   * static role with the mark added, and a check-out without a borrower in place of each LDAP
-   * library check-out.
+   * Returns new records for a mount, by storage key: each static role with the mark added, and a
+   * check-out without a borrower in place of each LDAP library check-out.
    */
   public static Map<String, byte[]> buildRecordsToRotate(
       SnapshotMounts mounts, NamespacedMount mount) throws IOException {
@@ -66,6 +65,7 @@ public final class StalePasswords {
     return records;
   }
 
+  /** Content that isn't a JSON object has no place for the mark, and is returned unchanged. */
   public static byte[] withRotationMark(byte[] storedRole) {
     Optional<JsonObject> role = Json.parseObject(new String(storedRole, UTF_8));
     role.ifPresent(fields -> fields.addProperty(NEEDS_ROTATION_FIELD, true));

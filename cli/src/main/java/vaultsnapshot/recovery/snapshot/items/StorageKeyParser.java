@@ -123,8 +123,8 @@ public final class StorageKeyParser {
               SECRET_ID,
               SECRET_ID_ACCESSOR ->
               true;
-          // The table knows the items of built-in mounts and those without external dependencies,
-          // so any other record may be internal state. Elsewhere, it may be a plugin's item.
+          // An unknown record may be a plugin's item, but only in a mount with an external
+          // dependency. The table knows all items of the others, so there it may be internal state.
           case UNKNOWN ->
               !owner.isBuiltIn()
                   && !owner.hasNoExternalDependency()
@@ -133,7 +133,6 @@ public final class StorageKeyParser {
         };
   }
 
-  /** Like {@link #describeAlias}, but falls back to the mount accessor. */
   public String describeAliasOrAccessor(String alias) {
     return describeAlias(alias).orElse(alias.substring(0, alias.indexOf('/')));
   }

@@ -32,7 +32,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * such as an OIDC key's public keys.
  */
 public final class StoredItem {
-  private final ItemRecord anyRecord;
+  private final ItemRecord anyRecord; // All records of an item have the same item ID and time.
   private Optional<ItemRecord> mainRecord = Optional.empty();
 
   private final Map<String, byte[]> contentsByKey = new TreeMap<>();
@@ -69,6 +69,7 @@ public final class StoredItem {
           ParsedStorageKey parsedKey = keyParser.parse(key);
           if (mayMatch(parsedKey, filter)) {
             byte[] content = lazyContent.read();
+            // Only identity buckets and tables in core/ hold several items.
             ItemRecord record = RecordParser.parse(parsedKey, content, takenAt).getFirst();
             if (filter.test(record.path(), parsedKey)) {
               items.computeIfAbsent(record.id(), _ -> new StoredItem(record)).add(record, content);
@@ -77,6 +78,7 @@ public final class StoredItem {
         });
     addSecretIds(snapshot, keyParser, items.values());
     addExtraRecords(snapshot, items.values());
+    // An OIDC key's clients show whether it was recreated. A copy from withFields lacks them.
     OidcClients.attachToOidcKeys(
         snapshot, items.values().stream().flatMap(item -> item.mainRecord.stream()).toList());
     return items;
@@ -100,7 +102,6 @@ public final class StoredItem {
     return copy;
   }
 
-  /** Returns a copy without the secret IDs that are stored at these storage keys. */
   public StoredItem withoutSecretIds(Set<String> keys) {
     StoredItem copy = new StoredItem(anyRecord);
     copy.mainRecord = mainRecord;
@@ -174,7 +175,7 @@ public final class StoredItem {
           ParsedStorageKey parsedKey = keyParser.parse(key);
           StoredItem role = Objects.requireNonNull(roles.get(parsedKey.secretIdPrefix()));
           byte[] content = lazyContent.read();
-          List<String> keys = new ArrayList<>(List.of(key));
+          List<String> keys = new ArrayList<>(List.of(key)); // The second scan adds the accessor.
           role.contentsByKey.put(key, content);
           role.storageKeysBySecretId.put(
               RecordParser.parse(parsedKey, content, role.anyRecord.takenAt()).getFirst(), keys);

@@ -24,7 +24,7 @@ public final class UpgradeRules {
   /** The policies that the server writes itself, and refuses to change. */
   static final Set<String> SERVER_MANAGED_POLICIES = Set.of("root", "response-wrapping");
 
-  /** This policy is built into Vault. In OpenBao, the name is free for a user's policy. */
+  /** Not an upgrade rule: Vault has this policy built in. In OpenBao, users may take the name. */
   static final String VAULT_ONLY_POLICY_NAME = "control-group";
 
   private static final String RESPONSE_HEADERS_FIELD = "allowed_response_headers";

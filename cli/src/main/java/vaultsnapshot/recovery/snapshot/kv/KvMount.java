@@ -7,12 +7,14 @@ import java.util.Optional;
 import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
-/** A KV secrets engine, which is versioned in KV v2. Its path has a trailing slash. */
+/**
+ * A KV secrets engine, which is versioned in KV v2. Its path has a trailing slash. Its storage keys
+ * start with {@code entriesPrefix}: the mount's prefix, and in KV v2 a second UUID.
+ */
 public record KvMount(String path, String entriesPrefix, boolean isVersioned) {
   private static final byte[] NAMESPACES_PREFIX = "namespaces/".getBytes(US_ASCII);
   private static final byte[] METADATA_PREFIX = "metadata/".getBytes(US_ASCII);
 
-  /** Returns the mount as a KV engine, or nothing if it has another type. */
   public static Optional<KvMount> of(Mount engine, NamespaceReader namespace) {
     String prefix = namespace.storagePrefixOf(engine);
     return switch (engine.typeLabel()) {
@@ -25,7 +27,6 @@ public record KvMount(String path, String entriesPrefix, boolean isVersioned) {
     };
   }
 
-  /** Returns the whole mount's prefix. KV v2 keeps its entries below it, under a second UUID. */
   String mountStoragePrefix() {
     return isVersioned ? entriesPrefix.replaceFirst("[^/]+/$", "") : entriesPrefix;
   }

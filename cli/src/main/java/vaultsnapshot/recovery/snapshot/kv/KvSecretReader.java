@@ -144,7 +144,6 @@ public record KvSecretReader(NamespaceReader namespace) {
         metadata.isDeletedOrGone(reader.cursor().takenAt()));
   }
 
-  /** Returns the settings of a KV v2 engine, such as {@code max_versions}. */
   public JsonObject engineSettings(Mount engine) throws IOException {
     Optional<KvMount> mount = KvMount.of(engine, namespace).filter(KvMount::isVersioned);
     if (mount.isEmpty()) {
@@ -160,7 +159,7 @@ public record KvSecretReader(NamespaceReader namespace) {
     }
   }
 
-  /** Selects which secrets of a KV engine to read and, for KV v2, which version of each. */
+  /** Selects the secrets to read: by name in KV v1, and with {@code chooseVersion} in KV v2. */
   public interface SecretSelector extends KvVersionReader.VersionChooser {
     /** Returns whether to read this KV v1 secret. The selector may also note that it exists. */
     boolean visitAndSelect(String name);
@@ -262,7 +261,6 @@ public record KvSecretReader(NamespaceReader namespace) {
     return metadata.resolveVersionNumber(version);
   }
 
-  /** Returns an error message if the given version, or else the newest, has no data. */
   public static Optional<String> unreadableVersionMessage(
       String path, KvMetadata metadata, Optional<Long> version) {
     long number = metadata.resolveVersionNumber(version);

@@ -68,8 +68,8 @@ public final class KvVersionReader {
     Set<String> keys = new HashSet<>();
     KvPathCipher.of(namespace, mount)
         .ifPresent(cipher -> names.forEach(name -> keys.add(cipher.storageKeyOf(name))));
-    // If a computed storage key isn't in the snapshot, search all secrets, because the server may
-    // encrypt names differently.
+    // Search all secrets if there is no cipher, and so no keys. Also do so if a computed key isn't
+    // in the snapshot, because the server may encrypt names differently.
     boolean foundAllKeys = namespace.snapshot().readRecords(keys).size() == names.size();
     read(foundAllKeys ? keys : List.of(mount.secretsPrefix()), chooser, receiver);
   }

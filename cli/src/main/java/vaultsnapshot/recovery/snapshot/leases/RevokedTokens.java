@@ -36,6 +36,7 @@ public final class RevokedTokens {
       earlierSnapshot.scan(
           prefixes,
           (key, lease) -> {
+            // The reader only moves forward, which works because the scan is in key order.
             if (!laterReader.seekTo(key) && isUnexpiredAt(key, lease, cutoff)) {
               count.incrementAndGet();
             }
@@ -46,6 +47,7 @@ public final class RevokedTokens {
 
   private static boolean isUnexpiredAt(String key, LazyContent<byte[]> lease, Instant cutoff) {
     try {
+      // The namespace only labels the lease, and doesn't affect its expiry.
       return !Leases.read(/* namespace= */ "", key, lease.read()).expiresBy(cutoff);
     } catch (IOException unreadable) {
       // The count is only a hint, so a damaged lease must not stop the command.

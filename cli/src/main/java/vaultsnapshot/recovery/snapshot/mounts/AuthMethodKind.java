@@ -10,7 +10,7 @@ public enum AuthMethodKind {
   // Space-separated lists: types, roles or users, policy mappings, configs, extra policy fields.
   USERPASS("userpass", "users/", "", "", ""),
   ROLE_BASED("approle jwt oidc kubernetes aws azure gcp", "role/", "", "", ""),
-  // Unlike for ROLE_BASED, the instructions for a manual revert don't delete their new roles.
+  // Not in ROLE_BASED, because ManualRevertRules suggests no deletion of these new roles.
   ALICLOUD_OR_OCI("alicloud oci", "role/", "", "", ""),
   CLOUD_FOUNDRY("cf pcf", "roles/", "", "", ""),
   CERT("cert", "certs/", "", "", ""),

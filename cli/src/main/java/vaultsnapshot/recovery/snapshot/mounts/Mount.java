@@ -22,10 +22,8 @@ public record Mount(String tableName, JsonObject json) {
   public static final String KV_V1 = "KV v1";
   public static final String KV_V2 = "KV v2";
 
-  /** Matches the storage keys of static roles and of write-ahead log entries. */
   private static final Pattern STATIC_ROLE_OR_WAL = Pattern.compile("(static-roles?|wal)/");
 
-  /** The JSON texts of a setting that has its default. */
   private static final Set<String> UNSET_JSON_VALUES =
       Set.of("null", "0", "false", "\"\"", "[]", "{}");
 
@@ -49,7 +47,7 @@ public record Mount(String tableName, JsonObject json) {
           "userpass",
           "approle");
 
-  /** Keeps the mount's JSON whole, because it may be written to other snapshots. */
+  /** Validates a table entry, and keeps all of it for rewrites. The key is only for the error. */
   public static Mount read(String storageKey, String tableName, JsonObject json)
       throws ExplainedException {
     Mount mount = new Mount(tableName, json);
@@ -136,7 +134,7 @@ public record Mount(String tableName, JsonObject json) {
     return type().startsWith("ns_") ? type().substring("ns_".length()) : type();
   }
 
-  /** Of the built-in mounts, only {@code auth/token/} counts, and not {@code sys/} or others. */
+  /** Returns true for users' mounts and {@code auth/token/}, and false for the other built-ins. */
   public boolean isUserMountedOrToken() {
     // Vault 2.0 Community has an agent registry, but no way to use it.
     return !Set.of("system", "identity", "cubbyhole", "agent_registry").contains(baseType());

@@ -83,12 +83,11 @@ public record Provenance(Proof proof, boolean isAuthentic, boolean hasSameCluste
     };
   }
 
-  /** Returns whether the snapshot has the cluster's ID, although no key ties it to the cluster. */
   public boolean hasSameIdButOtherKeys() {
     return hasSameClusterId && origin() == Origin.UNRELATED;
   }
 
-  /** Checksums with another seal key than the root key's count if that key is the cluster's. */
+  /** A snapshot with two seal keys is authentic if the cluster's key sealed its checksums. */
   private static boolean areChecksumsSealedByCluster(
       UnsealedSnapshot cluster, UnsealedSnapshot snapshot) throws IOException {
     return snapshot.authenticity() == Authenticity.TWO_SEAL_KEYS

@@ -80,8 +80,7 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
 
   /**
    * Returns the storage keys in {@code core/}, except those of the seal's configuration and the
-   * root key. Also includes the storage key of the built-in policy that identifies Vault 2.0, if
-   * present.
+   * root key. Also includes the key of the built-in policy that identifies Vault 2.0, if present.
    */
   public Set<String> coreStorageKeys() {
     return coreStorageKeys;

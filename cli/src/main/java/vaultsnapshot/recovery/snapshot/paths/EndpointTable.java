@@ -6,7 +6,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
-/** The API endpoints that use a named secret, role or key, and the item that each one uses. */
+/**
+ * Maps API endpoints to the items that they use, such as transit's {@code encrypt/app} to {@code
+ * keys/app}. A mount kind is the engine's type, {@code KV v2}, or {@code auth/} and a type.
+ */
 final class EndpointTable {
   private static final List<Row> ROWS =
       List.of(

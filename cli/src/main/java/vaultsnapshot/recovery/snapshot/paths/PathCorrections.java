@@ -43,7 +43,7 @@ public final class PathCorrections {
    */
   public static Optional<PathCorrection> correctKvPath(
       Map<String, String> kvKindsByPath, String namespace, String typed) {
-    // The product matters only for SSH engines.
+    // Vault and OpenBao differ only for SSH engines, so either value works here.
     return new PathCorrector(kvKindsByPath, namespace, /* isOpenBao= */ false).correct(typed);
   }
 

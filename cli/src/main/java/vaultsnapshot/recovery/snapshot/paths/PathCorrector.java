@@ -71,7 +71,7 @@ record PathCorrector(Map<String, String> mountKinds, String namespace, boolean i
         new PathCorrection(typedPath, new FullPath(corrected), classify(path, corrected)));
   }
 
-  /** Tells {@code kv/data/app}, where only that segment was removed, from other corrections. */
+  /** It is a KV API path if the correction only removed {@code data/} or {@code metadata/}. */
   private Kind classify(String path, String corrected) {
     String mount = mountPathOf(path);
     String kvName = path.substring(mount.length()).replaceFirst("^(data|metadata)/", "");
@@ -131,6 +131,7 @@ record PathCorrector(Map<String, String> mountKinds, String namespace, boolean i
   private String itemPathOf(String path) {
     String mount = mountPathOf(path);
     if (kindOf(mount).equals("system") && path.startsWith(mount + MOUNT_LOOKUP_PREFIX)) {
+      // ns/sys/internal/ui/mounts/kv/app means ns/kv/app. A mount's own path gets its slash.
       String secret =
           mount.replaceFirst("sys/$", "")
               + path.substring(mount.length() + MOUNT_LOOKUP_PREFIX.length());

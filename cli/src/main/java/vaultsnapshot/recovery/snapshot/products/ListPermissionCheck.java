@@ -24,7 +24,7 @@ public final class ListPermissionCheck {
       return segments.size() > 1 && Set.of("", "*", "+").contains(segments.getLast());
     }
 
-    /** For example, a rule for {@code a/+} matches {@code a/b}, but not {@code a/b/}. */
+    /** True unless the last segment is empty or ends in *. So {@code a/+} misses {@code a/b/}. */
     boolean matchesOnlyWithoutSlash() {
       return !segments.getLast().matches("|.*\\*");
     }

@@ -23,7 +23,6 @@ record ParameterBlocks(String policyText) {
   private static final String QUOTED_STRING_REGEX = PolicyText.QUOTED_STRING_REGEX;
   private static final String WORD_REGEX = "[\\w-]++";
 
-  /** Matches a string, a word, whitespace, or any other single character. */
   private static final Pattern TOKEN =
       Pattern.compile(QUOTED_STRING_REGEX + "|" + WORD_REGEX + "|\\s++|(?s:.)");
 
@@ -134,7 +133,7 @@ record ParameterBlocks(String policyText) {
     }
   }
 
-  /** Returns a regex for any block's name and all that follows it, up to its opening brace. */
+  /** Returns a regex for the start of the block with this name, up to its opening brace. */
   static String openingRegex(String blockName) {
     String notInLongerName = "(?<![\\w/-])";
     String notAsPath = "(?<!path \")";

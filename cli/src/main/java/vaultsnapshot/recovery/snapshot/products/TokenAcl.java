@@ -7,7 +7,7 @@ import java.util.Set;
 
 /**
  * The ACL of one token, made of all its policies. The server applies only the most specific path to
- * a request. So a more specific rule can override a {@code deny} for {@code sys/*}, or withhold a
+ * a request. So a more specific rule can override a {@code deny} for {@code sys/*}, or take away a
  * capability that a broader rule grants.
  */
 public final class TokenAcl {
@@ -45,7 +45,6 @@ public final class TokenAcl {
             rule -> rule.body().constrainsRequest(sentParameters) || !allows(capability, path));
   }
 
-  /** Returns whether the most specific rules for a request have its capability. */
   public boolean allows(String capability, String path) {
     List<PolicyText> bodies = decidingPath(capability, path).map(this::bodiesOf).orElse(List.of());
     return bodies.stream().noneMatch(PolicyText::hasDeny)
@@ -73,7 +72,6 @@ public final class TokenAcl {
         .map(PathRule::path);
   }
 
-  /** Each result is only the text of one rule, and not a whole policy. */
   private List<PolicyText> bodiesOf(String path) {
     return rules.stream().filter(rule -> rule.path().equals(path)).map(PathRule::body).toList();
   }

@@ -40,7 +40,7 @@ public final class EnteredKeys implements AutoCloseable {
     this.thresholds = request.thresholds();
   }
 
-  /** Adds the keys in a line, and zeroes the line. Returns a reason only if it had no new key. */
+  /** Adds the keys in a line, and zeroes the line. If it has no new key, returns the reason. */
   public Optional<RejectionReason> tryAddKeysIn(byte[] line) {
     RejectionReason reason =
         KeyLine.looksEncrypted(line) ? RejectionReason.ENCRYPTED : RejectionReason.NOT_A_KEY;
@@ -72,7 +72,6 @@ public final class EnteredKeys implements AutoCloseable {
     return keys.size();
   }
 
-  /** Returns whether enough keys were entered to reach at least one of the possible thresholds. */
   public boolean reachAnyThreshold() {
     return thresholds.stream()
         .anyMatch(threshold -> keysWithLengthFor(threshold).size() >= threshold);
