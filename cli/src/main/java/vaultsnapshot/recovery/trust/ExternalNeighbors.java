@@ -21,16 +21,14 @@ import vaultsnapshot.recovery.snapshot.origin.SnapshotOrigin;
 import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /**
- * The other files in the folder of a snapshot that was selected through {@code --history}.
+ * Looks for signs of forgery by comparing another tool's snapshot ({@code --history}) with the
+ * other files in its folder. Those that should have its seal key are its reference snapshots.
  *
  * @param location the checked snapshot's path or S3 URI. If it isn't listed, it has no neighbors
  */
 public record ExternalNeighbors(StoredHistory history, String location, ArchiveOpener archiveOpener)
     implements NeighborSnapshots {
-  /**
-   * How much earlier than the checked snapshot each reference snapshot must have been stored. The
-   * preceding snapshot could be forged too, so one from a day earlier is also compared.
-   */
+  /** The preceding upload could be forged too, so one from a day earlier is also compared. */
   private static final List<Duration> REFERENCE_MIN_AGES =
       List.of(Duration.ZERO, Duration.ofDays(1));
 
@@ -72,7 +70,7 @@ public record ExternalNeighbors(StoredHistory history, String location, ArchiveO
         .flatMap(checked -> NodeAddressMismatch.find(tierComparison, checked))
         .map(mismatch -> warningAbout(mismatch, history.folderLocation()))
         .map(warning -> new TrustFinding(CheckResult.OTHER_NODES, warning))
-        .orElse(TrustFinding.NOT_RUN); // This check has no result for a pass.
+        .orElse(TrustFinding.NOT_RUN); // Only a mismatch has a result.
   }
 
   public static Note warningAbout(NodeAddressMismatch mismatch, HistoryLocation folderLocation) {

@@ -33,7 +33,6 @@ record AddedItems(List<ChangedItem> changes, MergeInputs inputs, UnsealedSnapsho
   private static final Set<RecordFormat> KEY_PER_ITEM_FORMATS =
       Set.of(RecordFormat.JSON, RecordFormat.APP_ROLE);
 
-  /** Returns the current paths of the created items that match the selection. */
   List<FullPath> pathsSelectedBy(UndoSelection selection) throws IOException {
     boolean revertsEarlierRun = inputs.mode.revertsEarlierRun();
     // What a run created can still grant access, even if it is excluded from the revert.
@@ -50,6 +49,7 @@ record AddedItems(List<ChangedItem> changes, MergeInputs inputs, UnsealedSnapsho
         // List each item once, even if it has several paths.
         .flatMap(item -> item.fullPaths().stream().sorted().limit(1))
         .map(FullPath::new)
+        // An ID only serves to exclude unwritable items, and these items aren't written.
         .filter(path -> selectionToList.selects(ItemRef.of(/* id= */ "", path)))
         .flatMap(path -> currentIdentityPaths.getOrDefault(path, Optional.of(path)).stream())
         .toList();

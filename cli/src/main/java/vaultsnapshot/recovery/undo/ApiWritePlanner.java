@@ -52,70 +52,70 @@ final class ApiWritePlanner {
     }
   }
 
-  PlannedWrite plan(WantedWrite.KvSecret secret) throws IOException, InterruptedException {
-    Optional<SecretState> now = secret.current();
+  PlannedWrite plan(WantedWrite.KvSecret write) throws IOException, InterruptedException {
+    Optional<SecretState> now = write.current();
     KvVersionLimits limits =
         new KvVersionLimits(
             now.map(SecretState::settings).orElse(Json.of()),
-            secret.settings(),
-            loadSettingsOf(secret.mount()));
+            write.settings(),
+            loadSettingsOf(write.mount()));
     Difference difference =
         now.isPresent()
-            ? describeUpdate(secret, now.get(), limits)
-            : describeRecreation(secret, limits);
-    return PlannedWrite.throughApi(secret, difference);
+            ? describeUpdate(write, now.get(), limits)
+            : describeRecreation(write, limits);
+    return PlannedWrite.throughApi(write, difference);
   }
 
   private static Difference describeRecreation(
-      WantedWrite.KvSecret secret, KvVersionLimits limits) {
+      WantedWrite.KvSecret write, KvVersionLimits limits) {
     List<Note> remarks = new ArrayList<>();
-    if (!secret.revertsValue()) {
+    if (!write.revertsValue()) {
       remarks.add(SideEffect.METADATA_ONLY.note());
     }
-    destroyedVersionNote(secret).ifPresent(remarks::add);
-    limits.autoDeleteNote().filter(_ -> secret.revertsValue()).ifPresent(remarks::add);
+    destroyedVersionNote(write).ifPresent(remarks::add);
+    limits.autoDeleteNote().filter(_ -> write.revertsValue()).ifPresent(remarks::add);
     return Difference.of(State.MISSING, remarks);
   }
 
   /** Describes the write of a secret that exists, although its current version may be deleted. */
   private Difference describeUpdate(
-      WantedWrite.KvSecret secret, SecretState now, KvVersionLimits limits)
+      WantedWrite.KvSecret write, SecretState now, KvVersionLimits limits)
       throws IOException, InterruptedException {
     List<FieldDiff> settingDiffs =
-        FieldDiffs.between(SecretState.FIELD_RULES, now.settings(), secret.settings());
+        FieldDiffs.between(SecretState.FIELD_RULES, now.settings(), write.settings());
     List<FieldDiff> fields = new ArrayList<>();
-    if (secret.revertsValue() && hasCurrentValue(now)) {
+    if (write.revertsValue() && hasCurrentValue(now)) {
       fields.addAll(
           FieldDiffs.betweenSecrets(
-              now.fieldHashes(), secret.original().fieldHashes(), Integer::equals));
+              now.fieldHashes(), write.original().fieldHashes(), Integer::equals));
     }
     fields.addAll(settingDiffs);
 
-    List<Note> remarks = new ArrayList<>(describeLosses(secret, now, limits));
-    destroyedVersionNote(secret).ifPresent(remarks::add);
+    List<Note> remarks = new ArrayList<>(describeLosses(write, now, limits));
+    destroyedVersionNote(write).ifPresent(remarks::add);
     boolean hasOnlyMetadata = !hasCurrentValue(now) && !hasVersions(now);
     if (hasOnlyMetadata && fields.isEmpty()) {
       remarks.add(SideEffect.HAS_NO_VERSION.note());
     }
-    limits.autoDeleteNote().filter(_ -> secret.revertsValue()).ifPresent(remarks::add);
+    limits.autoDeleteNote().filter(_ -> write.revertsValue()).ifPresent(remarks::add);
 
-    State state = secret.revertsValue() && !hasCurrentValue(now) ? State.MISSING : State.DIFFERENT;
+    State state = write.revertsValue() && !hasCurrentValue(now) ? State.MISSING : State.DIFFERENT;
     // Settings aren't versioned, so changing them loses their current values.
     boolean keepsHistory = settingDiffs.isEmpty() && keepsCurrentValue(now, limits);
     return Difference.of(state, remarks)
         .plusFieldDiffs(state, fields)
         .withHistoryKept(keepsHistory)
-        .withKeptVersion(findKeptVersion(secret, now, limits))
+        .withKeptVersion(findKeptVersion(write, now, limits))
         .plusLiveValuesHash(List.of(now.valueHash(), now.settings()));
   }
 
-  private static boolean hasCurrentValue(SecretState secret) {
-    return secret.valueHash().isPresent();
+  private static boolean hasCurrentValue(SecretState state) {
+    return state.valueHash().isPresent();
   }
 
   /** Returns false for a KV v1 secret, and for KV v2 metadata to which no value was written yet. */
-  private static boolean hasVersions(SecretState secret) {
-    return secret.version() > 0;
+  private static boolean hasVersions(SecretState state) {
+    return state.version() > 0;
   }
 
   /** Returns whether a new value surely leaves the current one, if any, in the secret's history. */
@@ -129,11 +129,11 @@ final class ApiWritePlanner {
   }
 
   private static List<Note> describeLosses(
-      WantedWrite.KvSecret secret, SecretState now, KvVersionLimits limits) {
-    boolean replacesValue = secret.revertsValue() && hasCurrentValue(now);
+      WantedWrite.KvSecret write, SecretState now, KvVersionLimits limits) {
+    boolean replacesValue = write.revertsValue() && hasCurrentValue(now);
     boolean losesValue = replacesValue && (!hasVersions(now) || limits.likelyLosesCurrentVersion());
     List<Note> losses = new ArrayList<>();
-    if (replacesValue && now.hasDeletionTime() && !secret.original().hasDeletionTime()) {
+    if (replacesValue && now.hasDeletionTime() && !write.original().hasDeletionTime()) {
       losses.add(SideEffect.REPLACES_EXPIRING_VERSION.note());
     }
     if (losesValue) {
@@ -142,7 +142,7 @@ final class ApiWritePlanner {
     limits.loweredLimitWarning(now.versionCount()).ifPresent(losses::add);
     // If the lost value is the only version, the note above has already said everything.
     boolean losesOnlyVersion = losesValue && now.versionCount() <= 1;
-    if (secret.revertsValue() && !losesOnlyVersion) {
+    if (write.revertsValue() && !losesOnlyVersion) {
       losses.addAll(
           limits.evictionNotes(
               now.version(),
@@ -152,24 +152,24 @@ final class ApiWritePlanner {
     return losses;
   }
 
-  private static Optional<Note> destroyedVersionNote(WantedWrite.KvSecret secret) {
-    return secret.isFromDestroyedVersion()
-        ? Optional.of(SideEffect.FROM_DESTROYED_VERSION.note(secret.original().version()))
+  private static Optional<Note> destroyedVersionNote(WantedWrite.KvSecret write) {
+    return write.isFromDestroyedVersion()
+        ? Optional.of(SideEffect.FROM_DESTROYED_VERSION.note(write.original().version()))
         : Optional.empty();
   }
 
   /** Returns the current version, if the user can still roll back to it after the write. */
   private Optional<KeptKvVersion> findKeptVersion(
-      WantedWrite.KvSecret secret, SecretState now, KvVersionLimits limits)
+      WantedWrite.KvSecret write, SecretState now, KvVersionLimits limits)
       throws IOException, InterruptedException {
-    boolean replacesVersion = secret.revertsValue() && hasVersions(now) && hasCurrentValue(now);
+    boolean replacesVersion = write.revertsValue() && hasVersions(now) && hasCurrentValue(now);
     if (!replacesVersion || !keepsCurrentValue(now, limits)) {
       return Optional.empty();
     }
     return Optional.of(
         new KeptKvVersion(
-            secret.namespace(),
-            secret.mount().path().append(now.name()),
+            write.namespace(),
+            write.mount().path().append(now.name()),
             now.version(),
             now.hasDeletionTime()));
   }

@@ -67,7 +67,7 @@ final class CreatedAccessWarning {
             && POLICY_SOURCE_FIELDS.stream().anyMatch(change::changesField));
   }
 
-  /** The two reasons mean that a recreated item is kept, because it is in use or was edited. */
+  /** An item that the run recreated is also kept if its new ID is in use, or if it was edited. */
   private static boolean keepsCreatedItem(Skip skip) {
     return skip.category() == Skip.Category.ADDED
         || skip.hasReason(ItemProblem.ID_IN_USE)

@@ -33,7 +33,8 @@ final class DamagedItemFilter {
       throws IOException {
     itemsToReport = new LinkedHashSet<>(damagedInSnapshots);
     allDamagedItems = new HashSet<>(damagedInSnapshots);
-    // The older snapshot translates the cluster's damaged records into the paths that undo uses.
+    // The fresh snapshot is a view that hides its damaged records. Name their items by the paths
+    // from before the incident, which undo uses.
     DamagedRecords clusterDamage = DamagedRecords.hiddenIn(freshSnapshot);
     for (DamagedItem item : new DamagedItems(olderSnapshot, List.of(clusterDamage)).all()) {
       allDamagedItems.add(item);

@@ -20,11 +20,11 @@ import vaultsnapshot.recovery.write.api.PkiIssuerChecks;
 import vaultsnapshot.vault.LogicalApi;
 
 /**
- * Finds the requests that items still need after an undo has recovered them: CRL rebuilds for CAs,
+ * Finds the repairs that items still need after an undo has recovered them: CRL rebuilds for CAs,
  * password rotations for static roles, and check-ins for LDAP libraries. Also finds the deleted CAs
  * that have since been revoked.
  *
- * @param inputs the items that take part in the merge: before the incident, after it, and now
+ * @param inputs only the changed and related items: before the incident, after it, and now
  */
 record FollowUpFinder(
     SnapshotMounts mountsBefore,
@@ -55,19 +55,18 @@ record FollowUpFinder(
   }
 
   /**
-   * Returns the requests as writes, to be joined with the merge's. If the incident extends to the
-   * present, all selected items are checked, because an item that an interrupted undo has already
-   * recreated no longer shows up as changed.
+   * If the incident extends to the present ({@code endsNow}), all selected items are checked,
+   * because one that an interrupted undo has already recreated no longer shows up as changed.
    */
   MergeResult findFollowUps(boolean endsNow) throws IOException, InterruptedException {
-    RepairRequests repairs =
+    RepairRequests requests =
         new RepairRequests(
             mountsBefore,
             new LiveMounts(LogicalApi.of(cluster.session(), /* namespace= */ "")),
             Optional.of(cluster.mounts()),
             (mount, item) -> mayNeedFollowUp(mount, item, endsNow),
             role -> hasStalePassword(role, endsNow));
-    return new MergeResult(List.copyOf(repairs.find(mountsBefore.all())), List.of());
+    return new MergeResult(List.copyOf(requests.find(mountsBefore.all())), List.of());
   }
 
   private boolean mayNeedFollowUp(NamespacedMount mount, ItemRef item, boolean endsNow) {
@@ -87,7 +86,7 @@ record FollowUpFinder(
   /** Returns whether the incident deleted this static role or rotated its password. */
   private boolean hasStalePassword(StoredItem role, boolean endsNow) {
     if (endsNow && !takesPartInMerge(role.id())) {
-      // With endsNow, unchanged roles get here too. The inputs omit them, as if they were deleted.
+      // The role is unchanged, so the inputs omit it, which the test below would take for deleted.
       return false;
     }
     StoredItem roleAfter = inputs.after.items().get(role.id());

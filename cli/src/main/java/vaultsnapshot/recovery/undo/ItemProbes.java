@@ -65,9 +65,8 @@ record ItemProbes(
   }
 
   /**
-   * Checks whether a rate limit quota still needs to be reverted. The path in a quota's storage
-   * record can be outdated, so the wanted path is derived from the current location of the quota's
-   * mount, or taken from the live quota if the path isn't being reverted.
+   * The path in a quota's storage record can be outdated. So the path to write comes from the
+   * current location of the quota's mount, or from the live quota if it isn't being reverted.
    */
   WriteProbe.ItemState probe(WantedWrite.Quota quota) throws IOException, InterruptedException {
     MountClient systemMount = requireLiveMount(mountsBefore.systemMount(""));

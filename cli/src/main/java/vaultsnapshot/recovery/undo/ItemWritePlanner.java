@@ -69,7 +69,6 @@ final class ItemWritePlanner {
     return new PlannedWrite(write, difference, content, comparison.idChanges(write.mount()));
   }
 
-  /** Returns what the write changes, with the problems for which it must be refused. */
   private Difference describe(WantedWrite.OrdinaryItem write, RecordComparison comparison)
       throws IOException {
     StoredItem item = write.wantedOrCurrent();
@@ -99,7 +98,7 @@ final class ItemWritePlanner {
     return difference;
   }
 
-  /** An expired policy is never written in a pause, because only the API write reports expiry. */
+  /** An expired policy is never written in a pause, which wouldn't report the expiry. */
   private static boolean isUnexpiredPolicy(WantedWrite.OrdinaryItem write) {
     return Policies.isPolicy(write.namespace(), write.item().path())
         && !write.wantedOrCurrent().mainRecord().orElseThrow().isExpiredAt(Instant.now());
@@ -128,9 +127,8 @@ final class ItemWritePlanner {
   }
 
   /**
-   * Returns whether reverting a key, such as a transit key, requires renaming the key that now has
-   * its name. The current key may have encrypted or signed data, so it is only overwritten if it
-   * has the same key material as the old one.
+   * The key that now has the name, such as a transit key, may have encrypted or signed data. So it
+   * is only overwritten if it has the same key material as the old one.
    */
   private static boolean mustRenameKey(WantedWrite.OrdinaryItem write) {
     return write.wantedOrCurrent().parsedKey().type().holdsKeyMaterial()

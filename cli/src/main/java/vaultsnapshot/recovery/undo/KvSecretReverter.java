@@ -59,13 +59,14 @@ record KvSecretReverter(MountClient engine, StepWriter writer) {
         });
   }
 
-  /** Reads back only after an error, because {@link UndoVerdict} verifies all writes later. */
+  /** Probes first, but afterwards only on an error, as {@link UndoVerdict} verifies all writes. */
   private void write(WantedWrite.KvSecret secret, LazyContent<Optional<KvSecret>> value)
       throws IOException, InterruptedException {
     writer.tryWrite(
         secret.item().path(), WriteProbe.readBackOnError(() -> probeSecret(secret, value.read())));
   }
 
+  /** Without a value, writes only settings. Writing doesn't use the engine's configuration. */
   private WriteProbe.ItemState probeSecret(WantedWrite.KvSecret secret, Optional<KvSecret> value)
       throws IOException, InterruptedException {
     LiveSecret live =
@@ -100,7 +101,8 @@ record KvSecretReverter(MountClient engine, StepWriter writer) {
     return live.isStillAtVersion(
             planned.version(), planned.writtenAt(), planned.valueHash().isPresent())
         && live.hasSettings(planned.settings())
-        // Don't write back a value that somebody has destroyed since planning.
+        // Don't write back a value that somebody has destroyed since planning. If it was destroyed
+        // earlier, the plan has said that it comes from the snapshot.
         && (!secret.revertsValue()
             || secret.isFromDestroyedVersion()
             || !live.isDestroyed(secret.original().version()));

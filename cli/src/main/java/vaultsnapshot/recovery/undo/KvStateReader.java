@@ -117,6 +117,7 @@ final class KvStateReader {
     return new SecretState(
         engine.uuid(),
         metadata.name(),
+        // The real hash replaces this only for the secrets that needsValue picks.
         hasValue ? SecretState.UNREAD_HASH : Optional.empty(),
         Map.of(),
         sharedSettings.computeIfAbsent(metadata.settings(), settings -> settings),
@@ -132,9 +133,8 @@ final class KvStateReader {
   }
 
   /**
-   * Parses a secret's value, or wraps it as a string if it isn't a JSON object, so that one bad
-   * value doesn't abort the reading of the other secrets. A later attempt to write that secret
-   * fails with the reason.
+   * Wraps a value as a string if it isn't a JSON object, so that one bad value doesn't abort the
+   * reading of the other secrets. A later attempt to write that secret fails with the reason.
    */
   private static JsonElement parseValue(byte[] value) {
     String text = new String(value, UTF_8);

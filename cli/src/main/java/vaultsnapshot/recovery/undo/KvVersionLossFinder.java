@@ -39,7 +39,6 @@ import vaultsnapshot.recovery.write.api.KvVersionLimits;
  * written back, so they are only reported.
  */
 final class KvVersionLossFinder {
-
   private final SnapshotMounts mountsBefore;
   private final MergeInputs inputs;
   private final SnapshotMounts mountsNow;
@@ -98,23 +97,24 @@ final class KvVersionLossFinder {
   MergeResult find() throws IOException {
     Map<String, Map<String, LimitChange>> secretLimitsByEngine = findChangedSecretLimits();
     List<MergeResult> found = new ArrayList<>();
-    for (NamespacedMount before : mountsBefore.all()) {
+    for (NamespacedMount mountBefore : mountsBefore.all()) {
       Optional<KvMount> kvMount =
-          KvMount.of(before.tableEntry(), mountsBefore.namespaceReaderOf(before))
+          KvMount.of(mountBefore.tableEntry(), mountsBefore.namespaceReaderOf(mountBefore))
               .filter(KvMount::isVersioned);
-      Optional<NamespacedMount> mountNow = mountsNow.byUuid(before.uuid());
+      Optional<NamespacedMount> mountNow = mountsNow.byUuid(mountBefore.uuid());
       if (kvMount.isEmpty() || mountNow.isEmpty()) {
         continue;
       }
-      Optional<LimitChange> changed = findChangedEngineLimits(before, kvMount.get());
+      Optional<LimitChange> changed = findChangedEngineLimits(mountBefore, kvMount.get());
       Map<String, LimitChange> secretLimits =
-          secretLimitsByEngine.getOrDefault(before.uuid(), Map.of());
+          secretLimitsByEngine.getOrDefault(mountBefore.uuid(), Map.of());
       if (changed.isPresent() || !secretLimits.isEmpty()) {
         JsonObject settingsNow =
             new KvSecretReader(mountsNow.namespaceReaderOf(mountNow.get()))
                 .engineSettings(mountNow.get().tableEntry());
         LimitChange engineLimits = changed.orElse(LimitChange.unchanged(settingsNow));
-        found.add(scanMount(before, mountNow.get(), kvMount.get(), engineLimits, secretLimits));
+        found.add(
+            scanMount(mountBefore, mountNow.get(), kvMount.get(), engineLimits, secretLimits));
       }
     }
     return MergeResult.join(found.stream());
@@ -160,7 +160,7 @@ final class KvVersionLossFinder {
 
   /** Checks every secret in one engine. {@code secretLimits} has only changed limits, by name. */
   private MergeResult scanMount(
-      NamespacedMount before,
+      NamespacedMount mountBefore,
       NamespacedMount mountNow,
       KvMount kvMount,
       LimitChange engineLimits,
@@ -175,7 +175,9 @@ final class KvVersionLossFinder {
           KvMetadata metadata = KvMetadata.read(key, content.read());
           String name = metadata.name();
           ItemRef item =
-              ItemRef.of(mountsBefore.storagePrefixOf(before) + name, before.path().append(name));
+              ItemRef.of(
+                  mountsBefore.storagePrefixOf(mountBefore) + name,
+                  mountBefore.path().append(name));
           if (selection.mustNotAffect(item)) {
             return;
           }
@@ -250,8 +252,8 @@ final class KvVersionLossFinder {
   }
 
   /**
-   * Returns {@code time}. When undoing a {@code recover} or {@code undo}, it moves the time up to
-   * that run's write of the secret, so that the version which is being reverted isn't undeleted.
+   * When undoing a {@code recover} or {@code undo}, returns the later of {@code time} and that
+   * run's write of the secret, so that the reverted version isn't undeleted.
    */
   private Instant notBeforeRevertedWrite(ItemRef item, Instant time) {
     return Optional.ofNullable(inputs.after.secrets().get(item.id()))

@@ -28,10 +28,7 @@ public interface SealCipher {
     return template.encryptNew(content, key);
   }
 
-  /**
-   * Returns whether trying the keys shows that they differ. Only transit blobs need that, because
-   * they don't name their key. For other seals, false means that nothing was tried.
-   */
+  /** Only transit decrypts both blobs to tell, as they name no key. Other seals return false. */
   default boolean haveDifferentKeys(SealedBlob blob, SealedBlob other) throws IOException {
     return false;
   }

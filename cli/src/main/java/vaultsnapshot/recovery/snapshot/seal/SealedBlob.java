@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.snapshot.storage.Protos.KeyInfoField;
  */
 @SuppressWarnings("ArrayRecordComponent") // Messages are never compared.
 public record SealedBlob(byte[] bytes) {
-  /** True if malformed, or if it starts like Vault Enterprise's prefix "multiwrapvalue:". */
+  /** Vault Enterprise's blobs begin with "multiwrapvalue:". No BlobInfo begins with an "m". */
   public boolean mayBeEnterprise() {
     return !isWellFormed() || (bytes.length > 0 && bytes[0] == 'm');
   }

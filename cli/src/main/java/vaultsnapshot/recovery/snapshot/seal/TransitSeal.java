@@ -37,7 +37,6 @@ record TransitSeal(Map<String, String> variables, Consumer<String> onKeyUse) imp
   private static final String NAME_REGEX = "\\w[\\w.@-]*";
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  /** Matches the transit engine's errors for a ciphertext from a different key. */
   private static final Pattern WRONG_KEY_ERROR =
       Pattern.compile("authentication failed|invalid ciphertext|too new");
 
@@ -72,6 +71,7 @@ record TransitSeal(Map<String, String> variables, Consumer<String> onKeyUse) imp
   public SealedBlob encrypt(SealedBlob template, byte[] content, byte[] unusedAesKey)
       throws IOException {
     Settings settings = parseSettings();
+    // Decrypt the existing blob only to learn which of the configured keys the seal uses.
     String keyName =
         decrypt(settings, template)
             .orElseThrow(() ->
@@ -92,7 +92,6 @@ record TransitSeal(Map<String, String> variables, Consumer<String> onKeyUse) imp
         .equals(decrypt(settings, other).map(Decrypted::keyName));
   }
 
-  /** Returns the name of the key that decrypts a blob, if the user has configured several. */
   Optional<String> findAmongKeys(SealedBlob blob) throws IOException {
     Settings settings = parseSettings();
     return settings.keyNames().size() > 1

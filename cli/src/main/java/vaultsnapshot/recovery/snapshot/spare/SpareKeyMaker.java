@@ -95,6 +95,7 @@ public final class SpareKeyMaker implements AutoCloseable {
               rootKey,
               recoveryKey);
       // Test the serialized key, so that an unusable file is noticed now and not during an outage.
+      // The name stands in for the file's path in error messages.
       SpareKey reparsedKey = SpareKey.fromJson(/* name= */ "that was just made", newKey.toJson());
       new SpareKeys(new SealedSnapshot(snapshot.archive()), List.of(reparsedKey))
           .unseal(shares)

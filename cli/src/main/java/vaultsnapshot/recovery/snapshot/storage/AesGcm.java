@@ -85,7 +85,7 @@ public final class AesGcm {
     return encrypt(ENCRYPTOR.get(), key, nonce, content, additionalData);
   }
 
-  /** Encrypts with the given nonce. Never reuse a key and nonce for different content. */
+  /** Never reuse a key and nonce for different content. */
   public static byte[] encrypt(byte[] key, byte[] nonce, byte[] content, byte[] additionalData) {
     // A reused cipher would refuse the same key and nonce twice in a row.
     return encrypt(newCipher(), key, nonce, content, additionalData);

@@ -45,9 +45,8 @@ public final class EntryReader implements Closeable {
   }
 
   /**
-   * Moves to the next entry whose storage key begins with {@code prefix}, and returns false if
-   * there is none. Entries are sorted by the bytes of their keys, so the search stops at the first
-   * key beyond the prefix.
+   * Moves to the next entry with this prefix, and returns false if there is none. Entries are
+   * sorted by the bytes of their keys, so the search stops at the first key beyond the prefix.
    */
   public boolean nextWithPrefix(String prefix) throws IOException {
     byte[] prefixBytes = prefix.getBytes(StandardCharsets.UTF_8);
@@ -98,7 +97,7 @@ public final class EntryReader implements Closeable {
     return nextEntry.isPresent();
   }
 
-  /** Moves to this storage key. Returns false if it doesn't exist or was already passed. */
+  /** False if the key is missing or passed. A miss can consume a longer key with this prefix. */
   public boolean seekTo(String key) throws IOException {
     return nextWithPrefix(key) && key().equals(key);
   }

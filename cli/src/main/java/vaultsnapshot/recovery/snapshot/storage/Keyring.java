@@ -28,6 +28,7 @@ public final class Keyring implements AutoCloseable {
   /** The format that is written. From this version on, the storage key is AES-GCM's AAD. */
   private static final byte FORMAT_VERSION = 2;
 
+  /** Never empty, so the defaults in its lookups only satisfy the null checker. */
   private final Map<Integer, byte[]> keysByTerm = new HashMap<>();
 
   private record StoredKeyring(@SerializedName("Keys") List<Key> keys) {}
@@ -50,8 +51,8 @@ public final class Keyring implements AutoCloseable {
 
   public Keyring(byte[] entry, byte[] rootKey) throws IOException {
     byte[] json = decrypt(STORAGE_KEY, entry, rootKey);
-    for (Key key : StoredJson.read(STORAGE_KEY, json, StoredKeyring.class).keys()) {
-      keysByTerm.put(key.term(), key.decodeValue(STORAGE_KEY));
+    for (Key stored : StoredJson.read(STORAGE_KEY, json, StoredKeyring.class).keys()) {
+      keysByTerm.put(stored.term(), stored.decodeValue(STORAGE_KEY));
     }
     Arrays.fill(json, (byte) 0);
     if (keysByTerm.isEmpty()) {
@@ -78,12 +79,12 @@ public final class Keyring implements AutoCloseable {
 
   public boolean hasAllKeysOf(Keyring earlierKeyring) {
     return earlierKeyring.keysByTerm.entrySet().stream()
-        .allMatch(key -> MessageDigest.isEqual(key.getValue(), keysByTerm.get(key.getKey())));
+        .allMatch(pair -> MessageDigest.isEqual(pair.getValue(), keysByTerm.get(pair.getKey())));
   }
 
   public boolean sharesKeyWith(Keyring other) {
     return other.keysByTerm.entrySet().stream()
-        .anyMatch(key -> MessageDigest.isEqual(key.getValue(), keysByTerm.get(key.getKey())));
+        .anyMatch(pair -> MessageDigest.isEqual(pair.getValue(), keysByTerm.get(pair.getKey())));
   }
 
   /**
@@ -160,8 +161,7 @@ public final class Keyring implements AutoCloseable {
 
   /**
    * Returns the reader's current entry, serialized, with its value encrypted by this keyring
-   * instead of {@code formerKeyring}. Its size stays the same. A plaintext or damaged entry is
-   * returned unchanged.
+   * instead. Its size stays the same. A plaintext or damaged entry is returned unchanged.
    */
   public byte[] reencrypt(EntryReader reader, Keyring formerKeyring) {
     Optional<byte[]> content = formerKeyring.tryDecrypt(reader);

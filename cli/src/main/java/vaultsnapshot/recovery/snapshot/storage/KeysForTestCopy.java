@@ -17,12 +17,12 @@ import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
 
 /**
- * Derives a test copy's root key and encryption keys from those of its source cluster. With the
- * source's keys, a copy could issue batch tokens for the source, and decrypt its later snapshots.
+ * Derives a test copy's root key and encryption keys from those of its source cluster. That keeps a
+ * copy from issuing batch tokens for the source, and from decrypting its later snapshots.
  *
- * <p>Random keys would make nodes with a Shamir seal reseal at each refresh of the copy. They also
- * wouldn't prove which cluster is its source. Existing copies depend on the formula, so it must
- * never change.
+ * <p>Random keys would make nodes with a Shamir seal reseal whenever the copy is restored again.
+ * They also wouldn't prove which cluster is its source. Existing copies depend on the formula, so
+ * it must never change.
  */
 public final class KeysForTestCopy {
   private static final byte[] HKDF_INFO = "vault-snapshot copy".getBytes(UTF_8);
@@ -33,7 +33,7 @@ public final class KeysForTestCopy {
 
   private final byte[] salt;
 
-  /** Takes the copy's ID, and its Shamir key (combined) or else its recovery key (as stored). */
+  /** Takes the copy's combined unseal key, or with auto-unseal its still sealed recovery key. */
   public KeysForTestCopy(String clusterId, byte[] shamirOrRecoveryKey) {
     salt = Sha256.hmac(clusterId.getBytes(UTF_8), shamirOrRecoveryKey);
   }

@@ -26,19 +26,19 @@ final class SpareKeyUnsealer implements AutoCloseable {
   }
 
   /**
-   * Decrypts a snapshot with a spare key after KMS has failed to. A spare key skips the tamper
-   * check, which a forger could exploit by making KMS fail for one snapshot. So this returns
-   * nothing if the cluster's KMS key turns out to work.
+   * Fails with {@code kmsFailure} and advice if no spare key is for this snapshot. Otherwise
+   * returns nothing if the cluster's KMS key turns out to work: a spare key skips the tamper check,
+   * which a forger could exploit by making KMS fail for one snapshot.
    */
   Optional<UnsealedSnapshot> unsealUnlessKmsWorks(
-      SealCipher kms, SealedSnapshot snapshot, String failureMessage)
+      SealCipher kms, SealedSnapshot snapshot, String kmsFailure)
       throws IOException, InterruptedException {
-    SpareKeys spareKeys = requireSpareKeys(snapshot, failureMessage);
+    SpareKeys spareKeys = requireSpareKeys(snapshot, kmsFailure);
     if (spareKeys.kmsWorks(kms)) {
       return Optional.empty();
     }
     if (!wasUsed()) {
-      dialog.show(new UnsealNotice.KmsFailed(failureMessage));
+      dialog.show(new UnsealNotice.KmsFailed(kmsFailure));
     }
     return Optional.of(unseal(snapshot, spareKeys));
   }
@@ -55,7 +55,6 @@ final class SpareKeyUnsealer implements AutoCloseable {
     return unseal(snapshot, requireSpareKeys(snapshot, noSpareKeyMessage));
   }
 
-  /** If no spare key is for the snapshot's KMS key, adds advice to the message and throws it. */
   private SpareKeys requireSpareKeys(SealedSnapshot snapshot, String failureMessage)
       throws IOException, InterruptedException {
     SpareKeySource.FoundSpareKeys found = source.find(snapshot);
