@@ -20,9 +20,9 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 
 /**
- * Finds KV v2 versions that were written after the FROM snapshot, but before the <i>window</i>: the
- * times that the user typed. The undo writes the snapshot's older value, such as a retired
- * password, so the CLI points out these versions.
+ * Finds KV v2 versions written after the FROM snapshot (say 10:00) but before the <i>window</i>
+ * that the user typed (from 10:30). The undo writes the value of 10:00, such as a retired password,
+ * although the user may expect that of 10:30, so the CLI points out these versions.
  */
 final class KvVersionsBeforeWindow {
   private KvVersionsBeforeWindow() {}
@@ -47,7 +47,7 @@ final class KvVersionsBeforeWindow {
     return versions;
   }
 
-  /** Omits writes that may destroy versions, and secrets in a moved mount, whose path changes. */
+  /** Omits secrets in a moved mount, because their paths change. */
   private static Map<String, PlannedChange> candidatesByStorageKey(Incident incident, Plan plan) {
     Map<String, PlannedChange> changesByPath =
         plan.changes().stream()

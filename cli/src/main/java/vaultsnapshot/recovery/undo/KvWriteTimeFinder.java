@@ -29,8 +29,7 @@ final class KvWriteTimeFinder {
     for (ChangedItem item : changes) {
       if (item.parsedKey().type().format() == RecordFormat.KV_METADATA
           && item.change().at().isPresent()) {
-        // Start with only the time of the last change, so that the plan can show it even if the
-        // scan below can't determine the times of all changes.
+        // at() is the time of the last change. The plan shows it if the scan below finds no times.
         WriteTimes lastChangeTime =
             new WriteTimes(List.of(item.change().at().get()), /* areAllOutsideWindow= */ false);
         item.fullPaths().forEach(path -> timesByPath.put(new FullPath(path), lastChangeTime));

@@ -47,6 +47,7 @@ final class LostItemFinder {
       Optional<String> prefixAfter =
           stateAfter.activeMount(before.uuid()).map(MountState::storagePrefix);
       Optional<String> prefixNow = mountsNow.byUuid(before.uuid()).map(mountsNow::storagePrefixOf);
+      // The incident deleted or moved the mount's storage, and it is now back in place.
       if (!prefixAfter.equals(prefixBefore) && prefixNow.equals(prefixBefore)) {
         lostItems.addAll(findIn(before));
       }

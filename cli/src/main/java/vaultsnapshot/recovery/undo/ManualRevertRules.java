@@ -72,7 +72,7 @@ public final class ManualRevertRules {
     }
   }
 
-  /** Returns the KV version to which a rollback alone can return the secret. */
+  /** Returns the version that the run overwrote, if {@code vault kv rollback} can restore it. */
   public Optional<KeptKvVersion> findRollbackVersion(PlannedChange change) {
     return change
         .keptVersion()

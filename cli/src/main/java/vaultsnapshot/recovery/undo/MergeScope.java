@@ -34,8 +34,8 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * unchanged ones. It reads that same set from each of the three snapshots.
  *
  * <p>A read covers only the items that were added before it. So add the items first, and then call
- * {@link #readStateWithoutSecrets} and {@link #readSecrets} for each snapshot. Whoever adds more
- * items later must read the older snapshot again.
+ * {@link #readStateWithoutSecrets} and {@link #readSecrets} for each snapshot. An earlier read
+ * lacks the items added since, so it must be repeated to include them.
  */
 final class MergeScope {
   /** The merge compares these records, but never copies them from the snapshot. */
@@ -57,7 +57,7 @@ final class MergeScope {
   private final Set<String> auditDevicePrefixes = new HashSet<>();
   private final Set<String> identityPrefixes = new HashSet<>();
 
-  /** What the incident left in each mount that took a deleted mount's path, by UUID. */
+  /** What the incident left in each successor, by UUID. */
   private final Map<String, MountContents> successorContents = new HashMap<>();
 
   /** The changed KV secrets' main records (in KV v2, metadata), by storage prefix and name. */
@@ -101,9 +101,9 @@ final class MergeScope {
   }
 
   /**
-   * Remembers the contents of each movable mount that took a deleted mount's path. From then on,
-   * {@link #readStateWithoutSecrets} reports changes in them, so call this just before reading the
-   * current state.
+   * Remembers the contents of each <i>successor</i>, a new mount at a deleted mount's path, if the
+   * undo could move it aside. From then on, {@link #readStateWithoutSecrets} reports changes in
+   * them, so call this just before reading the current state.
    */
   void rememberReplacementMounts(SnapshotMounts after) throws IOException {
     Set<FullPath> freedPaths = new HashSet<>();
@@ -138,7 +138,7 @@ final class MergeScope {
       // A namespace's entities and groups are always read together.
       identityPrefixes.add(parsedKey.mountStoragePrefix());
     } else if (format == RecordFormat.KV_METADATA || format == RecordFormat.KV_V1_SECRET) {
-      addSecret(parsedKey, ids.iterator().next());
+      addSecret(parsedKey, ids.iterator().next()); // A secret has only one ID.
     } else if (olderKeyParser.isSafeToCopy(parsedKey) && !COMPARE_ONLY_FORMATS.contains(format)) {
       storedItems.add(parsedKey, ids);
     } else if (format == RecordFormat.AUDIT_DEVICES) {

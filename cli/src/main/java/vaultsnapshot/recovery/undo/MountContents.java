@@ -72,7 +72,7 @@ final class MountContents {
     SortedSet<String> changedPaths = new TreeSet<>();
     for (ItemRecord record : recordsById.values()) {
       ItemRecord earlierRecord = earlier.recordsById.get(record.id());
-      // Unlike a deletion, a KV version's expiry leaves the record as it is.
+      // Compare the bytes, so that a KV version's expiry, which writes nothing, isn't a change.
       boolean wasWritten =
           !Arrays.equals(
               contentHashesById.get(record.id()), earlier.contentHashesById.get(record.id()));

@@ -22,8 +22,8 @@ import vaultsnapshot.recovery.write.api.Remount;
 import vaultsnapshot.vault.LogicalApi;
 
 /**
- * Moves mounts back, even if they swapped paths. Also updates the quotas of each successor (a mount
- * at a deleted mount's path) that the pause moves aside to make room.
+ * Moves mounts back, even if they swapped paths. If a pause renames a <i>successor</i>, a new mount
+ * at a deleted mount's path, this also updates the successor's quotas.
  */
 public record MountMoves(
     IoSupplier<LogicalApi> apiSupplier,
@@ -44,7 +44,7 @@ public record MountMoves(
             .filter(successor -> pauseContent.movedAsidePaths().containsKey(successor.uuid()))
             .ifPresent(successor -> steps.add(quotaUpdateStep(successor.mount(), write.change())));
         if (mount.waitsForMove()) {
-          // Its path is still taken during the pause, which recovers it at a temporary path.
+          // The pause recovers this mount at a temporary path, as another must move away first.
           pending.add(
               new PendingMove(
                   MountMerge.atTemporaryPath(mount.original()), mount.original(), write.change()));

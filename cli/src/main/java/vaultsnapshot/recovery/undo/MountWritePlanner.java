@@ -28,17 +28,15 @@ import vaultsnapshot.recovery.write.MountItem;
 /**
  * Plans the writes that recover deleted mounts and move renamed mounts back. A deleted mount is
  * recovered during a pause, with its original storage records. A moved mount is moved back through
- * the API, because that also revokes its leases.
+ * the API, because that also revokes its leases. Hashing the current path or the successor's UUID
+ * lets a saved plan detect that it has changed.
  */
 record MountWritePlanner(
     SnapshotMounts mountsBefore,
     SnapshotMounts currentMounts,
     UndoSelection selection,
     IdIndexes idIndexes) {
-  /**
-   * The engine types that may be renamed to free their path for a recovered mount. Such a mount can
-   * hold new data that is worth keeping, and does nothing on its own at the new path.
-   */
+  /** These may be moved aside: they can hold valuable new data, and do nothing by themselves. */
   private static final Set<String> MOVABLE_ENGINE_TYPES =
       Set.of("kv", "generic", "transit", "pki", "ssh", "totp");
 

@@ -89,7 +89,6 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
         KvVersionsBeforeWindow.find(inputs.incident(), plan, cluster.snapshot());
   }
 
-  /** Plans the undo of the selected changes against a fresh snapshot of the running cluster. */
   public static PlannedUndo planFor(Inputs inputs, UndoSelection requested)
       throws IOException, InterruptedException {
     Incident incident = inputs.incident();
@@ -149,7 +148,7 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
     return selection;
   }
 
-  /** Returns the KV versions that were current at the user's start time, but are in no snapshot. */
+  /** Returns the KV versions written after the FROM snapshot, but before the user's start time. */
   public List<KeptKvVersion> kvVersionsBeforeWindow() {
     return kvVersionsBeforeWindow;
   }
@@ -194,10 +193,9 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
   }
 
   /**
-   * Returns the paths that were changed or deleted in the cluster since the snapshot from before
-   * the incident. The CLI uses them to suggest a command that overrides a conflict without
-   * reverting anything else. {@link #finalResult} replaces the list with the state after the
-   * writes. Until then, it is empty unless the plan has a conflict.
+   * Returns the paths changed or deleted since before the incident, so that the CLI can suggest a
+   * command that overrides a conflict and reverts nothing else. After {@link #finalResult}, they
+   * reflect the writes. Until then, the list is empty unless the plan has a conflict.
    */
   public List<FullPath> differingPaths() throws IOException {
     if (cachedDifferingPaths.isEmpty()
@@ -247,12 +245,12 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
             !paths.contains(path) && !Collections.disjoint(prefixes, path.selfAndParents()))) {
       return false;
     }
-    try {
+    try { // Check the paths as if the user had passed them to --exclude.
       UndoSelection exclusion =
           new UndoSelection(
               selection.namespace(),
               /* paths= */ Set.of(),
-              selection.listedPaths(), // When reverting a run, --exclude may name these too.
+              selection.listedPaths(), // When reverting a run, --exclude may name --paths lines.
               /* exclusions= */ paths,
               /* oldCredentialPaths= */ Set.of(),
               /* unwritableIds= */ Set.of());
@@ -265,8 +263,8 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
   }
 
   /**
-   * Validates and plans a different selection with the same {@code listedPaths}. The paths that the
-   * user or a saved plan dropped from this plan are dropped from the new one too.
+   * Validates and plans a different selection with the same {@code --paths}. The paths that the
+   * user dropped at the prompt, or that a saved plan lacks, are dropped from the new plan too.
    */
   public PlannedUndo replanWithSelection(UndoSelection newSelection)
       throws IOException, InterruptedException {

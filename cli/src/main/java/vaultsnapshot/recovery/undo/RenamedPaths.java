@@ -40,12 +40,12 @@ final class RenamedPaths {
     this.changes = changes;
     for (ChangedItem item : changes) {
       FullPath originalPath = FullPath.of(namespace, item.change().path());
-      // For an item outside the namespace, adding the namespace gives a path that it never had.
+      // fullPaths() has the item's paths in both snapshots. This skips items outside the namespace.
       if (item.fullPaths().contains(originalPath.text())) {
         originalByAnyPath.put(originalPath, originalPath);
         item.fullPaths().stream()
             .map(FullPath::new)
-            // A mount's tuning also has the mount's path, but is a change of its own.
+            // A mount's tuning also lists the mount's path, with a final slash. Leave that out.
             .filter(path -> path.endsWithSlash() == originalPath.endsWithSlash())
             .forEach(path -> originalByAnyPath.putIfAbsent(path, originalPath));
         // The command that undoes a recover or undo already has the original paths.
@@ -69,7 +69,7 @@ final class RenamedPaths {
     return deletedByMovedPath.keySet();
   }
 
-  /** Translates {@code --paths}, and adds the deleted items that are named by a moved path. */
+  /** Translates {@code listedPaths} ({@code --paths}), and adds deleted items by moved path. */
   UndoSelection toOriginalPaths(UndoSelection requested) {
     Set<FullPath> listedPaths = new HashSet<>();
     requested
@@ -78,7 +78,7 @@ final class RenamedPaths {
     if (deletedByMovedPath.isEmpty()) {
       return requested.withListedAndExcluded(listedPaths, requested.exclusions());
     }
-    // Only a --path or --exclude that matches no change as typed can mean a moved path.
+    // Only a subtree (--path) or exclusion that matches no change as typed can mean a moved path.
     Set<FullPath> unmatchedSelections =
         unmatchedPaths(
             requested.paths(),
@@ -88,12 +88,12 @@ final class RenamedPaths {
     Set<FullPath> unmatchedExclusions =
         unmatchedPaths(requested.exclusions(), originalByAnyPath.keySet().stream());
     Set<FullPath> excludedPaths = new HashSet<>(requested.exclusions());
-    deletedByMovedPath.forEach((currentPath, originalPath) -> {
-      if (selects(unmatchedExclusions, currentPath)) {
+    deletedByMovedPath.forEach((movedPath, originalPath) -> {
+      if (selects(unmatchedExclusions, movedPath)) {
         excludedPaths.add(originalPath);
-      } else if ((requested.listedPaths().contains(currentPath)
-              || selects(unmatchedSelections, currentPath))
-          && !selects(requested.exclusions(), currentPath)) {
+      } else if ((requested.listedPaths().contains(movedPath)
+              || selects(unmatchedSelections, movedPath))
+          && !selects(requested.exclusions(), movedPath)) {
         listedPaths.add(originalPath);
       }
     });

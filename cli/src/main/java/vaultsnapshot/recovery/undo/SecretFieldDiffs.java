@@ -18,12 +18,9 @@ import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
-/**
- * Finds the fields in which KV secrets differ between two snapshots, for {@code diff --patch}. The
- * results never contain secret values.
- */
+/** Finds the keys that differ in KV secrets, for {@code diff --patch}. Never returns values. */
 public final class SecretFieldDiffs {
-  /** The hash of a version whose record is missing. Its fields are unknown, so it is skipped. */
+  /** {@link KvStateReader} reads a missing record as "". Its fields are unknown, so skip it. */
   private static final Optional<String> MISSING_RECORD_HASH =
       Optional.of(SecretState.hashOf(new JsonPrimitive("")));
 
@@ -45,7 +42,7 @@ public final class SecretFieldDiffs {
         diffsByPath.put(
             secret.change().path(),
             FieldDiffs.betweenSecrets(
-                oldState.fieldHashes(), newState.fieldHashes(), Integer::equals));
+                oldState.fieldHashes(), newState.fieldHashes(), /* isSame= */ Integer::equals));
       }
     }
     return diffsByPath;
@@ -79,7 +76,8 @@ public final class SecretFieldDiffs {
       Map<String, ParsedStorageKey> keysByName =
           keysByEnginePrefix.get(mounts.storagePrefixOf(engine));
       if (keysByName != null && !engine.tableEntry().isTainted()) {
-        states.putAll(new KvStateReader(mounts, engine, _ -> true).read(keysByName));
+        states.putAll(
+            new KvStateReader(mounts, engine, /* needsValue= */ _ -> true).read(keysByName));
       }
     }
     states

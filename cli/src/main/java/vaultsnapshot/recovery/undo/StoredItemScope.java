@@ -42,8 +42,8 @@ final class StoredItemScope {
   }
 
   /**
-   * Returns the record's storage prefix. Because {@code sys/} can hold millions of tokens and
-   * leases, it is narrowed there, such as to {@code sys/policy}.
+   * Returns the record's storage prefix, which is its mount's except for OpenBao's workflows. As
+   * {@code sys/} can hold millions of tokens and leases, the key's first word is added there.
    */
   private static String prefixToScan(ParsedStorageKey parsedKey) {
     if (!parsedKey.mountStoragePrefix().endsWith("sys/")) {
@@ -53,7 +53,6 @@ final class StoredItemScope {
     return parsedKey.storagePrefix() + firstWord;
   }
 
-  /** Reads the items that a snapshot has, by item ID. */
   Map<String, StoredItem> read(UnsealedSnapshot snapshot, StorageKeyParser keyParser)
       throws IOException {
     Map<String, StoredItem> itemsById =
@@ -62,10 +61,10 @@ final class StoredItemScope {
     return itemsById;
   }
 
-  private boolean isNeededForMerge(String path, ParsedStorageKey parsedKey) {
+  private boolean isNeededForMerge(String itemPath, ParsedStorageKey parsedKey) {
     return itemKeys.contains(parsedKey.storageKey())
         || isReadEvenIfUnchanged(parsedKey)
-        || belongsToChangedItem(path, parsedKey);
+        || belongsToChangedItem(itemPath, parsedKey);
   }
 
   /**
@@ -81,8 +80,9 @@ final class StoredItemScope {
   }
 
   /** Matches by item ID, because the item's change may have been found in another record. */
-  private boolean belongsToChangedItem(String path, ParsedStorageKey parsedKey) {
-    String nameInContent = path.substring(parsedKey.path().length());
+  private boolean belongsToChangedItem(String itemPath, ParsedStorageKey parsedKey) {
+    // Some storage keys give only the start of the item's path, and the record holds the rest.
+    String nameInContent = itemPath.substring(parsedKey.path().length());
     return itemIds.contains(parsedKey.itemId(nameInContent));
   }
 }

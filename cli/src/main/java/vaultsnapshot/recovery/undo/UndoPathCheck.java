@@ -27,8 +27,7 @@ public final class UndoPathCheck {
   private UndoPathCheck() {}
 
   /**
-   * Fails if a path of {@code --path}, {@code --paths}, {@code --exclude} or {@code
-   * --old-credentials} matches no change.
+   * Fails if one of the selection's paths matches no change.
    *
    * @param mayBeUnchanged tests whether a line of the {@code --paths} file needs no check
    */
@@ -47,7 +46,7 @@ public final class UndoPathCheck {
 
     Set<FullPath> changedPaths = findChangedPaths(selection, incident);
     if (incident.undoMode().revertsEarlierRun()) {
-      // The other options may then name any line of --paths, even one that may be unchanged.
+      // That run listed its items in --paths, so other options may name them even if unchanged.
       changedPaths.addAll(requested.listedPaths());
     }
     Set<FullPath> knownPrefixes = withAncestors(changedPaths.stream());
@@ -66,6 +65,7 @@ public final class UndoPathCheck {
     requireKnownPaths("--exclude", selection.exclusions(), knownPrefixes, selection, incident);
   }
 
+  /** Includes locked namespaces and damaged items, which may hide changes, and moved paths. */
   private static Set<FullPath> findChangedPaths(UndoSelection selection, Incident incident)
       throws IOException {
     Set<FullPath> changedPaths = new HashSet<>();

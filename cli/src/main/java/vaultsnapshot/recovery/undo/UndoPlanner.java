@@ -50,7 +50,9 @@ import vaultsnapshot.vault.LogicalApi;
 
 /**
  * Plans an undo: runs the three-way merge, chooses the API or a pause for each write, and refuses
- * the writes that can't work. Start reading at {@link #plan}.
+ * the writes that can't work. Start reading at {@link #plan}. A merge's write is first routed, then
+ * described by a {@link PlannedChange}, and finally turned into the steps that send it. A {@link
+ * Skip} is any item that won't be as before, even one that is written but needs repair.
  *
  * @param older the mounts before the incident
  * @param cluster the running cluster, with the snapshot from which {@code inputs.now} was read
@@ -169,7 +171,7 @@ record UndoPlanner(
         new LiveOperatorRights(LogicalApi.of(cluster.session(), ""), older));
   }
 
-  /** Returns the API writes that make the pause unnecessary, or {@link RoleWrites#NONE}. */
+  /** Returns API writes that replace the pause, or none. KV secrets never affect role writes. */
   private RoleWrites findRoleWrites(List<PlannedWrite> writes)
       throws IOException, InterruptedException {
     if (writesRolesInPause) {
@@ -327,7 +329,7 @@ record UndoPlanner(
     return skipped;
   }
 
-  /** Returns the writes that must be refused, by item ID, each with the first reason found. */
+  /** Returns the first reason found to refuse each write, by item ID. */
   private Map<String, Skip> findRefusals(
       List<PlannedWrite> writes, ReferenceCheck.Result references) throws IOException {
     List<String> lockedNamespaces = NamespaceReader.findLockedPaths(cluster.snapshot());
@@ -355,8 +357,8 @@ record UndoPlanner(
   }
 
   /**
-   * A mount that an earlier {@code recover} or {@code undo} recovered stays in place when that run
-   * is reverted. Only the write that needs its path is refused, so that the others go ahead.
+   * Reverting a run doesn't delete the mounts that it recovered, so one may block a path. Only the
+   * write that needs the path is refused. In any other undo, such a conflict blocks the run.
    */
   private List<Note> findPathConflicts(PauseContent content) throws IOException {
     List<Note> reasons = new ArrayList<>();

@@ -44,7 +44,7 @@ record UndoRouter(
         new IdentityComparer(
             inputs, new StorageKeyParser(older.snapshot()), new StorageKeyParser(fresh.snapshot()));
 
-    Map<String, IdentityStore> afterRun = identitiesAfterWrites(wantedWrites);
+    Map<String, IdentityStore> afterByMount = identitiesAfterWrites(wantedWrites);
 
     List<PlannedWrite> writes = new ArrayList<>();
     for (WantedWrite write : wantedWrites) {
@@ -54,7 +54,8 @@ record UndoRouter(
             case WantedWrite.MountMove move -> mountPlanner.plan(move);
             case WantedWrite.OrdinaryItem item ->
                 itemPlanner.plan(item, /* writesPoliciesInPause= */ false);
-            case WantedWrite.EntityOrGroup identity -> plan(identity, router, comparer, afterRun);
+            case WantedWrite.EntityOrGroup identity ->
+                plan(identity, router, comparer, afterByMount);
             case WantedWrite.KvSecret secret -> apiPlanner.plan(secret);
             case WantedWrite.Settings settings -> ApiWritePlanner.plan(settings);
             case WantedWrite.Quota quota -> ApiWritePlanner.plan(quota);
@@ -65,7 +66,6 @@ record UndoRouter(
     return writes;
   }
 
-  /** Returns the entities and groups after these writes, by their mount's storage prefix. */
   private Map<String, IdentityStore> identitiesAfterWrites(List<WantedWrite> wantedWrites) {
     Map<String, List<IdentityChange>> changes = new HashMap<>();
     for (WantedWrite write : wantedWrites) {
@@ -75,27 +75,28 @@ record UndoRouter(
             .add(identity.toIdentityChange(/* shownPath= */ ""));
       }
     }
-    Map<String, IdentityStore> stores = new HashMap<>();
+    Map<String, IdentityStore> storesByPrefix = new HashMap<>();
     changes.forEach((prefix, mountChanges) ->
-        stores.put(prefix, inputs.now.identitiesIn(prefix).withChanges(mountChanges)));
-    return stores;
+        storesByPrefix.put(prefix, inputs.now.identitiesIn(prefix).withChanges(mountChanges)));
+    return storesByPrefix;
   }
 
   private PlannedWrite plan(
       WantedWrite.EntityOrGroup write,
       IdentityRouter router,
       IdentityComparer comparer,
-      Map<String, IdentityStore> afterRun) {
-    IdentityStore store = Objects.requireNonNull(afterRun.get(write.mountState().storagePrefix()));
+      Map<String, IdentityStore> afterByMount) {
+    IdentityStore afterRun =
+        Objects.requireNonNull(afterByMount.get(write.mountState().storagePrefix()));
     Difference difference =
         comparer
             .describe(write)
-            .withDiffFromReplacedItem(comparer.compareWithReplaced(write, store))
+            .withDiffFromReplacedItem(comparer.compareWithReplaced(write, afterRun))
             .plusRemarks(Difference.State.DIFFERENT, comparer.externalMemberNotes(write))
             .plusRemarks(
                 Difference.State.MISSING,
                 write.current().isEmpty() ? List.of(SideEffect.ORIGINAL_ID.note()) : List.of())
-            .plusRemarks(Difference.State.DIFFERENT, regainedSubgroupsNotes(write, store))
+            .plusRemarks(Difference.State.DIFFERENT, regainedSubgroupsNotes(write, afterRun))
             .plusPathsToWrite(pathsToWrite(write));
     return new PlannedWrite(
         write,
@@ -107,30 +108,29 @@ record UndoRouter(
   /** Vault stores these memberships in the subgroups, so the group's fields don't show them. */
   private List<Note> regainedSubgroupsNotes(
       WantedWrite.EntityOrGroup write, IdentityStore afterRun) {
-    IdentityStore current = inputs.now.identitiesIn(write.mountState().storagePrefix());
+    IdentityStore now = inputs.now.identitiesIn(write.mountState().storagePrefix());
     return SideEffect.REGAINS_SUBGROUPS.noteIfAny(
         write.wanted().filter(group -> !group.isEntity()).stream()
-            .flatMap(group -> afterRun.groupsGainedSince(current, group).stream())
+            .flatMap(group -> afterRun.groupsGainedSince(now, group).stream())
             .map(Identity::name)
             .sorted()
             .toList());
   }
 
   /**
-   * Returns the identity's path, followed by those of the subgroups that rejoin a recreated group.
-   * Vault leaves a deleted group's ID in its subgroups, so they need no write, but an {@code undo}
-   * of this run must still select them.
+   * Vault leaves a deleted group's ID in its subgroups, so they rejoin the recreated group without
+   * a write. They still count as written, because an {@code undo} of this run must select them.
    */
   private List<FullPath> pathsToWrite(WantedWrite.EntityOrGroup write) {
-    IdentityStore current = inputs.now.identitiesIn(write.mountState().storagePrefix());
+    IdentityStore now = inputs.now.identitiesIn(write.mountState().storagePrefix());
     Stream<FullPath> subgroups =
         write.wanted().filter(group -> !group.isEntity() && write.current().isEmpty()).stream()
-            .flatMap(group -> current.groupsReferencing(group).stream())
+            .flatMap(group -> now.groupsReferencing(group).stream())
             .map(subgroup -> write.mountState().path().append(subgroup.namePath()));
     return Stream.concat(Stream.of(write.currentPath()), subgroups.sorted()).toList();
   }
 
-  /** Moves ACL policies, entities and groups into the pause. Other items keep their route. */
+  /** If a run pauses anyway, moves its API writes of policies and identities into the pause. */
   List<PlannedWrite> moveAccessIntoPause(List<PlannedWrite> writes) throws IOException {
     ItemWritePlanner itemPlanner = new ItemWritePlanner(fresh, inputs);
     List<WantedWrite> apiWrites =

@@ -34,8 +34,8 @@ import vaultsnapshot.recovery.write.identity.IdentitySteps;
 import vaultsnapshot.vault.LogicalApi;
 
 /**
- * Builds the steps for the writes of an undo that go through the API. Most data writes aren't read
- * back here, because {@code UndoVerdict} verifies all results afterwards.
+ * Builds the steps for an undo's API writes. A probe reads an item and returns the write that the
+ * step then sends. Most data isn't read back, because {@code UndoVerdict} verifies all results.
  */
 public final class UndoSteps {
   private final List<DescribedWrite<WantedWrite>> writes;
@@ -116,7 +116,7 @@ public final class UndoSteps {
             mount.namespace(),
             changes,
             writer -> writeSecrets(writer, mount, wantedSecrets, settings));
-    // The step may be split, so that denied secrets are written later. Each part filters the list.
+    // LiveOperatorRights may split off denied secrets, so writeSecrets writes only its step's part.
     steps.add(step.withIndependentPaths(paths));
   }
 
@@ -161,7 +161,7 @@ public final class UndoSteps {
                   }
                 })
             .withIndependentPaths(Set.of(describedWrite.change().path())));
-    // This step only sets the advice to undelete manually, before any API write can be interrupted.
+    // This step runs before any API write can be interrupted, and only sets the advice to undelete.
     // Running undo again may not help: once delete_version_after is reverted, an undo whose period
     // extends to the present no longer finds these versions.
     Note undeleteAdvice =
@@ -214,7 +214,7 @@ public final class UndoSteps {
                         Collectors.toMap(
                             write -> write.wantedWrite().item().id(),
                             write -> List.of(write.change()))),
-                itemPaths::contains,
+                /* isPathRewritten= */ itemPaths::contains,
                 operator.get(),
                 api)
             .build());

@@ -38,7 +38,6 @@ public record UndoVerdict(MergeResult mergeResult, SnapshotDiff totalDiff) {
     return new UndoVerdict(mergeResult, incident.diffSinceStart(clusterAfterUndo.snapshot()));
   }
 
-  /** Returns what the writes reported, corrected by what the snapshot taken after them shows. */
   public RunResult resultOf(Plan plan, RunResult reportedResult) {
     Set<FullPath> stillToWrite =
         mergeResult.wantedWrites().stream()
@@ -70,7 +69,7 @@ public record UndoVerdict(MergeResult mergeResult, SnapshotDiff totalDiff) {
             .toList());
   }
 
-  /** Adds the plan's refusals and needed repairs, which the repeated merge doesn't know about. */
+  /** Returns the merge's skips, plus the plan's failures that still apply or need a repair. */
   private List<Skip> unrevertedSkips(Plan plan, Set<FullPath> stillToWrite) {
     List<Skip> skips = new ArrayList<>();
     mergeResult.unrevertedChanges().forEach(change -> skips.add(change.asSkip()));
@@ -101,7 +100,7 @@ public record UndoVerdict(MergeResult mergeResult, SnapshotDiff totalDiff) {
         .toList();
   }
 
-  /** Covers more than the category FAILED: conflicts and needed repairs are failures too. */
+  /** Includes conflicts and needed repairs, besides the category FAILED. */
   private static Set<FullPath> failedPaths(List<Skip> skips) {
     return skips.stream()
         .filter(Skip::isFailure)
@@ -127,7 +126,7 @@ public record UndoVerdict(MergeResult mergeResult, SnapshotDiff totalDiff) {
   private List<FullPath> pathsOf(Predicate<Change> matches) {
     return totalDiff.items().stream()
         .filter(item -> matches.test(item.change()))
-        .map(item -> new FullPath(Collections.min(item.fullPaths())))
+        .map(item -> new FullPath(Collections.min(item.fullPaths()))) // A moved item has two.
         .toList();
   }
 }

@@ -35,8 +35,8 @@ public final class BlockerFinder {
   private BlockerFinder() {}
 
   /**
-   * Returns the problems that block the whole run: mounts that can't be recovered, LDAP accounts
-   * that now belong to another check-out library, and threats to the operator's token.
+   * Returns mounts that can't be recovered, LDAP accounts that now belong to another check-out
+   * library, and threats to the operator's token, whose policies are in the root namespace.
    *
    * @param isReplaced tests whether the run overwrites the item at a path, including its namespace
    */
@@ -127,6 +127,6 @@ public final class BlockerFinder {
       return List.of(ItemProblem.ERROR.note(Failures.message(failure)));
     }
     return tokenCheck.findPauseRisks(
-        policy -> isReplaced.test(policy.pathIn("").text()), pause.policies());
+        policy -> isReplaced.test(policy.pathIn(/* namespace= */ "").text()), pause.policies());
   }
 }

@@ -20,15 +20,15 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 
 /**
- * Describes the writes to entities and groups for the plans of {@code recover} and {@code undo}:
- * the fields that change, and the side effects.
+ * Describes the writes to entities and groups for a plan: the fields that change, and the side
+ * effects (<i>remarks</i>). The state passed along with either applies only in place of SAME.
  */
 public final class IdentityComparer {
   private final MergeInputs inputs;
   private final StorageKeyParser oldKeyParser;
   private final StorageKeyParser currentKeyParser;
 
-  /** The parsers name the aliases' auth methods. Without a fresh snapshot, both are the same. */
+  /** The parsers map an alias to its auth method. Without a fresh snapshot, pass the old twice. */
   public IdentityComparer(
       MergeInputs inputs, StorageKeyParser oldKeyParser, StorageKeyParser currentKeyParser) {
     this.inputs = inputs;
@@ -96,7 +96,7 @@ public final class IdentityComparer {
     Identity wanted = identities.fillExternalMembers(write.wanted().orElseThrow());
     Set<String> futureMembers = identities.memberNames(wanted);
     IdentityStore before = inputs.before.identitiesIn(write.mountState().storagePrefix());
-    Set<String> formerMembers =
+    Set<String> formerMembers = // Only those that are future members too.
         before
             .get(wanted.id())
             .map(old -> identities.commonMemberNames(wanted, old))
@@ -113,7 +113,6 @@ public final class IdentityComparer {
         .toList();
   }
 
-  /** Returns whether the write recreates an external group, or gives it another alias. */
   private static boolean changesAliasOfExternalGroup(WantedWrite.EntityOrGroup write) {
     Optional<Identity> group =
         write.wanted().filter(wanted -> wanted.kind() == Identity.Kind.EXTERNAL_GROUP);
@@ -128,7 +127,6 @@ public final class IdentityComparer {
     return names.stream().filter(name -> !others.contains(name)).toList();
   }
 
-  /** Compares a recreated entity or group with the one that it replaces, if there is one. */
   public Optional<List<FieldDiff>> compareWithReplaced(
       WantedWrite.EntityOrGroup write, IdentityStore afterRun) {
     Optional<Identity> recreated = afterRun.get(write.item().id());
@@ -178,7 +176,7 @@ public final class IdentityComparer {
         .toList();
   }
 
-  /** Makes the plan list the policies, memberships and aliases, but not the name or metadata. */
+  /** Diffing against this copy lists only the policies, memberships and aliases that it lacks. */
   private static Identity baselineForRecreation(Identity identity) {
     JsonObject settings = identity.settings(); // This is a new object.
     settings.remove("policies");

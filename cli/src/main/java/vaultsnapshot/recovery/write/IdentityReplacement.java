@@ -34,7 +34,7 @@ record IdentityReplacement(IdentityStore currentIdentities, IdentityStore identi
     addMembershipDiff(fields, "parent_groups", current.parentIds(), recovered.parentIds());
     addMembershipDiff(
         fields,
-        recovered.isEntity() ? "groups" : "subgroups",
+        recovered.isEntity() ? "groups" : "subgroups", // A subgroup stores its parents' IDs.
         idsOf(currentIdentities.groupsReferencing(current)),
         idsOf(identitiesAfterRun.groupsReferencing(recovered)));
     return fields;

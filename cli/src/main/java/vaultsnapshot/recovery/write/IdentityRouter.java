@@ -55,10 +55,7 @@ public final class IdentityRouter {
     this.currentTotpKeys = fresh.snapshot().readRecords(totpStorageKeys);
   }
 
-  /**
-   * Returns whether a write needs a pause. The API can't recreate an entity, group or alias with
-   * its original ID, or restore MFA secrets. Removing an entity or group needs a pause too.
-   */
+  /** The API can't restore an original ID or MFA secrets. A removal needs a pause too. */
   public static boolean needsPause(WantedWrite.EntityOrGroup write) {
     if (write.current().isEmpty() || write.wanted().isEmpty() || write.revertsMfaSecrets()) {
       return true;
@@ -116,7 +113,7 @@ public final class IdentityRouter {
     List<Identity> wanted = writes.stream().flatMap(write -> write.wanted().stream()).toList();
     return IdChanges.ofReferences(idsReferencedBy(current), idsReferencedBy(wanted))
         .withItemIds(idsOf(current), idsOf(wanted))
-        .withOverwrittenIds(idsOf(current));
+        .withOverwrittenIds(idsOf(current)); // Each is rewritten or deleted, even if its ID stays.
   }
 
   private static Set<String> idsReferencedBy(List<Identity> identities) {

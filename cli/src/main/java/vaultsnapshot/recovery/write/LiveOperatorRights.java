@@ -37,7 +37,7 @@ public record LiveOperatorRights(LogicalApi api, SnapshotMounts older) implement
   /** OpenBao limits the number of JSON strings in a request. */
   private static final int PATHS_PER_REQUEST = 500;
 
-  /** The token needs any one of {@code writeCapabilities}, which is empty for a path only read. */
+  /** The token needs {@code read}, and one of the {@code writeCapabilities} if there are any. */
   private record Endpoint(String path, Set<String> writeCapabilities) {}
 
   @Override
@@ -82,7 +82,7 @@ public record LiveOperatorRights(LogicalApi api, SnapshotMounts older) implement
         markedSteps.add(step);
       } else if (deferredMounts.contains(mount)
           || !step.independentPaths().containsAll(deferredPaths)) {
-        // Other writes in the mount may depend on a denied one, so defer this and all later steps.
+        // Other writes may depend on a denied one, so defer this step and the mount's later ones.
         deferredMounts.add(mount);
         defersMountItself |= firstPath.endsWithSlash(); // Only a mount's path ends in a slash.
         markedSteps.add(step.asDeferred());

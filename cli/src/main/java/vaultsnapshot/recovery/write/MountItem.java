@@ -26,27 +26,26 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
- * One item of a mount in a snapshot. It is used to recover a deleted mount without the items that
- * the user didn't select.
+ * One item of a mount in a snapshot, so that a deleted mount can be recovered without some items.
  *
  * @param storageKeys the storage keys of all the item's records
  * @param isMountWide whether the item belongs to the mount as a whole, like its configuration or
  *     its CA, so that the other items need it
  */
 public record MountItem(ItemRef item, Set<String> storageKeys, boolean isMountWide) {
-  /** Lists the items. Salts and certificate revocations are always recovered, so aren't listed. */
-  public static List<MountItem> listIn(SnapshotMounts snapshot, NamespacedMount mount)
+  /** Omits revocations and records unsafe to copy alone, like salts: both are always recovered. */
+  public static List<MountItem> listIn(SnapshotMounts mounts, NamespacedMount mount)
       throws IOException {
-    StorageKeyParser keyParser = new StorageKeyParser(snapshot.snapshot());
-    Optional<KvMount> kvMount = KvMount.of(mount.tableEntry(), snapshot.namespaceReaderOf(mount));
+    StorageKeyParser keyParser = new StorageKeyParser(mounts.snapshot());
+    Optional<KvMount> kvMount = KvMount.of(mount.tableEntry(), mounts.namespaceReaderOf(mount));
     if (kvMount.isPresent()) {
-      return kvItemsOf(snapshot.snapshot(), keyParser, kvMount.get());
+      return kvItemsOf(mounts.snapshot(), keyParser, kvMount.get());
     }
     Map<String, StoredItem> items =
         StoredItem.find(
-            snapshot.snapshot(),
+            mounts.snapshot(),
             keyParser,
-            List.of(snapshot.storagePrefixOf(mount)),
+            List.of(mounts.storagePrefixOf(mount)),
             (_, key) -> keyParser.isSafeToCopy(key) && !key.type().isRecoveredOnlyByExactPath());
     return items.values().stream()
         .filter(item -> item.mainRecord().isPresent())
@@ -66,7 +65,7 @@ public record MountItem(ItemRef item, Set<String> storageKeys, boolean isMountWi
 
   /** Describes a deleted mount's recovery, with the users and roles that can log in again. */
   public static Difference wholeMountDifference(
-      SnapshotMounts snapshot, NamespacedMount mount, List<MountItem> leftOutItems)
+      SnapshotMounts mounts, NamespacedMount mount, List<MountItem> leftOutItems)
       throws IOException {
     List<Note> notes =
         new ArrayList<>(List.of(SideEffect.WHOLE_MOUNT.note(mount.tableEntry().type())));
@@ -77,7 +76,7 @@ public record MountItem(ItemRef item, Set<String> storageKeys, boolean isMountWi
       Set<MountItem> leftOutSet = Set.copyOf(leftOutItems);
       notes.addAll(
           SideEffect.WITH_ITEMS.noteIfAny(
-              listIn(snapshot, mount).stream()
+              listIn(mounts, mount).stream()
                   .filter(each -> !each.isMountWide() && !leftOutSet.contains(each))
                   .map(each -> each.item().path().text().substring(mount.fullPathText().length()))
                   .toList()));

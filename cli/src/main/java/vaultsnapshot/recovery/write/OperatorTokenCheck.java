@@ -32,10 +32,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 import vaultsnapshot.recovery.write.api.OperatorAccess;
 import vaultsnapshot.vault.LogicalApi;
 
-/**
- * Detects whether a plan could revoke the Vault token that the CLI itself uses, or remove
- * permissions that the token needs to finish the run.
- */
+/** Detects whether a plan could revoke the CLI's token, or permissions that the run needs. */
 public final class OperatorTokenCheck {
   private final TokenStatus token;
   private final SnapshotMounts currentMounts;
@@ -118,7 +115,8 @@ public final class OperatorTokenCheck {
   }
 
   /**
-   * Returns the policies that the token gains, and that would keep it from ending the pause. A
+   * Returns the gained policies that would keep the token from ending the pause. Unlike the second
+   * stage, this sees the texts that the pause writes, and restrictions other than deny rules. A
    * token still names a deleted policy, so it gains the recreated one at once.
    */
   private List<Note> findEndOfPauseRisks(
@@ -163,8 +161,8 @@ public final class OperatorTokenCheck {
       for (String capability : requirement.getValue()) {
         Set<String> sentParameters =
             capability.equals("update") ? ClientPause.endParameterNames(rateLimits) : Set.of();
-        // A restriction counts only if the token may make the request now: a pause skips the
-        // optional quotas that the token can't write.
+        // A deny rule always counts. Other restrictions count only if the token may make the
+        // request now: a pause skips the optional quotas that the token can't write.
         if (aclAfter.isDeniedBy(gained, capability, path)
             || (aclBefore.allows(capability, path)
                 && aclAfter.isRestrictedBy(gained, capability, path, sentParameters))) {

@@ -125,27 +125,26 @@ public record RepairRequests(
   }
 
   /**
-   * Returns a CRL rebuild for each of these issuers that had a CRL in the snapshot, and that exists
-   * in the running cluster without one. This queries the API, because {@code recover} may have no
-   * fresh snapshot of the cluster.
+   * Finds the issuers that had a CRL in the snapshot, and now exists without one. This queries the
+   * API, because {@code recover} may have no fresh snapshot of the cluster.
    */
   private List<WantedWrite.Repair> findCrlRebuilds(
       NamespacedMount oldMount, Map<String, StoredItem> issuers)
       throws IOException, InterruptedException {
-    Optional<MountClient> mount =
+    Optional<MountClient> client =
         issuers.isEmpty() ? Optional.empty() : liveMounts.findByUuid(oldMount);
-    if (mount.isEmpty()) {
+    if (client.isEmpty()) {
       return List.of();
     }
     NamespacedMount currentMount =
         new NamespacedMount(
-            mount.get().api().namespace(), oldMount.tableEntry().withPath(mount.get().path()));
+            client.get().api().namespace(), oldMount.tableEntry().withPath(client.get().path()));
     List<WantedWrite.Repair> repairs = new ArrayList<>();
     for (String id : issuersWithCrl(oldMount)) {
       StoredItem issuer = issuers.get(id);
       if (issuer != null
-          && responseHasField(mount.get(), "issuer/" + id + "/json", "certificate")
-          && !responseHasField(mount.get(), "issuer/" + id + "/crl", "crl")) {
+          && responseHasField(client.get(), "issuer/" + id + "/json", "certificate")
+          && !responseHasField(client.get(), "issuer/" + id + "/crl", "crl")) {
         repairs.add(new WantedWrite.RebuildCrl(refOf(issuer), currentMount));
       }
     }

@@ -18,10 +18,7 @@ import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.products.TransitBackups;
 
-/**
- * Compares single items from a snapshot with the running cluster that the snapshot was taken from.
- * Each comparison includes an action that writes the item through the API.
- */
+/** Compares a snapshot's items with the same cluster now, and prepares their API writes. */
 public record ApiComparer(MountClient mountClient, ServerProducts products) {
   private static final Map<String, Pattern> SUPPORTED_KEYS_BY_KIND =
       Map.of(
@@ -63,7 +60,7 @@ public record ApiComparer(MountClient mountClient, ServerProducts products) {
         products.isTargetOpenBao());
   }
 
-  /** Compares a mount's, KV v2 engine's or autopilot's settings, given as {@code diff} has them. */
+  /** Compares mount, KV v2 or autopilot settings. {@code fields} is flat, with keys like a.b. */
   public DifferenceAndWrite compareSettings(
       RecordType type, NamespacedMount mount, JsonObject fields)
       throws IOException, InterruptedException {

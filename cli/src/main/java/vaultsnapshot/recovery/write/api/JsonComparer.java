@@ -32,7 +32,7 @@ public final class JsonComparer {
     this.rules = rules;
   }
 
-  /** Any other field that a response lacks counts as unsupported by the server. */
+  /** Names fields that responses omit if unset. Other omitted fields count as unsupported. */
   public JsonComparer addFieldsAbsentWhenUnset(Collection<String> names) {
     fieldsAbsentWhenUnset.addAll(names);
     return this;
@@ -44,7 +44,7 @@ public final class JsonComparer {
         name,
         targetPath -> {
           JsonObject live = engine.read(targetPath).orElse(Json.of());
-          // This runs again after the run has enabled a missing engine, whose defaults are no loss.
+          // By the time of the write, a missing engine is enabled, and its defaults are no loss.
           boolean isNewEngine = !engine.existedAtPlan() && hasOnlyDefaults(live);
           State stateIfDifferent = isNewEngine ? State.MISSING : State.WOULD_OVERWRITE;
           return compare(
@@ -79,7 +79,6 @@ public final class JsonComparer {
         () -> write.accept(fullBodyWithResets(live.get())));
   }
 
-  /** Compares without preparing a write. Notes the fields that the server doesn't support. */
   public Difference differenceFromLive(JsonObject live, State stateIfDifferent) {
     JsonObject supported = wantedFieldsSupportedBy(live);
 

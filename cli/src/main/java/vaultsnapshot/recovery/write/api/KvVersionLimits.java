@@ -61,7 +61,6 @@ public record KvVersionLimits(
     }
   }
 
-  /** Returns a note if {@code delete_version_after} will delete the new version. */
   public Optional<Note> autoDeleteNote() {
     return lifetimeText(wantedSettings, engineConfig).map(SideEffect.DELETED_AFTER::note);
   }
