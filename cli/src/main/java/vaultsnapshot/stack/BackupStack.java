@@ -104,10 +104,7 @@ public record BackupStack(
         .containsAll(Set.of("ClusterName", "VaultAddr", SamConfigEnv.SECRET_ARN_PARAMETER));
   }
 
-  /**
-   * Returns whether the stack is known to come from another template: it has other parameters, or
-   * has been deployed without any. Ours also has none until its first change set runs.
-   */
+  /** A stack without parameters counts only once deployed, because ours has none until then. */
   public boolean isFromOtherTemplate() {
     return !usesOurTemplate()
         && (!parameters.isEmpty() || status.matches("(CREATE|UPDATE|IMPORT).*_COMPLETE"));
@@ -233,7 +230,6 @@ public record BackupStack(
     return days == 0 ? Optional.empty() : Optional.of(Duration.ofDays(days));
   }
 
-  /** Returns whether the stack was created so recently that no backup can be overdue yet. */
   public boolean isTooNewForOverdue(Instant now) {
     return createdAt.plus(maxSnapshotAge()).isAfter(now);
   }

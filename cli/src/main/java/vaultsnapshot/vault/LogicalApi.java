@@ -134,7 +134,7 @@ public record LogicalApi(
     return readKeys(path, "?list=true");
   }
 
-  /** Reads the path. Returns false after a 403, and true even if the path has no data. */
+  /** Tests it with a read. Returns false after a 403, and true even if the path has no data. */
   public boolean tryRead(String path) throws VaultException, InterruptedException {
     VaultResponse response = readResponse(path);
     if (response.status() == 403) {

@@ -12,12 +12,9 @@ import vaultsnapshot.core.vault.http.VaultOperation;
 import vaultsnapshot.core.vault.http.VaultRequest;
 import vaultsnapshot.core.vault.http.VaultResponse;
 
-/** Reads the active node's state, such as its metrics, in-flight requests and clock. */
+/** Reads the active node's state, such as its mounts, metrics, in-flight requests and clock. */
 public record StatusApi(VaultSession session) {
-  /**
-   * Sends a request, and returns the response's {@code data} object. Returns empty if Vault refuses
-   * the request with a 4xx status other than 429, as for an unknown path or a missing permission.
-   */
+  /** Returns the response's {@code data}, or empty if refused, as for an unknown path or a 403. */
   public Optional<JsonObject> readIfAllowed(VaultOperation operation)
       throws VaultException, InterruptedException {
     VaultResponse response = session.send(operation);

@@ -35,14 +35,14 @@ public final class VaultVariables {
   /** Lets {@link ClusterSecret#parse}, which requires credentials, check the other settings. */
   private static final String PLACEHOLDER_TOKEN = "none";
 
-  /** For each PEM value of a secret, its variables in the order of precedence of Vault's client. */
+  /** By {@link ClusterSecret} key, the variables in the order of precedence of Vault's client. */
   private static final List<Map.Entry<String, List<String>>> PEM_VARIABLES =
       List.of(
           Map.entry("ca_cert", List.of("VAULT_CACERT", "VAULT_CACERT_BYTES", "VAULT_CAPATH")),
           Map.entry("client_cert", List.of("VAULT_CLIENT_CERT", "VAULT_CLIENT_CERT_BYTES")),
           Map.entry("client_key", List.of("VAULT_CLIENT_KEY", "VAULT_CLIENT_KEY_BYTES")));
 
-  /** The remaining variables with which the CLI connects to a cluster. */
+  /** The conflict warning compares these and the PEM variables with their BAO_ equivalents. */
   private static final List<String> NON_PEM_VARIABLES =
       List.of(
           "VAULT_ADDR",
@@ -76,12 +76,12 @@ public final class VaultVariables {
   public static Environment withBaoVariables(Map<String, String> variables) {
     Map<String, String> mergedVariables = new HashMap<>(variables);
     Map<String, String> baoNamesByVaultName = new HashMap<>();
-    variables.forEach((bao, value) -> {
-      // A name without the BAO_ prefix maps to itself, and so can't meet the condition.
-      String vault = bao.replaceFirst("^BAO_", "VAULT_");
-      if (variables.getOrDefault(vault, "").isBlank() && !value.isBlank()) {
-        mergedVariables.put(vault, value);
-        baoNamesByVaultName.put(vault, bao);
+    variables.forEach((name, value) -> {
+      // Only BAO_ variables pass this test. Any other would have to be both blank and not blank.
+      String vaultName = name.replaceFirst("^BAO_", "VAULT_");
+      if (variables.getOrDefault(vaultName, "").isBlank() && !value.isBlank()) {
+        mergedVariables.put(vaultName, value);
+        baoNamesByVaultName.put(vaultName, name);
       }
     });
     return new Environment(mergedVariables, new InputProblems(baoNamesByVaultName));
@@ -147,7 +147,7 @@ public final class VaultVariables {
         new Environment(Map.of("VAULT_ADDR", text), new InputProblems()));
   }
 
-  /** Reads the connection settings and the token. */
+  /** Returns the token, TLS settings and headers in the form of the backup function's secret. */
   public static ClusterSecret read(Environment environment) {
     String token = readToken(environment);
     return read(environment, token.isEmpty() ? PLACEHOLDER_TOKEN : token);

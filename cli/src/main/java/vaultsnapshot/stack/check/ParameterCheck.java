@@ -70,6 +70,7 @@ record ParameterCheck(BackupStack stack) {
     if (interval.get().compareTo(stack.maxSnapshotAge()) <= 0) {
       return List.of();
     }
+    // Suggest a margin of two hours, as in template.yaml: 3 for hourly backups, 26 for daily ones.
     long hours = Math.ceilDiv(interval.get().toMinutes(), 60);
     return List.of(
         new StackFinding(

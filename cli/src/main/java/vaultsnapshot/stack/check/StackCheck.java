@@ -40,7 +40,7 @@ public record StackCheck(
   }
 
   public record StackFinding(Result result, String check, String text) {
-    /** Request IDs differ, so they would make {@code check} and {@code status} differ too. */
+    /** Request IDs are removed, so that a failure has the same text in check and in status. */
     private static final String REQUEST_ID_REGEX =
         ", %1$s| \\(%1$s\\)".formatted(AwsErrorResponse.REQUEST_ID_PATTERN);
 

@@ -170,7 +170,6 @@ public final class SamConfigEnv {
         .filter(text -> !text.isEmpty());
   }
 
-  /** Returns the names of this environment's settings that apply to {@code sam deploy}. */
   public List<String> settingNames() {
     return Stream.of("global", "deploy")
         .flatMap(commandTable ->

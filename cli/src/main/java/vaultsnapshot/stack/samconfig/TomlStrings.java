@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 
 /** Converts between a text and its quoted form in TOML. */
 final class TomlStrings {
-  /** Matches a backslash and what it escapes: a code point, whitespace, or one character. */
+  /** Matches a backslash and a code point up to U+10FFFF, whitespace, or one character. */
   private static final Pattern ESCAPE =
       Pattern.compile("\\\\(u\\p{XDigit}{4}|U00(?:0\\p{XDigit}|10)\\p{XDigit}{4}|\\s++|.)");
 
@@ -42,7 +42,6 @@ final class TomlStrings {
         .replaceAll(match -> Matcher.quoteReplacement(unescape(match.group(1))));
   }
 
-  /** Returns the text that the characters after a backslash stand for. */
   private static String unescape(String escape) {
     if (escape.isBlank()) {
       // A backslash at the end of a line joins it with the next.

@@ -41,7 +41,6 @@ public record InheritedSettings(
   private static final Set<String> VALID_IN_ONE_REGION =
       Set.of("s3_bucket", "kms_key_id", "notification_arns", "signing_profiles");
 
-  /** Why a setting isn't copied. */
   public enum Reason {
     OTHER_ACCOUNT,
     OTHER_REGION,
@@ -77,7 +76,6 @@ public record InheritedSettings(
     skippedNames.computeIfAbsent(reason, _ -> new ArrayList<>()).add(name);
   }
 
-  /** Returns the settings and parameters that differ from a new environment's defaults. */
   private static Map<String, String> customValues(SamConfigEnv source)
       throws InvalidInputException {
     Map<String, String> values = new TreeMap<>(source.parameters());

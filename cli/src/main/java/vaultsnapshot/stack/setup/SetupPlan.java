@@ -58,10 +58,7 @@ public record SetupPlan(
     return target.aws();
   }
 
-  /**
-   * Returns whether this run ties the cluster to an AWS account, by creating the Secrets Manager
-   * secret or by writing a new secret ARN to samconfig.toml.
-   */
+  /** Creating the secret, or saving its ARN in samconfig.toml, ties the cluster to an account. */
   public boolean tiesClusterToAccount() {
     return secretArn.isEmpty() || changedParameters.containsKey(SamConfigEnv.SECRET_ARN_PARAMETER);
   }

@@ -62,7 +62,7 @@ public record ClusterMetrics(AwsClients aws, String cluster) {
     return readLastPoint(metric(name), now);
   }
 
-  /** Finds the last week with data, and narrows that down to the day, hour and minute. */
+  /** Narrows the last week with data down to the day, the hour and, if recent, the minute. */
   Optional<Datapoint> readLastPoint(Metric metric, Instant now) throws ExplainedException {
     Instant end = now.truncatedTo(ChronoUnit.DAYS).plus(DAY);
     Instant start = end.minus(Duration.ofDays(HOURLY_RETENTION_DAYS));

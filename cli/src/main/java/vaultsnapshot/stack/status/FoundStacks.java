@@ -42,7 +42,7 @@ public record FoundStacks(
         || (explicitRegion.isPresent() && !configuredRegions.contains(explicitRegion.get()))) {
       envsByClients.putIfAbsent(AwsClients.withoutSamConfig(finder.sessions()), List.of());
     }
-    // Deduplicate the stacks by ID, because two profiles can lead to the same account.
+    // The key sorts by cluster, and its ARN drops duplicates: two profiles can share an account.
     Map<String, BackupStack> stacks = new TreeMap<>();
     List<BackupStatus> missing = new ArrayList<>();
     for (Map.Entry<AwsClients, List<SamConfigEnv>> entry : envsByClients.entrySet()) {

@@ -41,6 +41,7 @@ public record HealthHistory(String cluster, String maxAgeHours, List<Day> days, 
     List<Datapoint> ages =
         metrics.readPoints(Metrics.NEWEST_AGE_SECONDS, start, end, ClusterMetrics.HOUR);
     List<Gap> gaps = Gap.find(ages, stack.maxSnapshotAge(), start, now);
+    // Unlike gaps, this list includes the periods without data that lie within an overdue gap.
     List<Gap> noDataGaps = Gap.findWithoutData(ages, start, now);
     Map<LocalDate, Result> backups = resultsByDay(ages, stack.maxSnapshotAge().toSeconds());
     Map<LocalDate, Result> audits = readDailyResults(metrics, Metrics.AUDIT_PROBLEMS, start, end);

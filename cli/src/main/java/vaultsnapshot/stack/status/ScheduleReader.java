@@ -57,7 +57,8 @@ record ScheduleReader(BackupStack stack) {
   /**
    * Checks the EventBridge rule that starts backups. A schedule that is too infrequent is reported
    * only if it has drifted from the stack's Schedule parameter, because {@code check} already
-   * reports a parameter that is too infrequent. Any other drift is a note.
+   * reports a parameter that is too infrequent. Any other drift is a note, which is a finding
+   * that, unlike a problem, leaves the status healthy.
    */
   private StatusColumn readBackupRuleHealth(String name) throws ExplainedException {
     StatusColumn rule = readRuleHealth("The schedule", name, Severity.FAILED);

@@ -18,6 +18,7 @@ import vaultsnapshot.stack.status.HealthProblem.Severity;
  * Reads the backup status of the cluster that a stack backs up. It changes nothing.
  *
  * @param otherStacks the other known stacks, in any account and Region
+ * @param backupCommand the command that the advice suggests for taking a backup
  */
 public record StatusReader(
     BackupStack stack,
@@ -25,7 +26,7 @@ public record StatusReader(
     boolean usesPathStyle,
     String backupCommand,
     Instant now) {
-  private static final Duration S3_TIMEOUT = Duration.ofMinutes(3);
+  private static final Duration S3_TIMEOUT = Duration.ofMinutes(3); // For each stack's read.
 
   public BackupStatus read() throws InterruptedException {
     try {
@@ -78,10 +79,7 @@ public record StatusReader(
                 .formatted(String.join(", ", names)));
   }
 
-  /**
-   * Returns the status of the last restore test. If the stack doesn't set RestoreTestDays, tests
-   * are optional, so a missing or old test is no problem, but a failed one is.
-   */
+  /** Without RestoreTestDays, a missing or old test is no problem, but a failed one is. */
   private StatusColumn readRestoreTestHealth() throws ExplainedException {
     Optional<Duration> maxAge = stack.maxRestoreTestAge();
     Optional<Datapoint> last =

@@ -98,6 +98,7 @@ public record MountClient(
     return isKvV2() ? api.readOrEmpty(path + "config") : Json.of();
   }
 
+  /** Items can be recovered into a mount of their type. KV v1 secrets also fit into KV v2. */
   public boolean acceptsDataFrom(Mount other) {
     return typeLabel().equals(other.typeLabel())
         || (isKvV2() && other.typeLabel().equals(Mount.KV_V1));

@@ -20,7 +20,7 @@ import vaultsnapshot.vault.LogicalApi;
  * @param groupIds the entity's groups, or absent if the token has no entity or may not read it
  */
 public record OperatorAccess(TokenStatus token, Optional<List<String>> groupIds) {
-  /** No write can take a root token's access, so it needs no known policies or identities. */
+  /** Stands in for a root token. No write can take its access, so its details are left unknown. */
   public static final OperatorAccess NOT_AT_RISK =
       new OperatorAccess(TokenStatus.UNKNOWN, Optional.empty());
 
@@ -51,15 +51,11 @@ public record OperatorAccess(TokenStatus token, Optional<List<String>> groupIds)
     return Policies.lowerCaseNames(token.allPolicies());
   }
 
-  /** Returns whether this is the ID of the token's entity, or of one of its known groups. */
   public boolean hasIdentity(String id) {
     return id.equals(entityId()) || groupIds.orElse(List.of()).contains(id);
   }
 
-  /**
-   * Returns whether this may be the token's entity or group. If the token's groups are unknown, a
-   * group counts if it has policies and the token has all of them.
-   */
+  /** If the token's groups are unknown, a group counts if it has policies, all on the token. */
   public boolean mayHaveIdentity(Identity current) {
     if (groupIds.isPresent() || current.isEntity()) {
       return hasIdentity(current.id());

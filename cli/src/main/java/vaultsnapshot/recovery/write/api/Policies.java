@@ -37,7 +37,7 @@ public record Policies(MountClient systemMount, ServerProducts products) {
   public static final String PREFIX_IN_SYS = "policies/acl/";
   private static final String EXPIRATION = "expiration";
 
-  /** Fields that are recovered or computed by the server. Others are reported as unsupported. */
+  /** The fields that we recover, and those that the server computes. Others are unsupported. */
   private static final Set<String> KNOWN_FIELDS =
       Set.of(
           "Raw",
@@ -81,19 +81,18 @@ public record Policies(MountClient systemMount, ServerProducts products) {
     return remainingNames;
   }
 
-  /** Returns a check that the policy is unchanged since planning, and its write. */
   public static List<WriteStep> steps(
       String namespace, PlannedChange change, WriteProbe probe, OperatorAccess operator) {
     String name = change.path().text().substring(pathOf(namespace, "").text().length());
-    // The new text may grant more. If it is the operator's policy, it may also lock them out, so
-    // the write is delayed. Steps that attach the policy to someone must still wait for it.
+    // The new text may widen the policy, that is, grant more. If it is the operator's policy, it
+    // may also lock them out, so the write is delayed, and steps that attach the policy must wait.
     return List.of(
         WriteStep.ofCheck(namespace, List.of(change), probe),
         WriteStep.of(Phase.POLICY_TEXTS, namespace, List.of(change), probe)
             .withAccessGain(AccessGain.NONE.withWidened(Set.of(name)))
             .withLockoutRiskIf(
                 operator.namespace().equals(namespace) && operator.policies().contains(name),
-                AccessGain.ofAttaching(Set.of(name))));
+                /* gainsThatMustWait= */ AccessGain.ofAttaching(Set.of(name))));
   }
 
   /** Converts the stored policies, keyed by name, except those that the server manages. */

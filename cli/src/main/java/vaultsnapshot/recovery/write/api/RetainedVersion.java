@@ -138,7 +138,7 @@ public final class RetainedVersion {
       return Optional.empty();
     }
     Difference difference = rollbackDifference(value.get());
-    Optional<JsonObject> expectedValue = read(number);
+    Optional<JsonObject> expectedValue = read(number); // The same value, unless just deleted.
     return Optional.of(
         planOf(
             difference,
@@ -204,7 +204,7 @@ public final class RetainedVersion {
         engine.api()::requireReachable);
   }
 
-  /** Reads the secret's state. This runs before the write, and again afterwards. */
+  /** Runs before the write, and again afterwards. */
   private WriteProbe.ItemState probe(IoRunnable write, WriteCheck check)
       throws IOException, InterruptedException {
     engine.requireSameMount();

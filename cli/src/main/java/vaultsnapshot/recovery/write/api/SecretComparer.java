@@ -25,10 +25,10 @@ import vaultsnapshot.recovery.snapshot.kv.KvSecret;
  */
 public final class SecretComparer {
   public enum SelectedBy {
-    PREFIX,
-    /** The result has more detailed notes, and prefers an undelete to a new version. */
+    PREFIX, // The user named a folder or mount, so notes about version numbers are left out.
+    /** The user named this secret. An undelete is preferred to a new version. */
     EXACT_PATH,
-    /** The result has more detailed notes, but never undeletes. */
+    /** The user named this secret with {@code --overwrite}, which never undeletes. */
     EXACT_PATH_WITH_OVERWRITE
   }
 
@@ -143,6 +143,7 @@ public final class SecretComparer {
     } else if (deletionTime.isPresent()) {
       notes.add(SideEffect.REPLACES_EXPIRING_VERSION.note());
     }
+    // The state is DIFFERENT only if there are changed settings or notes, and otherwise SAME.
     return Difference.ofFields(State.DIFFERENT, changedSettings)
         .plusRemarks(State.DIFFERENT, notes);
   }

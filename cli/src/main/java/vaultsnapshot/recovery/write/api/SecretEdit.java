@@ -178,8 +178,8 @@ public final class SecretEdit {
       notes.add(secret.keepsVersionNote(limits));
     }
 
-    // Hash which version is current instead of its value, which never changes. The reader of a plan
-    // that is saved without keys could guess a value from its hash.
+    // A version's value never changes, so hash only which version is current. If a plan is saved
+    // without keys, anyone who has the file could guess a value from its hash.
     List<Object> currentVersionId =
         List.of(
             reader.engine().uuid(),

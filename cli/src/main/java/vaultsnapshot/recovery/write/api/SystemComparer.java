@@ -49,7 +49,7 @@ public final class SystemComparer {
     return compareItem(systemMount, name, quotaComparer(stored, path), live);
   }
 
-  /** Compares a quota or another item. {@code writeQuota} only adds a retry, so it suits both. */
+  /** The fallback only retries without a quota's {@code inheritable}, so it suits any item. */
   private static DifferenceAndWrite compareItem(
       MountClient systemMount, String name, JsonComparer comparer, Optional<JsonObject> live) {
     return comparer.compare(

@@ -110,7 +110,7 @@ public final class TransitComparer {
     return hasSameVersions(liveKey, storedKey) && !rejectsHmac(engine, keyPath, storedKey);
   }
 
-  /** OpenBao shows no creation times for an external key, so it is compared differently. */
+  /** An external key has no material in the snapshot, and OpenBao shows no creation times. */
   private static boolean isExternal(JsonObject key) {
     return Json.text(key, "type").equals(Optional.of("external-key"));
   }

@@ -50,6 +50,7 @@ record IdentityEdit(Optional<Identity> atPlan, Identity wanted) {
     return FIELD_RULES.differingFields(NON_MEMBER_FIELDS, fieldsAtPlan(), wanted.comparedFields());
   }
 
+  /** Settings are the fields that one update writes: name, disabled, policies and metadata. */
   JsonObject changedSettings() {
     JsonObject settings = wanted.settings();
     settings.keySet().retainAll(changedFields());

@@ -160,7 +160,8 @@ final class IdentityProbes {
       body.add("custom_metadata", alias.customMetadata());
     }
     String path = findAliasPath(alias, holder).orElse(aliasEndpoint(owner));
-    return new WriteProbe.NeedsWrite(() -> api.write(path, body, Json.of("name", alias.name())));
+    return new WriteProbe.NeedsWrite(
+        () -> api.write(path, body, /* sensitiveFields= */ Json.of("name", alias.name())));
   }
 
   /** The API only accepts a group's complete member list, so this edits the live list. */

@@ -20,6 +20,10 @@ import vaultsnapshot.recovery.write.api.OperatorAccess;
  * operator (the user who runs the command) keeps the permissions to finish the run. It is unknown
  * which policies the run depends on, so the operator gains every policy that is safe to grant
  * before losing any.
+ *
+ * <p>Normally, one request detaches the policies whose text the run rewrites, and a later one
+ * writes the final list and the name. An early request can attach some policies before that, or, if
+ * there are none to attach early, swap in the final list.
  */
 final class OperatorLockoutRules {
   private final OperatorAccess access;
@@ -52,11 +56,7 @@ final class OperatorLockoutRules {
     return hasIndirectLoss || affectingEdits.stream().anyMatch(IdentityEdit::losesPolicies);
   }
 
-  /**
-   * Returns the policies to attach to the operator's entity or group in an extra, early request,
-   * because its final list of policies can only be written later. The set is empty if no such
-   * request is needed.
-   */
+  /** Returns the policies that can't wait for the final list, or none if no request is needed. */
   Set<String> policiesToAttachEarly(IdentityEdit edit) {
     if (!mayAffectOperator(edit) || losesRewrittenPolicy(edit)) {
       return Set.of(); // For an edit that must detach, swapsPoliciesAtOnce decides.
@@ -75,16 +75,12 @@ final class OperatorLockoutRules {
     return hasPolicyThatMustWait || isOneOfSeveralLosses ? safePolicies : Set.of();
   }
 
-  /**
-   * Returns whether the operator's entity or group gets its final list of policies in one early
-   * request, because detaching first could remove the permission to attach the others. Applies only
-   * if {@link #policiesToAttachEarly} is empty.
-   */
+  /** One request is safer, because detaching first could remove the permission to attach. */
   boolean swapsPoliciesAtOnce(IdentityEdit edit, boolean isRenamed) {
     if (!mayAffectOperator(edit) || otherGroupGoesFirst(edit)) {
       return false;
     }
-    // A new name may not be free yet, so with a rename the early request would be an extra one.
+    // A rename needs the later request anyway, because the new name may not be free yet.
     boolean gainsUnderSameName = gainsPolicies(edit) && !isRenamed;
     return losesRewrittenPolicy(edit) || gainsUnderSameName;
   }

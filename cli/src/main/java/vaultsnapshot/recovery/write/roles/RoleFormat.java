@@ -64,7 +64,7 @@ final class RoleFormat {
     return Optional.of(role);
   }
 
-  /** Like {@link FieldRules#isNonZero}, but also treats the first name of an enum as unset. */
+  /** Like {@link FieldRules#isNonZero}, but an enum's name for the stored 0 is unset too. */
   static boolean isSet(JsonObject role, String field) {
     return FieldRules.isNonZero(role.get(field))
         && !role.get(field).equals(zeroValue(field, role.get(field)));

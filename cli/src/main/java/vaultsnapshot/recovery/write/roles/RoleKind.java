@@ -175,7 +175,7 @@ enum RoleKind {
     return isUserOrGroupMapping ? "policies" : "token_policies";
   }
 
-  /** Returns whether a new role needs the {@code create} capability instead of {@code update}. */
+  /** Vault asks for {@code create}, not {@code update}, only on paths with an existence check. */
   boolean needsCreateCapability() {
     return !isUserOrGroupMapping && this != SSH && this != CERT;
   }
