@@ -60,9 +60,10 @@ final class AwsLoginErrors {
     if (causes.getLast() instanceof InvalidInputException invalid) {
       return SdkClientException.create(invalid.problems().getFirst(), invalid);
     }
-    String cause = describeCause(chain.last().kind(), causes.getLast());
+    String cause = describeCause(chain.loginLink().kind(), causes.getLast());
     String advice = connectionAdvice(failure).orElse(profileAdvice(chain, causes));
-    return profileError(chain.name(), "failed to provide credentials: " + cause + ". " + advice);
+    return profileError(
+        chain.requestedProfile(), "failed to provide credentials: " + cause + ". " + advice);
   }
 
   /** Returns whether STS is down or disabled in the Region, so that no credentials would work. */
@@ -108,14 +109,14 @@ final class AwsLoginErrors {
   private static String profileAdvice(ProfileChain chain, List<Throwable> causes) {
     String generalAdvice =
         "Check the profile's access keys and role. To test it, run: aws sts get-caller-identity"
-            + profileOption(chain.name());
+            + profileOption(chain.requestedProfile());
     // An error from STS means that the login worked, and only assuming the role failed.
     if (causes.stream().anyMatch(StsException.class::isInstance)) {
       return generalAdvice;
     }
 
-    String name = chain.last().profile();
-    return switch (chain.last().kind()) {
+    String name = chain.loginLink().profile();
+    return switch (chain.loginLink().kind()) {
       case IDENTITY_CENTER -> "To log in, run: aws sso login" + profileOption(name);
       case AWS_LOGIN -> "To log in, run: aws login" + profileOption(name);
       case PROCESS ->

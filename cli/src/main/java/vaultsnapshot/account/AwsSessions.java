@@ -89,7 +89,8 @@ public final class AwsSessions {
   }
 
   /** Returns {@link #configuredRegion}, or else the Region of this EC2 instance. */
-  public Optional<String> resolveRegion(Optional<String> samProfile) throws InvalidInputException {
+  public Optional<String> configuredOrEc2Region(Optional<String> samProfile)
+      throws InvalidInputException {
     Optional<String> region = configuredRegion(samProfile);
     if (region.isPresent() || !variables.allowsInstanceMetadata()) {
       return region;

@@ -14,7 +14,7 @@ import software.amazon.awssdk.profiles.ProfileProperty;
  *     named profile. The list is empty if that profile doesn't exist, and ends early at a missing
  *     or circular {@code source_profile}
  */
-record ProfileChain(String name, List<Link> links) {
+record ProfileChain(String requestedProfile, List<Link> links) {
   /**
    * Where a profile's credentials come from. If a profile configures several sources, the AWS CLI
    * uses the first in this order.
@@ -52,11 +52,11 @@ record ProfileChain(String name, List<Link> links) {
   }
 
   Link first() {
-    return links.isEmpty() ? new Link(name, CredentialKind.NONE) : links.getFirst();
+    return links.isEmpty() ? new Link(requestedProfile, CredentialKind.NONE) : links.getFirst();
   }
 
   /** Returns the profile that provides the initial credentials, and that the user logs in to. */
-  Link last() {
+  Link loginLink() {
     return links.isEmpty() ? first() : links.getLast();
   }
 

@@ -17,7 +17,7 @@ import vaultsnapshot.core.text.TextDecoder;
  * credentials file is also kept alone, because its access keys override the config file's.
  */
 record ProfileFiles(ProfileFile mergedFile, ProfileFile credentialsFile) {
-  private static final int NO_SETTING = Integer.MAX_VALUE;
+  private static final int UNREACHABLE_INDENT = Integer.MAX_VALUE;
   private static final Pattern SETTING_PATTERN = Pattern.compile("([\\w.-]+)\\s*[=:](.*)");
 
   static ProfileFiles read(AwsVariables variables) throws InvalidInputException {
@@ -51,7 +51,7 @@ record ProfileFiles(ProfileFile mergedFile, ProfileFile credentialsFile) {
     StringBuilder result = new StringBuilder();
     // A line that is indented further than the previous setting continues it, and so keeps its
     // indentation. At the start of a section, there is no setting to continue.
-    int settingIndent = NO_SETTING;
+    int settingIndent = UNREACHABLE_INDENT;
     for (String line : text.lines().toList()) {
       String content = line.stripLeading();
       int indent = line.length() - content.length();
@@ -65,7 +65,7 @@ record ProfileFiles(ProfileFile mergedFile, ProfileFile credentialsFile) {
         String name = setting.group(1).toLowerCase(Locale.ROOT);
         result.append(name).append(" =").append(setting.group(2));
       } else {
-        settingIndent = content.startsWith("[") ? NO_SETTING : indent;
+        settingIndent = content.startsWith("[") ? UNREACHABLE_INDENT : indent;
         result.append(content);
       }
       result.append('\n');

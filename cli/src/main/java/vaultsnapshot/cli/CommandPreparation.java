@@ -13,7 +13,7 @@ import vaultsnapshot.cli.context.Trait;
 import vaultsnapshot.cli.help.ArgumentErrorText;
 import vaultsnapshot.cli.help.MistypedOptions;
 import vaultsnapshot.cli.options.AwsOptions;
-import vaultsnapshot.cli.terminal.RedirectedOutput;
+import vaultsnapshot.cli.terminal.PromptRepeater;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.vault.VaultVariables;
 
@@ -31,7 +31,7 @@ record CommandPreparation(CommandContext context, ParseResult parseResult) {
 
     if (mayChangeCluster(command())) {
       // If output is redirected, prompts repeat it. Other commands can print gigabytes or secrets.
-      RedirectedOutput.startRecording();
+      PromptRepeater.startRecording();
     }
     context.aws().enableWarnings(context.clock(), context::warn);
     awsOptions.applyTo(context.aws());

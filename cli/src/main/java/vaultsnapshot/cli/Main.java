@@ -14,7 +14,7 @@ import vaultsnapshot.cli.context.InterruptHandler;
 import vaultsnapshot.cli.context.StackSelection;
 import vaultsnapshot.cli.terminal.CheckedStandardOutput;
 import vaultsnapshot.cli.terminal.Layout;
-import vaultsnapshot.cli.terminal.RedirectedOutput;
+import vaultsnapshot.cli.terminal.PromptRepeater;
 import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.core.aws.NativeCrypto;
 
@@ -27,8 +27,8 @@ public final class Main {
   public static void main(String... arguments) {
     CheckedStandardOutput output = new CheckedStandardOutput();
     // 1 and 2 are file descriptors. SafeOutput escapes control characters.
-    PrintStream out = new SafeOutput(new RedirectedOutput(output, 1));
-    PrintStream err = new SafeOutput(new RedirectedOutput(System.err, 2));
+    PrintStream out = new SafeOutput(new PromptRepeater(output, 1));
+    PrintStream err = new SafeOutput(new PromptRepeater(System.err, 2));
     boolean isTerminal =
         Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
     if (needsCrypto(List.of(arguments))) {

@@ -49,7 +49,7 @@ public record AwsClients(AwsSessions sessions, String region, Optional<String> p
 
   private static AwsClients resolveRegion(AwsSessions sessions, Optional<String> profile)
       throws InvalidInputException {
-    Optional<String> region = sessions.resolveRegion(profile);
+    Optional<String> region = sessions.configuredOrEc2Region(profile);
     if (region.isEmpty()) {
       throw new InvalidInputException(
           "Configuration error",

@@ -29,7 +29,7 @@ public record StackFinder(
     if (Files.exists(file)) {
       for (SamConfigEnv configEnv : SamConfigEnv.read(file).allEnvs()) {
         try {
-          if (configEnv.isSetUp() && configEnv.namesStackClusterOrSecret()) {
+          if (configEnv.isSetUp() && configEnv.specifiesStackClusterOrSecret()) {
             usable.add(configEnv);
           }
         } catch (InvalidInputException problem) {

@@ -105,7 +105,7 @@ public record LogicalApi(
   private JsonObject readHealth() throws VaultException, InterruptedException {
     // Ignore the HTTP status. It only reports the node's state, such as 474 for a standby that has
     // missed a heartbeat, and the body has the version in either case.
-    return send(VaultRequest.of(VaultOperation.PRODUCT))
+    return send(VaultRequest.of(VaultOperation.READ_VERSION))
         .json()
         .filter(json -> json.has("initialized"))
         .orElseThrow(() -> VaultOperation.HEALTH.missingContentError(node, "health status"));
@@ -135,7 +135,7 @@ public record LogicalApi(
   }
 
   /** Tests it with a read. Returns false after a 403, and true even if the path has no data. */
-  public boolean tryRead(String path) throws VaultException, InterruptedException {
+  public boolean isReadAllowed(String path) throws VaultException, InterruptedException {
     VaultResponse response = readResponse(path);
     if (response.status() == 403) {
       return false;

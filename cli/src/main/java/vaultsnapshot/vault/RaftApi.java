@@ -133,12 +133,12 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
    */
   public void writeMarker(String value) throws VaultException, InterruptedException {
     sender
-        .send(node, request(VaultOperation.MARK).withBody(Json.of(MARKER_FIELD, value)))
+        .send(node, request(VaultOperation.WRITE_MARKER).withBody(Json.of(MARKER_FIELD, value)))
         .requireSuccess();
   }
 
   public boolean hasMarker(String value) throws VaultException, InterruptedException {
-    VaultResponse response = sender.send(node, request(VaultOperation.READ_MARK));
+    VaultResponse response = sender.send(node, request(VaultOperation.READ_MARKER));
     // A 403 also means that the marker is gone: the restored snapshot doesn't contain the token.
     if (response.isNotFound() || (response.status() == 403 && response.hasVaultErrors())) {
       return false;

@@ -47,6 +47,6 @@ public final class SessionPinning {
   }
 
   private static VaultSession withPin(VaultSession session, Optional<ActiveNodePin> pin) {
-    return new VaultSession(session.client().pinnedTo(pin), session.node(), session.token());
+    return new VaultSession(session.client().withPin(pin), session.node(), session.token());
   }
 }

@@ -15,7 +15,7 @@ import vaultsnapshot.core.vault.http.VaultResponse;
 /** Reads the active node's state, such as its mounts, metrics, in-flight requests and clock. */
 public record StatusApi(VaultSession session) {
   /** Returns the response's {@code data}, or empty if refused, as for an unknown path or a 403. */
-  public Optional<JsonObject> readIfAllowed(VaultOperation operation)
+  public Optional<JsonObject> readUnlessRefused(VaultOperation operation)
       throws VaultException, InterruptedException {
     VaultResponse response = session.send(operation);
     return isRefused(response) ? Optional.empty() : Optional.of(response.requireData());

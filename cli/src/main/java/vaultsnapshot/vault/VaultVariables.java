@@ -43,7 +43,7 @@ public final class VaultVariables {
           Map.entry("client_key", List.of("VAULT_CLIENT_KEY", "VAULT_CLIENT_KEY_BYTES")));
 
   /** The conflict warning compares these and the PEM variables with their BAO_ equivalents. */
-  private static final List<String> NON_PEM_VARIABLES =
+  private static final List<String> CONFLICT_CHECKED_VARIABLES =
       List.of(
           "VAULT_ADDR",
           "VAULT_TOKEN",
@@ -101,7 +101,7 @@ public final class VaultVariables {
   public static Optional<String> baoConflictWarning(Environment environment) {
     String pairs =
         Stream.concat(
-                NON_PEM_VARIABLES.stream(),
+                CONFLICT_CHECKED_VARIABLES.stream(),
                 PEM_VARIABLES.stream().flatMap(entry -> entry.getValue().stream()))
             .filter(name -> differsFromBao(environment, name))
             .map(name -> name + " and " + baoName(name))
@@ -148,9 +148,9 @@ public final class VaultVariables {
   }
 
   /** Returns the token, TLS settings and headers in the form of the backup function's secret. */
-  public static ClusterSecret read(Environment environment) {
+  public static ClusterSecret readAsSecret(Environment environment) {
     String token = readToken(environment);
-    return read(environment, token.isEmpty() ? PLACEHOLDER_TOKEN : token);
+    return readAsSecretWithToken(environment, token.isEmpty() ? PLACEHOLDER_TOKEN : token);
   }
 
   public static String readToken(Environment environment) {
@@ -168,12 +168,12 @@ public final class VaultVariables {
   }
 
   public static VaultSettings readSettings(Environment environment) {
-    ClusterSecret secret = read(environment, PLACEHOLDER_TOKEN);
+    ClusterSecret secret = readAsSecretWithToken(environment, PLACEHOLDER_TOKEN);
     List<URI> addresses = VaultAddressParser.read(environment);
     return secret.toVaultSettings(addresses, ProxySettings.readForCli(environment, addresses));
   }
 
-  private static ClusterSecret read(Environment environment, String token) {
+  private static ClusterSecret readAsSecretWithToken(Environment environment, String token) {
     Map<String, String> variablesByKey = new HashMap<>();
     List<String> ignored = new ArrayList<>(definedVariables(environment, IGNORED_VARIABLES));
     JsonObject json =

@@ -38,9 +38,9 @@ final class AwsSessionsTest {
     first.useOptions(Optional.of("dev"), Optional.of("us-east-2"));
     AwsSessions second = choice("[profile ops]\nregion = eu-west-1\n[profile dev]");
 
-    assertThat(first.resolveRegion(OPS)).contains("us-east-2");
+    assertThat(first.configuredOrEc2Region(OPS)).contains("us-east-2");
     assertThat(first.optionsToSuggest()).isEqualTo(" --profile dev --region us-east-2");
-    assertThat(second.resolveRegion(OPS)).contains("eu-west-1");
+    assertThat(second.configuredOrEc2Region(OPS)).contains("eu-west-1");
     assertThat(second.optionsToSuggest()).isEmpty();
   }
 

@@ -202,7 +202,7 @@ final class CommandsTest {
 
   @Test
   void dateIncludesTheWholeDay() {
-    assertThat(TimeConverter.parseTimeOrDayEnd("2026-11-22"))
+    assertThat(TimeConverter.parseDateTimeOrDayEnd("2026-11-22"))
         .contains(Instant.parse("2026-11-22T23:59:59Z"));
   }
 
@@ -214,7 +214,7 @@ final class CommandsTest {
     "2026-12-21T04:00+01:00, 2026-12-21T03:00:00Z"
   })
   void timesAreReadInAllForms(String text, Instant time) {
-    assertThat(TimeConverter.parseTimeOrDayEnd(text)).contains(time);
+    assertThat(TimeConverter.parseDateTimeOrDayEnd(text)).contains(time);
   }
 
   @ParameterizedTest

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.apply.PlannedRun;
-import vaultsnapshot.recovery.cluster.Poller;
+import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.pause.CurrentClusterReader;
 import vaultsnapshot.recovery.pause.PauseRunner;
@@ -126,7 +126,7 @@ final class PlanAndApplyIT {
             connection, run.preparePause().orElseThrow(), () -> Files.createFile(backup), listener);
 
     RunResult result =
-        run.finalResult(new PlanRunner(run.writePlan(), Poller.REAL_TIME, _ -> {}).run(pause));
+        run.finalResult(new PlanRunner(run.writePlan(), PollTimer.REAL_TIME, _ -> {}).run(pause));
 
     assertThat(result.status()).isEqualTo(RunResult.Status.COMPLETE);
     assertThat(result.writtenPaths())

@@ -27,7 +27,7 @@ final class RecordingListener
   }
 
   @Override
-  public PauseListener restoreListener() {
+  public PauseListener newProgressListener() {
     return this;
   }
 

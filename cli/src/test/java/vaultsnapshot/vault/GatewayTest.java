@@ -56,7 +56,7 @@ final class GatewayTest {
                 () -> api.write("secret/db", Json.of()),
                 () -> api.delete("secret/db"),
                 () -> api.read("secret/db"),
-                () -> api.tryRead("secret/db")))
+                () -> api.isReadAllowed("secret/db")))
         .allSatisfy(call ->
             assertThatThrownBy(call)
                 .is(PERMANENT)

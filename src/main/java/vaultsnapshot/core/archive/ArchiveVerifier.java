@@ -28,7 +28,7 @@ public final class ArchiveVerifier {
   /** Reads and verifies an archive to its end, on one core. Doesn't close the stream. */
   public static VerifiedSnapshot verify(InputStream archive) throws IOException {
     return verify(
-        archive, Threading.SINGLE, LongLivedSize.KEY_PROBE_BYTES, (_, _, _) -> {}, _ -> {});
+        archive, Threading.SINGLE, LongLivedSize.MIN_ENTRY_HEAD_BYTES, (_, _, _) -> {}, _ -> {});
   }
 
   /**

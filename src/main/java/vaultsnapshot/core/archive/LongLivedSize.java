@@ -6,7 +6,7 @@ package vaultsnapshot.core.archive;
  */
 public record LongLivedSize(long entries, long bytes) {
   /** {@link #isShortLived} may see only this much of an entry, so its prefixes must fit in it. */
-  static final int KEY_PROBE_BYTES = 128;
+  static final int MIN_ENTRY_HEAD_BYTES = 128;
 
   /**
    * Returns whether the storage key between {@code start} and {@code end} belongs to short-lived

@@ -27,8 +27,9 @@ public record SealFingerprint(
 
   /** Collects the facts about the seal while {@link ArchiveVerifier} reads an archive. */
   public static final class Collector {
-    private static final byte[] ROOT_PATH = ROOT_KEY_PATH.getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] RECOVERY_PATH =
+    private static final byte[] ROOT_KEY_PATH_ASCII =
+        ROOT_KEY_PATH.getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] RECOVERY_KEY_PATH_ASCII =
         RECOVERY_KEY_PATH.getBytes(StandardCharsets.US_ASCII);
 
     private String rootKeySha256 = "";
@@ -36,9 +37,9 @@ public record SealFingerprint(
     private Optional<String> kmsKeyArn = Optional.empty();
 
     void addEntry(EntryHead entry) {
-      if (entry.hasKey(ROOT_PATH)) {
+      if (entry.hasKey(ROOT_KEY_PATH_ASCII)) {
         rootKeySha256 = Sha256.hex(entry.value());
-      } else if (entry.hasKey(RECOVERY_PATH)) {
+      } else if (entry.hasKey(RECOVERY_KEY_PATH_ASCII)) {
         recoveryKeySha256 = Sha256.hex(entry.value());
       }
     }

@@ -51,13 +51,13 @@ public final class Backup {
     BackupContext context = new BackupContext(services, request, deadline, cleanUpDeadline);
     BackupState state = new BackupState(context);
     try {
-      DuplicateGuard.AlreadyStored stored =
-          new DuplicateGuard(context, state).finishEarlierAttempt();
-      if (stored.receipt().isEmpty()) {
-        return backUp(context, state, stored.sameNameSnapshot());
+      DuplicateGuard.EarlierResults earlier =
+          new DuplicateGuard(context, state).findOrRebuildEarlierResults();
+      if (earlier.receipt().isEmpty()) {
+        return backUp(context, state, earlier.sameNameSnapshot());
       }
       tagOldSnapshots(context, state.stageTimer());
-      return stored.receipt().get();
+      return earlier.receipt().get();
     } catch (IOException | RuntimeException failure) {
       throw state.toException(failure);
     } catch (InterruptedException interruption) {

@@ -19,17 +19,17 @@ import vaultsnapshot.core.vault.discovery.ActiveNode;
  */
 record DuplicateGuard(BackupContext context, BackupState state) {
   /** Holds an earlier attempt's receipt, or another run's snapshot with this name, or neither. */
-  record AlreadyStored(Optional<Receipt> receipt, Optional<BucketObject> sameNameSnapshot) {}
+  record EarlierResults(Optional<Receipt> receipt, Optional<BucketObject> sameNameSnapshot) {}
 
   /** Looks for an earlier attempt's snapshot, and rebuilds a lost receipt, without Vault. */
-  AlreadyStored finishEarlierAttempt() throws IOException, InterruptedException {
+  EarlierResults findOrRebuildEarlierResults() throws IOException, InterruptedException {
     StageTimer timer = state.stageTimer();
     // An event over a day old was sent by hand, so a new snapshot is named after the current time.
     // But it may have been resent to rebuild a receipt, which has the event's original time.
     SnapshotName originalName = context.nameAtStaleEventTime().orElse(context.snapshotName());
     boolean isReceiptLost = timer.time(BackupStage.LOOKUP, () -> isReceiptLost(originalName));
     if (isReceiptLost) {
-      return new AlreadyStored(Optional.of(findOrRebuildReceipt(originalName)), Optional.empty());
+      return new EarlierResults(Optional.of(findOrRebuildReceipt(originalName)), Optional.empty());
     }
 
     Optional<BucketObject> sameNameSnapshot =
@@ -37,10 +37,10 @@ record DuplicateGuard(BackupContext context, BackupState state) {
     // Lambda retries a failed event with the same request ID. A snapshot with this ID therefore
     // comes from an earlier attempt at this backup, and its cluster needs no check.
     if (sameNameSnapshot.flatMap(BucketObject::runId).equals(Optional.of(context.requestId()))) {
-      return new AlreadyStored(
+      return new EarlierResults(
           Optional.of(findOrRebuildReceipt(context.snapshotName())), Optional.empty());
     }
-    return new AlreadyStored(/* receipt= */ Optional.empty(), sameNameSnapshot);
+    return new EarlierResults(/* receipt= */ Optional.empty(), sameNameSnapshot);
   }
 
   /** Stores the snapshot, unless another run already has, or does meanwhile. */

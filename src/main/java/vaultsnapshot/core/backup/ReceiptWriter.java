@@ -38,8 +38,8 @@ record ReceiptWriter(BackupContext context, BackupState state, SnapshotName name
   private static Optional<Boolean> tokenRevoked(SessionEndResult result) {
     return switch (result) {
       case SessionEndResult.Revoked _ -> Optional.of(true);
-      case SessionEndResult.Failed _ -> Optional.of(false);
-      case SessionEndResult.NoNeedToRevoke _, SessionEndResult.NotRenewed _ -> Optional.empty();
+      case SessionEndResult.RevocationFailed _ -> Optional.of(false);
+      case SessionEndResult.NoNeedToRevoke _, SessionEndResult.RenewalFailed _ -> Optional.empty();
     };
   }
 

@@ -152,8 +152,9 @@ final class Transfer {
     state.recordSessionEnd(result);
     switch (result) {
       case SessionEndResult.Revoked _, SessionEndResult.NoNeedToRevoke _ -> {}
-      case SessionEndResult.Failed failed -> warnings.warnTokenNotRevoked(failed.reason());
-      case SessionEndResult.NotRenewed notRenewed ->
+      case SessionEndResult.RevocationFailed failed ->
+          warnings.warnTokenNotRevoked(failed.reason());
+      case SessionEndResult.RenewalFailed notRenewed ->
           warnings.warnTokenNotRenewed(notRenewed.reason());
     }
     session = Optional.empty();

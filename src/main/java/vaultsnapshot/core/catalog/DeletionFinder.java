@@ -29,7 +29,7 @@ public record DeletionFinder(SnapshotCatalog catalog) {
   }
 
   /** Returns S3 keys, oldest first. Reads {@code retention} only if there is such a deletion. */
-  public List<String> findEarlyDeletionsAfter(
+  public List<String> findEarlyDeletionsMadeAfter(
       Instant time, SnapshotListing listing, IoSupplier<RetentionDays> retention)
       throws IOException, InterruptedException {
     return findEarlyDeletions(object -> object.deletedAt().isAfter(time), listing, retention);

@@ -50,7 +50,7 @@ public record ReplicationStatus(String replica, Instant expectedSince, State sta
             .filter(snapshot -> !snapshot.storedAt().plus(MAX_DELAY).isAfter(now))
             .findFirst();
     if (oldEnough.isPresent()) {
-      State state = readStateAsIfLate(catalog, oldEnough.get());
+      State state = readStateWithPendingAsStuck(catalog, oldEnough.get());
       if (state != State.STOPPED || !oldEnough.get().storedAt().isBefore(expectedSince)) {
         return state;
       }
@@ -60,11 +60,11 @@ public record ReplicationStatus(String replica, Instant expectedSince, State sta
     if (listing.snapshots().isEmpty()) {
       return State.WAITING;
     }
-    State newestState = readStateAsIfLate(catalog, listing.snapshots().getFirst());
+    State newestState = readStateWithPendingAsStuck(catalog, listing.snapshots().getFirst());
     return newestState == State.OK || newestState == State.FAILED ? newestState : State.WAITING;
   }
 
-  private static State readStateAsIfLate(SnapshotCatalog catalog, ListedSnapshot snapshot)
+  private static State readStateWithPendingAsStuck(SnapshotCatalog catalog, ListedSnapshot snapshot)
       throws IOException, InterruptedException {
     Optional<BucketObject> object = catalog.head(snapshot.name());
     return switch (object.flatMap(BucketObject::replicationStatus).orElse("")) {

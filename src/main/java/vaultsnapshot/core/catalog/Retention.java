@@ -152,10 +152,10 @@ public final class Retention {
     // that unit began after this snapshot's day, then its first day had no snapshot.
     // Go back only 23 hours for the daily tier. When daylight saving time begins, two daily backups
     // can be 23 hours apart, on the same UTC day, and the second must count as the next day's.
-    LocalDate lastUnitStart =
+    LocalDate lastUnitStartBeforeNext =
         tier.firstCalendarDay(scheduledDay(next, tier == RetentionTier.DAILY ? 23 : 24));
-    if (lastUnitStart.isAfter(day)) {
-      return Optional.of(lastUnitStart.atStartOfDay().toInstant(ZoneOffset.UTC));
+    if (lastUnitStartBeforeNext.isAfter(day)) {
+      return Optional.of(lastUnitStartBeforeNext.atStartOfDay().toInstant(ZoneOffset.UTC));
     }
     return previousSnapshotDay.isBefore(tier.firstCalendarDay(day))
         ? Optional.of(snapshot.storedAt())

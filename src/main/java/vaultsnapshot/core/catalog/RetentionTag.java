@@ -31,7 +31,7 @@ public final class RetentionTag {
    * tier's period. For a value such as {@code until-2028-01-31}, it is the end of that UTC day.
    * With any other value, the snapshot never expires.
    */
-  public static Instant expiryTimeOf(String value, Instant storedAt, RetentionDays days) {
+  public static Instant keptUntil(String value, Instant storedAt, RetentionDays days) {
     for (RetentionTier tier : RetentionTier.values()) {
       if (value.equals(tier.tagValue())) {
         return storedAt.plus(Duration.ofDays(tier.daysToKeep(days)));

@@ -120,7 +120,7 @@ public final class RetentionTagger {
         Optional<String> tag = catalog.readRetentionTag(period.snapshotName());
         boolean isTagged = period.isExpiryTag(tag);
         // A tag, a change of the cluster or an unreadable neighbor can extend the period.
-        if (!isTagged && !expiry.readExpiryTimeOrLatest(period, tag).isAfter(now)) {
+        if (!isTagged && !expiry.readEffectiveEndOrLatest(period, tag).isAfter(now)) {
           catalog.putRetentionTag(period.snapshotName(), period.expiryTag());
           taggedCount++;
           unchangedInARow = 0;

@@ -20,9 +20,9 @@ import vaultsnapshot.core.tasks.IoSupplier;
 
 /**
  * Calculates when snapshots expire. {@link RetentionTagger} then sets their retention tag to the
- * <em>expiry tag</em>, the value that lets S3 delete them at the next midnight. A snapshot
- * expires at the end of its retention period, or later if its existing tag says so, or if it is
- * next to a change of the cluster, such as a rebuild.
+ * <em>expiry tag</em>, the value that lets S3 delete them at the next midnight. A snapshot expires
+ * at the end of its retention period, or later if its existing tag says so, or if it is next to a
+ * change of the cluster, such as a rebuild.
  */
 public final class SnapshotExpiry {
   /**
@@ -85,7 +85,7 @@ public final class SnapshotExpiry {
     }
     Instant lastBackupTime = listing.lastStoredAt();
     Instant deletableAt =
-        RetentionTag.expiryTimeOf(period.expiryTag(), period.snapshot().storedAt(), days);
+        RetentionTag.keptUntil(period.expiryTag(), period.snapshot().storedAt(), days);
     boolean isOldEnoughForLifecycleRule = !deletableAt.isAfter(lastBackupTime);
 
     // Allow an extra day. If S3 has deleted a neighbor since the tagging, the period can now seem
@@ -95,9 +95,9 @@ public final class SnapshotExpiry {
   }
 
   /** Assumes the longest tier's end if a read fails, because that must never shorten retention. */
-  public Instant readExpiryTimeOrLatest(RetentionPeriod period, Optional<String> tag)
+  public Instant readEffectiveEndOrLatest(RetentionPeriod period, Optional<String> existingTag)
       throws IOException, InterruptedException {
-    return readExpiryTime(period, tag).orElse(period.extendedToLongestTier(days).end());
+    return readEffectiveEnd(period, existingTag).orElse(period.extendedToLongestTier(days).end());
   }
 
   /**
@@ -105,11 +105,12 @@ public final class SnapshotExpiry {
    * can't be read. The latest of these wins: the period's end, the existing tag's end, and, next to
    * a change of the cluster, the longest tier's end. Costs up to three S3 requests.
    */
-  public Optional<Instant> readExpiryTime(RetentionPeriod period, Optional<String> tag)
+  public Optional<Instant> readEffectiveEnd(RetentionPeriod period, Optional<String> existingTag)
       throws IOException, InterruptedException {
     Instant storedAt = period.snapshot().storedAt();
     RetentionPeriod periodWithTag =
-        tag.map(value -> period.extendedTo(RetentionTag.expiryTimeOf(value, storedAt, days)))
+        existingTag
+            .map(value -> period.extendedTo(RetentionTag.keptUntil(value, storedAt, days)))
             .orElse(period);
     Instant normalEnd = periodWithTag.end();
     Instant longestEnd = periodWithTag.extendedToLongestTier(days).end();

@@ -54,21 +54,21 @@ public record StoredSnapshotCheck(
     boolean hasReceiptExpired =
         lookup.problems().equals(List.of(MISSING_RECEIPT_MESSAGE)) && isExpiring.get();
     List<String> problems = hasReceiptExpired ? List.of() : lookup.problems();
-    return check(version, new SealFingerprint.Collector(), lookup.receipt(), problems);
+    return verifyAndCompare(version, new SealFingerprint.Collector(), lookup.receipt(), problems);
   }
 
   /** Also collects the seal's facts. A missing or unreadable receipt isn't a problem here. */
   public RestoreCheckResult checkForRestore(
-      SnapshotName name, BucketObject version, SealFingerprint.Collector seal)
+      SnapshotName name, BucketObject version, SealFingerprint.Collector sealCollector)
       throws IOException, InterruptedException {
     ReceiptLookup lookup = lookUpReceipt(name);
     return new RestoreCheckResult(
-        check(version, seal, lookup.receipt(), List.of()), lookup.error());
+        verifyAndCompare(version, sealCollector, lookup.receipt(), List.of()), lookup.error());
   }
 
-  private VerificationResult check(
+  private VerificationResult verifyAndCompare(
       BucketObject version,
-      SealFingerprint.Collector seal,
+      SealFingerprint.Collector sealCollector,
       Optional<Receipt> receipt,
       List<String> receiptProblems)
       throws IOException, InterruptedException {
@@ -77,7 +77,7 @@ public record StoredSnapshotCheck(
     Optional<String> unreadable = version.archivedMessage(catalog.bucket().settings());
     if (unreadable.isEmpty()) {
       try {
-        content = Optional.of(catalog.verify(version, onBytes, threading, seal));
+        content = Optional.of(catalog.verify(version, onBytes, threading, sealCollector));
       } catch (DamagedArchiveException damaged) {
         problems.add(damaged.getMessage());
       }
@@ -85,10 +85,10 @@ public record StoredSnapshotCheck(
       problems.add("The snapshot can't be read. " + unreadable.get());
     }
     problems.addAll(receiptProblems);
-    receipt.ifPresent(expected -> problems.addAll(differences(version, expected)));
+    receipt.ifPresent(expected -> problems.addAll(diffObjectAndReceipt(version, expected)));
     content.ifPresent(verified -> {
-      problems.addAll(differences(version, verified));
-      receipt.ifPresent(expected -> problems.addAll(differences(expected, verified)));
+      problems.addAll(diffObjectAndContent(version, verified));
+      receipt.ifPresent(expected -> problems.addAll(diffReceiptAndContent(expected, verified)));
     });
     Optional<String> oldPrefix = receipt.flatMap(expected -> oldPrefix(version, expected));
     // A moved snapshot always has the problem of a different key. If that is all, it is intact.
@@ -124,7 +124,7 @@ public record StoredSnapshotCheck(
       throws IOException, InterruptedException {
     ReceiptLookup lookup = lookUpReceipt(name);
     problems.addAll(lookup.problems());
-    lookup.receipt().ifPresent(receipt -> problems.addAll(differences(object, receipt)));
+    lookup.receipt().ifPresent(receipt -> problems.addAll(diffObjectAndReceipt(object, receipt)));
     return lookup.receipt();
   }
 
@@ -143,7 +143,7 @@ public record StoredSnapshotCheck(
     }
   }
 
-  private static List<String> differences(BucketObject object, Receipt receipt) {
+  private static List<String> diffObjectAndReceipt(BucketObject object, Receipt receipt) {
     List<String> differences = new ArrayList<>();
     Receipt.StoredObject expected = receipt.object();
     addIfDifferent(differences, "key", expected.key(), object.key());
@@ -158,14 +158,14 @@ public record StoredSnapshotCheck(
     return differences;
   }
 
-  private static List<String> differences(BucketObject object, VerifiedSnapshot content) {
+  private static List<String> diffObjectAndContent(BucketObject object, VerifiedSnapshot content) {
     return object.crc32c().stream()
         .filter(crc32c -> !crc32c.equals(content.crc32c()))
         .map(crc32c -> "The CRC32C is " + content.crc32c() + ", but S3 reports " + crc32c)
         .toList();
   }
 
-  private static List<String> differences(Receipt receipt, VerifiedSnapshot content) {
+  private static List<String> diffReceiptAndContent(Receipt receipt, VerifiedSnapshot content) {
     List<String> differences = new ArrayList<>();
     Receipt.Content expected = receipt.content();
     addIfDifferent(differences, "SHA-256", receipt.object().sha256(), content.sha256());

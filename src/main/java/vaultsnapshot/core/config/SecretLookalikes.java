@@ -28,7 +28,7 @@ public final class SecretLookalikes {
   private static final Pattern BASE64_KEY = Pattern.compile("[A-Za-z0-9+/]{43,}+=*+");
 
   /** A long path can consist entirely of Base64 characters, but has fewer capitals than a key. */
-  private static final int MIN_CAPITALS = 6;
+  private static final int MIN_KEY_CAPITALS = 6;
 
   /**
    * Matches an irregularity, which is a sign of random text: a switch between lowercase, uppercase
@@ -64,7 +64,7 @@ public final class SecretLookalikes {
   public static List<String> findTokensAndKeys(String value) {
     Stream<String> base64Keys =
         findMatches(BASE64_KEY, value)
-            .filter(text -> text.chars().filter(Character::isUpperCase).count() >= MIN_CAPITALS)
+            .filter(text -> text.chars().filter(Character::isUpperCase).count() >= MIN_KEY_CAPITALS)
             .filter(text -> !isPath(text));
     return Stream.concat(
             Stream.concat(findMatches(TOKEN, value), findMatches(HEX_KEY, value)), base64Keys)

@@ -12,9 +12,9 @@ import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.secret.Login;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.discovery.ClusterDiscovery;
+import vaultsnapshot.core.vault.discovery.DataAddress;
 import vaultsnapshot.core.vault.discovery.LeaderStatus;
 import vaultsnapshot.core.vault.discovery.NodeStatusReader;
-import vaultsnapshot.core.vault.discovery.ServingAddress;
 import vaultsnapshot.core.vault.http.ActiveNodePin;
 import vaultsnapshot.core.vault.http.HttpTransport;
 import vaultsnapshot.core.vault.http.RateLimitWait;
@@ -94,7 +94,7 @@ public final class VaultClient implements AutoCloseable {
   }
 
   /** With a pin, the copy sends its requests only to the pinned node. Empty removes the pin. */
-  public VaultClient pinnedTo(Optional<ActiveNodePin> pin) {
+  public VaultClient withPin(Optional<ActiveNodePin> pin) {
     return new VaultClient(sender.withPin(pin), awsSigner);
   }
 
@@ -143,9 +143,9 @@ public final class VaultClient implements AutoCloseable {
   }
 
   /** Chooses a configured address for reads and writes, possibly a standby's. Sends no token. */
-  public ServingAddress chooseDataAddress() throws VaultException, InterruptedException {
+  public DataAddress chooseDataAddress() throws VaultException, InterruptedException {
     sender.transport().closeIdleConnections();
-    return new ClusterDiscovery(addresses(), sender).chooseAddress();
+    return new ClusterDiscovery(addresses(), sender).chooseDataAddress();
   }
 
   /**

@@ -106,7 +106,7 @@ public record VaultSession(VaultClient client, ActiveNode node, VaultToken token
       return new SessionEndResult.NoNeedToRevoke(
           "The token comes from the Secrets Manager secret. Each run renews the token instead of revoking it, because the next backup reuses it.");
     } catch (VaultException failure) {
-      return new SessionEndResult.NotRenewed(failure.getMessage());
+      return new SessionEndResult.RenewalFailed(failure.getMessage());
     }
   }
 
@@ -116,7 +116,7 @@ public record VaultSession(VaultClient client, ActiveNode node, VaultToken token
     // Leave half of the time for the retry.
     Duration halfRemaining = Duration.between(now, client.sender().deadline()).dividedBy(2);
     SessionEndResult result = withDeadline(now.plus(halfRemaining)).revokeAtNode();
-    if (result instanceof SessionEndResult.Failed) {
+    if (result instanceof SessionEndResult.RevocationFailed) {
       try {
         ActiveNode leader = client.findActiveNode();
         boolean isSameCluster = leader.clusterId().equals(node.clusterId());
@@ -136,7 +136,7 @@ public record VaultSession(VaultClient client, ActiveNode node, VaultToken token
       return token.kind() == VaultToken.Kind.USE_LIMITED && !failure.canRetry()
           ? new SessionEndResult.NoNeedToRevoke(
               "Vault revokes the token automatically when it reaches its use limit.")
-          : new SessionEndResult.Failed(failure.getMessage());
+          : new SessionEndResult.RevocationFailed(failure.getMessage());
     }
   }
 

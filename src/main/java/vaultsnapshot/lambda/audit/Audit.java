@@ -184,9 +184,9 @@ public final class Audit {
   private void checkPrefixAndKmsKeys(List<TrackedSnapshot> snapshots) throws InterruptedException {
     String prefix = catalog.keyPrefix();
     SharedPrefixCheck check = new SharedPrefixCheck(catalog);
-    KmsProbingLookup lookup = new KmsProbingLookup(catalog, snapshots, problems);
+    KmsProbingLookup kmsProbingLookup = new KmsProbingLookup(catalog, snapshots, problems);
     Consumer<String> report = problem -> problems.add(ProblemCode.SHARED_PREFIX, prefix, problem);
-    problems.runOrReport(prefix, () -> check.findProblem(lookup).ifPresent(report));
+    problems.runOrReport(prefix, () -> check.findProblem(kmsProbingLookup).ifPresent(report));
   }
 
   private void checkReceipt(TrackedSnapshot snapshot, SnapshotExpiry expiry)
@@ -238,7 +238,8 @@ public final class Audit {
     for (BucketCheck.BucketFinding finding : new BucketCheck(catalog.bucket()).collectFindings()) {
       SetupReport.Check check = finding.check();
       if (check.result() != SetupReport.Result.PASSED) {
-        problems.add(ProblemCode.BUCKET_SETTING, check.name(), finding.facts(), check.finding());
+        problems.add(
+            ProblemCode.BUCKET_SETTING, check.name(), finding.identifyingFacts(), check.finding());
       }
     }
   }

@@ -46,7 +46,7 @@ record AuditRecord(
     Optional<ReplicationStatus> copy,
     Optional<String> toolVersion,
     Optional<String> retention,
-    Optional<Postponed> postponed) {
+    Optional<PostponedReads> postponed) {
 
   /**
    * The reads that an audit left to the next.
@@ -54,10 +54,10 @@ record AuditRecord(
    * @param newest whether the newest snapshot is among them
    * @param older the S3 keys of the others, in the order in which they were to be read
    */
-  record Postponed(boolean newest, List<String> older) {
-    static Optional<Postponed> of(List<String> keys, String newestKey) {
+  record PostponedReads(boolean newest, List<String> older) {
+    static Optional<PostponedReads> of(List<String> keys, String newestKey) {
       List<String> older = keys.stream().filter(key -> !key.equals(newestKey)).toList();
-      Postponed postponed = new Postponed(keys.contains(newestKey), older);
+      PostponedReads postponed = new PostponedReads(keys.contains(newestKey), older);
       return keys.isEmpty() ? Optional.empty() : Optional.of(postponed);
     }
   }
@@ -113,7 +113,7 @@ record AuditRecord(
       return tag.equals(Optional.of(RetentionTier.HOURLY.tagValue()));
     }
 
-    AuditEntry withTag(Optional<String> newTag, Optional<Instant> readAt) {
+    AuditEntry withPrediction(Optional<String> newTag, Optional<Instant> readAt) {
       return new AuditEntry(key, storedAt, verifiedAt, newTag, readAt, defect);
     }
 

@@ -71,7 +71,7 @@ record AuditRecordStore(SnapshotCatalog catalog, SnapshotListing listing) {
     return objectKeys().isEmpty() && catalog.bucket().hasDeleteMarker(sentinelKey());
   }
 
-  boolean isOnlySentinelLeft() {
+  boolean hadRecordsButNoneRemain() {
     return objectKeys().equals(List.of(sentinelKey()));
   }
 

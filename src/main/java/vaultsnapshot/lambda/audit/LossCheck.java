@@ -61,20 +61,21 @@ record LossCheck(
 
   /** Runs both searches. If the one that needs S3 fails, the other still runs. */
   private Set<String> findLostKeys(LostSnapshotSearch search) throws InterruptedException {
-    Set<String> deletedKeys = new TreeSet<>();
-    problems.runOrReport("deleted snapshots", () -> deletedKeys.addAll(search.findInS3Versions()));
+    Set<String> lostInS3Versions = new TreeSet<>();
+    problems.runOrReport(
+        "deleted snapshots", () -> lostInS3Versions.addAll(search.findInS3Versions()));
 
-    Set<String> lostKeys = new TreeSet<>(deletedKeys);
-    lostKeys.addAll(search.findByLastAuditOrReceipt(deletedKeys));
+    Set<String> lostKeys = new TreeSet<>(lostInS3Versions);
+    lostKeys.addAll(search.findByLastAuditOrReceipt(lostInS3Versions));
     return lostKeys;
   }
 
   private void report(Loss loss) {
     ProblemCode code =
         loss.isPrefixDeleted() ? ProblemCode.PREFIX_DELETED : ProblemCode.SNAPSHOTS_DELETED;
-    List<String> facts = new ArrayList<>(loss.keys());
-    facts.add("noticedAt=" + loss.noticedAt());
-    problems.add(code, catalog.keyPrefix(), facts, describe(loss));
+    List<String> identifyingFacts = new ArrayList<>(loss.keys());
+    identifyingFacts.add("noticedAt=" + loss.noticedAt());
+    problems.add(code, catalog.keyPrefix(), identifyingFacts, describe(loss));
   }
 
   private static String describe(Loss loss) {

@@ -52,11 +52,11 @@ record LostSnapshotSearch(
   /**
    * Returns the lost snapshots that the last audit's record lists, or whose receipts still exist.
    *
-   * @param deletedKeys the result of {@link #findInS3Versions}, because a snapshot's retention
+   * @param lostInS3Versions the result of {@link #findInS3Versions}, because a snapshot's retention
    *     period depends on which others existed. The two results can overlap
    */
-  List<String> findByLastAuditOrReceipt(Set<String> deletedKeys) {
-    Map<SnapshotName, AuditEntry> missingByName = missingSnapshots(deletedKeys);
+  List<String> findByLastAuditOrReceipt(Set<String> lostInS3Versions) {
+    Map<SnapshotName, AuditEntry> missingByName = missingSnapshots(lostInS3Versions);
 
     // Calculate the periods as if nothing had been deleted.
     List<ListedSnapshot> allSnapshots = new ArrayList<>(listing.snapshots());
@@ -80,10 +80,10 @@ record LostSnapshotSearch(
   }
 
   /** Returns the snapshots that once existed and are gone now, whether expired or lost. */
-  private Map<SnapshotName, AuditEntry> missingSnapshots(Set<String> deletedKeys) {
+  private Map<SnapshotName, AuditEntry> missingSnapshots(Set<String> lostInS3Versions) {
     Map<SnapshotName, AuditEntry> missingByName = new HashMap<>();
     Stream.concat(
-            deletedKeys.stream().flatMap(key -> catalog.parseName(key).stream()),
+            lostInS3Versions.stream().flatMap(key -> catalog.parseName(key).stream()),
             listing.orphanedReceipts().stream().filter(this::mayBeNewerThanRecord))
         .forEach(name -> missingByName.put(name, AuditEntry.ofMissing(name)));
 
@@ -123,7 +123,7 @@ record LostSnapshotSearch(
       return !period.end().isAfter(nowWithSlack);
     }
     String tag = recordedTag.get();
-    Instant expiry = RetentionTag.expiryTimeOf(tag, period.snapshot().storedAt(), currentDays);
+    Instant expiry = RetentionTag.keptUntil(tag, period.snapshot().storedAt(), currentDays);
     // The tag is either a fixed date, such as until-2028-01-31, or an old release's tier.
     boolean keepsSnapshot = !RetentionTier.isTierTagValue(tag);
     return !expiry.isAfter(keepsSnapshot ? now : nowWithSlack);
@@ -132,8 +132,7 @@ record LostSnapshotSearch(
   /** Whatever its tag, S3 expires no object that is younger than the rule's expiration days. */
   private boolean isTooYoungForLifecycleRule(RetentionPeriod period) {
     RetentionDays minPossibleDays = previousRecord.map(this::minPossibleDays).orElse(currentDays);
-    return RetentionTag.expiryTimeOf(
-            period.expiryTag(), period.snapshot().storedAt(), minPossibleDays)
+    return RetentionTag.keptUntil(period.expiryTag(), period.snapshot().storedAt(), minPossibleDays)
         .isAfter(now);
   }
 
@@ -145,7 +144,7 @@ record LostSnapshotSearch(
     IoSupplier<List<String>> search;
     if (previousRecord.isPresent()) {
       search = () -> searchVersionsStoredSince(previousRecord.get());
-    } else if (new AuditRecordStore(catalog, listing).isOnlySentinelLeft()) {
+    } else if (new AuditRecordStore(catalog, listing).hadRecordsButNoneRemain()) {
       search = this::searchAllRecentDeletions;
     } else {
       // A new stack's bucket may have a history of which the audit knows nothing.
@@ -189,7 +188,7 @@ record LostSnapshotSearch(
     Instant earliestTagTime = searchStart.minus(SnapshotExpiry.MAX_DELETION_LAG);
     RetentionHistory history = new RetentionHistory(catalog, listing);
     return new DeletionFinder(catalog)
-        .findEarlyDeletionsAfter(
+        .findEarlyDeletionsMadeAfter(
             searchStart,
             listing,
             () -> history.readShortestRetention(earliestTagTime, now, currentDays));

@@ -25,7 +25,7 @@ import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.lambda.audit.AuditRecord.AuditEntry;
-import vaultsnapshot.lambda.audit.AuditRecord.Postponed;
+import vaultsnapshot.lambda.audit.AuditRecord.PostponedReads;
 
 /**
  * Downloads stored snapshots and verifies them, until the catalog's deadline stops a read. It
@@ -62,7 +62,7 @@ final class ReadBackCheck {
   record Result(
       List<AuditEntry> entries,
       List<String> keysRead,
-      Optional<Postponed> postponed,
+      Optional<PostponedReads> postponed,
       Optional<Contents> newestContents) {
     int postponedCount() {
       return postponed.map(reads -> reads.older().size() + (reads.newest() ? 1 : 0)).orElse(0);
@@ -111,7 +111,7 @@ final class ReadBackCheck {
   }
 
   /** Takes the snapshots newest first, and the reads that the last audit had no time for. */
-  Result run(List<TrackedSnapshot> snapshots, Optional<Postponed> backlog)
+  Result run(List<TrackedSnapshot> snapshots, Optional<PostponedReads> lastPostponed)
       throws InterruptedException {
     Map<String, AuditEntry> entries = new LinkedHashMap<>();
     snapshots.forEach(snapshot -> entries.put(snapshot.entry().key(), snapshot.entry()));
@@ -131,7 +131,7 @@ final class ReadBackCheck {
     TrackedSnapshot newest = readable.getFirst();
     List<TrackedSnapshot> older = readable.subList(1, readable.size());
     List<String> postponedKeys = new ArrayList<>();
-    List<TrackedSnapshot> order = ReadOrder.choose(newest, older, backlog, clock.instant());
+    List<TrackedSnapshot> order = ReadOrder.choose(newest, older, lastPostponed, clock.instant());
     for (TrackedSnapshot snapshot : order) {
       String key = snapshot.entry().key();
       boolean isFirstRead = keysRead.isEmpty();
@@ -149,7 +149,7 @@ final class ReadBackCheck {
         newestContents = attempt.get().contents();
       }
     }
-    Optional<Postponed> postponed = Postponed.of(postponedKeys, newest.entry().key());
+    Optional<PostponedReads> postponed = PostponedReads.of(postponedKeys, newest.entry().key());
     return new Result(List.copyOf(entries.values()), keysRead, postponed, newestContents);
   }
 

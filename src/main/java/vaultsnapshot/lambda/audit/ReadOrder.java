@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.lambda.audit.AuditRecord.AuditEntry;
-import vaultsnapshot.lambda.audit.AuditRecord.Postponed;
+import vaultsnapshot.lambda.audit.AuditRecord.PostponedReads;
 import vaultsnapshot.lambda.audit.ReadBackCheck.TrackedSnapshot;
 
 /**
@@ -33,19 +33,19 @@ final class ReadOrder {
   static List<TrackedSnapshot> choose(
       TrackedSnapshot newest,
       List<TrackedSnapshot> older,
-      Optional<Postponed> backlog,
+      Optional<PostponedReads> lastPostponed,
       Instant now) {
     Stream<TrackedSnapshot> postponedSnapshots =
-        backlog.stream()
+        lastPostponed.stream()
             .flatMap(reads -> reads.older().stream())
             .flatMap(key -> older.stream().filter(snapshot -> snapshot.entry().key().equals(key)));
     List<TrackedSnapshot> order =
         new ArrayList<>(
-            Stream.concat(postponedSnapshots, readCandidates(older, now))
+            Stream.concat(postponedSnapshots, selectCandidates(older, now))
                 .distinct()
                 .limit(MAX_OLDER_SNAPSHOTS)
                 .toList());
-    boolean wereOnlyOlderPostponed = backlog.isPresent() && !backlog.get().newest();
+    boolean wereOnlyOlderPostponed = lastPostponed.isPresent() && !lastPostponed.get().newest();
     boolean readsOlderFirst = wereOnlyOlderPostponed && !order.isEmpty();
     order.add(readsOlderFirst ? 1 : 0, newest);
     return order;
@@ -55,7 +55,8 @@ final class ReadOrder {
    * Returns the snapshots that haven't been read for 30 days, and those with a defect. One retry
    * goes first and the others last, so that neither queue can use up all reads.
    */
-  private static Stream<TrackedSnapshot> readCandidates(List<TrackedSnapshot> older, Instant now) {
+  private static Stream<TrackedSnapshot> selectCandidates(
+      List<TrackedSnapshot> older, Instant now) {
     List<TrackedSnapshot> longestUnreadFirst =
         older.stream().sorted(Comparator.comparing(ReadOrder::lastVerifiedAt)).toList();
     List<TrackedSnapshot> defective =

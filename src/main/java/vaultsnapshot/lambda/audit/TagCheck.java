@@ -109,7 +109,7 @@ final class TagCheck {
   private void assumeExpiryTagUntilRead(RetentionPeriod period) {
     AuditEntry entry = entryFor(period);
     if (entry.tag().isEmpty()) {
-      putEntry(entry.withTag(Optional.of(period.expiryTag()), entry.tagReadAt()));
+      putEntry(entry.withPrediction(Optional.of(period.expiryTag()), entry.tagReadAt()));
     }
   }
 
@@ -165,23 +165,23 @@ final class TagCheck {
   private void checkExpiring(RetentionPeriod period) throws IOException, InterruptedException {
     Optional<String> s3Tag = catalog.readRetentionTag(period.snapshotName());
     if (period.isExpiryTag(s3Tag)) {
-      markAsRead(period, s3Tag);
+      recordPredictionAfterRead(period, s3Tag);
       return;
     }
-    Optional<Instant> taggingTime = expiry.readExpiryTime(period, s3Tag);
-    if (taggingTime.isEmpty()) {
+    Optional<Instant> effectiveEnd = expiry.readEffectiveEnd(period, s3Tag);
+    if (effectiveEnd.isEmpty()) {
       // The snapshot or an adjacent one can't be read, perhaps because S3 has just expired it. That
       // is no reason to record this snapshot as kept, so use its current or last known tag.
-      markAsRead(period, s3Tag.or(entryFor(period)::tag));
+      recordPredictionAfterRead(period, s3Tag.or(entryFor(period)::tag));
       return;
     }
 
     String predictedTag =
-        taggingTime.get().isAfter(nextAuditTime())
-            ? RetentionTag.valueToKeepUntil(taggingTime.get())
+        effectiveEnd.get().isAfter(nextAuditTime())
+            ? RetentionTag.valueToKeepUntil(effectiveEnd.get())
             : period.expiryTag();
-    markAsRead(period, Optional.of(predictedTag));
-    if (isOverdue(taggingTime.get())) {
+    recordPredictionAfterRead(period, Optional.of(predictedTag));
+    if (isOverdue(effectiveEnd.get())) {
       handleOverdue(period);
     }
   }
@@ -190,11 +190,11 @@ final class TagCheck {
    * Returns whether backups have had a few days to tag a snapshot. They need that time to catch up
    * after an outage or a change of the retention settings.
    */
-  private boolean isOverdue(Instant taggingTime) throws IOException, InterruptedException {
+  private boolean isOverdue(Instant effectiveEnd) throws IOException, InterruptedException {
     Instant daysAgo = listing.lastStoredAt().minus(SnapshotExpiry.MAX_DELETION_LAG);
     // Count from a backup that really ran, because only backups tag snapshots.
     Instant overdueCutoff = listing.lastStoredUpTo(daysAgo);
-    return taggingTime.isBefore(overdueCutoff) && isSettingUnchangedSince(overdueCutoff);
+    return effectiveEnd.isBefore(overdueCutoff) && isSettingUnchangedSince(overdueCutoff);
   }
 
   private boolean isSettingUnchangedSince(Instant time) throws IOException, InterruptedException {
@@ -256,18 +256,18 @@ final class TagCheck {
         period.isExpiryTag(catalog.readRetentionTag(period.snapshotName()))
             || catalog.head(period.snapshotName()).isEmpty();
     if (expiresAnyway) {
-      markAsRead(period, entryFor(period).tag());
+      recordPredictionAfterRead(period, entryFor(period).tag());
     } else {
       // It is within its retention period again, so reset the entry.
-      putEntry(entryFor(period).withTag(Optional.empty(), /* readAt= */ Optional.empty()));
+      putEntry(entryFor(period).withPrediction(Optional.empty(), /* readAt= */ Optional.empty()));
     }
   }
 
-  private void markAsRead(RetentionPeriod period, Optional<String> predictedTag) {
-    putEntry(entryFor(period).withTag(predictedTag, Optional.of(now)));
+  private void recordPredictionAfterRead(RetentionPeriod period, Optional<String> predictedTag) {
+    putEntry(entryFor(period).withPrediction(predictedTag, Optional.of(now)));
   }
 
-  /** Call it after {@link #markAsRead}, which would overwrite the status. */
+  /** Call it after {@link #recordPredictionAfterRead}, which would overwrite the status. */
   private void prioritizeForNextAudit(RetentionPeriod period) {
     putEntry(TagReadStatus.withProblemStatus(entryFor(period)));
   }

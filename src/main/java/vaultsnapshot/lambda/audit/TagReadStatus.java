@@ -23,6 +23,6 @@ enum TagReadStatus {
 
   /** Returns the same entry with the status {@link #HAD_PROBLEM}. */
   static AuditEntry withProblemStatus(AuditEntry entry) {
-    return entry.withTag(entry.tag(), Optional.of(PROBLEM_MARKER_TIME));
+    return entry.withPrediction(entry.tag(), Optional.of(PROBLEM_MARKER_TIME));
   }
 }

@@ -37,9 +37,10 @@ public record BucketCheck(Bucket bucket) {
   private static final int MIN_NONCURRENT_DAYS = 7;
 
   /** The audit stores an identifying fact for each fault to recognize it, so don't change them. */
-  public record BucketFinding(SetupReport.Check check, List<String> facts) {}
+  public record BucketFinding(SetupReport.Check check, List<String> identifyingFacts) {}
 
-  private record Assessment(SetupReport.Result result, String text, Collection<String> facts) {
+  private record Assessment(
+      SetupReport.Result result, String text, Collection<String> identifyingFacts) {
     static Assessment passed(String text) {
       return new Assessment(PASSED, text, List.of());
     }
@@ -68,11 +69,12 @@ public record BucketCheck(Bucket bucket) {
           failure instanceof BucketException bucketFailure
               && (bucketFailure.canRetry() || bucketFailure.isUnsupported());
       String text = "The setting couldn't be read: " + failure.getMessage();
-      String fact = isUnavailable ? "unavailable" : "refused";
-      found = new Assessment(isUnavailable ? WARNING : FAILED, text, List.of(fact));
+      String identifyingFact = isUnavailable ? "unavailable" : "refused";
+      found = new Assessment(isUnavailable ? WARNING : FAILED, text, List.of(identifyingFact));
     }
     return new BucketFinding(
-        new SetupReport.Check(name, found.result(), found.text()), List.copyOf(found.facts()));
+        new SetupReport.Check(name, found.result(), found.text()),
+        List.copyOf(found.identifyingFacts()));
   }
 
   private static Assessment checkVersioning(boolean versioned) {
@@ -114,7 +116,7 @@ public record BucketCheck(Bucket bucket) {
           FAILED,
           "%s Restrict these rules to objects with the tag '%s', which the function adds only to snapshots that may expire. Or limit them to a prefix without snapshots."
               .formatted(String.join(" ", reasons), RetentionTier.TAG_KEY),
-          harmful.stream().map(BucketCheck::factOf).toList());
+          harmful.stream().map(BucketCheck::identifyingFactOf).toList());
     }
     Map<String, String> differences = differencesFromTemplate(rules);
     return differences.isEmpty()
@@ -126,7 +128,7 @@ public record BucketCheck(Bucket bucket) {
             differences.keySet());
   }
 
-  private static String factOf(LifecycleRule harmful) {
+  private static String identifyingFactOf(LifecycleRule harmful) {
     String versions =
         harmful.expiresCurrentVersions() || harmful.archivesObjects() ? "current" : "noncurrent";
     return "removes-%s:%s:%s".formatted(versions, harmful.id(), new TreeMap<>(harmful.tags()));

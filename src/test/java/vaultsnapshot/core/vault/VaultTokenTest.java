@@ -72,7 +72,7 @@ final class VaultTokenTest {
     node.answer(REVOKE, RecordedResponses.answer("no-token-snapshot"));
     assertThat(client.revoke(activeNode(node.address()), SERVICE))
         .isInstanceOfSatisfying(
-            SessionEndResult.Failed.class,
+            SessionEndResult.RevocationFailed.class,
             failed ->
                 assertThat(failed.reason())
                     .contains("returned 403: 'permission denied")

@@ -55,7 +55,7 @@ final class TagCheckTest {
       for (ListedSnapshot listed : listing.snapshots()) {
         Optional<Instant> readAt = Optional.ofNullable(readTimes.get(listed.name().key()));
         AuditEntry entry = AuditEntry.of(listed, Optional.empty());
-        snapshots.add(new TrackedSnapshot(listed, entry.withTag(Optional.empty(), readAt)));
+        snapshots.add(new TrackedSnapshot(listed, entry.withPrediction(Optional.empty(), readAt)));
       }
 
       Log log = Log.to(new PrintStream(OutputStream.nullOutputStream()), () -> NOW);

@@ -30,7 +30,7 @@ import vaultsnapshot.recovery.tasks.ParallelCalls;
  * @param namespace the user's {@code VAULT_NAMESPACE}, to which paths in commands are relative
  * @param addresses the address variables that the user set, {@code VAULT_ADDR} or {@code BAO_ADDR},
  *     with their values
- * @param alwaysSetsAddress whether even a command that asks before it writes names its cluster and
+ * @param isClusterExplicit whether even a command that asks before it writes names its cluster and
  *     namespace
  * @param bucketOptions the {@code --cluster}, {@code --profile} and {@code --region} that find the
  *     same S3 bucket, each with a leading space
@@ -42,7 +42,7 @@ public record CommandRenderer(
     String program,
     String namespace,
     Map<String, String> addresses,
-    boolean alwaysSetsAddress,
+    boolean isClusterExplicit,
     String bucketOptions,
     String historyOption,
     int parallelism,
@@ -87,7 +87,7 @@ public record CommandRenderer(
         CommandContext.programName(),
         context.namespace(),
         addresses,
-        /* alwaysSetsAddress= */ false,
+        /* isClusterExplicit= */ false,
         context.bucketOptionsToSuggest(),
         context.historyOption().commandSuffix(),
         parallelism,
@@ -104,7 +104,7 @@ public record CommandRenderer(
         CommandContext.programName(),
         namespace,
         addresses,
-        /* alwaysSetsAddress= */ false,
+        /* isClusterExplicit= */ false,
         /* bucketOptions= */ "",
         /* historyOption= */ "",
         ParallelCalls.DEFAULT_THREADS,
@@ -130,7 +130,7 @@ public record CommandRenderer(
         program,
         namespace,
         addresses,
-        /* alwaysSetsAddress= */ true,
+        /* isClusterExplicit= */ true,
         bucketOptions,
         historyOption,
         parallelism,
@@ -199,7 +199,7 @@ public record CommandRenderer(
    */
   private String variablesFor(List<String> arguments) {
     boolean namesCluster =
-        alwaysSetsAddress
+        isClusterExplicit
             || arguments.stream().anyMatch(word -> word.matches("(-y|--yes|--confirm)(=.*)?"));
     Map<String, String> variables = new TreeMap<>(namesCluster ? addresses : Map.of());
     if (settingsAcceptedBy(arguments.getFirst()).contains(NAMESPACE)
@@ -276,7 +276,7 @@ public record CommandRenderer(
    * its own. Call {@link #withAddress} first, because those programs don't accept a list of
    * addresses.
    */
-  public String rootNamespaceLine(String binary, List<String> arguments) {
+  public String rootNamespaceLine(String vaultOrBao, List<String> arguments) {
     Map<String, String> variables = new TreeMap<>(addresses);
     // Vault's CLI doesn't read BAO_ADDR.
     addresses.values().forEach(address -> variables.putIfAbsent("VAULT_ADDR", address));
@@ -284,7 +284,7 @@ public record CommandRenderer(
         .formatted(
             assignments(variables),
             namespace.isEmpty() ? "" : "VAULT_NAMESPACE= BAO_NAMESPACE= ",
-            binary,
+            vaultOrBao,
             arguments.stream().map(ShellText::quote).collect(Collectors.joining(" ")));
   }
 

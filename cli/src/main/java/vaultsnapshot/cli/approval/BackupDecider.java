@@ -40,7 +40,7 @@ public final class BackupDecider {
 
   /** Returns nothing if the plan needs no backup. */
   Optional<BackupDecision> decideFor(Plan plan) throws IOException, InterruptedException {
-    if (!plan.replacesData()) {
+    if (!plan.mayLoseData()) {
       return Optional.empty();
     }
     // A pause always takes a backup, so a token that can't take one can't run the plan either.

@@ -21,8 +21,8 @@ import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.discovery.DataAddress;
 import vaultsnapshot.core.vault.discovery.SealStatus;
-import vaultsnapshot.core.vault.discovery.ServingAddress;
 import vaultsnapshot.recovery.pause.ClusterConnection;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
@@ -38,7 +38,7 @@ public record CliClusterConnection(
     VaultClient vault,
     SnapshotGate gate,
     Optional<Path> spareKeyFile,
-    IoSupplier<ServingAddress> servingAddress)
+    IoSupplier<DataAddress> dataAddress)
     implements ClusterConnection {
 
   /** Creates a connection that chooses its address on first use, and keeps it for the run. */
@@ -63,11 +63,11 @@ public record CliClusterConnection(
   }
 
   public URI address() throws IOException, InterruptedException {
-    return servingAddress.get().address();
+    return dataAddress.get().address();
   }
 
   PlanReport.Cluster describeCluster() throws IOException, InterruptedException {
-    SealStatus status = servingAddress.get().sealStatus();
+    SealStatus status = dataAddress.get().sealStatus();
     return new PlanReport.Cluster(
         address().toString(),
         status.clusterId().orElse(""),
@@ -81,7 +81,7 @@ public record CliClusterConnection(
 
   @Override
   public VaultSession logIn() throws IOException, InterruptedException {
-    Optional<String> initialId = servingAddress.get().sealStatus().clusterId();
+    Optional<String> initialId = dataAddress.get().sealStatus().clusterId();
     VaultClient client = vault.withDeadline(Deadlines.forTransfer());
     ActiveNode node = ClusterLogin.awaitLeader(context, client::findActiveNodeOrDiagnose);
     if (initialId.isPresent() && !initialId.get().equals(node.clusterId())) {

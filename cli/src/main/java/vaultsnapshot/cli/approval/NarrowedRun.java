@@ -19,17 +19,17 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  */
 record NarrowedRun(ReviewableRun run, Set<FullPath> droppedPaths) {
 
-  static NarrowedRun byDropping(ReviewableRun original, Set<FullPath> paths)
+  static NarrowedRun withoutExactPaths(ReviewableRun original, Set<FullPath> paths)
       throws IOException, InterruptedException {
     return new NarrowedRun(original.replanWithout(DroppedPaths.ofExcluded(paths)), paths);
   }
 
   /** Replans as with {@code --exclude}. If a path matches nothing, warns and returns nothing. */
-  static Optional<NarrowedRun> byExcludeOption(
-      CommandContext context, ReviewableRun original, List<FullPath> entered)
+  static Optional<NarrowedRun> withoutTypedPaths(
+      CommandContext context, ReviewableRun original, List<FullPath> typed)
       throws IOException, InterruptedException {
     Plan plan = original.plan();
-    List<FullPath> paths = entered.stream().map(path -> addSlashIfPrefix(path, plan)).toList();
+    List<FullPath> paths = typed.stream().map(path -> addSlashIfPrefix(path, plan)).toList();
 
     ReviewableRun narrowed = original;
     for (FullPath path : paths) {
@@ -54,7 +54,7 @@ record NarrowedRun(ReviewableRun run, Set<FullPath> droppedPaths) {
     return Optional.of(
         remaining.isEmpty()
             ? new NarrowedRun(narrowed, remaining)
-            : byDropping(narrowed, remaining));
+            : withoutExactPaths(narrowed, remaining));
   }
 
   /** Returns nothing after a permanent failure, which is taken as a refusal of the path. */
@@ -71,11 +71,11 @@ record NarrowedRun(ReviewableRun run, Set<FullPath> droppedPaths) {
   }
 
   /** Reads {@code secret/app} as {@code secret/app/} if the plan only has items below it. */
-  private static FullPath addSlashIfPrefix(FullPath entered, Plan plan) {
+  private static FullPath addSlashIfPrefix(FullPath typed, Plan plan) {
     boolean meansPrefix =
-        plan.changeAndFailurePaths().noneMatch(entered::equals)
-            && plan.changeAndFailurePaths().anyMatch(entered.asPrefix()::covers);
-    return meansPrefix ? entered.asPrefix() : entered;
+        plan.changeAndFailurePaths().noneMatch(typed::equals)
+            && plan.changeAndFailurePaths().anyMatch(typed.asPrefix()::covers);
+    return meansPrefix ? typed.asPrefix() : typed;
   }
 
   private static String noMatchMessage(String subject, Plan plan, String namespace) {

@@ -33,7 +33,7 @@ final class Pager {
     int start = 0;
     while (start < lines.size()) {
       String question = question(report, start, lines.size(), promptSuffix);
-      if (start > 0 && !context.ask(question, /* expectedAnswer= */ "an answer").isEmpty()) {
+      if (start > 0 && !context.ask(question, /* answerDescription= */ "an answer").isEmpty()) {
         return false;
       }
       List<Line> page = Line.firstPage(lines.subList(start, lines.size()), reservedText, layout);

@@ -15,14 +15,14 @@ import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.saved.SavedPlan;
 import vaultsnapshot.cli.plan.text.ResultRenderer;
-import vaultsnapshot.cli.revert.RevertRecorder;
+import vaultsnapshot.cli.revert.RevertibleWriter;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.cluster.ClientPause;
-import vaultsnapshot.recovery.cluster.Poller;
+import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.pause.PauseRunner;
 import vaultsnapshot.recovery.pause.PauseWriter;
@@ -224,15 +224,15 @@ public record PlanExecution(
       return recordAndPrint(report, resultWithoutWrites(run, unresolved));
     }
 
-    RevertRecorder revertRecorder = revertRecorderFor(report, mountsOfSource(run));
+    RevertibleWriter writer = writerFor(report, mountsOfSource(run));
     // The user can still cancel if the backup fails, so record the start only after this.
-    boolean shouldProceed = revertRecorder.backUpFirst(/* mayAsk= */ isOnTerminal);
+    boolean shouldProceed = writer.prepareAndShouldProceed(/* mayAsk= */ isOnTerminal);
     if (!shouldProceed) {
       return recordAndPrint(report, RunResult.of(Status.CANCELLED));
     }
 
     runRecorder.recordStart(backupDecider.readTokenStatus());
-    RunResult result = write(run, report, revertRecorder).plusSkips(unresolved);
+    RunResult result = write(run, report, writer).plusSkips(unresolved);
 
     // Rebuild the report after the writes, because the commands that the result suggests depend on
     // which paths still differ.
@@ -258,35 +258,34 @@ public record PlanExecution(
    */
   public RunResult applyWithoutSnapshot(WritePlan writes, PlanReport report)
       throws IOException, InterruptedException {
-    RevertRecorder revertRecorder = revertRecorderFor(report, /* source= */ Optional.empty());
-    PlanRunner runner = new PlanRunner(writes, Poller.REAL_TIME, _ -> {});
-    boolean shouldProceed = revertRecorder.backUpFirst(/* mayAsk= */ true);
+    RevertibleWriter writer = writerFor(report, /* source= */ Optional.empty());
+    PlanRunner runner = new PlanRunner(writes, PollTimer.REAL_TIME, _ -> {});
+    boolean shouldProceed = writer.prepareAndShouldProceed(/* mayAsk= */ true);
     if (!shouldProceed) {
       return recordAndPrint(report, RunResult.of(Status.CANCELLED));
     }
-    return recordAndPrint(
-        report, revertRecorder.runWrites(runner, () -> runner.run(PauseWriter.NONE)));
+    return recordAndPrint(report, writer.runWrites(runner, () -> runner.run(PauseWriter.NONE)));
   }
 
-  private RevertRecorder revertRecorderFor(PlanReport report, Optional<SnapshotMounts> source) {
-    return new RevertRecorder(
+  private RevertibleWriter writerFor(PlanReport report, Optional<SnapshotMounts> source) {
+    return new RevertibleWriter(
         context(),
         connection,
         report,
         source,
         runRecorder,
-        /* mayWriteFiles= */ !options.skipsBackup());
+        /* maySaveInstructions= */ !options.skipsBackup());
   }
 
   /** If an error or Ctrl-C stops the writes, this prints what was written so far, and throws. */
-  private RunResult write(ReviewableRun run, PlanReport report, RevertRecorder revertRecorder)
+  private RunResult write(ReviewableRun run, PlanReport report, RevertibleWriter writer)
       throws IOException, InterruptedException {
     Optional<PausePlan> pausePlan = run.planned().preparePause();
     Optional<PauseReporter> pauseReporter =
         pausePlan.map(plan -> new PauseReporter(context(), plan, runRecorder));
-    PauseWriter pause =
+    PauseWriter pauseWriter =
         pausePlan.isPresent()
-            ? pauseRunner(pausePlan.get(), pauseReporter.orElseThrow(), revertRecorder)
+            ? pauseRunner(pausePlan.get(), pauseReporter.orElseThrow(), writer)
             : PauseWriter.NONE;
     // Planning needs this snapshot, so its disk space can't be freed any earlier.
     run.planned().deleteTemporarySnapshot();
@@ -295,7 +294,7 @@ public record PlanExecution(
 
     try {
       RunResult writeResult =
-          revertRecorder.runWrites(runner, () -> runAndEndProgress(runner, pause, run));
+          writer.runWrites(runner, () -> runAndEndProgress(runner, pauseWriter, run));
       // The runner's result covers only the writes. The final one adds skipped items and checks.
       RunResult result = run.finalResult(writeResult);
       if (runner.result().status() != Status.COMPLETE) {
@@ -316,7 +315,7 @@ public record PlanExecution(
       throws IOException, InterruptedException {
     return new PlanRunner(
         run.planned().writePlan(),
-        Poller.REAL_TIME,
+        PollTimer.REAL_TIME,
         run.sourceSnapshotFile()
             .map(file ->
                 file.progress().countEntries("Writing", Optional.of(run.plan().changes().size())))
@@ -325,21 +324,20 @@ public record PlanExecution(
 
   /** Ends the progress line even after a failure, before the writer prints how to revert. */
   private static RunResult runAndEndProgress(
-      PlanRunner runner, PauseWriter pause, ReviewableRun run)
+      PlanRunner runner, PauseWriter pauseWriter, ReviewableRun run)
       throws IOException, InterruptedException {
     try {
-      return runner.run(pause);
+      return runner.run(pauseWriter);
     } finally {
       run.sourceSnapshotFile().ifPresent(file -> file.progress().clear());
     }
   }
 
-  private PauseWriter pauseRunner(
-      PausePlan plan, PauseReporter reporter, RevertRecorder revertRecorder) {
+  private PauseWriter pauseRunner(PausePlan plan, PauseReporter reporter, RevertibleWriter writer) {
     return new PauseRunner(
         connection,
         pauseOptions.applyTo(plan),
-        () -> reporter.createBackupFile(revertRecorder::trySaveWithPauseBackup),
+        () -> reporter.createBackupFile(writer::trySaveWithPauseBackup),
         reporter);
   }
 

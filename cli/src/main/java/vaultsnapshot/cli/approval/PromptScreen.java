@@ -43,7 +43,7 @@ final class PromptScreen {
     }
     rowsSinceHeader += recap.heightOf(prompt) + ROWS_PER_CHOICE;
     context.print(choicesLine);
-    return context.askForLine(question, /* expectedAnswer= */ "an answer");
+    return context.askForLine(question, /* answerDescription= */ "an answer");
   }
 
   /** Pages through details that begin with the plan's header. */

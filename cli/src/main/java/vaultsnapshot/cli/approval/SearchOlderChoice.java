@@ -50,7 +50,7 @@ public record SearchOlderChoice(
   /** A date without a time means the end of that day. */
   private Optional<Instant> parsePastTime(String time) {
     try {
-      return TimeConverter.parseTimeOrDayEnd(
+      return TimeConverter.parseDateTimeOrDayEnd(
           new RelativeTimeConverter(context.clock()).convert(time));
     } catch (TypeConversionException timeInFuture) {
       return Optional.empty();

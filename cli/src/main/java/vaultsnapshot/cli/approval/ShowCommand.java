@@ -66,7 +66,7 @@ public final class ShowCommand implements Callable<Integer> {
     List<Line> argumentLines = ArgumentsRenderer.render(planFile, OVERVIEW_PATH_LIMIT);
     Line.print(planFile.renderOverview(argumentLines, layout, now), context.out(), layout);
     try {
-      if (context.ask(question, /* expectedAnswer= */ "an answer").isEmpty()) {
+      if (context.ask(question, /* answerDescription= */ "an answer").isEmpty()) {
         Pager.showUntilQuit(context, planFile.report(), details, "q to quit", /* menuText= */ "");
       }
     } catch (InputEndedException inputEnded) {

@@ -23,7 +23,7 @@ public final class BackupOptions {
       description = "Print the backup's full receipt (metadata and checksums) as JSON.")
   private boolean json;
 
-  public String requireLabel() throws InvalidInputException {
+  public String requireValidLabel() throws InvalidInputException {
     // Don't normalize a label that looks like a secret. That could turn a pasted unseal key into a
     // valid label, which would then appear in an S3 key.
     return Labels.normalize(label)

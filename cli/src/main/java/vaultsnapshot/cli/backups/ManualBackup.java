@@ -41,7 +41,7 @@ public final class ManualBackup {
       throws InvalidInputException, BackupException, InterruptedException {
     Environment environment = context.environmentWithToken();
     Settings settings = Settings.readForCli(environment);
-    ClusterSecret secret = VaultVariables.read(environment);
+    ClusterSecret secret = VaultVariables.readAsSecret(environment);
     // Reading the settings has already added the error for a missing bucket. This adds a hint.
     if (settings.storage().bucket().isEmpty()) {
       environment

@@ -45,7 +45,7 @@ public final class SnapshotCommand implements Callable<Integer> {
         options.hasJsonOption() && !context.isInteractive()
             ? ManualBackup.LogMode.JSON_LOG
             : ManualBackup.LogMode.WARNINGS;
-    Receipt receipt = ManualBackup.take(context, options.requireLabel(), logMode);
+    Receipt receipt = ManualBackup.take(context, options.requireValidLabel(), logMode);
     options.printReceipt(context, receipt, StorageSettings.read(context.environment()).fullKey(""));
     return ExitCode.SUCCESS;
   }

@@ -47,11 +47,12 @@ final class StoredSnapshotVerifier {
     this.context = context;
     this.connection = connection;
     this.output = output;
-    this.listing = IoSupplier.memoize(() -> connection.catalog().readListing());
+    this.listing = IoSupplier.memoize(() -> connection.newCatalog().readListing());
     this.retentionDays =
         IoSupplier.memoize(() ->
             IoSupplier.emptyOnPermanentFailure(() ->
-                    new MetadataReader(connection.catalog()).readNewestRetentionDays(listing.get()))
+                    new MetadataReader(connection.newCatalog())
+                        .readNewestRetentionDays(listing.get()))
                 .flatMap(found -> found));
   }
 
@@ -66,7 +67,7 @@ final class StoredSnapshotVerifier {
               && !other.timestamp().isAfter(cutoff.get())
               && !other.isPreRestoreBackup());
     }
-    Optional<BucketObject> object = connection.catalog().headWithChecksum(name);
+    Optional<BucketObject> object = connection.newCatalog().headWithChecksum(name);
     if (object.isEmpty()) {
       throw SnapshotInBucket.missingError(connection, name.key());
     }
@@ -76,7 +77,8 @@ final class StoredSnapshotVerifier {
   /** Verifies all snapshots since a time. A problem with one doesn't stop the others. */
   void verifySince(Instant time) throws IOException, InterruptedException {
     List<ListedSnapshot> selected =
-        new MetadataReader(connection.catalog()).selectTakenSince(time, listing.get().snapshots());
+        new MetadataReader(connection.newCatalog())
+            .selectTakenSince(time, listing.get().snapshots());
     if (selected.isEmpty()) {
       throw new ExplainedException(connection.noSnapshotMessage(context));
     }
@@ -98,7 +100,7 @@ final class StoredSnapshotVerifier {
     for (SnapshotName name : listing.get().orphanedReceipts()) {
       try {
         if (selected.test(name)
-            && ReceiptState.read(connection.catalog(), name) == ReceiptState.UNTAGGED) {
+            && ReceiptState.read(connection.newCatalog(), name) == ReceiptState.UNTAGGED) {
           output.addDeleted(failedResult(name, 0, DELETED_MESSAGE));
         }
       } catch (BucketException failure) {
@@ -118,7 +120,7 @@ final class StoredSnapshotVerifier {
   /** Returns false after a 404, which can also come in the middle of a download that resumes. */
   private boolean verifyIfFound(SnapshotName name) throws IOException, InterruptedException {
     try {
-      Optional<BucketObject> object = connection.catalog().headWithChecksum(name);
+      Optional<BucketObject> object = connection.newCatalog().headWithChecksum(name);
       if (object.isPresent()) {
         verify(name, object.get());
       }
@@ -133,7 +135,7 @@ final class StoredSnapshotVerifier {
 
   private void reportMissing(ListedSnapshot listed) throws IOException, InterruptedException {
     SnapshotName name = listed.name();
-    if (connection.catalog().isStillListed(name)) {
+    if (connection.newCatalog().isStillListed(name)) {
       output.addUnreadable(
           failedResult(name, listed.sizeBytes(), SnapshotCatalog.LISTED_BUT_404_MESSAGE));
     } else if (wasExpectedToExpire(name)) {
@@ -145,7 +147,7 @@ final class StoredSnapshotVerifier {
   }
 
   private boolean wasExpectedToExpire(SnapshotName name) throws IOException, InterruptedException {
-    return switch (ReceiptState.read(connection.catalog(), name)) {
+    return switch (ReceiptState.read(connection.newCatalog(), name)) {
       case TAGGED_TO_EXPIRE -> true;
       case UNTAGGED -> false;
       case GONE -> readSnapshotExpiry().mayHaveBeenTagged(name);
@@ -158,7 +160,7 @@ final class StoredSnapshotVerifier {
     try (ProgressLine progress = new ProgressLine(context)) {
       result =
           new StoredSnapshotCheck(
-                  connection.catalog().withDeadline(Deadlines.forTransfer()),
+                  connection.newCatalog().withDeadline(Deadlines.forTransfer()),
                   Threading.PARALLEL,
                   progress.forStage(name.formatTime(), object.sizeBytes()))
               .check(name, object, () -> isTaggedToExpire(name));
@@ -180,7 +182,7 @@ final class StoredSnapshotVerifier {
   /** Isn't cached, because downloads can take hours, and a catalog has a deadline. */
   private SnapshotExpiry readSnapshotExpiry() throws IOException, InterruptedException {
     return new SnapshotExpiry(
-        connection.catalog(), listing.get(), retentionDays.get().orElse(RetentionDays.FOREVER));
+        connection.newCatalog(), listing.get(), retentionDays.get().orElse(RetentionDays.FOREVER));
   }
 
   private static VerificationResult failedResult(

@@ -60,9 +60,9 @@ public final class RestoreStageTexts {
     };
   }
 
-  public static String describePauseState(PauseState state, String binary) {
+  public static String describePauseState(PauseState state, String vaultOrBao) {
     if (!state.quotasNotReverted().isEmpty()) {
-      return stuckPauseAdvice(state.quotasNotReverted(), binary);
+      return stuckPauseAdvice(state.quotasNotReverted(), vaultOrBao);
     }
     if (!state.quotasLeftUnlimited().isEmpty()) {
       return "The pause of client requests has ended. However, the CLI couldn't find the original rates of the quotas that it had lowered to block clients. These quotas are now unlimited, so set their rates again:"
@@ -80,7 +80,7 @@ public final class RestoreStageTexts {
   }
 
   /** Never suggests deleting {@link RateLimits#CONFIG_PATH}, which {@code end-pause} needs. */
-  private static String stuckPauseAdvice(List<String> paths, String binary) {
+  private static String stuckPauseAdvice(List<String> paths, String vaultOrBao) {
     String advice =
         "The pause hasn't fully ended, so clients may still get HTTP 429. The CLI couldn't reset %s. Don't edit %s, which may still hold your original settings. With an administrator's token, run: %s"
             .formatted(
@@ -91,7 +91,8 @@ public final class RestoreStageTexts {
         paths.stream()
             .filter(path -> !path.equals(RateLimits.CONFIG_PATH))
             .map(TerminalText::shellQuote)
-            .map(path -> "\n  %s read %s\n  %s delete %s".formatted(binary, path, binary, path))
+            .map(path ->
+                "\n  %s read %s\n  %s delete %s".formatted(vaultOrBao, path, vaultOrBao, path))
             .collect(Collectors.joining());
     return deleteCommands.isEmpty()
         ? advice

@@ -58,13 +58,13 @@ public final class StateDirectory {
   }
 
   /** Stores a backup in the first candidate that can take it. Root's own home can be full. */
-  public static Path storeInFirstUsable(CommandContext context, BackupWriter backup)
+  public static Path storeInFirstUsable(CommandContext context, BackupWriter writer)
       throws IOException, InterruptedException {
     List<Path> directories = candidates(context);
     for (int index = 0; true; index++) {
       Path directory = directories.get(index);
       try {
-        return backup.storeIn(directory);
+        return writer.storeIn(directory);
       } catch (IOException failure) {
         if (!isDiskFailure(failure) || Thread.currentThread().isInterrupted()) {
           throw failure;

@@ -22,7 +22,7 @@ import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.cli.terminal.OutputMode;
 import vaultsnapshot.cli.terminal.OutputState;
-import vaultsnapshot.cli.terminal.RedirectedOutput;
+import vaultsnapshot.cli.terminal.PromptRepeater;
 import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.cli.terminal.StandardInput;
 import vaultsnapshot.cli.terminal.StatusLine;
@@ -226,25 +226,25 @@ public record CommandContext(
    * Prints a question and returns the answer with all whitespace removed. If the input ends, the
    * error says that {@code answerDescription} was expected.
    */
-  public String ask(String question, String expectedAnswer)
+  public String ask(String question, String answerDescription)
       throws IOException, InterruptedException {
-    return askForLine(question, expectedAnswer).replaceAll("\\s", "");
+    return askForLine(question, answerDescription).replaceAll("\\s", "");
   }
 
   /** Unlike {@link #ask}, keeps the spaces between the words of the answer. */
-  public String askForLine(String question, String expectedAnswer)
+  public String askForLine(String question, String answerDescription)
       throws IOException, InterruptedException {
     flushPendingLines();
     HiddenInput.discardTypeAhead();
     out.print(layouts.out().wrap(question));
     out.flush();
-    RedirectedOutput.repeatPromptIfRedirected(out);
-    byte[] answer = StandardInput.readLine(in, expectedAnswer);
+    PromptRepeater.repeatPromptIfRedirected(out);
+    byte[] answer = StandardInput.readLine(in, answerDescription);
     // Skip lines that contain keys, because a script may have piped more unseal keys than the last
     // key prompt needed.
     while (!isInteractive && KeyLine.hasKey(answer)) {
       Arrays.fill(answer, (byte) 0);
-      answer = StandardInput.readLine(in, expectedAnswer);
+      answer = StandardInput.readLine(in, answerDescription);
     }
     return new String(answer, UTF_8).strip();
   }
@@ -253,9 +253,9 @@ public record CommandContext(
     return askYesOrNo(question, "yes or no");
   }
 
-  private boolean askYesOrNo(String question, String expectedAnswer)
+  private boolean askYesOrNo(String question, String answerDescription)
       throws IOException, InterruptedException {
-    return ask(question + (isInteractive ? " [y/N] " : " [y/N]\n"), expectedAnswer)
+    return ask(question + (isInteractive ? " [y/N] " : " [y/N]\n"), answerDescription)
         .matches("(?i)y|yes");
   }
 

@@ -39,7 +39,7 @@ public final class StackSelection {
   private Optional<BackupStack> stack = Optional.empty();
   private boolean isStackResolved;
   private boolean isStackGuessed;
-  private List<String> searchErrors = List.of();
+  private List<String> guessErrors = List.of();
 
   @Spec private CommandSpec specification = CommandSpec.create();
 
@@ -64,8 +64,8 @@ public final class StackSelection {
   }
 
   /** Returns why guessing the stack failed. Empty if it succeeded or didn't run. */
-  public List<String> searchErrors() {
-    return searchErrors;
+  public List<String> guessErrors() {
+    return guessErrors;
   }
 
   public Optional<Path> samConfigPath() {
@@ -124,7 +124,7 @@ public final class StackSelection {
               ? Optional.of(finder.find(clusterOption))
               : finder.findViaSamConfig(clusterVariable);
       if (stack.isEmpty() && mayGuessStack()) {
-        searchRegion(finder, clusterVariable);
+        guessStack(finder, clusterVariable);
       }
     } catch (InvalidInputException invalidInput) {
       throw new InvalidInputException(withWorkaroundHint(invalidInput));
@@ -152,7 +152,7 @@ public final class StackSelection {
         .map(optionSpec -> optionSpec.command().root().commandLine())
         .map(CommandLine::getParseResult)
         .map(ParseResult::subcommand)
-        .filter(command -> Trait.MAY_DETECT_STACK.isDeclaredBy(command.commandSpec()))
+        .filter(command -> Trait.MAY_GUESS_STACK.isDeclaredBy(command.commandSpec()))
         .filter(command -> !command.hasMatchedOption("--record"))
         .isPresent();
   }
@@ -161,14 +161,14 @@ public final class StackSelection {
    * Looks among the Region's stacks. A failure isn't thrown, because the user may have no stack. It
    * is only added to the later error that SNAPSHOT_BUCKET isn't set.
    */
-  private void searchRegion(StackFinder finder, Optional<String> clusterVariable) {
+  private void guessStack(StackFinder finder, Optional<String> clusterVariable) {
     try {
       stack = Optional.of(finder.find(clusterVariable));
       isStackGuessed = true;
     } catch (InvalidInputException noSingleStack) {
-      searchErrors = noSingleStack.problems();
+      guessErrors = noSingleStack.problems();
     } catch (ExplainedException failure) {
-      searchErrors = List.of(failure.getMessage());
+      guessErrors = List.of(failure.getMessage());
     }
   }
 

@@ -28,7 +28,7 @@ public enum Trait {
    * May search the AWS Region for its stack, if neither an option nor samconfig.toml names it. Only
    * top-level commands that write nothing may guess.
    */
-  MAY_DETECT_STACK,
+  MAY_GUESS_STACK,
 
   /** Stores a backup in the bucket, if one is configured. */
   STORES_BACKUP;

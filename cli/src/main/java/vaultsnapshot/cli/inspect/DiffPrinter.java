@@ -74,13 +74,14 @@ record DiffPrinter(
   record Comparison(
       String fromLocation,
       String toLocation,
-      Instant fromTime,
-      Instant toTime,
+      Instant intervalStart,
+      Instant intervalEnd,
       SnapshotDiff diff,
       Map<String, List<FieldDiff>> secretFields,
       Optional<SnapshotGap> gap) {
     Comparison withGap(Optional<SnapshotGap> newGap) {
-      return new Comparison(fromLocation, toLocation, fromTime, toTime, diff, secretFields, newGap);
+      return new Comparison(
+          fromLocation, toLocation, intervalStart, intervalEnd, diff, secretFields, newGap);
     }
   }
 
@@ -152,8 +153,8 @@ record DiffPrinter(
       SnapshotDiff diff = comparison.diff();
       List<Change> changes = diff.changes();
       table.addRow(
-          comparison.fromTime().toString(),
-          comparison.toTime().toString(),
+          comparison.intervalStart().toString(),
+          comparison.intervalEnd().toString(),
           Long.toString(diff.count(Kind.ADDED)),
           Long.toString(diff.count(Kind.CHANGED)),
           Long.toString(diff.count(Kind.DELETED)),
@@ -194,7 +195,7 @@ record DiffPrinter(
       for (String note : notes(comparison.diff())) {
         endsByNote
             .computeIfAbsent(note, _ -> new ArrayList<>())
-            .add(comparison.toTime().toString());
+            .add(comparison.intervalEnd().toString());
       }
     }
     endsByNote.forEach((note, ends) -> {
@@ -244,7 +245,8 @@ record DiffPrinter(
     context.printStderr(
         "To list the changes in the interval ending %s, run:%s"
             .formatted(
-                comparison.toTime(), commandRenderer().diffCommandLine(from, to, pathOptions())));
+                comparison.intervalEnd(),
+                commandRenderer().diffCommandLine(from, to, pathOptions())));
     // With --path, the user gets a command for those paths instead.
     if (scope.paths().isEmpty() && !comparison.diff().comparesDifferentClusters()) {
       commandRenderer()
@@ -269,7 +271,7 @@ record DiffPrinter(
       // plan what the old credentials would overwrite, and decide whether to revert them.
       return Optional.of(
           "The last edit changed passwords or keys, in the interval ending %s. 'recover' and 'undo' only revert those with --old-credentials. The snapshot before it is %s"
-              .formatted(comparison.toTime(), ShellText.quote(comparison.fromLocation())));
+              .formatted(comparison.intervalEnd(), ShellText.quote(comparison.fromLocation())));
     }
     // Suggest 'recover --overwrite' only for a few single items, and 'undo' otherwise. For a path
     // prefix or a mount, --overwrite would also revert later work.
@@ -281,13 +283,13 @@ record DiffPrinter(
             : SuggestedUndo.of(
                 comparison.fromLocation(),
                 Optional.of(comparison.toLocation()),
-                toFullPaths(scope.pathsMatching(items)));
+                toFullPaths(scope.pathsWithChanges(items)));
     return commandRenderer()
         .render(command)
         .map(line ->
             "To revert the last edit or deletion (in the interval ending %s)%s, run:%s"
                 .formatted(
-                    comparison.toTime(),
+                    comparison.intervalEnd(),
                     areFewItems ? ", and any later writes to the same items" : "",
                     line));
   }
@@ -330,7 +332,7 @@ record DiffPrinter(
     List<ChangedItem> changedItems =
         comparisons.stream().flatMap(comparison -> comparison.diff().items().stream()).toList();
     List<String> unchangedPaths = new ArrayList<>(scope.paths());
-    unchangedPaths.removeAll(scope.pathsMatching(changedItems));
+    unchangedPaths.removeAll(scope.pathsWithChanges(changedItems));
     for (String path : unchangedPaths) {
       String advice =
           corrections.stream()
@@ -471,7 +473,7 @@ record DiffPrinter(
     return Json.of(
         "from", Json.of("location", comparison.fromLocation(), "takenAt", diff.from().toString()),
         "to", Json.of("location", comparison.toLocation(), "takenAt", diff.to().toString()),
-        "until", comparison.toTime().toString(),
+        "until", comparison.intervalEnd().toString(),
         "added", diff.count(Kind.ADDED),
         "changed", diff.count(Kind.CHANGED),
         "deleted", diff.count(Kind.DELETED),

@@ -50,8 +50,8 @@ record DiffReader(
       context.printStderr("To:   " + to.location());
       try (SnapshotPair files = SnapshotPair.unpack(context, from, to)) {
         // For --history files, comparing Raft indexes and nodes is either redundant or slow.
-        UnpackedSnapshot fromFile = files.first().postponeNeighborChecksIfExternal();
-        UnpackedSnapshot toFile = files.second().postponeNeighborChecksIfExternal();
+        UnpackedSnapshot fromFile = files.first().skipRaftChecksIfOtherTool();
+        UnpackedSnapshot toFile = files.second().skipRaftChecksIfOtherTool();
 
         boolean isBackwards =
             fromFile.readSealed().takenAt().isAfter(toFile.readSealed().takenAt());
@@ -91,9 +91,9 @@ record DiffReader(
       context.printStderr("To:   the running cluster at " + address);
 
       try (UnsealedSnapshot live =
-              LiveSnapshots.takeForReading(context, cluster, clusterFile, gate);
+              LiveSnapshots.takeAndDecryptForReading(context, cluster, clusterFile, gate);
           UnpackedSnapshot fromFile = UnpackedSnapshot.unpack(context, from);
-          CheckedSnapshot openFrom = openOlder(fromFile.postponeNeighborChecksIfExternal(), live)) {
+          CheckedSnapshot openFrom = openOlder(fromFile.skipRaftChecksIfOtherTool(), live)) {
         UnsealedSnapshot fromData =
             DamageFilter.warnAndFilter(context, from.location(), openFrom).decrypted();
         UnsealedSnapshot toData = DamageFilter.warnAndFilterLive(context, live, fromData);

@@ -59,7 +59,7 @@ record HistoryDiff(CommandContext context, SnapshotHistory history, DiffReader r
         readable.add(entry);
       }
       // An unreadable file in a folder such as daily/ may be just a copy, so look further back.
-      boolean isBaseline = entry.time().isBefore(start) && !history.isUnusableTierFile(entry);
+      boolean isBaseline = entry.time().isBefore(start) && !history.isTierFileWithProblem(entry);
       if (isBaseline) {
         break;
       }

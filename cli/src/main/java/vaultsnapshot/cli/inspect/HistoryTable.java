@@ -35,20 +35,20 @@ final class HistoryTable {
       return "No two snapshots could be compared.";
     }
     NavigableSet<Instant> unreadable = new TreeSet<>(unreadableTimes);
-    Instant start = comparisons.getFirst().fromTime();
-    Instant end = comparisons.getLast().toTime();
+    Instant start = comparisons.getFirst().intervalStart();
+    Instant end = comparisons.getLast().intervalEnd();
     if (!unreadable.headSet(start).isEmpty()) {
       IntervalSummary summary = IntervalSummary.ofUnreadable(unreadable.headSet(start).size());
       historyTable.addOrHide(unreadable.first(), start, summary, /* details= */ "");
     }
     for (Comparison comparison : comparisons) {
       long unreadableCount =
-          unreadable.tailSet(comparison.fromTime()).stream()
-              .takeWhile(comparison.toTime()::isAfter)
+          unreadable.tailSet(comparison.intervalStart()).stream()
+              .takeWhile(comparison.intervalEnd()::isAfter)
               .count();
       historyTable.addOrHide(
-          comparison.fromTime(),
-          comparison.toTime(),
+          comparison.intervalStart(),
+          comparison.intervalEnd(),
           IntervalSummary.of(comparison.diff(), (int) unreadableCount),
           details.apply(comparison.diff()));
     }
@@ -64,7 +64,7 @@ final class HistoryTable {
       hiddenCount++;
     } else {
       shownCount++;
-      List<String> lines = summary.lines(layout, TIMES_WIDTH);
+      List<String> lines = summary.linePerChange(layout, TIMES_WIDTH);
       table.addRow(from.toString(), until.toString(), lines.getFirst() + "  " + details);
       lines.stream().skip(1).forEach(line -> table.addRow("", "", line));
     }
@@ -75,7 +75,7 @@ final class HistoryTable {
     String footer =
         hiddenCount == 0
             ? ""
-            : IntervalSummary.describeHiddenIntervals(hiddenCount, shownCount > 0);
+            : IntervalSummary.describeUnchangedIntervals(hiddenCount, shownCount > 0);
     return (rows + "\n" + footer).strip();
   }
 }

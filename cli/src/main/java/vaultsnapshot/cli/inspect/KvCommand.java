@@ -33,7 +33,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.paths.PathCorrections;
 
 /** Prints the KV secrets of a snapshot. */
-@Traits({Trait.LEAVES_CLUSTER_UNCHANGED, Trait.MAY_DETECT_STACK})
+@Traits({Trait.LEAVES_CLUSTER_UNCHANGED, Trait.MAY_GUESS_STACK})
 @Command(
     name = "kv",
     mixinStandardHelpOptions = true,
@@ -82,7 +82,7 @@ public record KvCommand(CommandContext context) {
             "The snapshot contains no secrets%s. To see all paths, run 'kv list' without a path, or choose another snapshot with --snapshot.%s"
                 .formatted(
                     strippedPath.isEmpty() ? "" : " at " + strippedPath,
-                    options.foreignSnapshotsHint(context)));
+                    options.otherToolSnapshotsHint(context)));
       }
     }
     return ExitCode.SUCCESS;
@@ -189,7 +189,7 @@ public record KvCommand(CommandContext context) {
                     "%s isn't in this snapshot. %s"
                         .formatted(TerminalText.escapeLine(path), advice))
                 .orElse(missing.getMessage());
-        throw new ExplainedException(message + options.foreignSnapshotsHint(context), missing);
+        throw new ExplainedException(message + options.otherToolSnapshotsHint(context), missing);
       }
       if (secret.isDeleted()) {
         context.printStderr(

@@ -41,7 +41,7 @@ import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.origin.SnapshotOrigin;
 
 /** Opens a snapshot in a temporary server. */
-@Traits({Trait.LEAVES_CLUSTER_UNCHANGED, Trait.HAS_HISTORY_OPTION, Trait.MAY_DETECT_STACK})
+@Traits({Trait.LEAVES_CLUSTER_UNCHANGED, Trait.HAS_HISTORY_OPTION, Trait.MAY_GUESS_STACK})
 @Command(
     name = "open",
     mixinStandardHelpOptions = true,
@@ -187,8 +187,7 @@ public final class OpenCommand implements Callable<Integer> {
       recorder.ifPresent(each -> each.trackServer(binary));
 
       try (UnpackedSnapshot file = UnpackedSnapshot.unpack(context, tracked);
-          UnsealedSnapshot source =
-              spareKey.decrypt(context, file.postponeNeighborChecksIfExternal())) {
+          UnsealedSnapshot source = spareKey.decrypt(context, file.skipRaftChecksIfOtherTool())) {
         checkStorageRecords(source, file.location());
 
         context.printStderr("Starting a temporary server.");

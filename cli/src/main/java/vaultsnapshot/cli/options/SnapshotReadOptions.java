@@ -39,13 +39,13 @@ public final class SnapshotReadOptions extends SpareKeyOption {
   }
 
   /** Returns a line that points to other tools' snapshots, which may have what this one lacks. */
-  public String foreignSnapshotsHint(CommandContext context) throws InterruptedException {
+  public String otherToolSnapshotsHint(CommandContext context) throws InterruptedException {
     return SnapshotSelector.selectsByTime(argument)
         ? ExternalHistoryHints.findHint(context).map("\n"::concat).orElse("")
         : "";
   }
 
   public UnpackedSnapshot fetch(CommandContext context) throws IOException, InterruptedException {
-    return UnpackedSnapshot.fetch(context, argument);
+    return UnpackedSnapshot.selectAndUnpack(context, argument);
   }
 }

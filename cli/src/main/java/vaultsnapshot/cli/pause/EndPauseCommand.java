@@ -108,7 +108,7 @@ public final class EndPauseCommand implements Callable<Integer> {
     boolean isOpenBao = api.isOpenBao();
     PauseState state = pause.end(api);
     context.print(RestoreStageTexts.describePauseState(state, isOpenBao ? "bao" : "vault"));
-    if (pause.originalQuotas().isEmpty()) { // The original settings are lost.
+    if (pause.originalLimits().isEmpty()) { // The original settings are lost.
       context.print(quotaRecoveryAdvice());
     }
     context.print(

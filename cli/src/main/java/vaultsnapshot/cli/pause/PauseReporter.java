@@ -58,7 +58,7 @@ public final class PauseReporter implements PauseRunner.Listener {
   }
 
   @Override
-  public PauseListener restoreListener() {
+  public PauseListener newProgressListener() {
     return new PauseProgress(context);
   }
 

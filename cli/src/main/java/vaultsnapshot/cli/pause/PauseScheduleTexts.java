@@ -42,7 +42,7 @@ public final class PauseScheduleTexts {
       lines.add(
           "Warning: More leases may expire during the downtime than this plan shows, because the CLI couldn't read all leases.");
     }
-    if (schedule.expectsExpiries() && !schedule.canUseCounters()) {
+    if (schedule.expectsExpiries() && !schedule.areCountersUsable()) {
       lines.add(expirationWarning(schedule));
     }
     if (schedule.cannotAvoidRotation()) {

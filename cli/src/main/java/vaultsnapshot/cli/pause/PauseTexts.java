@@ -39,7 +39,7 @@ public final class PauseTexts {
           "Warning: The snapshot's seal key is no longer available, so the file couldn't be checked for tampering. Continue only if you trust where the file came from.");
     }
     plan.warnings().forEach(warning -> lines.add(RestoreWarningTexts.riskAndAdvice(warning)));
-    plan.unavailableStandbys().forEach(problem -> lines.add(standbyAdvice(plan.target(), problem)));
+    plan.uncheckableStandbys().forEach(problem -> lines.add(standbyAdvice(plan.target(), problem)));
     standbyRestartNotice(plan).ifPresent(lines::add);
     plan.namespacesWithSeal()
         .forEach(namespace -> lines.add(RestoreStageTexts.namespaceSealWarning(namespace)));
@@ -47,8 +47,8 @@ public final class PauseTexts {
     return new PlanReport.Downtime(roundedSeconds, lines);
   }
 
-  static String describeEnd(PauseResult result, String program) {
-    String message = RestoreStageTexts.describePauseState(result.pauseState(), program);
+  static String describeEnd(PauseResult result, String vaultOrBao) {
+    String message = RestoreStageTexts.describePauseState(result.pauseState(), vaultOrBao);
     if (result.pauseState().status() != PauseState.ClientStatus.PAUSE_ENDED
         || result.pauseState().mayBePaused()) {
       return message;
@@ -57,7 +57,7 @@ public final class PauseTexts {
   }
 
   static Optional<String> standbyRestartNotice(PausePlan plan) {
-    return Optional.of(plan.pathsCachedByStandbys())
+    return Optional.of(plan.pathsStaleOnStandbys())
         .filter(items -> !items.isEmpty())
         .map(items ->
             TerminalText.escapeLine(

@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  *     if that is known for certain
  * @param snapshots the snapshot to recover from, and for {@code undo} also the snapshot after the
  *     incident, unless that is the running cluster
- * @param incident the times of the incident, as the user gave them to {@code undo}
+ * @param incidentWindow the times of the incident, as the user gave them to {@code undo}
  * @param backupDecision empty if the run needs no backup, and for a saved plan
  */
 public record PlanReport(
@@ -29,7 +29,7 @@ public record PlanReport(
     Cluster cluster,
     Optional<String> storedClusterName,
     List<Snapshot> snapshots,
-    TimeWindow incident,
+    TimeWindow incidentWindow,
     Plan plan,
     Optional<Downtime> downtime,
     List<FullPath> excludedPaths,
@@ -49,7 +49,7 @@ public record PlanReport(
       Cluster cluster,
       Optional<String> storedClusterName,
       List<Snapshot> snapshots,
-      TimeWindow incident,
+      TimeWindow incidentWindow,
       Plan plan,
       Optional<Downtime> downtime,
       List<FullPath> excludedPaths,
@@ -59,7 +59,7 @@ public record PlanReport(
         cluster,
         storedClusterName,
         snapshots,
-        incident,
+        incidentWindow,
         plan,
         downtime,
         excludedPaths,
@@ -124,7 +124,7 @@ public record PlanReport(
         cluster,
         storedClusterName,
         snapshots,
-        incident,
+        incidentWindow,
         plan,
         downtime,
         excludedPaths,

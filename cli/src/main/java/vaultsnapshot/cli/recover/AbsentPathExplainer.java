@@ -48,7 +48,7 @@ final class AbsentPathExplainer {
       explainOnce(paths);
       return;
     }
-    printNotesAndSnapshotAge(note -> !note.isTypoHint(), _ -> true);
+    printExplanations(note -> !note.isTypoHint(), _ -> true);
     hasReportedBeforeSearch = true;
   }
 
@@ -59,7 +59,7 @@ final class AbsentPathExplainer {
     }
     Set<String> requestedPaths =
         paths.stream().map(RequestedPath::path).collect(Collectors.toSet());
-    printNotesAndSnapshotAge(
+    printExplanations(
         note -> !hasReportedBeforeSearch || note.isTypoHint(),
         skip -> requestedPaths.contains(skip.path().text()));
     if (mayNeedNamespaceHint) {
@@ -76,7 +76,7 @@ final class AbsentPathExplainer {
         .allMatch(note -> note.isTypoHint() || note.is(ItemProblem.NOT_IN_SNAPSHOT));
   }
 
-  private void printNotesAndSnapshotAge(Predicate<Note> noteFilter, Predicate<Skip> skipFilter) {
+  private void printExplanations(Predicate<Note> noteFilter, Predicate<Skip> skipFilter) {
     List<String> texts =
         report.plan().skipped().stream()
             .filter(skip -> skip.category() == Skip.Category.ABSENT)

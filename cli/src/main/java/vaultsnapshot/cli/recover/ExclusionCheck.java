@@ -26,7 +26,7 @@ final class ExclusionCheck {
   }
 
   /** Fails if the cluster alone shows a mistake. A saved plan's exclusions were already checked. */
-  static ExclusionCheck startWithCluster(RecoveryRequest request, PromptPolicy promptPolicy)
+  static ExclusionCheck startBeforeDownload(RecoveryRequest request, PromptPolicy promptPolicy)
       throws IOException, InterruptedException {
     if (promptPolicy.appliesSavedPlan()) {
       return new ExclusionCheck(List.of());

@@ -31,7 +31,7 @@ record KvSecretMenu(
     PlanExecution execution, Optional<RequestedSecret> secret, RecoveryRequest request) {
   /** The choices that fit a plan, and the hints that point to them. */
   record Entries(List<Choice> choices, List<Hint> hints) {
-    Entries withChoice(Optional<Choice> searchOlderChoice) {
+    Entries withSearchOlder(Optional<Choice> searchOlderChoice) {
       return new Entries(
           Stream.concat(choices.stream(), searchOlderChoice.stream()).toList(), hints);
     }
@@ -53,7 +53,7 @@ record KvSecretMenu(
   private List<Choice> choicesFor(PlannedChange change) throws IOException, InterruptedException {
     List<Choice> choices = new ArrayList<>();
     if (replacesValue(change)) {
-      if (offersMissingFields(change)) {
+      if (shouldOfferMissingFields(change)) {
         choices.add(missingFieldsChoice());
       }
       choices.add(fieldsChoice());
@@ -66,7 +66,7 @@ record KvSecretMenu(
 
   private List<Hint> hintsFor(PlannedChange change) {
     List<Hint> hints = new ArrayList<>();
-    if (skipsLaterVersions(change)) {
+    if (revertsSeveralVersions(change)) {
       hints.add(
           Hint.general(
               "A later version may be good. Type v to see what each changed, and choose a version."));
@@ -83,21 +83,21 @@ record KvSecretMenu(
     return change.hasNote(SideEffect.KEEPS_VERSION) || change.hasNote(SideEffect.LOSES_VALUE);
   }
 
-  private static boolean skipsLaterVersions(PlannedChange change) {
+  private static boolean revertsSeveralVersions(PlannedChange change) {
     return change.hasNote(SideEffect.REVERTS_WRITES)
         || change.hasNote(SideEffect.HAS_LATER_VERSIONS);
   }
 
   private boolean hasOtherVersions(PlannedChange change) throws IOException, InterruptedException {
     boolean clusterHasOthers =
-        skipsLaterVersions(change)
+        revertsSeveralVersions(change)
             || change.hasNote(SideEffect.KEEPS_VERSION)
             || request.kvChoice().liveVersion().isPresent();
     return clusterHasOthers || secret.orElseThrow().countVersionsInSnapshot() > 1;
   }
 
   /** Returns whether fields are missing, and the plan would replace or remove another. */
-  private boolean offersMissingFields(PlannedChange change)
+  private boolean shouldOfferMissingFields(PlannedChange change)
       throws IOException, InterruptedException {
     List<FieldDiff> diffs =
         change.fields().stream().filter(field -> !RepeatedEdits.isCustomMetadata(field)).toList();
@@ -109,7 +109,7 @@ record KvSecretMenu(
     }
     try {
       // A plan for chosen fields doesn't show others, so read the secret if the token has no limit.
-      return request.kvChoice().isLimitedToFields()
+      return request.kvChoice().hasChosenFields()
           && !execution.backupDecider().tokenMayHaveUseLimit()
           && hasEdit(secret.orElseThrow().readFieldDiffs(request), FieldDiff.Edit.ADD);
     } catch (ExplainedException readFailure) {

@@ -73,7 +73,7 @@ final class NothingToRecoverAdvice {
     for (KvVersion version : versions) {
       if (version.isReadable()
           && !version.isCurrent()
-          && (!choice.isLimitedToFields()
+          && (!choice.hasChosenFields()
               || choice
                   .fieldsMissingFrom(secret.readSourceValue(request.withLiveVersion(version)))
                   .isEmpty())) {
@@ -87,7 +87,7 @@ final class NothingToRecoverAdvice {
   static void warnOfCommaInField(
       RecoverSession session, RequestedSecret secret, RecoveryRequest request, RunResult result)
       throws IOException, InterruptedException {
-    List<String> joinedNames =
+    List<String> namesWithComma =
         result.unresolved().stream()
             .flatMap(skip -> skip.reasons().stream())
             .filter(note ->
@@ -96,25 +96,25 @@ final class NothingToRecoverAdvice {
             .flatMap(note -> note.values().stream())
             .filter(name -> name.contains(","))
             .toList();
-    if (joinedNames.isEmpty()) {
+    if (namesWithComma.isEmpty()) {
       return;
     }
-    List<String> names =
+    List<String> splitNames =
         request.kvChoice().fields().stream()
             .flatMap(name ->
-                joinedNames.contains(name)
+                namesWithComma.contains(name)
                     ? Stream.of(name.split("\\s*,\\s*", -1))
                     : Stream.of(name))
             .filter(name -> !name.isEmpty())
             .distinct()
             .toList();
     boolean allFieldsExist =
-        !names.isEmpty()
+        !splitNames.isEmpty()
             && IoSupplier.emptyOnPermanentFailure(
-                    () -> secret.readSourceValue(request).keySet().containsAll(names))
+                    () -> secret.readSourceValue(request).keySet().containsAll(splitNames))
                 .orElse(false);
     String options =
-        names.stream()
+        splitNames.stream()
             .map(name -> " --field " + ShellText.quote(name))
             .collect(Collectors.joining());
     String advice = "--field takes one name, so repeat it for each field";
@@ -127,7 +127,7 @@ final class NothingToRecoverAdvice {
     session.context().printError(failure + subject + " was changed.");
   }
 
-  static void suggestSkippedSnapshot(
+  static void suggestOtherClusterSnapshot(
       RecoverSession session, RecoveryRequest request, String location) {
     String remedy =
         SuggestedRecover.of(RecoverArguments.of(request), location, Set.of())

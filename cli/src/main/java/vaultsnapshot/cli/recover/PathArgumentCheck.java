@@ -30,7 +30,7 @@ import vaultsnapshot.recovery.write.api.MountClient;
  * in the cluster, and a suspicious one in snapshots too. An {@code index} counts all typed words.
  */
 record PathArgumentCheck(
-    PathHeuristics heuristics, RecoveryRequest request, RecoverSession session) {
+    NonPathDetector detector, RecoveryRequest request, RecoverSession session) {
   /** Lists the snapshots before the chosen one. That can take many requests, so it is put off. */
   @FunctionalInterface
   interface OlderSnapshotsSource {
@@ -40,8 +40,8 @@ record PathArgumentCheck(
   /** Refuses what can be judged without a snapshot, so that nobody enters keys for nothing. */
   void refuseObviousNonPaths() throws IOException, InterruptedException {
     for (int index : typedLine().positionalIndexes()) {
-      if (heuristics.isObviouslyNotPath(index) && !clusterMayHavePath(index)) {
-        throw heuristics.notAPathError(index);
+      if (detector.isObviouslyNotPath(index) && !clusterMayHavePath(index)) {
+        throw detector.notAPathError(index);
       }
     }
   }
@@ -56,19 +56,19 @@ record PathArgumentCheck(
     SnapshotMounts mounts = new SnapshotMounts(chosen.snapshot());
     for (int index : typedLine().positionalIndexes()) {
       Optional<String> joinedPath = findJoinedPath(chosen, mounts, index);
-      boolean isSuspicious = joinedPath.isPresent() || heuristics.isSuspicious(index);
+      boolean isSuspicious = joinedPath.isPresent() || detector.isSuspicious(index);
       if (!isSuspicious || !isStillRequested(index)) {
         continue;
       }
       // Look in the cheapest place first.
-      if (mayHavePath(mounts, index) || clusterMayHavePath(index)) {
+      if (snapshotMayHavePath(mounts, index) || clusterMayHavePath(index)) {
         continue;
       }
       Optional<OlderSnapshots> candidates = older.list();
       if (candidates.isEmpty() || !olderMayHavePath(candidates.get(), index, chosen.snapshot())) {
         throw joinedPath.isPresent()
-            ? heuristics.splitPathError(index, joinedPath.get())
-            : heuristics.notAPathError(index);
+            ? detector.splitPathError(index, joinedPath.get())
+            : detector.notAPathError(index);
       }
     }
   }
@@ -99,7 +99,7 @@ record PathArgumentCheck(
   }
 
   /** Returns false if a snapshot has no mount for a word's path, or no readable KV secret there. */
-  private boolean mayHavePath(SnapshotMounts mounts, int index) throws IOException {
+  private boolean snapshotMayHavePath(SnapshotMounts mounts, int index) throws IOException {
     String path = fullPathAt(index);
     String namespace = mounts.namespacePathOf(path + "/");
     // The path is a namespace, or is in one that can't be decrypted. The plan refuses both itself.
@@ -130,7 +130,7 @@ record PathArgumentCheck(
   }
 
   private boolean clusterMayHavePath(int index) throws IOException, InterruptedException {
-    String path = heuristics.pathAt(index).path();
+    String path = detector.relativePathAt(index).path();
     Optional<MountClient> mount = MountClient.findByPath(request.api(), path);
     if (mount.isEmpty()) {
       return false;
@@ -163,7 +163,7 @@ record PathArgumentCheck(
             SnapshotWithFile.decrypt(
                 downloads.fetch(entry),
                 file -> session.gate().openUncheckedForAdvice(file, chosen))) {
-          isFound.set(mayHavePath(new SnapshotMounts(candidate.snapshot()), index));
+          isFound.set(snapshotMayHavePath(new SnapshotMounts(candidate.snapshot()), index));
         } catch (ExplainedException unreadable) {
           String name = TerminalText.escapeLine(entry.name());
           context().printStderr("Not searched: %s: %s".formatted(name, unreadable.getMessage()));
@@ -179,14 +179,14 @@ record PathArgumentCheck(
   }
 
   private String fullPathAt(int index) {
-    return FullPath.namespacePrefix(context().namespace()) + heuristics.pathAt(index).path();
+    return FullPath.namespacePrefix(context().namespace()) + detector.relativePathAt(index).path();
   }
 
   private RawCommandLine typedLine() {
-    return heuristics.line();
+    return detector.line();
   }
 
   private CommandContext context() {
-    return heuristics.context();
+    return detector.context();
   }
 }

@@ -146,7 +146,7 @@ record PathCorrectionOffer(
         request.commandLineSelection().paths().stream().anyMatch(RequestedPath::hasOtherTarget);
     // A version or field needs one secret, not a prefix.
     boolean needsOneSecret =
-        request.kvVersion().isPresent() || request.kvChoice().isLimitedToFields();
+        request.kvVersion().isPresent() || request.kvChoice().hasChosenFields();
     if (isUnreviewed
         || hasTarget
         || (needsOneSecret && correction.correctedPath().endsWithSlash())) {
@@ -159,7 +159,7 @@ record PathCorrectionOffer(
     return selection.withPaths(
         selection.paths().stream()
             .map(path ->
-                path.withSourcePath(
+                path.withSnapshotPath(
                     fullPathsByTyped.getOrDefault(request.relativePath(path.path()), path.path())))
             .toList());
   }

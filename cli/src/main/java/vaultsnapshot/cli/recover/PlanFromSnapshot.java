@@ -22,7 +22,7 @@ import vaultsnapshot.recovery.trust.TrustCheck;
 
 /**
  * Keeps a planned run with its decrypted snapshot, how that was selected, and its trust checks. The
- * run's {@code plan()} is what users review, and its {@code details()} guide the search.
+ * run's {@code plan()} is what users review, and its {@code recoveryPlan()} guides the search.
  */
 record PlanFromSnapshot(
     SnapshotWithFile source,
@@ -69,7 +69,7 @@ record PlanFromSnapshot(
     Plan plan = plannedRun.plan();
     RecoveryPlan details = plannedRun.recoveryPlan();
     if (details.selectedPaths().stream().anyMatch(RequestedPath::hasOtherTarget)
-        || plannedRun.request().kvChoice().isLimitedToFields()
+        || plannedRun.request().kvChoice().hasChosenFields()
         || plan.notices().stream().anyMatch(notice -> notice.is(SnapshotWarning.OTHER_CLUSTER))) {
       return false;
     }

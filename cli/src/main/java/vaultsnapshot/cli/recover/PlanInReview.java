@@ -5,7 +5,7 @@ import java.util.Optional;
 import vaultsnapshot.cli.approval.Answer;
 import vaultsnapshot.cli.approval.ApprovalPrompt;
 import vaultsnapshot.cli.plan.Hint;
-import vaultsnapshot.cli.recover.RecoverSession.FinishedPlan;
+import vaultsnapshot.cli.recover.RecoverSession.PlanWithResult;
 import vaultsnapshot.recovery.recover.RequestedSecret;
 
 /**
@@ -31,9 +31,9 @@ record PlanInReview(
   record Skipped(Answer.SearchOlder answer) implements Stage {}
 
   /** The plan is empty and hasn't been shown. It will be, unless a search finds another. */
-  record Postponed(FinishedPlan finishedPlan, ApprovalPrompt prompt) implements Stage {}
+  record Postponed(PlanWithResult planWithResult, ApprovalPrompt prompt) implements Stage {}
 
-  record Ended(FinishedPlan finishedPlan) implements Stage {}
+  record Ended(PlanWithResult planWithResult) implements Stage {}
 
   static PlanInReview of(PlanFromSnapshot plan) {
     return new PlanInReview(
@@ -45,10 +45,10 @@ record PlanInReview(
         new Unseen());
   }
 
-  FinishedPlan finishedPlan() {
+  PlanWithResult planWithResult() {
     return switch (stage) {
-      case Postponed postponed -> postponed.finishedPlan();
-      case Ended ended -> ended.finishedPlan();
+      case Postponed postponed -> postponed.planWithResult();
+      case Ended ended -> ended.planWithResult();
       case Unseen _, Skipped _ -> throw new IllegalStateException("The plan has no result yet");
     };
   }

@@ -27,11 +27,12 @@ record RecoverFlow(
     RecoverSession session,
     SnapshotDecryptor decryptor,
     SearchableHistory history,
-    PathHeuristics pathHeuristics) {
+    NonPathDetector nonPathDetector) {
 
   /** Returns whether everything was recovered. */
   boolean recover(RecoveryRequest typedRequest) throws IOException, InterruptedException {
-    ExclusionCheck exclusionCheck = ExclusionCheck.startWithCluster(typedRequest, promptPolicy());
+    ExclusionCheck exclusionCheck =
+        ExclusionCheck.startBeforeDownload(typedRequest, promptPolicy());
 
     try (UnpackedSnapshot file = download()) {
       session.gate().checkRaftIndexAndNodes(file.checkResults());
@@ -86,7 +87,7 @@ record RecoverFlow(
       RecoveryRequest request =
           new PathCorrectionOffer(session.connection(), promptPolicy(), needsKeys.request())
               .correctPaths(snapshot.snapshot());
-      new PathArgumentCheck(pathHeuristics, request, session)
+      new PathArgumentCheck(nonPathDetector, request, session)
           .requireSuspiciousPathsExist(
               snapshot, () -> history.findOlder(snapshot.file().location()));
       SnapshotWithFile.Decryptor guarded = guardedDecryptor(guard);
@@ -105,9 +106,9 @@ record RecoverFlow(
       throws IOException, InterruptedException {
     // Accept a saved plan's exclusions even if they match nothing in this snapshot. If the plan
     // was saved during a search of older snapshots, they may match only in a newer one.
-    Set<String> knownExclusions =
+    Set<String> matchedBefore =
         promptPolicy().appliesSavedPlan() ? request.selection().exclusions() : Set.of();
-    SearchContext searchContext = new SearchContext(/* isFirstSnapshot= */ true, knownExclusions);
+    SearchContext searchContext = new SearchContext(/* isFirstSnapshot= */ true, matchedBefore);
     return session.makePlan(request, DroppedPaths.NOTHING, snapshot, searchContext);
   }
 

@@ -51,7 +51,7 @@ import vaultsnapshot.recovery.trust.SnapshotGate;
  */
 record RecoverSession(
     PlanExecution execution, PlanReport.Cluster targetCluster, CurrentClusterReader clusterReader) {
-  record FinishedPlan(PlannedRecover plannedRun, PlanReport report, RunResult result) {
+  record PlanWithResult(PlannedRecover plannedRun, PlanReport report, RunResult result) {
     /** Returns whether the plan was declined or blocked, which ends the command. */
     boolean isStopped() {
       return result.status() == Status.CANCELLED
@@ -80,9 +80,9 @@ record RecoverSession(
   }
 
   /** A plan as it stood after any exclusions at the approval prompt, and what became of it. */
-  record ReviewedPlan(ReviewableRecover reviewable, ReviewOutcome outcome) {
-    FinishedPlan finishedWith(RunResult result) {
-      return new FinishedPlan(reviewable.planned(), reviewable.report(Optional.empty()), result);
+  record Review(ReviewableRecover reviewable, ReviewOutcome outcome) {
+    PlanWithResult withResult(RunResult result) {
+      return new PlanWithResult(reviewable.planned(), reviewable.report(Optional.empty()), result);
     }
   }
 
@@ -154,14 +154,15 @@ record RecoverSession(
             new RecoverProgress(context(), source.file(), /* showsCount= */ false));
     PlannedRecover plannedRun =
         PlannedRecover.planFor(inputs, request, DroppedPaths.NOTHING, List.of());
-    return plannedRun.recoveryPlan().absentPaths().isEmpty() && !plannedRun.hasRefusedPrefix();
+    return plannedRun.recoveryPlan().absentPaths().isEmpty()
+        && !plannedRun.hasUnrecoverablePrefix();
   }
 
-  ReviewedPlan reviewAndApply(
+  Review reviewAndApply(
       PlanFromSnapshot plan,
       Optional<Choice> searchOlderChoice,
       KvSecretMenu menu,
-      ItemsOfSkippedPlans itemsOfSkippedPlans,
+      SkippedPlanWarnings skippedPlanWarnings,
       RepeatedEditHints repeatedEditHints,
       List<Hint> hints)
       throws IOException, InterruptedException {
@@ -174,18 +175,18 @@ record RecoverSession(
             finalPlan,
             // Like [o]lder, an interactive undo needs a terminal and a history of snapshots.
             searchOlderChoice.isPresent(),
-            itemsOfSkippedPlans,
+            skippedPlanWarnings,
             repeatedEditHints,
             hints);
-    ReviewOutcome review;
+    ReviewOutcome outcome;
     if (execution.savedPlan().isPresent()) {
-      review = new ReviewOutcome.Finished(execution.execute(reviewable));
+      outcome = new ReviewOutcome.Finished(execution.execute(reviewable));
     } else {
       ApprovalPrompt prompt = execution.promptFor(reviewable);
       KvSecretMenu.Entries entries =
-          menu.entriesFor(reviewable.plan()).withChoice(searchOlderChoice);
+          menu.entriesFor(reviewable.plan()).withSearchOlder(searchOlderChoice);
       prompt.addChoices(entries.choices(), entries.hints());
-      review =
+      outcome =
           plan.searchContext().isFirstSnapshot()
               ? execution.reviewAndApply(prompt)
               : ReviewWithRetryAdvice.reviewAndApply(execution, prompt);
@@ -193,10 +194,10 @@ record RecoverSession(
       reviewable = (ReviewableRecover) prompt.reviewableRun();
     }
     // Only [o]lder reuses the cluster's snapshot. After a write, it would be outdated.
-    if (!(review instanceof Answer.SearchOlder)) {
+    if (!(outcome instanceof Answer.SearchOlder)) {
       clusterReader.discardSnapshot();
     }
-    return new ReviewedPlan(reviewable, review);
+    return new Review(reviewable, outcome);
   }
 
   /** Builds the prompt now, so that it can show the plan after a search has closed its snapshot. */
@@ -206,7 +207,7 @@ record RecoverSession(
         toReviewable(
             emptyPlan,
             /* canSuggestInteractiveUndo= */ true,
-            new ItemsOfSkippedPlans(),
+            new SkippedPlanWarnings(),
             RepeatedEditHints.NONE,
             List.of()));
   }
@@ -224,7 +225,7 @@ record RecoverSession(
   private ReviewableRecover toReviewable(
       PlanFromSnapshot plan,
       boolean canSuggestInteractiveUndo,
-      ItemsOfSkippedPlans itemsOfSkippedPlans,
+      SkippedPlanWarnings skippedPlanWarnings,
       RepeatedEditHints repeatedEditHints,
       List<Hint> hints)
       throws IOException, InterruptedException {
@@ -240,7 +241,7 @@ record RecoverSession(
             source.takenAt(),
             targetCluster.storedNameOf(source),
             canSuggestInteractiveUndo,
-            itemsOfSkippedPlans,
+            skippedPlanWarnings,
             repeatedEditHints,
             hints),
         plan.plannedRun());

@@ -79,18 +79,18 @@ record RetainedVersionOffer(
       RetainedVersion retained, WritePlan writePlan, Optional<Choice> searchOlderChoice)
       throws IOException, InterruptedException {
     PlanExecution execution = session.execution();
-    RequestedSecret secret = RequestedSecret.of(retained.secretReader());
-    boolean hasFields = request.kvChoice().isLimitedToFields();
+    RequestedSecret secret = RequestedSecret.withoutSnapshot(retained.secretReader());
+    boolean hasFields = request.kvChoice().hasChosenFields();
     // A plan for the whole secret already has this notice.
     Plan plan =
         writePlan
-            .reviewPlan()
+            .barePlan()
             .plusNotices(hasFields ? List.of(retained.chosenByDateNotice()) : List.of());
     Optional<RequestedSecret> menuSecret = Optional.of(secret).filter(_ -> request.isForOneItem());
     KvSecretMenu.Entries entries =
         new KvSecretMenu(execution, menuSecret, request.withLiveVersion(retained.version()))
             .entriesFor(plan)
-            .withChoice(searchOlderChoice);
+            .withSearchOlder(searchOlderChoice);
     PlanReport report = execution.addBackupAndHints(report(plan)).withAddedHints(entries.hints());
 
     return switch (ask(report, new Menu(session.context(), entries.choices()))) {
@@ -112,7 +112,7 @@ record RetainedVersionOffer(
   /** Returns nothing if only the snapshot has the exact value, as when Vault rounds a number. */
   private Optional<WritePlan> planIfExact(RetainedVersion retained)
       throws IOException, InterruptedException {
-    if (!request.kvChoice().isLimitedToFields()) {
+    if (!request.kvChoice().hasChosenFields()) {
       return retained.plan();
     }
     PlannedLiveVersion plannedRun =
@@ -145,7 +145,7 @@ record RetainedVersionOffer(
   /** Prints the commands that roll the secret back, for a user who has no keys. */
   void printRollbackAdvice() throws IOException, InterruptedException {
     Optional<RetainedVersion> retained = findRetainedVersion();
-    if (retained.isPresent() && request.kvChoice().isLimitedToFields()) {
+    if (retained.isPresent() && request.kvChoice().hasChosenFields()) {
       printFieldsAdvice(retained.get());
     } else if (retained.isPresent()) {
       CommandContext context = session.context();

@@ -42,7 +42,7 @@ record ReviewableRecover(Inputs inputs, PlannedRecover planned) implements Revie
       Instant takenAt,
       Optional<String> clusterName,
       boolean canSuggestInteractiveUndo,
-      ItemsOfSkippedPlans itemsOfSkippedPlans,
+      SkippedPlanWarnings skippedPlanWarnings,
       RepeatedEditHints repeatedEditHints,
       List<Hint> hints) {}
 
@@ -53,7 +53,7 @@ record ReviewableRecover(Inputs inputs, PlannedRecover planned) implements Revie
         new PlanReport.Snapshot(location, inputs.file().sha256(), inputs.takenAt());
     Plan plan = inputs.warnings().addTo(plan());
     List<Note> notices =
-        inputs.itemsOfSkippedPlans().noticesFor(plan(), location, inputs.takenAt());
+        inputs.skippedPlanWarnings().noticesFor(plan(), location, inputs.takenAt());
     Set<String> exclusions = planned.request().selection().exclusions();
 
     CommandRenderer commands = inputs.connection().commandRenderer();
@@ -89,8 +89,8 @@ record ReviewableRecover(Inputs inputs, PlannedRecover planned) implements Revie
       throws IOException, InterruptedException {
     // Items that normally use the API need a "yes", and those that normally use a pause need the
     // host name (--confirm). That holds even if this run writes them the other way.
-    boolean needsYes = planned.recoveryPlan().hasApiItems() || planned.impliesOverwrite();
-    if (planned.recoveryPlan().hasStorageItems()) {
+    boolean needsYes = planned.recoveryPlan().hasApiWritableItems() || planned.isOverwriteAssumed();
+    if (planned.recoveryPlan().assignsItemsToPause()) {
       return new Confirmations(needsYes, Optional.of(planned.readTargetCluster()));
     }
     // A plan with neither has only follow-up steps, as after an interrupted pause. It needs a

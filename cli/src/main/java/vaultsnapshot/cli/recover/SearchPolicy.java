@@ -69,7 +69,7 @@ final class SearchPolicy {
       Result result,
       List<RequestedPath> absentPaths,
       List<RequestedPath> unchangedPaths,
-      List<RequestedPath> prefixesWithOnlyKeptItems,
+      List<RequestedPath> prefixesUnchangedWithoutOverwrite,
       int nextOlderNumber)
       implements Event {}
 
@@ -184,25 +184,23 @@ final class SearchPolicy {
     isComplete &= event.result() != Result.PARTIAL;
 
     // A path that a newer snapshot had unchanged isn't missing, even if this snapshot lacks it.
-    List<RequestedPath> newNothingToDoPaths = new ArrayList<>(event.unchangedPaths());
-    event.absentPaths().stream()
-        .filter(nothingToDoPaths::contains)
-        .forEach(newNothingToDoPaths::add);
+    List<RequestedPath> nothingToDoHere = new ArrayList<>(event.unchangedPaths());
+    event.absentPaths().stream().filter(nothingToDoPaths::contains).forEach(nothingToDoHere::add);
     // Under a prefix whose items only differ, an older snapshot may still have missing ones.
     if (mayOfferOlderSnapshots(event.nextOlderNumber()) && event.result() != Result.PARTIAL) {
-      newNothingToDoPaths.addAll(event.prefixesWithOnlyKeptItems());
+      nothingToDoHere.addAll(event.prefixesUnchangedWithoutOverwrite());
     }
-    nothingToDoPaths.addAll(newNothingToDoPaths);
+    nothingToDoPaths.addAll(nothingToDoHere);
 
     // The last search that is pushed runs first, so absent paths have priority.
-    if (!newNothingToDoPaths.isEmpty()) {
+    if (!nothingToDoHere.isEmpty()) {
       pendingSearches.push(
-          new Search(Reason.PATHS_UNCHANGED, newNothingToDoPaths, event.nextOlderNumber()));
+          new Search(Reason.PATHS_UNCHANGED, nothingToDoHere, event.nextOlderNumber()));
     }
     if (!absentPaths.isEmpty()) {
       pendingSearches.push(new Search(Reason.PATHS_ABSENT, absentPaths, event.nextOlderNumber()));
     }
-    addClosingRemarks(event, !newNothingToDoPaths.isEmpty() || !absentPaths.isEmpty());
+    addClosingRemarks(event, !nothingToDoHere.isEmpty() || !absentPaths.isEmpty());
     return stepForNextSearch();
   }
 

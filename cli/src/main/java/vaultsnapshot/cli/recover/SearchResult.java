@@ -19,7 +19,7 @@ record SearchResult(OlderSnapshots candidates, List<SnapshotOutcome> outcomes) {
   record Found(PlanFromSnapshot plan) implements SnapshotOutcome {}
 
   /** The snapshot doesn't meet the goal. The advice is for mounts upgraded from KV v1 since. */
-  record NoMatch(Entry entry, Map<Note, String> kvUpgradeAdvice) implements SnapshotOutcome {}
+  record RuledOut(Entry entry, Map<Note, String> kvUpgradeAdvice) implements SnapshotOutcome {}
 
   /** The snapshot was skipped for its keys or cluster ID. */
   record FromOtherCluster(Entry entry) implements SnapshotOutcome {}
@@ -43,26 +43,26 @@ record SearchResult(OlderSnapshots candidates, List<SnapshotOutcome> outcomes) {
   }
 
   private int countCompared() {
-    return outcomesOf(Found.class).size() + outcomesOf(NoMatch.class).size();
+    return outcomesOf(Found.class).size() + outcomesOf(RuledOut.class).size();
   }
 
   /**
    * Returns the time of the oldest snapshot that is known not to meet the goal. If the first
    * candidate meets it, that is the next newer one, which exists since a plan led to this search.
    */
-  Instant oldestNoMatchTime() throws IOException, InterruptedException {
-    List<NoMatch> noMatch = outcomesOf(NoMatch.class);
-    if (noMatch.isEmpty()) {
+  Instant oldestRuledOutTime() throws IOException, InterruptedException {
+    List<RuledOut> ruledOut = outcomesOf(RuledOut.class);
+    if (ruledOut.isEmpty()) {
       return candidates.history().nthNewest(candidates.startPosition() - 1).orElseThrow().time();
     }
-    return noMatch.getLast().entry().time();
+    return ruledOut.getLast().entry().time();
   }
 
   /** An upgrade from KV v1 changes no secret, so the search passes it, and only collects advice. */
-  List<String> newKvUpgradeAdvice(PlanFromSnapshot shownPlan) {
+  List<String> unseenKvUpgradeAdvice(PlanFromSnapshot shownPlan) {
     Map<Note, String> advice = new LinkedHashMap<>();
-    for (NoMatch noMatch : outcomesOf(NoMatch.class)) {
-      noMatch.kvUpgradeAdvice().forEach(advice::putIfAbsent);
+    for (RuledOut ruledOut : outcomesOf(RuledOut.class)) {
+      ruledOut.kvUpgradeAdvice().forEach(advice::putIfAbsent);
     }
     shownPlan.kvUpgradeNotices().forEach(advice::remove);
     return List.copyOf(advice.values());

@@ -62,11 +62,11 @@ final class SearchableHistory implements AutoCloseable {
   }
 
   /** Returns {@link #NO_SNAPSHOT} if none is left to search. */
-  int readNextSnapshotNumber(PlanInReview current) throws IOException, InterruptedException {
-    return findOlder(current).map(SearchableHistory::firstSnapshotNumberOf).orElse(NO_SNAPSHOT);
+  int readNextOlderNumber(PlanInReview current) throws IOException, InterruptedException {
+    return findOlder(current).map(SearchableHistory::startNumberOf).orElse(NO_SNAPSHOT);
   }
 
-  static int firstSnapshotNumberOf(OlderSnapshots snapshots) {
+  static int startNumberOf(OlderSnapshots snapshots) {
     return snapshots.startPosition() + 1;
   }
 

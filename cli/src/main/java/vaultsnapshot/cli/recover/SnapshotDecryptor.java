@@ -75,7 +75,7 @@ final class SnapshotDecryptor implements AutoCloseable {
     // This can ask a question. Ask it now, because piped answers are set aside while keys are read.
     gate().checkSealKey(file.checkResults(), file.readSealed().seal());
     // The cluster's keys were needed too, so the prompt must say that it wants the snapshot's.
-    KeyChoice keys = new KeyChoice.SealOrSpareKey(KeyRequest.KeysOf.SNAPSHOT);
+    KeyChoice keys = new KeyChoice.SealOrSpareKey(KeyRequest.KeyOwner.SNAPSHOT);
     CheckedSnapshot snapshot;
     try {
       snapshot =

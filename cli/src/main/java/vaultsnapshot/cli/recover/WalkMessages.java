@@ -37,7 +37,7 @@ final class WalkMessages {
   private final SearchTexts texts;
   private final Set<String> namespaces;
 
-  /** Set by {@link #keepFirstReport}, before any question or remark about absent paths. */
+  /** Set by {@link #initAbsenceExplainer}, before any question or remark about absent paths. */
   private Optional<AbsentPathExplainer> absenceExplainer = Optional.empty();
 
   /** Whether a search has blamed an upgrade to KV v2, which makes other guesses misleading. */
@@ -61,7 +61,7 @@ final class WalkMessages {
     this.namespaces = namespaces;
   }
 
-  void keepFirstReport(PlanReport report) {
+  void initAbsenceExplainer(PlanReport report) {
     if (absenceExplainer.isEmpty()) {
       absenceExplainer =
           Optional.of(new AbsentPathExplainer(session.execution(), report, !namespaces.isEmpty()));
@@ -80,8 +80,8 @@ final class WalkMessages {
     return switch (search.reason()) {
       case EMPTY_PLAN ->
           plan.matchesCluster()
-              && current.finishedPlan().report().hints().isEmpty()
-              && current.finishedPlan().report().excludedPaths().isEmpty();
+              && current.planWithResult().report().hints().isEmpty()
+              && current.planWithResult().report().excludedPaths().isEmpty();
       case PATHS_ABSENT ->
           request.selection().paths().size() == 1
               && absenceExplainer.orElseThrow().hasNothingToExplain();
@@ -93,7 +93,7 @@ final class WalkMessages {
   String questionInsteadOfPlan(Search search, PlanInReview current)
       throws IOException, InterruptedException {
     context.outputState().drainHeaderLines();
-    Instant takenAt = current.finishedPlan().report().snapshots().getFirst().takenAt();
+    Instant takenAt = current.planWithResult().report().snapshots().getFirst().takenAt();
     String time = PlanTimes.formatWithAge(takenAt, context.clock().instant());
     String snapshot =
         history.snapshotArgument().equals(SnapshotSelector.NEWEST)
@@ -127,7 +127,7 @@ final class WalkMessages {
       texts.reportNotFound(search, result.describeComparedCount());
     }
     if (!hasPlanToReturnTo && result.newestOtherClusterLocation().isPresent()) {
-      NothingToRecoverAdvice.suggestSkippedSnapshot(
+      NothingToRecoverAdvice.suggestOtherClusterSnapshot(
           session, searchRequest, result.newestOtherClusterLocation().get());
     }
 
@@ -136,7 +136,7 @@ final class WalkMessages {
         .firstBeyondLimit()
         .ifPresent(entry ->
             texts.warnStoppedAtLimit(candidates.history().maxSnapshotsPerSearch(), entry.time()));
-    List<String> kvUpgradeAdvice = result.newKvUpgradeAdvice(shownPlan);
+    List<String> kvUpgradeAdvice = result.unseenKvUpgradeAdvice(shownPlan);
     kvUpgradeAdvice.forEach(context::print);
     hasFoundKvUpgrade |= !kvUpgradeAdvice.isEmpty();
     hasFruitlessPath = true;
@@ -162,7 +162,7 @@ final class WalkMessages {
       return List.of();
     }
     String period =
-        PlanTimes.describeInterval(foundPlan.source().takenAt(), result.oldestNoMatchTime());
+        PlanTimes.describeInterval(foundPlan.source().takenAt(), result.oldestRuledOutTime());
     String advice =
         history.findOlder(foundPlan.location()).isPresent() ? " Type o for an earlier one." : "";
     return List.of(Hint.general("Reverts a change made %s.%s".formatted(period, advice)));
@@ -181,13 +181,13 @@ final class WalkMessages {
       }
       case NO_SEARCH_IN_DRY_RUN ->
           texts.explainNoSearchInDryRun(
-              history.snapshotsFrom(history.readNextSnapshotNumber(current)));
+              history.snapshotsFrom(history.readNextOlderNumber(current)));
       case RESULT_OF_EMPTY_PLAN -> {
         hasFruitlessPath = true;
         suggestCheckingAccess(current.plan(), request);
         suggestPreviousVersion(current, request);
-        RecoverSession.FinishedPlan finished = current.finishedPlan();
-        session.execution().recordAndPrint(finished.report(), finished.result());
+        RecoverSession.PlanWithResult emptyPlan = current.planWithResult();
+        session.execution().recordAndPrint(emptyPlan.report(), emptyPlan.result());
       }
       case NOTHING_AT_PATHS -> {
         hasFruitlessPath = true;

@@ -43,7 +43,8 @@ final class ClientSteps {
     if (consequences.isComparedWithTarget() && areClientsUnaffected) {
       return List.of();
     }
-    ConsequenceTexts texts = new ConsequenceTexts(consequences, /* listAll= */ false, listLimit);
+    ConsequenceTexts texts =
+        new ConsequenceTexts(consequences, /* listsLeaseIds= */ false, listLimit);
     List<String> manualTokenPaths =
         invalidatedLeases.stream()
             .filter(lease -> lease.id().startsWith("auth/token/"))

@@ -19,7 +19,7 @@ import vaultsnapshot.recovery.restore.consequences.RevertedCredentials;
 import vaultsnapshot.recovery.snapshot.leases.Lease;
 
 /** The rows of a restore's plan about side effects on keys, passwords, tokens and leases. */
-record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit listLimit) {
+record ConsequenceTexts(Consequences consequences, boolean listsLeaseIds, ListLimit listLimit) {
   private static final int MIN_RISKS_SHOWN = 5;
 
   /**
@@ -168,7 +168,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
     byRole.forEach((role, roleLeases) -> {
       String noun = roleLeases.getFirst().isToken() ? "token" : "lease";
       lines.add(role + ": " + Amounts.pluralize(roleLeases.size(), noun));
-      if (listAll) {
+      if (listsLeaseIds) {
         roleLeases.forEach(lease -> lines.add("  " + lease.id()));
       }
     });
@@ -180,7 +180,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
         !consequences.invalidatedLeases().isEmpty()
             || !consequences.leaseChanges().revivedTokens().isEmpty();
     // Omit the hint if the screen is so full that each list is cut to one entry or none.
-    return hasLeases && !listAll && listLimit.maxEntries() > 1
+    return hasLeases && !listsLeaseIds && listLimit.maxEntries() > 1
         ? "To list their lease IDs for 'vault lease revoke -sync', run the command with --dry-run --list-all before you restore."
         : "";
   }

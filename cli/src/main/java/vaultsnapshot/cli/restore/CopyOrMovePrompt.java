@@ -26,7 +26,7 @@ record CopyOrMovePrompt(
               .formatted(
                   TerminalText.escapeLine(snapshot.location()),
                   comparison.target().advertisedAddress()));
-      purpose = mayBeSameCluster(comparison) ? askWhetherClone() : askWhetherSourceRuns();
+      purpose = hasSameIdOnOtherNodes(comparison) ? askWhetherClone() : askWhetherSourceRuns();
     }
     return purpose;
   }
@@ -39,7 +39,7 @@ record CopyOrMovePrompt(
               .formatted(
                   describeOrigin(),
                   forgeryWarning(" "),
-                  mayBeSameCluster(comparison)
+                  hasSameIdOnOtherNodes(comparison)
                       ? SAME_OR_CLONE_ADVICE
                       : "Check that VAULT_ADDR is the cluster whose data you want to replace. If the source cluster is still running, add --copy, which leaves its leases and static roles alone. If it is gone, add --move to take them over"));
     }
@@ -50,13 +50,13 @@ record CopyOrMovePrompt(
     if (!plan.comparison().isCopyOrMoveUndecided(plan.purpose())) {
       return "";
     }
-    return mayBeSameCluster(plan.comparison())
+    return hasSameIdOnOtherNodes(plan.comparison())
         ? SAME_OR_CLONE_ADVICE + "."
         : "If the snapshot's source cluster is still running, add --copy. Without it, both clusters will manage the same database and cloud users, and this one will rotate or delete credentials that are still in use.\nIf the source cluster is gone, add --move.";
   }
 
   /** The target is then a clone, or the source itself, which must not become a test copy. */
-  private static boolean mayBeSameCluster(ClusterComparison comparison) {
+  private static boolean hasSameIdOnOtherNodes(ClusterComparison comparison) {
     return comparison.sourceRelation() == ClusterComparison.SourceRelation.SAME_ID_OTHER_NODES;
   }
 
@@ -74,7 +74,7 @@ Type same or clone: \
                 comparison.target().advertisedAddress());
     return switch (context.ask(question, "same or clone").toLowerCase(Locale.ROOT)) {
       case "same" -> RestorePurpose.MOVE;
-      case "clone" -> RestorePurpose.COPY;
+      case "clone" -> RestorePurpose.TEST_COPY;
       default -> RestorePurpose.UNKNOWN;
     };
   }
@@ -89,7 +89,7 @@ Is that cluster still running? (y/n): \
 """
             .formatted(describeOrigin(), forgeryWarning("\n"));
     return switch (context.ask(question, "yes or no").toLowerCase(Locale.ROOT)) {
-      case "y", "yes" -> RestorePurpose.COPY;
+      case "y", "yes" -> RestorePurpose.TEST_COPY;
       case "n", "no" -> RestorePurpose.MOVE;
       default -> RestorePurpose.UNKNOWN;
     };

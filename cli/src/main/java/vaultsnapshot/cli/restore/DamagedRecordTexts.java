@@ -12,13 +12,13 @@ import vaultsnapshot.recovery.snapshot.damage.DecryptionScan;
 /** The messages about damaged records that don't prevent a restore. Empty rows are omitted. */
 record DamagedRecordTexts(DamagedRecordsInRestore damage) {
   String integritySummary() {
-    if (!damage.snapshotDamage().isEmpty()) {
+    if (!damage.sourceDamage().isEmpty()) {
       return "complete, with damaged records";
     }
-    if (damage.snapshotScan().isEmpty()) {
+    if (damage.sourceScan().isEmpty()) {
       return "complete, records not checked";
     }
-    DecryptionScan decryptionScan = damage.snapshotScan().get();
+    DecryptionScan decryptionScan = damage.sourceScan().get();
     // A namespace that has separate unseal keys, or is being deleted, counts as another keyring.
     return decryptionScan.otherKeyringCount() + decryptionScan.uncheckedCount() == 0
         ? "complete and undamaged"
@@ -35,25 +35,25 @@ record DamagedRecordTexts(DamagedRecordsInRestore damage) {
   }
 
   private String describeSnapshotDamage() {
-    if (damage.snapshotDamage().isEmpty()) {
+    if (damage.sourceDamage().isEmpty()) {
       return "";
     }
     return "These records of the snapshot can't be decrypted, so their items won't work (%s):\n%s%s"
         .formatted(
             DamagedRecords.DOCS_PATH,
-            DamagedRecord.formatList(damage.snapshotDamage().records()),
+            DamagedRecord.formatList(damage.sourceDamage().records()),
             damage.droppedLeases().leases().isEmpty()
                 ? ""
                 : "\nThe leases are left out. An expiring token that loses its lease is left out too, with its child tokens.");
   }
 
   private String describeClusterDamage() {
-    if (damage.clusterDamage().isEmpty()) {
+    if (damage.targetDamage().isEmpty()) {
       return "";
     }
-    return DamageFilter.messageForCluster(damage.clusterDamage().records())
+    return DamageFilter.messageForCluster(damage.targetDamage().records())
         + "\nA backup of the current data has the same damage, so "
-        + (damage.clusterDamage().unsealRisks().isEmpty()
+        + (damage.targetDamage().unsealRisks().isEmpty()
             ? "a rollback won't bring these items back."
             : "a rollback may be refused, or leave the cluster sealed.");
   }

@@ -31,7 +31,8 @@ final class KeepLastSnapshotAdvice {
     if (!(restored instanceof SnapshotInBucket inBucket) || inBucket.clusterId().isEmpty()) {
       return Optional.empty();
     }
-    SnapshotCatalog catalog = inBucket.connection().catalog().withDeadline(Deadlines.forRequest());
+    SnapshotCatalog catalog =
+        inBucket.connection().newCatalog().withDeadline(Deadlines.forRequest());
     try {
       for (ListedSnapshot listed : catalog.listNewestFirst()) {
         if (!listed.isMisdated()

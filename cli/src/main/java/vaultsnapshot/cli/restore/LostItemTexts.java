@@ -17,7 +17,7 @@ record LostItemTexts(ItemChanges changes, List<Consequences.AccessEffect> access
   String planText() {
     long changeCount = changes.addedCount() + changes.changedCount() + changes.deletedCount();
     if (changeCount == 0) {
-      return "No items have changed since the snapshot.\n" + summary();
+      return "No items have changed since the snapshot.\n" + lostPathsText();
     }
 
     String counts =
@@ -32,11 +32,11 @@ record LostItemTexts(ItemChanges changes, List<Consequences.AccessEffect> access
           "This total includes %s inside added or deleted mounts, so 'diff' will show a lower total.\n"
               .formatted(Amounts.pluralize(changes.countInWholeMounts(), "item"));
     }
-    return counts + summary();
+    return counts + lostPathsText();
   }
 
   /** Returns the first paths that lose data, and the namespaces in which more may be lost. */
-  String summary() {
+  String lostPathsText() {
     String paths = ShortPathList.line("Later writes to these paths", paths());
     if (changes.uncomparedNamespaces().isEmpty()) {
       return paths;

@@ -9,7 +9,7 @@ import vaultsnapshot.recovery.restore.check.RestorePurpose;
 
 /** The options of {@code restore}. {@code purpose} stands for --copy or --move. */
 record RestoreArguments(
-    boolean newCluster,
+    boolean forcesNewCluster,
     RestorePurpose purpose,
     boolean noBackup,
     Optional<String> confirmedHost,

@@ -43,7 +43,7 @@ final class RestoreResultTexts {
     // include the snapshot's. A copy never gets the snapshot's tokens.
     String rootTokenWarning =
         comparison.sourceRelation() == ClusterComparison.SourceRelation.SAME_CLUSTER
-                || plan.purpose() == RestorePurpose.COPY
+                || plan.purpose() == RestorePurpose.TEST_COPY
             ? ""
             : "\nIf the snapshot is from another cluster, its root tokens can still work here after a rollback. The rollback prints the commands that revoke them.";
     return "Backed up the current data. "
@@ -62,7 +62,7 @@ final class RestoreResultTexts {
   }
 
   /** {@code historyOption} is the option that selected other tools' backups, or an empty string. */
-  static String wrongSnapshotAdvice(
+  static String adviceIfWrongSnapshot(
       ClusterComparison comparison, Instant startedAt, String historyOption) {
     // If the target cluster was empty, recommend a snapshot from before the old cluster was lost. A
     // scheduled backup may since have stored the new cluster's empty data.
@@ -95,7 +95,7 @@ final class RestoreResultTexts {
     }
     steps.addAll(SettingsTexts.steps(plan, commands));
     steps.addAll(repairSteps);
-    boolean isTestCopy = plan.purpose() == RestorePurpose.COPY;
+    boolean isTestCopy = plan.purpose() == RestorePurpose.TEST_COPY;
     if (!isTestCopy) {
       steps.addAll(clientSteps(plan, commands, listLimit));
     }
@@ -205,7 +205,7 @@ final class RestoreResultTexts {
     if (access.filter(AccessAfterRestore::keepsRootTokens).isPresent()) {
       kept.add("root tokens");
     }
-    if (plan.purpose() == RestorePurpose.COPY) {
+    if (plan.purpose() == RestorePurpose.TEST_COPY) {
       return (kept.isEmpty()
               ? ""
               : "This cluster kept its own %s. ".formatted(String.join(" and ", kept)))

@@ -90,8 +90,9 @@ final class RestoreTexts {
         .consequences()
         .ifPresent(effects ->
             lines.addAll(
-                new ConsequenceTexts(effects, /* listAll= */ false, ListLimit.UNLIMITED).recap()));
-    String lossText = describeLosses(plan, LostItemTexts::summary);
+                new ConsequenceTexts(effects, /* listsLeaseIds= */ false, ListLimit.UNLIMITED)
+                    .recap()));
+    String lossText = describeLosses(plan, LostItemTexts::lostPathsText);
     lines.add(lossText.isEmpty() ? "" : "Lost: " + lossText);
     lines.add(SettingsTexts.planWarning(plan));
     lines.removeIf(String::isEmpty);
@@ -215,7 +216,7 @@ final class RestoreTexts {
 
   private static String describeMode(RestorePlan plan) {
     return switch (plan.purpose()) {
-      case COPY ->
+      case TEST_COPY ->
           "A copy: this cluster gets the snapshot's data, and the source cluster keeps running.";
       case MOVE ->
           switch (plan.comparison().sourceRelation()) {
@@ -256,7 +257,7 @@ final class RestoreTexts {
   }
 
   private static String describeLostLogins(RestorePlan plan) {
-    if (plan.purpose() == RestorePurpose.COPY) {
+    if (plan.purpose() == RestorePurpose.TEST_COPY) {
       return "Service tokens will stop working here, except this cluster's own root tokens. If this cluster already is a copy of the same source, its batch tokens can stay valid until they expire.";
     }
     if (!plan.isRewritten()
@@ -280,7 +281,7 @@ final class RestoreTexts {
     return (plan.target().contents().hasNoEnginesOrNamespaces()
             ? ""
             : "Leases that aren't in the snapshot will be lost. Revoke them before you restore, or Vault will never delete the database and cloud users that it created for them.\n")
-        + (plan.purpose() == RestorePurpose.COPY ? "Secret IDs" : "Tokens and secret IDs")
+        + (plan.purpose() == RestorePurpose.TEST_COPY ? "Secret IDs" : "Tokens and secret IDs")
         + " that were revoked after the snapshot will be valid again.";
   }
 
@@ -299,15 +300,15 @@ final class RestoreTexts {
   private static String uncheckedWarning(RestorePlan plan, boolean hasBackup) {
     RestoreImpact impact = plan.impact();
     String reason = impact.skipReason().map(TerminalText::escapeLine).orElse("");
-    if (impact.isComparedWithTarget() || plan.purpose() == RestorePurpose.COPY) {
+    if (impact.isComparedWithTarget() || plan.purpose() == RestorePurpose.TEST_COPY) {
       return reason;
     }
-    boolean isSameCluster = plan.comparison().sourceRelation() != SourceRelation.OTHER_CLUSTER;
-    return (isSameCluster
+    boolean isSourceOrClone = plan.comparison().sourceRelation() != SourceRelation.OTHER_CLUSTER;
+    return (isSourceOrClone
             ? "This plan can't show who regains access. Anyone whose access was revoked, deleted or restricted since the snapshot will get it back.\n"
             : "")
         + "This plan can't show which keys and passwords were rotated since the snapshot. The restore reverts any such rotation, so Vault may be unable to decrypt newer ciphertexts or log in to its databases."
-        + (isSameCluster && !hasBackup
+        + (isSourceOrClone && !hasBackup
             ? " With --no-backup, the newer keys and passwords will be permanently lost."
             : "")
         + (impact.consequences().isPresent()

@@ -20,19 +20,19 @@ final class SettingsTexts {
 
   static List<String> steps(RestorePlan plan, CommandRenderer commands) {
     ServerSettingsImpact settings = plan.impact().settingsImpact();
-    String program = plan.target().vaultOrBao();
+    String vaultOrBao = plan.target().vaultOrBao();
     List<String> steps = new ArrayList<>();
     if (settings.revertsKeyRotation()) {
       steps.add(
           "The restore reverted a key rotation, so new writes use a retired encryption key. If that key was exposed, follow docs/outage/replace-keys.md before the next backup and before any repair. Until then, add --no-backup to any 'restore', including a rollback. If the key wasn't exposed, rotate it again:"
-              + commands.rootNamespaceLine(program, List.of("operator", "rotate")));
+              + commands.rootNamespaceLine(vaultOrBao, List.of("operator", "rotate")));
     }
     if (!settings.lostAutopilotSettings().isEmpty()) {
       List<String> words = new ArrayList<>(List.of("write", "sys/" + Autopilot.API_PATH));
       settings.lostAutopilotSettings().forEach((name, value) -> words.add(name + "=" + value));
       steps.add(
           "This cluster kept its own autopilot settings. After all nodes have joined, apply the snapshot's:"
-              + commands.rootNamespaceLine(program, words));
+              + commands.rootNamespaceLine(vaultOrBao, words));
     }
     return steps;
   }

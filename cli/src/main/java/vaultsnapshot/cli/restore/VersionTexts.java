@@ -21,7 +21,7 @@ final class VersionTexts {
     // An upgrade often replaces all nodes, so OTHER_NODES counts as the same cluster.
     boolean isSameCluster =
         plan.comparison().sourceRelation() != SourceRelation.OTHER_CLUSTER
-            && plan.purpose() != RestorePurpose.COPY;
+            && plan.purpose() != RestorePurpose.TEST_COPY;
     if (!isSameCluster || !snapshotVersion.isOlderThan(plan.target().version())) {
       return "";
     }

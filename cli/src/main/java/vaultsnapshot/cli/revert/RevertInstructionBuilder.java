@@ -39,12 +39,12 @@ final class RevertInstructionBuilder {
     this.rules = new ManualRevertRules(report.plan(), sourceMounts);
   }
 
-  private RevertStep rollbackStep(Predicate<FullPath> isWritten) {
+  private RevertStep rollbackStep(Predicate<FullPath> isConfirmed) {
     List<String> commands =
-        changesAt(isWritten).flatMap(change -> rollbackCommand(change).stream()).toList();
+        changesAt(isConfirmed).flatMap(change -> rollbackCommand(change).stream()).toList();
     // UNREADABLE_LIMITS means that the token can't read the mount's max_versions.
     boolean mayBeEvicted =
-        changesAt(isWritten)
+        changesAt(isConfirmed)
             .anyMatch(change ->
                 change.hasNote(OmissionReason.UNREADABLE_LIMITS)
                     && rollbackCommand(change).isPresent());
@@ -76,7 +76,7 @@ final class RevertInstructionBuilder {
       parts.add(
           "first set %s in %s"
               .formatted(
-                  ManualRevertRules.shownValueDiffs(expiryChange)
+                  ManualRevertRules.valueDiffsOf(expiryChange)
                       .map(field ->
                           ShellText.quote(field.name()) + "=" + ShellText.quote(field.before()))
                       .collect(Collectors.joining(" ")),
@@ -89,10 +89,10 @@ final class RevertInstructionBuilder {
   }
 
   private List<String> secretsToRevertByHand(
-      Predicate<FullPath> mayBeWritten, Predicate<FullPath> isWritten) {
-    return changesAt(mayBeWritten)
+      Predicate<FullPath> isSent, Predicate<FullPath> isConfirmed) {
+    return changesAt(isSent)
         .filter(change -> change.keptVersion().isPresent())
-        .filter(change -> !isWritten.test(change.path()) || rollbackCommand(change).isEmpty())
+        .filter(change -> !isConfirmed.test(change.path()) || rollbackCommand(change).isEmpty())
         .map(this::describeKeptVersion)
         .toList();
   }
@@ -119,7 +119,7 @@ final class RevertInstructionBuilder {
     return new RevertInstructions(
         List.of(destroySecretIdsStep(_ -> true), undoStep.orElseGet(() -> rollbackStep(_ -> true))),
         undoStep.isPresent() ? List.of() : secretsToRevertByHand(_ -> true, _ -> true),
-        accessToReview(/* mayBeWritten= */ _ -> true, /* isWritten= */ _ -> false),
+        accessToReview(/* isSent= */ _ -> true, /* isConfirmed= */ _ -> false),
         createdDataPaths(_ -> true));
   }
 
@@ -128,10 +128,10 @@ final class RevertInstructionBuilder {
   }
 
   /** This step comes before the {@code undo}, which could give the secret IDs wider policies. */
-  private RevertStep destroySecretIdsStep(Predicate<FullPath> mayBeWritten) {
+  private RevertStep destroySecretIdsStep(Predicate<FullPath> isSent) {
     return new RevertStep(
         "If this run was a mistake, first destroy the secret IDs that it revived. This doesn't ask, and doesn't revoke their tokens:",
-        changesAt(mayBeWritten)
+        changesAt(isSent)
             .filter(UndoLimitations::leavesSecretIdsAfterUndo)
             .flatMap(this::destroySecretIdCommands)
             .toList());
@@ -148,25 +148,25 @@ final class RevertInstructionBuilder {
                 .stream());
   }
 
-  private RevertStep deleteUsersAndRolesStep(Predicate<FullPath> isWritten) {
+  private RevertStep deleteUsersAndRolesStep(Predicate<FullPath> isConfirmed) {
     return new RevertStep(
         "If this run was a mistake, delete the users and login roles that it created. This doesn't ask, and doesn't revoke their tokens:",
-        changesAt(isWritten).flatMap(change -> deleteCommand(change).stream()).toList());
+        changesAt(isConfirmed).flatMap(change -> deleteCommand(change).stream()).toList());
   }
 
   private List<RevertInstructions.CreatedAccess> accessToReview(
-      Predicate<FullPath> mayBeWritten, Predicate<FullPath> isWritten) {
-    return changesAt(mayBeWritten)
+      Predicate<FullPath> isSent, Predicate<FullPath> isConfirmed) {
+    return changesAt(isSent)
         .filter(UndoLimitations::leavesAccessAfterUndo)
-        .filter(change -> !isWritten.test(change.path()) || deleteCommand(change).isEmpty())
+        .filter(change -> !isConfirmed.test(change.path()) || deleteCommand(change).isEmpty())
         .map(change ->
             new RevertInstructions.CreatedAccess(
                 report.suggester().quotedPath(change.path()), rules.deletionMayLiftDenial(change)))
         .toList();
   }
 
-  private List<String> createdDataPaths(Predicate<FullPath> mayBeWritten) {
-    return changesAt(mayBeWritten)
+  private List<String> createdDataPaths(Predicate<FullPath> isSent) {
+    return changesAt(isSent)
         .filter(UndoLimitations::leavesDataAfterUndo)
         .map(change -> report.suggester().quotedPath(change.path()))
         .toList();

@@ -33,8 +33,8 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
         changes.stream().filter(change -> writtenPaths.contains(change.path())).toList());
   }
 
-  boolean replacesData() {
-    return new Plan(changes, List.of(), List.of(), 0).replacesData();
+  boolean mayLoseData() {
+    return new Plan(changes, List.of(), List.of(), 0).mayLoseData();
   }
 
   /** Returns "To revert this run", continued with what the user must do by hand first. */

@@ -1,6 +1,6 @@
 /**
  * Lets the user revert a run of {@code recover} or {@code undo}. Start reading at {@link
- * vaultsnapshot.cli.revert.RevertRecorder}.
+ * vaultsnapshot.cli.revert.RevertibleWriter}.
  */
 @NullMarked
 package vaultsnapshot.cli.revert;

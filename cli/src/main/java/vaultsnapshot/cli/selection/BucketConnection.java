@@ -52,13 +52,14 @@ public record BucketConnection(StorageSettings settings, S3Client s3) implements
     // This makes the stack's bucket and cluster part of the variables that open() reads.
     context.stackSelection().loadStack(context);
     try {
-      BucketConnection connection = open(context, /* overrides= */ Map.of());
+      BucketConnection connection = openWithOverrides(context, /* overrides= */ Map.of());
       if (!connection.settings.cluster().isEmpty()) {
         return connection;
       }
       // A connection's cluster is fixed, so use this one only to find the cluster's name.
       try (connection) {
-        return open(context, Map.of("CLUSTER_NAME", connection.findCluster(context, argument)));
+        return openWithOverrides(
+            context, Map.of("CLUSTER_NAME", connection.findCluster(context, argument)));
       }
     } catch (InvalidInputException configError) {
       throw SnapshotArgumentErrors.explainConfigError(context, configError, argument);
@@ -72,7 +73,7 @@ public record BucketConnection(StorageSettings settings, S3Client s3) implements
       throw SnapshotArgumentErrors.unknownSnapshotError(argument);
     }
     Optional<String> cluster = clusterOf(uri.group("name"));
-    return open(
+    return openWithOverrides(
         context,
         Map.of(
             "SNAPSHOT_BUCKET", uri.group("bucket"),
@@ -83,7 +84,7 @@ public record BucketConnection(StorageSettings settings, S3Client s3) implements
   /** Connects to a history in S3. The connection's keys are relative to the history's folder. */
   static BucketConnection openHistory(CommandContext context, HistoryLocation folderLocation)
       throws InvalidInputException {
-    return open(
+    return openWithOverrides(
         context,
         Map.of(
             "SNAPSHOT_BUCKET", folderLocation.s3Bucket(),
@@ -111,11 +112,11 @@ public record BucketConnection(StorageSettings settings, S3Client s3) implements
     }
     String searchOutcome;
     try {
-      BucketOverview overview = BucketOverview.read(catalog().bucket());
+      BucketOverview overview = BucketOverview.read(newCatalog().bucket());
       if (overview.onlyCluster().isPresent()) {
         return overview.onlyCluster().get();
       }
-      searchOutcome = describeOverview(context, overview, /* withClusters= */ true);
+      searchOutcome = describeOverview(context, overview, /* listsClusters= */ true);
       if (overview.clusterNames().isEmpty()) {
         searchOutcome +=
             "\nIf the cluster's snapshots were deleted, set CLUSTER_NAME and run 'list' to see which ones can be undeleted.";
@@ -132,8 +133,8 @@ public record BucketConnection(StorageSettings settings, S3Client s3) implements
         "CLUSTER_NAME isn't set. Set it to the cluster's prefix in the bucket. " + searchOutcome);
   }
 
-  private static BucketConnection open(CommandContext context, Map<String, String> overrides)
-      throws InvalidInputException {
+  private static BucketConnection openWithOverrides(
+      CommandContext context, Map<String, String> overrides) throws InvalidInputException {
     Map<String, String> variables =
         context.stackSelection().withStackVariables(context.variables());
     variables.putAll(overrides);
@@ -141,15 +142,15 @@ public record BucketConnection(StorageSettings settings, S3Client s3) implements
     StorageSettings settings = StorageSettings.readWithOptionalCluster(environment);
     if (settings.bucket().isEmpty()) {
       // The missing bucket is already reported. Each add() appends one sentence, given in halves.
-      List<String> searchProblems = context.stackSelection().searchErrors();
+      List<String> guessErrors = context.stackSelection().guessErrors();
       InputProblems problems = environment.problems();
-      if (searchProblems.isEmpty()) {
+      if (guessErrors.isEmpty()) {
         problems.add(
             "Or add --cluster NAME,",
             "which looks up the bucket in the cluster's CloudFormation stack.");
       } else {
         problems.add(
-            "The bucket couldn't be taken from a stack either:", String.join(". ", searchProblems));
+            "The bucket couldn't be taken from a stack either:", String.join(". ", guessErrors));
       }
       problems.add(
           "For the backups of another tool,",
@@ -172,7 +173,7 @@ public record BucketConnection(StorageSettings settings, S3Client s3) implements
   }
 
   /** Each call starts a new deadline, because an earlier one may have passed during a prompt. */
-  public SnapshotCatalog catalog() {
+  public SnapshotCatalog newCatalog() {
     return new SnapshotCatalog(new Bucket(s3, settings, Deadlines.forRequest()));
   }
 
@@ -180,27 +181,27 @@ public record BucketConnection(StorageSettings settings, S3Client s3) implements
     return "No snapshot found in %s. Check SNAPSHOT_BUCKET, CLUSTER_NAME and any date that you specified. %s"
         .formatted(
             settings.s3Url(settings.clusterPrefix()),
-            describeBucket(context, /* withClusters= */ true));
+            describeBucket(context, /* listsClusters= */ true));
   }
 
   /**
    * Lists the folders with other tools' snapshots, and optionally the cluster names. Returns an
    * empty string if there is nothing to report, or the bucket can't be listed.
    */
-  public String describeBucket(CommandContext context, boolean withClusters)
+  public String describeBucket(CommandContext context, boolean listsClusters)
       throws InterruptedException {
     try {
-      return describeOverview(context, BucketOverview.read(catalog().bucket()), withClusters);
+      return describeOverview(context, BucketOverview.read(newCatalog().bucket()), listsClusters);
     } catch (BucketException listingFailure) {
       return ExternalHistoryHints.describeUnderClusterPrefix(context, this).orElse("");
     }
   }
 
   private String describeOverview(
-      CommandContext context, BucketOverview overview, boolean withClusters)
+      CommandContext context, BucketOverview overview, boolean listsClusters)
       throws InterruptedException {
     List<String> lines = new ArrayList<>();
-    if (withClusters) {
+    if (listsClusters) {
       lines.add(
           "Clusters in %s: %s"
               .formatted(
@@ -219,7 +220,7 @@ public record BucketConnection(StorageSettings settings, S3Client s3) implements
   public SnapshotName parseName(String argument) throws InvalidInputException {
     // Of a URI, keep only the last two segments: CLUSTER/FILE.
     String name = isS3Uri(argument) ? argument.replaceFirst(".*/(?=[^/]+/[^/]+$)", "") : argument;
-    return catalog()
+    return newCatalog()
         .parseName(name)
         .orElseThrow(() -> SnapshotArgumentErrors.unknownSnapshotError(argument));
   }

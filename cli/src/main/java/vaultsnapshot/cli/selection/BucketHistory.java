@@ -27,7 +27,7 @@ final class BucketHistory implements SnapshotHistory {
 
   private List<Entry> listEntries() throws IOException, InterruptedException {
     List<Entry> allEntries = new ArrayList<>();
-    for (ListedSnapshot snapshot : connection.catalog().listNewestFirst()) {
+    for (ListedSnapshot snapshot : connection.newCatalog().listNewestFirst()) {
       SnapshotName name = snapshot.name();
       allEntries.add(
           new Entry(
@@ -51,12 +51,12 @@ final class BucketHistory implements SnapshotHistory {
   @Override
   public Optional<Instant> takenAt(Entry entry) throws IOException, InterruptedException {
     SnapshotName name = listedOf(entry).name();
-    return connection.catalog().head(name).map(object -> ObjectMetadata.takenAt(name, object));
+    return connection.newCatalog().head(name).map(object -> ObjectMetadata.takenAt(name, object));
   }
 
   @Override
   public Optional<String> whyNotReadable(Entry entry) throws IOException, InterruptedException {
-    return new MetadataReader(connection.catalog()).findUnreadableReason(listedOf(entry));
+    return new MetadataReader(connection.newCatalog()).findUnreadableReason(listedOf(entry));
   }
 
   private ListedSnapshot listedOf(Entry entry) {

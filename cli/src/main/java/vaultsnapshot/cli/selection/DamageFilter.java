@@ -43,7 +43,7 @@ public final class DamageFilter {
     if (!damage.isEmpty()) {
       context.warn(messageForCluster(damage.records()));
     }
-    return damage.viewWithoutDamage(fresh);
+    return damage.filteredView(fresh);
   }
 
   public static String messageForSnapshot(String location, List<DamagedRecord> records) {

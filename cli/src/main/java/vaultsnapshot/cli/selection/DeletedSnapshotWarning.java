@@ -35,8 +35,8 @@ public final class DeletedSnapshotWarning {
     try {
       // Ignore a denial, because a recovery host's credentials often can't list versions.
       IoSupplier.emptyOnPermanentFailure(() ->
-              new EarlyDeletionSearch(inBucket.connection().catalog())
-                  .findStillMissing(isNewerMatch))
+              new EarlyDeletionSearch(inBucket.connection().newCatalog())
+                  .findStillDeleted(isNewerMatch))
           .filter(keys -> !keys.isEmpty())
           .ifPresent(keys -> context.warn(warningMessage(selectedName, keys)));
     } catch (IOException failure) {

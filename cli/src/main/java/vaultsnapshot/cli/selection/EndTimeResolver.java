@@ -63,7 +63,7 @@ public record EndTimeResolver(RawCommandLine line, CommandContext context) {
   }
 
   private static boolean hasDate(String argument) {
-    return TimeConverter.parseTimeOrDayEnd(argument).isPresent()
+    return TimeConverter.parseDateTimeOrDayEnd(argument).isPresent()
         && SnapshotFile.findFile(argument).isEmpty();
   }
 

@@ -117,7 +117,7 @@ public final class ExternalHistoryHints {
       return List.of();
     }
     try {
-      return connection.catalog().bucket().list().stream()
+      return connection.newCatalog().bucket().list().stream()
           .filter(object -> BucketOverview.isOtherToolsSnapshot(object.key()))
           .toList();
     } catch (BucketException ignored) {

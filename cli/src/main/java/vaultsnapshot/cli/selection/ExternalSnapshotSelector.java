@@ -30,13 +30,13 @@ record ExternalSnapshotSelector(CommandContext context, ExternalHistory history)
     SnapshotAtTime selection = SnapshotAtTime.of(history.storedHistory(), chosenFile, cutoff);
     rejectOrWarnIfSkipped(selection, onUnreadableFile);
     // Warn if a tier folder's snapshot shares no node with the last one outside the tier folders.
-    NodeAddressMismatch.find(history.storedHistory().referenceSnapshots(), chosenFile)
+    NodeAddressMismatch.find(history.storedHistory().tierComparison(), chosenFile)
         .map(nodes ->
             TrustCheckTexts.warningText(
                 ExternalNeighbors.warningAbout(nodes, history.folderLocation())))
         .ifPresent(context::warnOnce);
     history.hints().hintIfOneSnapshot().ifPresent(context::printStderrOnce);
-    return history.snapshotOf(history.entryOf(chosenFile));
+    return history.snapshotOf(history.registerEntry(chosenFile));
   }
 
   /** Returns the position (0 is the newest) of the newest usable file up to a time, or throws. */
@@ -82,12 +82,13 @@ record ExternalSnapshotSelector(CommandContext context, ExternalHistory history)
       SnapshotAtTime selection, SnapshotSelector.OnUnreadableFile onUnreadableFile)
       throws ExplainedException {
     // This subset of the skipped files can fail the command, and is named first in a warning.
-    List<HistoryFile> blockingFiles = selection.possiblyNewerFiles();
-    if (onUnreadableFile == SnapshotSelector.OnUnreadableFile.FAIL && !blockingFiles.isEmpty()) {
+    List<HistoryFile> possiblyNewerFiles = selection.possiblyNewerFiles();
+    if (onUnreadableFile == SnapshotSelector.OnUnreadableFile.FAIL
+        && !possiblyNewerFiles.isEmpty()) {
       throw new ExplainedException(
           "No snapshot was selected, because a file that can't be read may be a better match: %s\nTo use the snapshot of %s anyway, pass this instead of the time:\n  %s"
               .formatted(
-                  describeUnreadable(blockingFiles),
+                  describeUnreadable(possiblyNewerFiles),
                   selection.snapshot().takenAt(),
                   ShellText.quote(history.locationOf(selection.snapshot()))));
     }
@@ -95,7 +96,7 @@ record ExternalSnapshotSelector(CommandContext context, ExternalHistory history)
       context.warnOnce(
           "Warning: Skipped "
               + describeUnreadable(
-                  blockingFiles.isEmpty() ? selection.skippedFiles() : blockingFiles));
+                  possiblyNewerFiles.isEmpty() ? selection.skippedFiles() : possiblyNewerFiles));
     }
   }
 

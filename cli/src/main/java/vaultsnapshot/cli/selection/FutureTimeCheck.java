@@ -46,7 +46,7 @@ public final class FutureTimeCheck {
     if (TimeConverter.parseDateTime(argument).isPresent()) {
       return TimeConverter.parseDateTime(argument).get().isAfter(now.plus(TOLERANCE));
     }
-    return TimeConverter.parseTimeOrDayEnd(argument).isPresent()
+    return TimeConverter.parseDateTimeOrDayEnd(argument).isPresent()
         && LocalDate.parse(argument).isAfter(LocalDate.ofInstant(now, EASTERNMOST_OFFSET));
   }
 

@@ -38,7 +38,7 @@ public record OlderSnapshots(CommandContext context, SnapshotHistory history, in
   private static boolean hasUsableFrom(SnapshotHistory history, int start)
       throws IOException, InterruptedException {
     int position = start;
-    while (history.nthNewest(position).filter(history::isUnusableTierFile).isPresent()) {
+    while (history.nthNewest(position).filter(history::isTierFileWithProblem).isPresent()) {
       position++;
     }
     return history.nthNewest(position).isPresent();

@@ -14,7 +14,8 @@ public final class SnapshotArgumentErrors {
   private SnapshotArgumentErrors() {}
 
   static void requireValidIfDate(String snapshot) throws InvalidInputException {
-    if (snapshot.matches(DATE_LIKE_REGEX) && TimeConverter.parseTimeOrDayEnd(snapshot).isEmpty()) {
+    if (snapshot.matches(DATE_LIKE_REGEX)
+        && TimeConverter.parseDateTimeOrDayEnd(snapshot).isEmpty()) {
       throw new InvalidInputException(
           "Unknown date '" + snapshot + "'",
           "specify a valid UTC date or time, such as 2026-11-22 or 2026-11-22T14:00Z");
@@ -38,7 +39,7 @@ public final class SnapshotArgumentErrors {
       return configError;
     }
     return new InvalidInputException(
-        notAFileTemplate(Path.of(snapshot)).formatted(snapshot)
+        nonFileErrorFormat(Path.of(snapshot)).formatted(snapshot)
             + ". If you meant a snapshot in S3, fix this configuration error first",
         configError.problems());
   }
@@ -70,7 +71,7 @@ public final class SnapshotArgumentErrors {
                 commands.onNewLine("diff", "newest", "--path", path)));
   }
 
-  private static String notAFileTemplate(Path path) {
+  private static String nonFileErrorFormat(Path path) {
     if (Files.isDirectory(path)) {
       return "'%s' is a directory, not a file";
     }

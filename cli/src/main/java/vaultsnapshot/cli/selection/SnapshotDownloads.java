@@ -59,7 +59,7 @@ public final class SnapshotDownloads implements AutoCloseable {
         UnpackedSnapshot snapshot = IoSupplier.await(download.future());
         prefetches.remove(entry);
         download.executor().close();
-        return snapshot.postponeNeighborChecks();
+        return snapshot.postponeRaftChecks();
       } catch (DamagedArchiveException damaged) {
         prefetches.remove(entry);
         download.executor().close();
@@ -70,7 +70,7 @@ public final class SnapshotDownloads implements AutoCloseable {
         cancelPrefetches();
       }
     }
-    return UnpackedSnapshot.unpack(context, history.snapshotOf(entry)).postponeNeighborChecks();
+    return UnpackedSnapshot.unpack(context, history.snapshotOf(entry)).postponeRaftChecks();
   }
 
   private void prefetchIfPossible(Entry nextEntry) throws IOException, InterruptedException {

@@ -51,9 +51,9 @@ public record SnapshotGap(
   }
 
   private static Optional<NextSnapshot> findNext(
-      SnapshotHistory history, Instant start, Instant requestedTime)
+      SnapshotHistory history, Instant listedTime, Instant requestedTime)
       throws IOException, InterruptedException {
-    for (SnapshotHistory.Entry entry : history.entriesSince(start).reversed()) {
+    for (SnapshotHistory.Entry entry : history.entriesSince(listedTime).reversed()) {
       // Skip pre-restore backups, as selecting a snapshot by time does.
       if (!entry.isPreRestoreBackup()) {
         Optional<Instant> takenAt = history.takenAt(entry);

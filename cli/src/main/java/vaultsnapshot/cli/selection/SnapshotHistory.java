@@ -49,7 +49,7 @@ public interface SnapshotHistory extends AutoCloseable {
   Optional<String> whyNotReadable(Entry entry) throws IOException, InterruptedException;
 
   /** Returns whether an entry is unreadable and in a folder such as daily/. Searches skip it. */
-  default boolean isUnusableTierFile(Entry entry) {
+  default boolean isTierFileWithProblem(Entry entry) {
     return false;
   }
 
@@ -129,7 +129,7 @@ public interface SnapshotHistory extends AutoCloseable {
    */
   default List<Entry> newerEntries(String location) throws IOException, InterruptedException {
     return entriesFrom(0, positionOf(location).orElse(0)).reversed().stream()
-        .filter(entry -> !isUnusableTierFile(entry))
+        .filter(entry -> !isTierFileWithProblem(entry))
         .toList();
   }
 

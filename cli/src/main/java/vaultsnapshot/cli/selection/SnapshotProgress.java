@@ -26,7 +26,7 @@ public final class SnapshotProgress {
       return archive.openCursor(_ -> {}, () -> {});
     }
     return archive.openCursor(
-        line.forStage("Reading", archive.sizeBytes()),
+        line.forStage("Reading", archive.stateSizeBytes()),
         () -> {
           line.clear();
           isLineTaken.set(false);

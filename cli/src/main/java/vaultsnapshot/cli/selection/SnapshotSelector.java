@@ -153,12 +153,12 @@ public final class SnapshotSelector {
     Optional<Instant> cutoff = parseAsOfTime(argument);
     if (cutoff.isEmpty()) {
       boolean isName =
-          argument.contains("/") || connection.catalog().parseName(argument).isPresent();
+          argument.contains("/") || connection.newCatalog().parseName(argument).isPresent();
       return isName ? connection.parseName(argument) : resolveLabel(context, connection, argument);
     }
     FutureTimeCheck.rejectOrWarnIfFuture(context, argument);
     Optional<SnapshotName> newestName =
-        new NewestSnapshotFinder(connection.catalog(), context::printStderr).find(cutoff.get());
+        new NewestSnapshotFinder(connection.newCatalog(), context::printStderr).find(cutoff.get());
     if (newestName.isEmpty()) {
       throw new ExplainedException(
           explainNoMatch(context, connection, cutoff.get())
@@ -174,7 +174,7 @@ public final class SnapshotSelector {
       CommandContext context, BucketConnection connection, Instant cutoff)
       throws IOException, InterruptedException {
     List<SnapshotName> namesNewestFirst =
-        connection.catalog().listNewestFirst().stream()
+        connection.newCatalog().listNewestFirst().stream()
             .map(ListedSnapshot::name)
             .filter(name -> !name.isPreRestoreBackup())
             .toList();
@@ -193,7 +193,7 @@ public final class SnapshotSelector {
       CommandContext context, BucketConnection connection, String label)
       throws IOException, InterruptedException {
     List<SnapshotName> matches =
-        connection.catalog().listNewestFirst().stream()
+        connection.newCatalog().listNewestFirst().stream()
             .map(ListedSnapshot::name)
             .filter(name -> name.isManual() && name.label().equals(Labels.normalize(label)))
             .toList();
@@ -212,6 +212,6 @@ public final class SnapshotSelector {
   public static Optional<Instant> parseAsOfTime(String argument) {
     return argument.equals(NEWEST) || argument.equals("latest")
         ? Optional.of(Instant.MAX)
-        : TimeConverter.parseTimeOrDayEnd(argument);
+        : TimeConverter.parseDateTimeOrDayEnd(argument);
   }
 }

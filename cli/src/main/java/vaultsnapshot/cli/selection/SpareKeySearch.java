@@ -76,7 +76,7 @@ record SpareKeySearch(CommandContext context, Optional<SpareKey> givenKey)
   private FoundSpareKeys findInBucket(IoSupplier<BucketConnection> connectTask)
       throws IOException, InterruptedException {
     try (BucketConnection connection = connectTask.get()) {
-      SpareKeyStore keyStore = new SpareKeyStore(connection.catalog().bucket());
+      SpareKeyStore keyStore = new SpareKeyStore(connection.newCatalog().bucket());
       // The advice below is only shown if the list of keys is empty.
       String location = connection.settings().s3Url(keyStore.prefix());
       return new FoundSpareKeys(

@@ -40,7 +40,7 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
    * Parses a date with an optional time. A date alone means the last second of that UTC day.
    * Returns nothing for any other text.
    */
-  public static Optional<Instant> parseTimeOrDayEnd(String text) {
+  public static Optional<Instant> parseDateTimeOrDayEnd(String text) {
     try {
       Instant time = parseAbsolute(text);
       return Optional.of(
@@ -55,12 +55,12 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
     if (text.length() == DATE_LENGTH) {
       return Optional.empty();
     }
-    return parseTimeOrDayEnd(text).map(time -> time.truncatedTo(ChronoUnit.SECONDS));
+    return parseDateTimeOrDayEnd(text).map(time -> time.truncatedTo(ChronoUnit.SECONDS));
   }
 
   /** Returns whether a text is a date or a time that doesn't name its zone. */
   static boolean lacksZone(String text) {
-    return parseTimeOrDayEnd(text).isPresent()
+    return parseDateTimeOrDayEnd(text).isPresent()
         && !toIso(text).substring(DATE_LENGTH).matches(".*[Zz+-].*");
   }
 
@@ -74,7 +74,7 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
   }
 
   static boolean isDateOnly(String text) {
-    return text.length() == DATE_LENGTH && parseTimeOrDayEnd(text).isPresent();
+    return text.length() == DATE_LENGTH && parseDateTimeOrDayEnd(text).isPresent();
   }
 
   /** Puts a date before a bare time, and pads an hour of one digit. */

@@ -95,7 +95,7 @@ public final class TrustCheckTexts {
     SeveralClusters clusters = SeveralClusters.of(note);
     return "%s seems to have the snapshots of several clusters, because their Raft index keeps going down. For example, %s. %sPass a snapshot by name, or select one cluster's files by the start of their names, as in --history %s"
         .formatted(
-            TerminalText.escapeLine(clusters.historyOption()),
+            TerminalText.escapeLine(clusters.historyLocation()),
             TerminalText.escapeLine(describe(clusters.exampleDrop())),
             consequence,
             TerminalText.shellQuote(clusters.historyFolder() + "NAME*"));
@@ -144,7 +144,7 @@ public final class TrustCheckTexts {
     return "This snapshot is sealed with the key %s. Check that the cluster you backed up used this seal key; %s. If the key is unfamiliar, the snapshot may be forged, so don't use it."
         .formatted(
             seal.keyId(),
-            seal.isInS3()
+            seal.isSnapshotInS3()
                 ? "the CLI has no earlier snapshot to confirm it"
                 : "other files in a directory can't confirm it");
   }

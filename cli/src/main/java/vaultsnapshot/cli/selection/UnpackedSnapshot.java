@@ -28,36 +28,36 @@ import vaultsnapshot.recovery.trust.UntrustedSnapshot;
  * A verified snapshot, unpacked into a temporary file. Closing it deletes the file.
  *
  * <p>The trust checks read through {@code selected}, so that must stay open as long as this object.
- * The caller closes it, except after {@link #fetch} and {@link #unpackAndAdopt}.
+ * The caller closes it, except after {@link #selectAndUnpack} and {@link #unpackAndAdopt}.
  */
 public final class UnpackedSnapshot implements UntrustedSnapshot, AutoCloseable {
-  private final TempFile file;
-  private final UnpackedArchive content;
-  private final SelectedSnapshot original;
-  private final SealedSnapshot.Source source;
+  private final TempFile tempFile;
+  private final UnpackedArchive archive;
+  private final SelectedSnapshot selected;
+  private final SealedSnapshot.Source locationAndTime;
   private final SnapshotProgress progress;
 
   private Optional<String> sha256 = Optional.empty();
   private Optional<SealedSnapshot> sealedSnapshot = Optional.empty();
   private SnapshotCheckResults checkResults;
-  private boolean closesOriginal;
+  private boolean closesSelected;
 
   private UnpackedSnapshot(
-      TempFile file,
-      UnpackedArchive content,
-      SelectedSnapshot original,
-      SealedSnapshot.Source source,
+      TempFile tempFile,
+      UnpackedArchive archive,
+      SelectedSnapshot selected,
+      SealedSnapshot.Source locationAndTime,
       SnapshotProgress progress) {
-    this.file = file;
-    this.content = content;
-    this.original = original;
-    this.source = source;
+    this.tempFile = tempFile;
+    this.archive = archive;
+    this.selected = selected;
+    this.locationAndTime = locationAndTime;
     this.progress = progress;
     this.checkResults =
-        new SnapshotCheckResults(original.location(), content.raftIndex(), original.neighbors());
+        new SnapshotCheckResults(selected.location(), archive.raftIndex(), selected.neighbors());
   }
 
-  public static UnpackedSnapshot fetch(CommandContext context, String argument)
+  public static UnpackedSnapshot selectAndUnpack(CommandContext context, String argument)
       throws IOException, InterruptedException {
     SelectedSnapshot selected = SnapshotSelector.select(context, argument);
     context.printStderr("Snapshot: " + selected.location());
@@ -70,7 +70,7 @@ public final class UnpackedSnapshot implements UntrustedSnapshot, AutoCloseable 
       throws IOException, InterruptedException {
     try {
       UnpackedSnapshot snapshot = unpackTask.get();
-      snapshot.closesOriginal = true;
+      snapshot.closesSelected = true;
       return snapshot;
     } catch (IOException | InterruptedException | RuntimeException failure) {
       selected.close();
@@ -101,7 +101,7 @@ public final class UnpackedSnapshot implements UntrustedSnapshot, AutoCloseable 
   public void loadSha256(CommandContext context) throws IOException, InterruptedException {
     if (sha256.isEmpty()) {
       MessageDigest digest = Sha256.newDigest();
-      original.read(
+      selected.read(
           context,
           "Reading",
           stored ->
@@ -119,7 +119,7 @@ public final class UnpackedSnapshot implements UntrustedSnapshot, AutoCloseable 
    * Keeps {@code SnapshotGate} from comparing the Raft index and nodes with those of adjacent
    * snapshots, until the caller asks it to. That saves requests in a search of many snapshots.
    */
-  public UnpackedSnapshot postponeNeighborChecks() {
+  public UnpackedSnapshot postponeRaftChecks() {
     checkResults.postponeRaftIndexAndNodeChecks();
     return this;
   }
@@ -128,8 +128,8 @@ public final class UnpackedSnapshot implements UntrustedSnapshot, AutoCloseable 
    * Postpones the neighbor checks for another tool's snapshot. If a time selected it, the order is
    * already checked. If the user typed its name, they would read every newer file's header.
    */
-  public UnpackedSnapshot postponeNeighborChecksIfExternal() {
-    if (original.neighbors() instanceof ExternalNeighbors) {
+  public UnpackedSnapshot skipRaftChecksIfOtherTool() {
+    if (selected.neighbors() instanceof ExternalNeighbors) {
       checkResults.postponeRaftIndexAndNodeChecks();
     }
     return this;
@@ -152,33 +152,35 @@ public final class UnpackedSnapshot implements UntrustedSnapshot, AutoCloseable 
       boolean isSilent,
       UnaryOperator<InputStream> streamWrapper)
       throws IOException, InterruptedException {
-    TempFile file = TempFile.createIn(context.temporaryDirectory());
+    TempFile tempFile = TempFile.createIn(context.temporaryDirectory());
     try {
-      file.requireSpace(selected.sizeBytes());
-      UnpackedArchive content =
+      tempFile.requireSpace(selected.sizeBytes());
+      UnpackedArchive archive =
           selected.read(
               isSilent ? context.withoutStandardError() : context,
               "Reading",
               stored ->
-                  new UnpackedArchive(OuterGzip.stripIfPresent(streamWrapper.apply(stored)), file));
-      SealedSnapshot.Source source =
+                  new UnpackedArchive(
+                      OuterGzip.stripIfPresent(streamWrapper.apply(stored)), tempFile));
+      SealedSnapshot.Source locationAndTime =
           new SealedSnapshot.Source(selected.location(), selected.storedAt());
-      return new UnpackedSnapshot(file, content, selected, source, new SnapshotProgress(context));
+      return new UnpackedSnapshot(
+          tempFile, archive, selected, locationAndTime, new SnapshotProgress(context));
     } catch (DamagedArchiveException damaged) {
-      file.close();
+      tempFile.close();
       throw selected instanceof ExternalSnapshot
           ? damaged.withAdviceIfTruncated(
               "A job may still be writing it. To choose another snapshot, run 'vault-snapshot list%s'"
                   .formatted(context.historyOption().commandSuffix()))
           : damaged;
     } catch (IOException | InterruptedException failure) {
-      file.close();
+      tempFile.close();
       throw failure;
     }
   }
 
   public String location() {
-    return original.location();
+    return selected.location();
   }
 
   /**
@@ -195,33 +197,34 @@ public final class UnpackedSnapshot implements UntrustedSnapshot, AutoCloseable 
   }
 
   private Instant takenAt(Instant archiveTime) throws InterruptedException {
-    return original instanceof SnapshotInBucket stored && stored.isNamedByThisTool()
+    return selected instanceof SnapshotInBucket stored && stored.isNamedByThisTool()
         ? stored.takenAt().orElseThrow()
         : archiveTime;
   }
 
   /** Returns the name in the S3 key, or nothing for a local file or another tool's snapshot. */
   public Optional<String> clusterName() {
-    return original instanceof SnapshotInBucket stored
+    return selected instanceof SnapshotInBucket stored
         ? stored.parsedName().map(SnapshotName::cluster)
         : Optional.empty();
   }
 
   /** Returns whether the snapshot is part of a history, which {@code diff --since} can read. */
   public boolean isInHistory() {
-    return original.history().isPresent();
+    return selected.history().isPresent();
   }
 
   /** Compares with the S3 metadata, so it is always false for a local file. */
   public boolean hasClusterId(Optional<String> clusterId) {
-    return clusterId.isPresent() && clusterId.equals(original.clusterId());
+    return clusterId.isPresent() && clusterId.equals(selected.clusterId());
   }
 
   /** Returns the snapshot, not yet decrypted. Later passes over its entries show their progress. */
   @Override
   public SealedSnapshot readSealed() throws IOException {
     if (sealedSnapshot.isEmpty()) {
-      sealedSnapshot = Optional.of(new SealedSnapshot(() -> progress.startPass(content), source));
+      sealedSnapshot =
+          Optional.of(new SealedSnapshot(() -> progress.startPass(archive), locationAndTime));
     }
     return sealedSnapshot.get();
   }
@@ -233,9 +236,9 @@ public final class UnpackedSnapshot implements UntrustedSnapshot, AutoCloseable 
   @Override
   public void close() throws IOException {
     progress.clear();
-    if (closesOriginal) {
-      original.close();
+    if (closesSelected) {
+      selected.close();
     }
-    file.close();
+    tempFile.close();
   }
 }

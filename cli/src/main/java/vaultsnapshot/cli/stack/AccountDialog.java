@@ -33,7 +33,7 @@ record AccountDialog(CommandContext context, DeployTarget target) {
                 "skip", String.join(", ", names) + sourceSuffix + ": " + describe(reason)));
   }
 
-  private static String describe(InheritedSettings.Reason reason) {
+  private static String describe(InheritedSettings.SkipReason reason) {
     return switch (reason) {
       case OTHER_ACCOUNT -> "not copied to a different AWS account";
       case OTHER_REGION -> "not copied to a different Region";
@@ -62,10 +62,10 @@ record AccountDialog(CommandContext context, DeployTarget target) {
     context.warn(
         "Warning: You passed --profile %3$s, but [%1$s] in %4$s has the AWS profile %2$s. Later commands will use %2$s, and won't find the Secrets Manager secret if that is a different account. Run setup with --profile %2$s, or change the profile in the file."
             .formatted(
-                target.configEnv().environmentName(),
+                target.envWithDefaults().environmentName(),
                 TerminalText.shellQuote(savedProfile),
                 TerminalText.shellQuote(target.aws().profile().orElseThrow()),
-                target.configEnv().file()));
+                target.envWithDefaults().file()));
   }
 
   private void warnAboutAccount(DeployTarget.PossibleAccountMismatch mismatch) {

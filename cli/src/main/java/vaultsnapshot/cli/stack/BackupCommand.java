@@ -39,7 +39,7 @@ public final class BackupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    String label = options.requireLabel();
+    String label = options.requireValidLabel();
     BackupStack stack = findStack();
     context.printStderr(
         "Backing up %s with the stack %s in %s."
@@ -57,7 +57,7 @@ public final class BackupCommand implements Callable<Integer> {
 
   /** Without an option, CLUSTER_NAME decides, not the default section of samconfig.toml. */
   private BackupStack findStack() throws IOException {
-    return stackOptions.hasStackOption()
+    return stackOptions.hasStackNameOrConfigEnv()
         ? stackOptions.find(context).stack()
         : stackOptions.findByClusterVariable(context).stack();
   }

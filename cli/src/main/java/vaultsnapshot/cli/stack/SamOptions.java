@@ -16,7 +16,7 @@ final class SamOptions {
       names = "--config-env",
       paramLabel = "NAME",
       description = "Use this samconfig.toml environment.")
-  Optional<String> environment = Optional.empty();
+  Optional<String> configEnvName = Optional.empty();
 
   @Option(
       names = "--config-file",

@@ -94,7 +94,7 @@ public final class SetupCommand implements Callable<Integer> {
       Setup setup = new Setup(ClusterLogin.openSession(context, vault), settings, context.aws());
       SetupRequest request =
           new SetupRequest(
-              cluster, role, sam.resolveFile(context), sam.environment, templateParameters());
+              cluster, role, sam.resolveFile(context), sam.configEnvName, templateParameters());
       // Warn before planning, which fails if the Region in samconfig.toml is down.
       warnIfRegionDiffers(request.chooseEnvironment());
       return reviewAndApply(setup, setup.plan(request), settings);
@@ -106,7 +106,7 @@ public final class SetupCommand implements Callable<Integer> {
     SetupTexts texts = new SetupTexts(cluster, role, sam.file, settings);
     AccountDialog account = new AccountDialog(context, draft.target());
     context.print(texts.describePlan(draft, account));
-    if (draft.tiesClusterToAccount() && !account.confirmAccountIfUnexpected(cluster, dryRun)) {
+    if (draft.createsOrLinksSecret() && !account.confirmAccountIfUnexpected(cluster, dryRun)) {
       return cancel();
     }
 
@@ -118,7 +118,7 @@ public final class SetupCommand implements Callable<Integer> {
           plan.untrustedAddress().isPresent()
               ? "Nothing was changed, because setup never replaces a secret."
               : "Setup found nothing to create or update. Nothing was changed.");
-      printNextSteps(plan.configEnv());
+      printNextSteps(plan.originalEnv());
       return ExitCode.SUCCESS;
     }
     if (dryRun) {
@@ -134,7 +134,7 @@ public final class SetupCommand implements Callable<Integer> {
         plan.missingResources().contains(LoginResource.SECRET)
             ? "The new Vault credentials work. They are stored in " + arn
             : "Done. The Vault credentials are stored in " + arn);
-    printNextSteps(plan.configEnv());
+    printNextSteps(plan.originalEnv());
     return ExitCode.SUCCESS;
   }
 
@@ -144,13 +144,13 @@ public final class SetupCommand implements Callable<Integer> {
   }
 
   private SetupPlan askAboutNodeAddresses(SetupPlan plan) throws IOException, InterruptedException {
-    if (dryRun || plan.offeredAddresses().isEmpty()) {
+    if (dryRun || plan.extraNodeAddresses().isEmpty()) {
       return plan;
     }
     String question =
         "Add the node addresses of %s to the stack parameter VaultAddr? Answer no if Lambda can only reach a load balancer."
             .formatted(cluster);
-    return yes.askEvenWithYes(context, question) ? plan.withNodeAddresses() : plan;
+    return yes.askEvenWithYes(context, question) ? plan.withExtraNodeAddresses() : plan;
   }
 
   /**
@@ -207,7 +207,7 @@ public final class SetupCommand implements Callable<Integer> {
           "must consist of lowercase letters, digits and dashes, and can't be root or default");
     }
     // samconfig.toml has a top-level key named version.
-    if (isInvalid(sam.environment, "(?!version$)[\\w-]{1,63}")) {
+    if (isInvalid(sam.configEnvName, "(?!version$)[\\w-]{1,63}")) {
       problems.add("--config-env", "must consist of letters, digits and dashes");
     }
     if (isInvalid(email, "\\w[\\w.+'%=&/-]*@[\\w.-]+")) {

@@ -32,7 +32,7 @@ record SetupTexts(String cluster, String role, Path samFile, VaultSettings vault
     }
     if (!plan.changedParameters().containsKey("VaultAddr")) {
       table.addRow(
-          "keep", "VaultAddr=" + plan.configEnv().parameters().getOrDefault("VaultAddr", ""));
+          "keep", "VaultAddr=" + plan.originalEnv().parameters().getOrDefault("VaultAddr", ""));
     }
     plan.changedParameters().forEach((name, value) -> table.addRow("set", name + "=" + value));
     if (plan.secretArn().isEmpty()) {
@@ -50,13 +50,13 @@ record SetupTexts(String cluster, String role, Path samFile, VaultSettings vault
             plan.stackName(),
             plan.aws().region()
                 + plan.aws().profile().map(" with the AWS profile "::concat).orElse(""),
-            plan.configEnv().environmentName(),
+            plan.originalEnv().environmentName(),
             samFile,
             table.text().indent(2),
-            plan.offeredAddresses().isEmpty()
+            plan.extraNodeAddresses().isEmpty()
                 ? ""
                 : "\nOptional: the function can also reach the nodes directly if you add their addresses to VaultAddr: "
-                    + SetupPlan.joinAddresses(plan.offeredAddresses()));
+                    + SetupPlan.joinAddresses(plan.extraNodeAddresses()));
   }
 
   private String describeNewSecret(SetupPlan plan) {

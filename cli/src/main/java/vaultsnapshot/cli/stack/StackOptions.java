@@ -27,8 +27,8 @@ final class StackOptions {
   /** A stack, with its environment in samconfig.toml if it was found through that file. */
   record ChosenStack(BackupStack stack, Optional<SamConfigEnv> configEnv) {}
 
-  boolean hasStackOption() {
-    return stackName.isPresent() || sam.environment.isPresent();
+  boolean hasStackNameOrConfigEnv() {
+    return stackName.isPresent() || sam.configEnvName.isPresent();
   }
 
   private StackFinder createStackFinder(CommandContext context) throws IOException {
@@ -47,27 +47,27 @@ final class StackOptions {
   ChosenStack find(CommandContext context) throws IOException {
     Optional<String> cluster = context.stackSelection().clusterOption();
     if (cluster.isPresent()) {
-      if (hasStackOption()) {
+      if (hasStackNameOrConfigEnv()) {
         throw new InvalidInputException(
             "--cluster can't be used with --stack-name or --config-env.");
       }
       return findForCluster(context, cluster);
     }
     if (stackName.isPresent()) {
-      if (sam.environment.isPresent()) {
+      if (sam.configEnvName.isPresent()) {
         throw new InvalidInputException("--stack-name can't be used with --config-env.");
       }
       AwsClients aws = AwsClients.withoutSamConfig(context.aws());
       return new ChosenStack(BackupStack.require(aws, stackName.get()), Optional.empty());
     }
-    boolean usesSamDefaults = sam.usesDefaultFile() && sam.environment.isEmpty();
+    boolean usesSamDefaults = sam.usesDefaultFile() && sam.configEnvName.isEmpty();
     if (usesSamDefaults
         && context.stackSelection().samConfigPath().filter(Files::exists).isEmpty()) {
       return findByClusterVariable(context);
     }
     SamConfigEnv configEnv =
         SamConfigEnv.read(sam.resolveFile(context))
-            .forEnvironment(sam.environment.orElse(SamConfigEnv.DEFAULT_NAME));
+            .forEnvironment(sam.configEnvName.orElse(SamConfigEnv.DEFAULT_NAME));
     Optional<String> name = configEnv.stackName();
     if (name.isEmpty()) {
       throw new InvalidInputException(

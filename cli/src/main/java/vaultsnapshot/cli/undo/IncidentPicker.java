@@ -100,7 +100,7 @@ final class IncidentPicker {
           String.valueOf(i + 1),
           row.start().takenAt().toString(),
           row.end().map(end -> end.takenAt().toString()).orElse("now"),
-          row.summary().text(context.layouts().out(), CHANGES_COLUMN_INDENT));
+          row.summary().oneLine(context.layouts().out(), CHANGES_COLUMN_INDENT));
     }
     if (!rows.isEmpty()) {
       context.printRaw(table.text());
@@ -111,7 +111,7 @@ final class IncidentPicker {
           "Since %s, %s"
               .formatted(
                   allIntervals.getLast().start().takenAt(),
-                  IntervalSummary.describeHiddenIntervals(
+                  IntervalSummary.describeUnchangedIntervals(
                       allIntervals.size() - rows.size(), !rows.isEmpty())));
     }
     if (rows.isEmpty() && !scope.paths().isEmpty()) {

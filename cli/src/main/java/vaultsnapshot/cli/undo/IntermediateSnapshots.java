@@ -86,7 +86,7 @@ final class IntermediateSnapshots {
         UnsealedSnapshot snapshot =
             connection
                 .gate()
-                .open(file.postponeNeighborChecks(), new KeyChoice.ClusterKeyring(freshSnapshot))
+                .open(file.postponeRaftChecks(), new KeyChoice.ClusterKeyring(freshSnapshot))
                 .decrypted()) {
       return DeletedMountOrKey.presentIn(snapshot, items);
     } catch (ExplainedException unreadable) {

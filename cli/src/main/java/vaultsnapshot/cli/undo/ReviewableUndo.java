@@ -66,16 +66,16 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
 
   private Suggester suggester() throws IOException {
     CommandRenderer renderer = inputs.connection().commandRenderer();
-    boolean isFromRevertFile = arguments.revertsRun().orElse(false);
-    if (isFromRevertFile) {
+    boolean revertsRun = arguments.revertsRun().orElse(false);
+    if (revertsRun) {
       // A command from revert.txt sets the cluster's variables only for itself, not in the shell.
       renderer = renderer.withExplicitCluster();
     }
     return Suggester.of(
         renderer,
         SuggestedUndo.of(
-            arguments, inputs.suggestedFrom(), inputs.suggestedTo(), promptExclusions()),
-        planned.differingPaths(),
+            arguments, inputs.suggestedFrom(), inputs.suggestedTo(), droppedPathsAsExclusions()),
+        planned.latestDifferingPaths(),
         /* canSuggestInteractiveUndo= */ false);
   }
 
@@ -105,9 +105,9 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
   }
 
   /** Passes the paths dropped at the prompt as {@code --exclude}, if that can select them. */
-  private Exclusions promptExclusions() throws IOException {
+  private Exclusions droppedPathsAsExclusions() throws IOException {
     Set<FullPath> paths = planned.selection().droppedPaths().all();
-    return planned.fitsExcludeOption(paths)
+    return planned.canExcludeExactly(paths)
         ? Exclusions.of(/* commandLinePaths= */ paths, /* promptExclusions= */ Set.of())
         : Exclusions.of(/* commandLinePaths= */ Set.of(), /* promptExclusions= */ paths);
   }

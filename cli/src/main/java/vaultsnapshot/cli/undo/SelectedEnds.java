@@ -13,50 +13,50 @@ import vaultsnapshot.core.text.TerminalText;
 /**
  * The arguments FROM and TO of an undo, as the user typed them, and the snapshots that they select.
  *
- * @param toSnapshot empty for the running cluster
+ * @param selectedTo empty for the running cluster
  * @param endTimeGap present if TO is a time after the snapshot that it selects, as when 13:45
  *     selects the one of 13:00. That one may not show the incident, so {@link UndoFlow} ends the
  *     period at the one of 14:00, or at the running cluster if there is none yet
  */
 record SelectedEnds(
-    String fromText,
-    SelectedSnapshot fromSnapshot,
-    Optional<String> toText,
-    Optional<SelectedSnapshot> toSnapshot,
+    String typedFrom,
+    SelectedSnapshot selectedFrom,
+    Optional<String> typedTo,
+    Optional<SelectedSnapshot> selectedTo,
     Optional<SnapshotGap> endTimeGap) {
 
   /** Validates FROM and TO, so that a mistake is reported before the user enters any unseal key. */
   static SelectedEnds of(
       CommandContext context,
-      String fromText,
-      SelectedSnapshot fromSnapshot,
-      Optional<String> toText,
-      Optional<SelectedSnapshot> toSnapshot)
+      String typedFrom,
+      SelectedSnapshot selectedFrom,
+      Optional<String> typedTo,
+      Optional<SelectedSnapshot> selectedTo)
       throws IOException, InterruptedException {
     Optional<SnapshotGap> gap =
-        toSnapshot.isEmpty()
+        selectedTo.isEmpty()
             ? Optional.empty()
-            : SnapshotGap.of(toText.orElseThrow(), toSnapshot.get());
-    Optional<Instant> start = TimeConverter.parseDateTime(fromText);
+            : SnapshotGap.of(typedTo.orElseThrow(), selectedTo.get());
+    Optional<Instant> start = TimeConverter.parseDateTime(typedFrom);
     if (start.isPresent()
         && gap.filter(endGap -> endGap.requestedTime().isBefore(start.get())).isPresent()) {
       throw new InvalidInputException(
           "Invalid arguments", "FROM is later than TO. Specify the time before the incident first");
     }
-    SelectedEnds ends = new SelectedEnds(fromText, fromSnapshot, toText, toSnapshot, gap);
+    SelectedEnds ends = new SelectedEnds(typedFrom, selectedFrom, typedTo, selectedTo, gap);
     // With a gap, the period ends at a later snapshot, so TO may select the same one as FROM.
     if (gap.isEmpty() && ends.selectsSameSnapshot()) {
       throw new InvalidInputException(
           "Invalid arguments",
           "FROM and TO select the same snapshot, %s, so nothing differs. Specify one snapshot from before the incident and one from after it. 'vault-snapshot list%s' shows them"
               .formatted(
-                  TerminalText.escapeLine(fromSnapshot.location()),
+                  TerminalText.escapeLine(selectedFrom.location()),
                   context.historyOption().commandSuffix()));
     }
     return ends;
   }
 
   boolean selectsSameSnapshot() {
-    return toSnapshot.map(SelectedSnapshot::location).equals(Optional.of(fromSnapshot.location()));
+    return selectedTo.map(SelectedSnapshot::location).equals(Optional.of(selectedFrom.location()));
   }
 }

@@ -82,21 +82,21 @@ record UndoFlow(
   }
 
   /** The period for the typed times, and the result of {@link #mustRefuseEndTime}. */
-  private record CheckedPeriod(Period period, boolean isRefused) {}
+  private record EndTimeVerdict(Period period, boolean isRefused) {}
 
   RunResult run() throws IOException, InterruptedException {
     try (CurrentClusterReader reader = new CurrentClusterReader(connection());
-        UnpackedSnapshot file = UnpackedSnapshot.unpackAndHash(context(), ends.fromSnapshot());
+        UnpackedSnapshot file = UnpackedSnapshot.unpackAndHash(context(), ends.selectedFrom());
         CheckedSnapshot checkedSnapshot = openStart(file, reader)) {
       StartSnapshot start =
           new StartSnapshot(
               new SnapshotWithFile(file, checkedSnapshot),
               describe(file, checkedSnapshot.decrypted()));
-      CheckedPeriod checked = readPeriod(start, freshSnapshot(reader));
-      if (checked.isRefused()) {
-        throw planAndBuildEndTimeError(checked.period(), reader);
+      EndTimeVerdict verdict = readPeriod(start, freshSnapshot(reader));
+      if (verdict.isRefused()) {
+        throw planAndBuildEndTimeError(verdict.period(), reader);
       }
-      return planAndExecute(checked.period(), reader);
+      return planAndExecute(verdict.period(), reader);
     }
   }
 
@@ -112,11 +112,11 @@ record UndoFlow(
    * selectedTo} is the earlier one and may lack part of the incident, so this uses the later one.
    * Without a later snapshot, it uses the running cluster.
    */
-  private CheckedPeriod readPeriod(StartSnapshot start, UnsealedSnapshot runningCluster)
+  private EndTimeVerdict readPeriod(StartSnapshot start, UnsealedSnapshot runningCluster)
       throws IOException, InterruptedException {
     if (ends.endTimeGap().isEmpty()) {
-      return ends.toSnapshot().isPresent()
-          ? readUpToSnapshot(start, ends.toSnapshot().get(), runningCluster)
+      return ends.selectedTo().isPresent()
+          ? readUpToSnapshot(start, ends.selectedTo().get(), runningCluster)
           : readUpToNow(start, runningCluster);
     }
 
@@ -133,20 +133,20 @@ record UndoFlow(
     }
   }
 
-  private CheckedPeriod readUpToSnapshot(
+  private EndTimeVerdict readUpToSnapshot(
       StartSnapshot start, SelectedSnapshot selected, UnsealedSnapshot runningCluster)
       throws IOException, InterruptedException {
     try (UnpackedSnapshot file = UnpackedSnapshot.unpackAndHash(context(), selected);
         UnsealedSnapshot end = open(file, runningCluster).decrypted()) {
       boolean isRefused = mustRefuseEndTime(start, end, runningCluster);
-      return new CheckedPeriod(periodOf(start, end, Optional.of(file)), isRefused);
+      return new EndTimeVerdict(periodOf(start, end, Optional.of(file)), isRefused);
     }
   }
 
-  private CheckedPeriod readUpToNow(StartSnapshot start, UnsealedSnapshot runningCluster)
+  private EndTimeVerdict readUpToNow(StartSnapshot start, UnsealedSnapshot runningCluster)
       throws IOException, InterruptedException {
     boolean isRefused = mustRefuseEndTime(start, /* end= */ runningCluster, runningCluster);
-    return new CheckedPeriod(periodOf(start, runningCluster, Optional.empty()), isRefused);
+    return new EndTimeVerdict(periodOf(start, runningCluster, Optional.empty()), isRefused);
   }
 
   /** {@code end} may be closed afterwards. {@code endFile} is empty for the running cluster. */
@@ -196,9 +196,9 @@ record UndoFlow(
           .isEmpty();
     }
     try (UnpackedSnapshot file =
-            UnpackedSnapshot.unpack(context(), ends.toSnapshot().orElseThrow());
+            UnpackedSnapshot.unpack(context(), ends.selectedTo().orElseThrow());
         UnsealedSnapshot snapshotBefore =
-            open(file.postponeNeighborChecks(), runningCluster).decrypted()) {
+            open(file.postponeRaftChecks(), runningCluster).decrypted()) {
       return SnapshotDiff.between(snapshotBefore, snapshotAfter, scope).items().isEmpty();
     }
   }
@@ -225,7 +225,7 @@ record UndoFlow(
       return Optional.empty();
     }
     try (UnpackedSnapshot file =
-            UnpackedSnapshot.unpackAndHash(context(), ends.toSnapshot().orElseThrow());
+            UnpackedSnapshot.unpackAndHash(context(), ends.selectedTo().orElseThrow());
         UnsealedSnapshot end = open(file, freshSnapshot(reader)).decrypted()) {
       return Optional.of(plan(periodOf(start, end, Optional.of(file)), reader));
     } catch (ExplainedException failure) {
@@ -267,7 +267,7 @@ record UndoFlow(
             cluster.id(),
             period.start().snapshotWithFile().snapshot().takenAt(),
             period.incident().endTime(),
-            SnapshotFile.findFile(ends.fromText()),
+            SnapshotFile.findFile(ends.typedFrom()),
             arguments.toSelection(cluster.namespace()));
     return isFromRevertFile() ? Optional.empty() : Optional.of(scope);
   }
@@ -305,7 +305,7 @@ record UndoFlow(
   }
 
   private long countSnapshotsInBetween(Period period) throws InterruptedException {
-    Optional<SnapshotHistory> history = ends.fromSnapshot().history();
+    Optional<SnapshotHistory> history = ends.selectedFrom().history();
     if (history.isEmpty()) {
       return 0;
     }
@@ -316,7 +316,7 @@ record UndoFlow(
       return history
           .get()
           .countBetween(
-              ends.fromSnapshot().location(), listedEnd.orElse(period.incident().endTime()));
+              ends.selectedFrom().location(), listedEnd.orElse(period.incident().endTime()));
     } catch (IOException listingFailure) {
       // An undo between two named snapshots must work without the permission to list them.
       return 0;
@@ -367,22 +367,22 @@ record UndoFlow(
   private String suggestedFrom(Period period) {
     boolean maySelectAnotherLater =
         arguments.window().start().isEmpty()
-            && SnapshotSelector.parseAsOfTime(ends.fromText()).isPresent();
+            && SnapshotSelector.parseAsOfTime(ends.typedFrom()).isPresent();
     return maySelectAnotherLater
         ? period.start().description().takenAt().toString()
-        : ends.fromText();
+        : ends.typedFrom();
   }
 
   /** Returns TO for suggested commands: the typed time, or else the snapshot at the end. */
   private Optional<String> suggestedTo(Period period) {
-    return arguments.window().end().isPresent() ? ends.toText() : period.endLocation();
+    return arguments.window().end().isPresent() ? ends.typedTo() : period.endLocation();
   }
 
   private PlannedUndo planWrites(Period period, CurrentClusterReader reader)
       throws IOException, InterruptedException {
     IntermediateSnapshots intermediate =
         new IntermediateSnapshots(
-            connection(), freshSnapshot(reader), ends.fromSnapshot(), period.endLocation());
+            connection(), freshSnapshot(reader), ends.selectedFrom(), period.endLocation());
     return PlannedUndo.planFor(
         new PlannedUndo.Inputs(
             period.incident(),

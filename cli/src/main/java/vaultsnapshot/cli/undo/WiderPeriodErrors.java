@@ -76,7 +76,7 @@ record WiderPeriodErrors(
               "If the incident was over by %s, and you want to revert every change from %s until then"
                   .formatted(endTimeGap().snapshotTime(), start),
               narrowerUndo.get(),
-              toSnapshotLocation(narrowerUndo.get())));
+              endSnapshotLocation(narrowerUndo.get())));
     }
     return new InvalidInputException(text.toString());
   }
@@ -88,7 +88,7 @@ record WiderPeriodErrors(
   private String explainWiderPeriod(Instant fromSnapshotTime) {
     SnapshotGap gap = endTimeGap();
     String requestSentence =
-        TimeConverter.parseDateTime(ends.fromText())
+        TimeConverter.parseDateTime(ends.typedFrom())
             .map(from ->
                 "You asked to revert changes from %s to %s.".formatted(from, gap.requestedTime()))
             .orElse("You asked to revert changes up to %s.".formatted(gap.requestedTime()));
@@ -128,7 +128,7 @@ record WiderPeriodErrors(
     Set<FullPath> outsidePaths = undo.plan().pathsWrittenOutsideWindow();
     if (!outsidePaths.isEmpty()) {
       boolean leavesChanges = hasChangesInsideWindow(undo);
-      if (!leavesChanges || !undo.planned().fitsExcludeOption(outsidePaths)) {
+      if (!leavesChanges || !undo.planned().canExcludeExactly(outsidePaths)) {
         return Optional.empty();
       }
     }
@@ -136,7 +136,7 @@ record WiderPeriodErrors(
   }
 
   private Optional<String> commandWithSnapshotLocations(ReviewableUndo undo) {
-    return render(undo, ends.fromSnapshot().location(), toSnapshotLocation(undo), Set.of());
+    return render(undo, ends.selectedFrom().location(), endSnapshotLocation(undo), Set.of());
   }
 
   /**
@@ -150,7 +150,7 @@ record WiderPeriodErrors(
             .withOptions(optionsToRepeat));
   }
 
-  private static Optional<String> toSnapshotLocation(ReviewableUndo undo) {
+  private static Optional<String> endSnapshotLocation(ReviewableUndo undo) {
     return undo.inputs().snapshots().stream()
         .skip(1) // The first is the FROM snapshot.
         .map(PlanReport.Snapshot::location)

@@ -10,12 +10,12 @@ import java.util.stream.Stream;
  * The ways in which a write can give someone more access. {@code WriteOrder} uses them to find the
  * grants that must wait for a removal of access.
  *
- * @param attachedNames the policies that the write can attach to someone, and the IDs of the groups
- *     to which it can add members
- * @param widenedNames the policies, and the IDs of the entities and groups, that can grant more
- *     rights after the write
+ * @param attachedPoliciesAndIds the policies that the write can attach to someone, and the IDs of
+ *     the groups to which it can add members
+ * @param widenedPoliciesAndIds the policies, and the IDs of the entities and groups, that can grant
+ *     more rights after the write
  */
-public record AccessGain(Set<String> attachedNames, Set<String> widenedNames) {
+public record AccessGain(Set<String> attachedPoliciesAndIds, Set<String> widenedPoliciesAndIds) {
   private static final String ANY = "*";
   public static final AccessGain NONE = new AccessGain(Set.of(), Set.of());
 
@@ -26,15 +26,16 @@ public record AccessGain(Set<String> attachedNames, Set<String> widenedNames) {
     return new AccessGain(policies, Set.of());
   }
 
-  public AccessGain withWidened(Collection<String> addedNames) {
+  public AccessGain plusWidening(Collection<String> addedNames) {
     return new AccessGain(
-        attachedNames,
-        Stream.concat(widenedNames.stream(), addedNames.stream()).collect(Collectors.toSet()));
+        attachedPoliciesAndIds,
+        Stream.concat(widenedPoliciesAndIds.stream(), addedNames.stream())
+            .collect(Collectors.toSet()));
   }
 
   boolean overlaps(AccessGain other) {
-    return (attachedNames.contains(ANY) && !other.attachedNames.isEmpty())
-        || !Collections.disjoint(attachedNames, other.attachedNames)
-        || !Collections.disjoint(widenedNames, other.widenedNames);
+    return (attachedPoliciesAndIds.contains(ANY) && !other.attachedPoliciesAndIds.isEmpty())
+        || !Collections.disjoint(attachedPoliciesAndIds, other.attachedPoliciesAndIds)
+        || !Collections.disjoint(widenedPoliciesAndIds, other.widenedPoliciesAndIds);
   }
 }

@@ -102,11 +102,11 @@ final class PathOutcomes {
     paths.forEach(path -> explanations.put(path, explanation));
   }
 
-  synchronized boolean hasFailed(FullPath path) {
+  synchronized boolean isMarkedFailed(FullPath path) {
     return failures.containsKey(path);
   }
 
-  synchronized int failureCount() {
+  synchronized int markedFailedCount() {
     return failures.size();
   }
 

@@ -43,8 +43,8 @@ public enum Phase {
    * Writes which policies the operator's entity and groups have, so that the operator has the added
    * ones for the later phases. Usually the same request also detaches the policies that they lose.
    */
-  OPERATOR_ATTACH,
-  /** Writes the text of the policies that {@link #OPERATOR_ATTACH} has detached. */
+  OPERATOR_POLICY_LISTS,
+  /** Writes the text of the policies that {@link #OPERATOR_POLICY_LISTS} has detached. */
   POLICY_TEXTS_AFTER_DETACH,
   /** Runs the deferred checks and data writes before the grants below, if any changes access. */
   DEFERRED_DATA_EARLY,
@@ -90,7 +90,7 @@ public enum Phase {
       case REVOKE_ACCESS,
           ROLE_POLICY_LISTS,
           POLICY_TEXTS,
-          OPERATOR_ATTACH,
+          OPERATOR_POLICY_LISTS,
           POLICY_TEXTS_AFTER_DETACH,
           DEFERRED_POLICY_TEXTS,
           OPERATOR_MEMBERSHIPS,

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.text.TerminalText;
-import vaultsnapshot.recovery.cluster.Poller;
+import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Skip;
@@ -34,14 +34,14 @@ public final class StepWriter {
   private final Set<FullPath> succeededPaths = ConcurrentHashMap.newKeySet();
   private final PathOutcomes outcomes;
   private final IoRunnable ping;
-  private final Poller poller;
+  private final PollTimer timer;
 
-  StepWriter(WriteStep step, PathOutcomes outcomes, IoRunnable ping, Poller poller) {
+  StepWriter(WriteStep step, PathOutcomes outcomes, IoRunnable ping, PollTimer timer) {
     this.paths = step.paths();
     this.allowedPaths = new HashSet<>(paths);
     this.outcomes = outcomes;
     this.ping = ping;
-    this.poller = poller;
+    this.timer = timer;
   }
 
   /** Performs one write that covers all of the step's changes, and returns whether it worked. */
@@ -144,16 +144,16 @@ public final class StepWriter {
   /** Reads the item's state, after giving a standby time to show what the write may have done. */
   private WriteProbe.ItemState readBack(SentWrite sent, WriteProbe probe)
       throws IOException, InterruptedException {
-    boolean waitsAfterError = outcomes.failureCount() < MAX_FAILURES_TO_WAIT_FOR;
+    boolean waitsAfterError = outcomes.markedFailedCount() < MAX_FAILURES_TO_WAIT_FOR;
     try {
       if (sent.error().isEmpty() || (waitsAfterError && sent.isErrorInconclusive())) {
         // The whole write may have worked, so wait for the planned state.
-        if (poller.pollUntil(MAX_STANDBY_LAG, () -> probe.read() instanceof WriteProbe.AsWanted)) {
+        if (timer.pollUntil(MAX_STANDBY_LAG, () -> probe.read() instanceof WriteProbe.AsWanted)) {
           return WriteProbe.AS_WANTED;
         }
       } else if (waitsAfterError && sent.wasAnyRequestAccepted()) {
         // Only the first requests have worked, so wait for any change.
-        poller.pollUntil(MAX_STANDBY_LAG, () -> !(probe.read() instanceof WriteProbe.NeedsWrite));
+        timer.pollUntil(MAX_STANDBY_LAG, () -> !(probe.read() instanceof WriteProbe.NeedsWrite));
       }
       // Polling ignores errors, so read once more to report a failing read.
       return probe.read();
@@ -183,8 +183,8 @@ public final class StepWriter {
     return allowedPaths.contains(path);
   }
 
-  public boolean failIfBlockedBy(FullPath prerequisite) {
-    boolean hasFailed = outcomes.hasFailed(prerequisite);
+  public boolean blockRestIfFailed(FullPath prerequisite) {
+    boolean hasFailed = outcomes.isMarkedFailed(prerequisite);
     if (hasFailed) {
       failRest(ItemProblem.BLOCKED.noteAbout(prerequisite));
     }
@@ -192,13 +192,13 @@ public final class StepWriter {
   }
 
   /** Sets the advice for an unfinished write that running the command again wouldn't repair. */
-  public void setAdviceIfUnfinished(FullPath path, Note advice) {
+  public void setAdviceEvenIfUntouched(FullPath path, Note advice) {
     outcomes.setAdvice(
         requireInStep(path), new PathOutcomes.Advice(advice, /* appliesIfUntouched= */ true));
   }
 
-  /** Like {@link #setAdviceIfUnfinished}, but not shown if the item is known to be untouched. */
-  public void setAdviceIfPartlyWritten(FullPath path, Note advice) {
+  /** Like {@link #setAdviceEvenIfUntouched}, but not shown if the item is known to be untouched. */
+  public void setAdviceIfTouched(FullPath path, Note advice) {
     outcomes.setAdvice(
         requireInStep(path), new PathOutcomes.Advice(advice, /* appliesIfUntouched= */ false));
   }

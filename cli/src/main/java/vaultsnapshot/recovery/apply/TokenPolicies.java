@@ -38,7 +38,7 @@ public record TokenPolicies(
     }
     TokenPolicies policies = this;
     for (int i = 0; i < orderedSteps.size() - 1; i++) {
-      for (OperatorAccessChange change : orderedSteps.get(i).tokenChanges()) {
+      for (OperatorAccessChange change : orderedSteps.get(i).operatorChanges()) {
         policies = policies.withChange(change);
       }
       if (!policies.mayHaveNonDefaultPolicy()) {

@@ -21,14 +21,15 @@ final class WriteOrder {
   private static final Comparator<WriteStep> BY_PHASE_THEN_LOCKOUT_RISK =
       Comparator.comparing(WriteStep::phase).thenComparing(step -> step.lockoutRisk().isPresent());
 
-  private final List<WriteStep> attachSteps;
+  private final List<WriteStep> operatorPolicyListSteps;
   private final boolean defersAccessChange;
 
   private WriteOrder(List<WriteStep> steps) {
-    attachSteps = steps.stream().filter(step -> step.phase() == Phase.OPERATOR_ATTACH).toList();
+    operatorPolicyListSteps =
+        steps.stream().filter(step -> step.phase() == Phase.OPERATOR_POLICY_LISTS).toList();
     defersAccessChange =
         steps.stream()
-            .filter(step -> step.isDeferred() && step.changesAccess())
+            .filter(step -> step.awaitsPermission() && step.changesAccess())
             .map(WriteStep::phase)
             .anyMatch(Set.of(Phase.PRECHECK, Phase.DATA, Phase.SYS_SETTINGS)::contains);
   }
@@ -38,7 +39,7 @@ final class WriteOrder {
     List<WriteStep> sorted = new ArrayList<>(steps);
     // The sort is stable, so steps that move to one phase keep the order of their original phases.
     sorted.sort(BY_PHASE_THEN_LOCKOUT_RISK);
-    sorted.replaceAll(step -> step.withPhase(order.deferredPhase(step)));
+    sorted.replaceAll(step -> step.withPhase(order.adjustedPhase(step)));
     sorted.sort(BY_PHASE_THEN_LOCKOUT_RISK);
     // Delay the steps that could lock the operator out, starting with the last. Each moves to just
     // before the first grant that depends on it, and that grant may itself have been delayed.
@@ -58,11 +59,11 @@ final class WriteOrder {
     return List.copyOf(sorted);
   }
 
-  private Phase deferredPhase(WriteStep step) {
+  private Phase adjustedPhase(WriteStep step) {
     if (step.phase() == Phase.POLICY_TEXTS) {
-      return phaseOfPolicy(step);
+      return phaseOfPolicyText(step);
     }
-    if (!step.isDeferred()) {
+    if (!step.awaitsPermission()) {
       return step.phase();
     }
     // A precheck counts as changing access if the change that it checks does. The deferred data
@@ -76,10 +77,10 @@ final class WriteOrder {
     };
   }
 
-  private Phase phaseOfPolicy(WriteStep policyStep) {
-    AccessGain attachment = AccessGain.ofAttaching(policyStep.accessGain().widenedNames());
+  private Phase phaseOfPolicyText(WriteStep policyStep) {
+    AccessGain attachment = AccessGain.ofAttaching(policyStep.accessGain().widenedPoliciesAndIds());
     boolean getsAttachedToOperator =
-        attachSteps.stream()
+        operatorPolicyListSteps.stream()
             .filter(step -> step.namespace().equals(policyStep.namespace()))
             .anyMatch(step -> step.accessGain().overlaps(attachment));
     if (getsAttachedToOperator) {
@@ -87,11 +88,12 @@ final class WriteOrder {
       return Phase.POLICY_TEXTS;
     }
     // Policies follow the deferred access changes, unless the operator may need them for those.
-    if (policyStep.isDeferred() || (defersAccessChange && !policyStep.mayGiveOperatorAccess())) {
+    if (policyStep.awaitsPermission()
+        || (defersAccessChange && !policyStep.mayGiveOperatorAccess())) {
       return Phase.DEFERRED_POLICY_TEXTS;
     }
     // If a step detaches this policy, its text must wait for that.
-    return attachSteps.stream().anyMatch(policyStep::mustFollow)
+    return operatorPolicyListSteps.stream().anyMatch(policyStep::mustFollow)
         ? Phase.POLICY_TEXTS_AFTER_DETACH
         : Phase.POLICY_TEXTS;
   }
@@ -102,7 +104,7 @@ final class WriteOrder {
             .filter(step -> step.phase().compareTo(riskyStep.phase()) > 0)
             .filter(step ->
                 step.mustFollow(riskyStep)
-                    || (step.isDeferred() && riskyStep.mayGiveOperatorAccess()))
+                    || (step.awaitsPermission() && riskyStep.mayGiveOperatorAccess()))
             .map(WriteStep::phase)
             .min(Comparator.naturalOrder());
     return riskyStep.withPhase(

@@ -23,10 +23,10 @@ public final class WritePlan {
   public static final FullPath OPERATOR_TOKEN_PATH = new FullPath("auth/token/lookup-self");
 
   private final List<WriteStep> plannerSteps; // In their original order and phases.
-  private final List<WriteStep> steps;
+  private final List<WriteStep> orderedSteps;
   private final PauseContent pauseContent;
   private final IoRunnable ping;
-  private final Plan reviewPlan;
+  private final Plan barePlan;
 
   /**
    * Creates a plan, and sorts its steps by phase.
@@ -54,12 +54,12 @@ public final class WritePlan {
       List<WriteStep> orderedSteps,
       PauseContent pauseContent,
       IoRunnable ping,
-      Plan reviewPlan,
+      Plan barePlan,
       List<WriteStep> plannerSteps) {
-    this.steps = orderedSteps;
+    this.orderedSteps = orderedSteps;
     this.pauseContent = pauseContent;
     this.ping = ping;
-    this.reviewPlan = reviewPlan;
+    this.barePlan = barePlan;
     this.plannerSteps = plannerSteps;
   }
 
@@ -72,7 +72,7 @@ public final class WritePlan {
     boolean mayGainAccess = plannerSteps.stream().anyMatch(WriteStep::mayGiveOperatorAccess);
     boolean mayLoseAccess =
         plannerSteps.stream()
-            .flatMap(step -> step.tokenChanges().stream())
+            .flatMap(step -> step.operatorChanges().stream())
             .anyMatch(change -> !change.isGain());
     if (!mayGainAccess && !mayLoseAccess) {
       return this;
@@ -82,8 +82,8 @@ public final class WritePlan {
     // WriteOrder.sort also changes phases, so start again from the planner's steps.
     List<WriteStep> orderedSteps =
         WriteOrder.sort(
-            mayGainAccess ? rights.markDeferredSteps(plannerSteps) : plannerSteps, policies);
-    List<Skip> skips = new ArrayList<>(reviewPlan.skipped());
+            mayGainAccess ? rights.markAwaitingPermission(plannerSteps) : plannerSteps, policies);
+    List<Skip> skips = new ArrayList<>(barePlan.skipped());
     Optional<WriteStep> lockoutStep = policies.findLockoutStep(orderedSteps);
     if (lockoutStep.isPresent()) {
       skips.add(
@@ -99,10 +99,10 @@ public final class WritePlan {
         pauseContent,
         ping,
         new Plan(
-            reviewPlan.changes(),
+            barePlan.changes(),
             Skip.sortAndMerge(skips),
-            reviewPlan.notices(),
-            reviewPlan.unchangedCount()),
+            barePlan.notices(),
+            barePlan.unchangedCount()),
         plannerSteps);
   }
 
@@ -126,16 +126,16 @@ public final class WritePlan {
     return paths.isEmpty() ? List.of() : List.of(PlanNotice.AFFECTS_OWN_TOKEN.noteAbout(paths));
   }
 
-  public Plan reviewPlan() {
-    return reviewPlan;
+  public Plan barePlan() {
+    return barePlan;
   }
 
   public PauseContent pauseContent() {
     return pauseContent;
   }
 
-  List<WriteStep> steps() {
-    return steps;
+  List<WriteStep> orderedSteps() {
+    return orderedSteps;
   }
 
   IoRunnable ping() {

@@ -13,7 +13,7 @@ public final class ActiveNodeRoute {
   /** Fails if a load balancer sends the requests on one connection to different nodes. */
   public static VaultSession pinForPause(VaultSession session, TargetCluster target)
       throws IOException, InterruptedException {
-    return tryPin(session, target)
+    return tryPinIfNeeded(session, target)
         .orElseThrow(() ->
             unsafeAddressError(
                 "Pausing clients through %s is unsafe: that address also routes requests to standbys, which can't tell whether a client is still writing."
@@ -28,7 +28,7 @@ public final class ActiveNodeRoute {
    */
   public static VaultSession pinForRestore(VaultSession session, TargetCluster target)
       throws IOException, InterruptedException {
-    Optional<VaultSession> pinned = tryPin(session, target);
+    Optional<VaultSession> pinned = tryPinIfNeeded(session, target);
     if (pinned.isEmpty() && target.isOpenBao()) {
       throw unsafeAddressError(
           "Restoring through %s is unsafe: that address also routes requests to standbys, and a standby that receives a snapshot seals itself."
@@ -40,7 +40,7 @@ public final class ActiveNodeRoute {
   }
 
   /** Without standbys, no pin is needed. Empty if a load balancer routes each request anew. */
-  private static Optional<VaultSession> tryPin(VaultSession session, TargetCluster target)
+  private static Optional<VaultSession> tryPinIfNeeded(VaultSession session, TargetCluster target)
       throws IOException, InterruptedException {
     if (SessionPinning.isPinned(session) || target.standbyAddresses().isEmpty()) {
       return Optional.of(session);

@@ -27,15 +27,15 @@ public final class AutopilotWatch {
 
   private final LogicalApi api;
   private final LogicalApi retryingApi;
-  private final Poller time;
+  private final PollTimer timer;
 
-  public AutopilotWatch(VaultSession session, Poller time) {
+  public AutopilotWatch(VaultSession session, PollTimer timer) {
     // Don't retry a rate-limited poll, because a delayed response says nothing about a tick's time.
     this.api =
         LogicalApi.of(session.withRateLimitWait(RateLimitWait.none()), "")
             .withTimeout(RESPONSE_TIMEOUT);
     this.retryingApi = LogicalApi.of(session, "");
-    this.time = time;
+    this.timer = timer;
   }
 
   /**
@@ -60,7 +60,7 @@ public final class AutopilotWatch {
           .filter(tick -> Duration.between(expectedTick, tick).abs().compareTo(TOLERANCE) < 0)
           .map(tick -> tick.isBefore(expectedTick) ? tick : expectedTick);
     } catch (IOException pollFailure) {
-      readUntilNotRateLimited();
+      readWithRateLimitRetries();
       return Optional.empty();
     }
   }
@@ -69,7 +69,7 @@ public final class AutopilotWatch {
    * Waits for a rate limit to end, by a read that the client retries. The fast polling can trigger
    * a quota's {@code block_interval}, which would otherwise fail the caller's next request.
    */
-  private void readUntilNotRateLimited() throws InterruptedException {
+  private void readWithRateLimitRetries() throws InterruptedException {
     try {
       retryingApi.readResponse(STATE_PATH);
     } catch (VaultException _) {
@@ -93,11 +93,11 @@ public final class AutopilotWatch {
       // index with a delete, which leaves no data behind.
       api.delete("cubbyhole/vault-snapshot-tick");
     }
-    Instant deadline = time.clock().instant().plus(TICK_TIMEOUT);
-    while (!serversBefore.isEmpty() && time.clock().instant().isBefore(deadline)) {
-      time.sleeper().sleep(POLL_INTERVAL);
+    Instant deadline = timer.clock().instant().plus(TICK_TIMEOUT);
+    while (!serversBefore.isEmpty() && timer.clock().instant().isBefore(deadline)) {
+      timer.sleeper().sleep(POLL_INTERVAL);
       if (!readServers().equals(serversBefore)) {
-        return Optional.of(time.clock().instant());
+        return Optional.of(timer.clock().instant());
       }
     }
     return Optional.empty();

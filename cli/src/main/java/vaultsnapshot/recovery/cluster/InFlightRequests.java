@@ -22,7 +22,7 @@ import vaultsnapshot.vault.StatusApi;
  * snapshot, so it acknowledges their writes and then erases them. A streaming request, such as
  * {@code sys/monitor}, stalls the restore and with it all clients.
  */
-public record InFlightRequests(VaultSession session, Poller poller) {
+public record InFlightRequests(VaultSession session, PollTimer timer) {
   /** Vault itself ends ordinary requests after 90 s. */
   public static final Duration MAX_WAIT = Duration.ofSeconds(100);
 
@@ -52,25 +52,25 @@ public record InFlightRequests(VaultSession session, Poller poller) {
       throws IOException, InterruptedException {
     Optional<Map<String, String>> firstListing = listExceptHarmless();
     if (firstListing.isEmpty()) {
-      poller.sleeper().sleep(TYPICAL_REQUEST_TIME);
+      timer.sleeper().sleep(TYPICAL_REQUEST_TIME);
       return;
     }
     Map<String, String> running = firstListing.get();
-    if (poller.pollUntil(TYPICAL_REQUEST_TIME, () -> retainStillRunning(running).isEmpty())) {
+    if (timer.pollUntil(TYPICAL_REQUEST_TIME, () -> retainStillRunning(running).isEmpty())) {
       return;
     }
     onWait.accept(printableRequests(running));
     // Unlike the brief pollUntil above, this long wait must end on an error: the node has failed.
-    Instant deadline = poller.clock().instant().plus(MAX_WAIT);
+    Instant deadline = timer.clock().instant().plus(MAX_WAIT);
     while (!retainStillRunning(running).isEmpty()) {
-      if (poller.clock().instant().isAfter(deadline)) {
+      if (timer.clock().instant().isAfter(deadline)) {
         throw new ExplainedException(
             ("These in-flight requests didn't finish within %d s and would block the"
                     + " restore: %s. Stop them (for example, any 'vault monitor' or 'vault debug'),"
                     + " and run the command again.")
                 .formatted(MAX_WAIT.toSeconds(), String.join(", ", printableRequests(running))));
       }
-      poller.sleeper().sleep(Duration.ofMillis(200));
+      timer.sleeper().sleep(Duration.ofMillis(200));
     }
   }
 

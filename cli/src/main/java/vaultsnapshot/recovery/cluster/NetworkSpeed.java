@@ -23,6 +23,7 @@ public record NetworkSpeed(Duration roundTrip, long snapshotBytes, Optional<Dura
 
   /** Below 256 KiB, because Go's HTTP server reads no more of an unused body. */
   private static final int PROBE_BYTES = 240 << 10;
+
   private static final int LATENCY_PROBE_COUNT = 3;
 
   /** Several are needed, because TCP slow start delays the first ones. */

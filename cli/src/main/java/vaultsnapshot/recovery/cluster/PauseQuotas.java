@@ -42,29 +42,29 @@ final class PauseQuotas {
    * Returns the high-rate quotas that keep {@link #UNPAUSE_ENDPOINTS} reachable, by API path. Vault
    * allows only one quota per endpoint, so an existing one is raised instead of adding another.
    */
-  static Map<String, JsonObject> quotasToRaise(RateLimits original) {
-    Map<String, JsonObject> quotas = original.quotasByPath();
+  static Map<String, JsonObject> unpauseQuotas(RateLimits original) {
+    Map<String, JsonObject> quotas = original.quotasByApiPath();
     Map<String, JsonObject> raised = new TreeMap<>();
-    UNPAUSE_ENDPOINTS.forEach((quotaPath, path) -> {
-      if (quotas.values().stream().noneMatch(quota -> limitedPathOf(quota).equals(path))) {
-        raised.put(quotaPath, withHighestRate(Json.of("path", path)));
+    UNPAUSE_ENDPOINTS.forEach((apiPath, endpoint) -> {
+      if (quotas.values().stream().noneMatch(quota -> limitedPathOf(quota).equals(endpoint))) {
+        raised.put(apiPath, withHighestRate(Json.of("path", endpoint)));
       }
     });
-    quotas.forEach((quotaPath, quota) -> {
+    quotas.forEach((apiPath, quota) -> {
       if (coversUnpauseEndpoint(quota)) {
-        raised.put(quotaPath, withHighestRate(quota));
+        raised.put(apiPath, withHighestRate(quota));
       }
     });
     return raised;
   }
 
   /** Returns all other quotas at the lowest rate, by API path. Adds a global one if none exists. */
-  static Map<String, JsonObject> quotasToLower(RateLimits original) {
-    Map<String, JsonObject> quotas = original.quotasByPath();
+  static Map<String, JsonObject> blockingQuotas(RateLimits original) {
+    Map<String, JsonObject> quotas = original.quotasByApiPath();
     Map<String, JsonObject> lowered = new TreeMap<>();
-    quotas.forEach((quotaPath, quota) -> {
+    quotas.forEach((apiPath, quota) -> {
       if (!coversUnpauseEndpoint(quota)) {
-        lowered.put(quotaPath, withLowestRate(quota));
+        lowered.put(apiPath, withLowestRate(quota));
       }
     });
     if (quotas.values().stream().noneMatch(quota -> limitedPathOf(quota).isEmpty())) {
@@ -95,12 +95,12 @@ final class PauseQuotas {
     return quota;
   }
 
-  static boolean isAddedByPause(String quotaPath) {
-    return quotaPath.equals(GLOBAL_QUOTA_PATH) || isAddedUnpauseQuota(quotaPath);
+  static boolean isAddedByPause(String apiPath) {
+    return apiPath.equals(GLOBAL_QUOTA_PATH) || isAddedUnpauseQuota(apiPath);
   }
 
-  static boolean isAddedUnpauseQuota(String quotaPath) {
-    return UNPAUSE_ENDPOINTS.containsKey(quotaPath);
+  static boolean isAddedUnpauseQuota(String apiPath) {
+    return UNPAUSE_ENDPOINTS.containsKey(apiPath);
   }
 
   static boolean isLowered(JsonObject quota) {

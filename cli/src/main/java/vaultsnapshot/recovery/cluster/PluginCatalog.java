@@ -21,7 +21,7 @@ public final class PluginCatalog implements Plugin.Catalog {
   private final Optional<JsonObject> catalog;
 
   public PluginCatalog(VaultSession cluster) throws VaultException, InterruptedException {
-    catalog = new StatusApi(cluster).readIfAllowed(VaultOperation.PLUGINS);
+    catalog = new StatusApi(cluster).readUnlessRefused(VaultOperation.PLUGINS);
   }
 
   public boolean isReadable() {

@@ -67,8 +67,8 @@ public record PolicyCheck(Map<String, String> errorsByPolicy, boolean isComplete
       throws InterruptedException {
     try {
       // Vault parses a policy when it is read, so any failure counts as an invalid policy, except a
-      // 403, for which tryRead() returns false.
-      if (!api.tryRead(path)) {
+      // 403, for which isReadAllowed() returns false.
+      if (!api.isReadAllowed(path)) {
         isComplete.set(false);
       }
     } catch (VaultException failure) {

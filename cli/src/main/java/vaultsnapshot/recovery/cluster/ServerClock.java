@@ -15,13 +15,13 @@ public final class ServerClock {
   private ServerClock() {}
 
   /** Sends one request. The node reports whole seconds, so this can be half a second off. */
-  public static Poller estimate(VaultSession session, Poller local)
+  public static PollTimer estimate(VaultSession session, PollTimer local)
       throws VaultException, InterruptedException {
     return clockSetTo(local, readServerTime(session, local).plusMillis(500));
   }
 
   /** Measures the server's clock more precisely, by polling until the reported second changes. */
-  public static Poller measure(VaultSession session, Poller local)
+  public static PollTimer measure(VaultSession session, PollTimer local)
       throws VaultException, InterruptedException {
     Instant firstServerTime = readServerTime(session, local);
     Instant deadline = local.clock().instant().plusSeconds(2);
@@ -33,15 +33,15 @@ public final class ServerClock {
     return clockSetTo(local, serverTime);
   }
 
-  private static Instant readServerTime(VaultSession session, Poller local)
+  private static Instant readServerTime(VaultSession session, PollTimer local)
       throws VaultException, InterruptedException {
     return new StatusApi(session.withTimeout(RESPONSE_TIMEOUT))
         .readServerTime()
         .orElseGet(local.clock()::instant);
   }
 
-  private static Poller clockSetTo(Poller local, Instant serverTime) {
+  private static PollTimer clockSetTo(PollTimer local, Instant serverTime) {
     Duration offset = Duration.between(local.clock().instant(), serverTime);
-    return new Poller(InstantSource.offset(local.clock(), offset), local.sleeper());
+    return new PollTimer(InstantSource.offset(local.clock(), offset), local.sleeper());
   }
 }

@@ -20,7 +20,7 @@ import vaultsnapshot.vault.NodeApi;
  * Checks the standby nodes. OpenBao standbys serve reads themselves, and keep stale quotas and
  * mounts if they miss a change while they are down.
  */
-public record StandbyCheck(VaultSession session, TargetCluster target, Poller poller) {
+public record StandbyCheck(VaultSession session, TargetCluster target, PollTimer timer) {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
 
   /** How long a standby is given to catch up with a restore before it is reported. */
@@ -61,14 +61,14 @@ public record StandbyCheck(VaultSession session, TargetCluster target, Poller po
       // A standby can't be checked if it shares its address with another node. That happens if the
       // address is a load balancer's, or was guessed.
       boolean hasUniqueAddress = Collections.frequency(target.addresses(), address) == 1;
-      String name = standby.getKey() + (hasUniqueAddress ? " (" + address + ")" : "");
+      String label = standby.getKey() + (hasUniqueAddress ? " (" + address + ")" : "");
       LogicalApi api =
           LogicalApi.of(session.withNode(session.node().withAddress(address)), "")
               .withTimeout(RESPONSE_TIMEOUT);
       if (!hasUniqueAddress || !probeUsable(address)) {
-        problems.add(new StandbyProblem(name, /* isStale= */ false));
-      } else if (!poller.pollUntil(CATCH_UP_TIMEOUT, () -> servesExpectedValues(api, expected))) {
-        problems.add(new StandbyProblem(name, /* isStale= */ true));
+        problems.add(new StandbyProblem(label, /* isStale= */ false));
+      } else if (!timer.pollUntil(CATCH_UP_TIMEOUT, () -> servesExpectedValues(api, expected))) {
+        problems.add(new StandbyProblem(label, /* isStale= */ true));
       }
     }
     return problems;

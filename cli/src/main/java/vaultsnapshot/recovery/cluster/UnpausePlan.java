@@ -49,41 +49,44 @@ public record UnpausePlan(List<Step> steps) {
   /**
    * Plans the writes that end a pause.
    *
-   * @param originalQuotas the quotas from before the pause, if they are still known
+   * @param originalLimits the quotas from before the pause, if they are still known
    * @param currentQuotas the cluster's current quotas, by their API paths
    * @param config what to write to {@code sys/quotas/config}; empty if it has no trace of a pause
    */
   static UnpausePlan of(
-      Optional<RateLimits> originalQuotas,
+      Optional<RateLimits> originalLimits,
       Map<String, JsonObject> currentQuotas,
       Optional<JsonObject> config) {
-    Set<String> paths = new TreeSet<>(currentQuotas.keySet());
-    Set<String> unpauseQuotas = new TreeSet<>();
-    originalQuotas.ifPresent(quotas -> {
-      paths.addAll(PauseQuotas.quotasToLower(quotas).keySet());
-      unpauseQuotas.addAll(PauseQuotas.quotasToRaise(quotas).keySet());
+    Set<String> blockingQuotaPaths = new TreeSet<>(currentQuotas.keySet());
+    Set<String> unpauseQuotaPaths = new TreeSet<>();
+    originalLimits.ifPresent(quotas -> {
+      blockingQuotaPaths.addAll(PauseQuotas.blockingQuotas(quotas).keySet());
+      unpauseQuotaPaths.addAll(PauseQuotas.unpauseQuotas(quotas).keySet());
     });
-    paths.stream().filter(PauseQuotas::isAddedUnpauseQuota).forEach(unpauseQuotas::add);
-    paths.removeAll(unpauseQuotas);
+    blockingQuotaPaths.stream()
+        .filter(PauseQuotas::isAddedUnpauseQuota)
+        .forEach(unpauseQuotaPaths::add);
+    blockingQuotaPaths.removeAll(unpauseQuotaPaths);
     List<Step> steps = new ArrayList<>();
-    paths.forEach(path -> stepFor(path, originalQuotas, currentQuotas).ifPresent(steps::add));
+    blockingQuotaPaths.forEach(
+        path -> stepFor(path, originalLimits, currentQuotas).ifPresent(steps::add));
     config
         .map(body ->
             new Step(RateLimits.CONFIG_PATH, Action.REVERT, body, /* changesActiveNode= */ true))
         .ifPresent(steps::add);
     // Revert the quota on sys/quotas/ last, because all other writes need that API.
-    unpauseQuotas.stream()
+    unpauseQuotaPaths.stream()
         .sorted(
             Comparator.comparing(path ->
                 Json.text(currentQuotas.getOrDefault(path, Json.of()), "path")
                     .orElse("")
                     .startsWith("sys/quotas/")))
-        .forEach(path -> stepFor(path, originalQuotas, currentQuotas).ifPresent(steps::add));
+        .forEach(path -> stepFor(path, originalLimits, currentQuotas).ifPresent(steps::add));
     return new UnpausePlan(List.copyOf(steps));
   }
 
   private static Optional<Step> stepFor(
-      String path, Optional<RateLimits> originalQuotas, Map<String, JsonObject> currentQuotas) {
+      String path, Optional<RateLimits> originalLimits, Map<String, JsonObject> currentQuotas) {
     JsonObject currentQuota = currentQuotas.get(path);
     if (PauseQuotas.isAddedByPause(path)) {
       return Optional.of(new Step(path, Action.DELETE, Json.of(), currentQuota != null));
@@ -93,13 +96,13 @@ public record UnpausePlan(List<Step> steps) {
     }
     boolean hasPauseRate =
         PauseQuotas.isLowered(currentQuota) || PauseQuotas.isRaised(currentQuota);
-    if (originalQuotas.isEmpty()) {
+    if (originalLimits.isEmpty()) {
       return hasPauseRate
           ? Optional.of(
               new Step(path, Action.LIFT_LIMIT, PauseQuotas.withHighestRate(currentQuota), true))
           : Optional.empty();
     }
-    return Optional.ofNullable(originalQuotas.get().quotasByPath().get(path))
+    return Optional.ofNullable(originalLimits.get().quotasByApiPath().get(path))
         .map(originalQuota ->
             new Step(
                 path, Action.REVERT, hasPauseRate ? originalQuota : currentQuota, hasPauseRate));
@@ -116,10 +119,10 @@ public record UnpausePlan(List<Step> steps) {
     List<String> unrevertedPaths = new ArrayList<>();
     List<String> unlimitedPaths = new ArrayList<>();
     for (Step step : steps) {
-      boolean isNeededToUnpause =
+      boolean isNeededForRetry =
           step.path().equals(RateLimits.CONFIG_PATH)
               || PauseQuotas.isAddedUnpauseQuota(step.path());
-      if (isNeededToUnpause && !unrevertedPaths.isEmpty()) {
+      if (isNeededForRetry && !unrevertedPaths.isEmpty()) {
         break;
       }
       if (IoSupplier.emptyOnPermanentFailure(() -> write(api, step, onDenial)).isEmpty()
@@ -143,7 +146,7 @@ public record UnpausePlan(List<Step> steps) {
       if (step.action() == Action.DELETE) {
         api.delete(step.path());
       } else {
-        RateLimits.writeQuota(api, step.path(), step.body());
+        RateLimits.writeWithQuotaFallback(api, step.path(), step.body());
       }
       return true;
     } catch (VaultException.PermissionDenied denial) {

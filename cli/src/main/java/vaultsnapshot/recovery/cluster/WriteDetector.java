@@ -53,7 +53,7 @@ public final class WriteDetector implements AutoCloseable {
   private static final Duration FAST_POLL_WINDOW = Duration.ofMillis(1_500);
 
   private final VaultSession session;
-  private final Poller serverTime;
+  private final PollTimer serverTimer;
   private final NavigableMap<Instant, MetricsInterval> intervals = new ConcurrentSkipListMap<>();
   private final Thread pollingThread = Thread.ofVirtual().unstarted(this::readUntilClosed);
   private volatile Instant countingSince = Instant.MAX;
@@ -76,15 +76,15 @@ public final class WriteDetector implements AutoCloseable {
   }
 
   /** The timer serves only to tell the active node's time and to sleep. See {@link ServerClock}. */
-  public WriteDetector(VaultSession session, Poller serverTime) {
+  public WriteDetector(VaultSession session, PollTimer serverTimer) {
     this.session = session;
-    this.serverTime = serverTime;
+    this.serverTimer = serverTimer;
   }
 
   /** Tries the counters out, which can take as long as one metrics interval. */
-  public static Optional<UnusableReason> findUnusableReason(VaultSession session, Poller serverTime)
-      throws InterruptedException {
-    try (WriteDetector detector = new WriteDetector(session, serverTime)) {
+  public static Optional<UnusableReason> findUnusableReason(
+      VaultSession session, PollTimer serverTimer) throws InterruptedException {
+    try (WriteDetector detector = new WriteDetector(session, serverTimer)) {
       // Unlike start(), don't wait for a new interval: earlier requests do no harm in this trial.
       detector.countingSince = detector.readAndStoreInterval().start();
       detector.sendTestRequests();
@@ -115,20 +115,20 @@ public final class WriteDetector implements AutoCloseable {
 
   private Instant awaitEndOfInterval(Duration pollDelayNearEnd)
       throws UnusableException, InterruptedException {
-    Instant lastPollAt = serverTime.clock().instant();
-    Instant deadline = lastPollAt.plus(NEW_INTERVAL_TIMEOUT);
-    Instant shownIntervalStart = readAndStoreInterval().start();
-    while (lastPollAt.isBefore(deadline)) {
-      Duration timeLeft = MetricsInterval.timeUntilNextInterval(serverTime.clock().instant());
+    Instant previousPollAt = serverTimer.clock().instant();
+    Instant deadline = previousPollAt.plus(NEW_INTERVAL_TIMEOUT);
+    Instant lastFinishedStart = readAndStoreInterval().start();
+    while (previousPollAt.isBefore(deadline)) {
+      Duration timeLeft = MetricsInterval.timeUntilNextInterval(serverTimer.clock().instant());
       boolean isNearBoundary =
           timeLeft.compareTo(FAST_POLL_WINDOW) < 0
               || MetricsInterval.LENGTH.minus(timeLeft).compareTo(FAST_POLL_WINDOW) < 0;
-      serverTime.sleeper().sleep(isNearBoundary ? pollDelayNearEnd : SLOW_POLL_DELAY);
-      Instant polledAt = serverTime.clock().instant();
-      if (readAndStoreInterval().start().isAfter(shownIntervalStart)) {
-        return lastPollAt;
+      serverTimer.sleeper().sleep(isNearBoundary ? pollDelayNearEnd : SLOW_POLL_DELAY);
+      Instant polledAt = serverTimer.clock().instant();
+      if (readAndStoreInterval().start().isAfter(lastFinishedStart)) {
+        return previousPollAt;
       }
-      lastPollAt = polledAt;
+      previousPollAt = polledAt;
     }
     throw new UnusableException(UnusableReason.INCOMPLETE);
   }
@@ -176,7 +176,7 @@ public final class WriteDetector implements AutoCloseable {
     LogicalApi api = LogicalApi.of(session, "").withTimeout(RESPONSE_TIMEOUT);
     try {
       new StatusApi(session.withTimeout(RESPONSE_TIMEOUT))
-          .readIfAllowed(VaultOperation.LOOK_UP_TOKEN);
+          .readUnlessRefused(VaultOperation.LOOK_UP_TOKEN);
       api.delete(ClientPause.RESTORE_MARKER_PATH);
       api.write(ClientPause.RESTORE_MARKER_PATH, Json.of("probe", 1));
       api.write(ClientPause.RESTORE_MARKER_PATH, Json.of("probe", 2));

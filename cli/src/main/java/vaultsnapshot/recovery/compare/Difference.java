@@ -73,7 +73,7 @@ public record Difference(
      * The cluster has a different item of this name: a recreated one, or a key with other versions.
      * Only {@link SideEffect#RECREATED} tells the user that it was recreated.
      */
-    RECREATED,
+    TREAT_AS_RECREATED,
     /** The write deletes the current entity or group, to make room for the snapshot's. */
     DELETES_CURRENT,
     /** A write through the API can't give the item its original ID, as a pause would. */
@@ -171,19 +171,19 @@ public record Difference(
   }
 
   /**
-   * Sets {@link WriteFlag#RECREATED}, and makes that the first remark too. If the state is {@code
-   * SAME}, there is no remark, and the caller must report it in {@link #omissions} instead.
+   * Sets {@link WriteFlag#TREAT_AS_RECREATED}, and makes that the first remark too. If the state is
+   * {@code SAME}, there is no remark, and the caller must report it in {@link #omissions} instead.
    */
   public Difference asRecreated() {
     if (state == State.SAME) {
-      return plusFlag(WriteFlag.RECREATED);
+      return plusFlag(WriteFlag.TREAT_AS_RECREATED);
     }
     return withComparison(
             state,
             liveValuesHash,
             fieldDiffs,
             concatDistinct(List.of(SideEffect.RECREATED.note()), remarks))
-        .plusFlag(WriteFlag.RECREATED);
+        .plusFlag(WriteFlag.TREAT_AS_RECREATED);
   }
 
   /** Hashes the live values that the write replaces, so that an edit after planning shows. */
@@ -217,7 +217,7 @@ public record Difference(
 
   public PlannedChange toPlannedChange(
       FullPath path, Optional<AccessChange> accessChange, boolean needsPause) {
-    boolean replacesData =
+    boolean mayLoseData =
         flags.contains(WriteFlag.REPLACES_HISTORY)
             || (!flags.contains(WriteFlag.KEEPS_HISTORY)
                 && action() != PlannedChange.Action.CREATE);
@@ -231,7 +231,7 @@ public record Difference(
             ? Optional.of(AccessChange.WITHOUT_DETAILS)
             : accessChange,
         needsPause,
-        replacesData,
+        mayLoseData,
         details.keptVersion,
         details.pathsToWrite.isEmpty() ? List.of(path) : details.pathsToWrite,
         WriteTimes.UNKNOWN,

@@ -51,29 +51,30 @@ final class ItemOverwrite {
   }
 
   Write plan() throws IOException {
-    List<String> lostCredentials = lostCredentials();
-    List<String> boundFields = revertsCredentials ? List.of() : fieldsBoundToPassword();
-    List<FieldDiff> settingDiffs = changedSettingsExcept(boundFields);
+    List<String> lostCredentials = credentialsLostSinceSnapshot();
+    List<String> keptAccountFields = revertsCredentials ? List.of() : accountFieldsToKeep();
+    List<FieldDiff> settingDiffs = changedSettingsExcept(keptAccountFields);
     if (revertsCredentials
         && ItemComparison.isTransitKeyRolledBack(
             oldItem.mainRecord().orElseThrow(), currentRecord)) {
       // The current key has only some of the old key's versions, so the write adds the others.
       Difference difference =
           overwriteDifference(settingDiffs, List.of(SideEffect.ADDS_KEY_VERSIONS.note()));
-      return new Write(difference.plusFlag(Difference.WriteFlag.RECREATED), recordsToWrite());
+      return new Write(
+          difference.plusFlag(Difference.WriteFlag.TREAT_AS_RECREATED), recordsToWrite());
     }
 
     boolean hasCredentials = !currentRecord.type().fieldRules().credentialFields().isEmpty();
     Write write =
         hasCredentials && !revertsCredentials
-            ? planOldSettings(settingDiffs, lostCredentials, boundFields)
+            ? planOldSettings(settingDiffs, lostCredentials, keptAccountFields)
             : planOldRecords(settingDiffs, lostCredentials);
     return comparison.isRecreated()
         ? new Write(write.difference().asRecreated(), write.records())
         : write;
   }
 
-  private List<String> lostCredentials() {
+  private List<String> credentialsLostSinceSnapshot() {
     List<String> lostNames = oldItem.credentialsLostIn(currentItem);
     if (lostNames.isEmpty() && revertsCredentials && haveCredentialsRotated()) {
       return List.of("key material");
@@ -81,12 +82,12 @@ final class ItemOverwrite {
     return lostNames;
   }
 
-  private List<FieldDiff> changedSettingsExcept(List<String> boundFields) {
-    List<String> boundNames = namesInPlan(boundFields);
+  private List<FieldDiff> changedSettingsExcept(List<String> keptAccountFields) {
+    List<String> keptNames = displayNames(keptAccountFields);
     Set<String> settingNames =
         comparison.nonCredentialChanges().stream()
             .map(FieldChange::name)
-            .filter(name -> !boundNames.contains(name))
+            .filter(name -> !keptNames.contains(name))
             .collect(Collectors.toSet());
     return FieldDiffs.between(
             currentRecord.type().fieldRules(), currentItem.fields(), oldItem.fields())
@@ -110,9 +111,9 @@ final class ItemOverwrite {
 
   /** Writes the old settings with the current credentials. Only an erased password is refilled. */
   private Write planOldSettings(
-      List<FieldDiff> settingDiffs, List<String> lostCredentials, List<String> boundFields)
+      List<FieldDiff> settingDiffs, List<String> lostCredentials, List<String> keptAccountFields)
       throws IOException {
-    JsonObject mainRecord = recordWithCurrentCredentials(boundFields);
+    JsonObject mainRecord = recordWithCurrentCredentials(keptAccountFields);
     FieldRules rules = currentRecord.type().fieldRules();
     List<String> refilledPasswords =
         rules.emptiedPasswordFields(oldItem.fields(), currentItem.fields()).stream()
@@ -131,10 +132,10 @@ final class ItemOverwrite {
     records.put(oldItem.parsedKey().storageKey(), RecordComparison.toBytes(mainRecord));
 
     Difference difference = overwriteDifference(settingDiffs, remarks).plusProblems(problems);
-    if (!boundFields.isEmpty()) {
+    if (!keptAccountFields.isEmpty()) {
       difference =
           difference.plusProblems(
-              List.of(ItemProblem.ACCOUNT_KEPT.noteWithValues(namesInPlan(boundFields))));
+              List.of(ItemProblem.ACCOUNT_KEPT.noteWithValues(displayNames(keptAccountFields))));
     }
     List<String> unrecoveredCredentials =
         lostCredentials.stream().filter(name -> !refilledPasswords.contains(name)).toList();
@@ -151,7 +152,7 @@ final class ItemOverwrite {
         records);
   }
 
-  private static List<String> namesInPlan(List<String> fields) {
+  private static List<String> displayNames(List<String> fields) {
     return fields.stream().map(FieldRules::displayName).toList();
   }
 
@@ -159,7 +160,7 @@ final class ItemOverwrite {
    * Returns the changed fields that must keep their current values, because the password that
    * belongs to them has changed too and is kept. Examples are a username, a URL and a certificate.
    */
-  private List<String> fieldsBoundToPassword() {
+  private List<String> accountFieldsToKeep() {
     FieldRules rules = oldItem.fieldRules();
     JsonObject old = oldItem.fields();
     JsonObject current = currentItem.fields();
@@ -223,11 +224,11 @@ final class ItemOverwrite {
     return remarks;
   }
 
-  private JsonObject recordWithCurrentCredentials(List<String> boundFields) {
+  private JsonObject recordWithCurrentCredentials(List<String> keptAccountFields) {
     FieldRules rules = oldItem.fieldRules();
     JsonObject fields = oldItem.fields().deepCopy();
     for (Collection<String> names :
-        List.of(rules.credentialFields(), rules.ignoredFields(), boundFields)) {
+        List.of(rules.credentialFields(), rules.ignoredFields(), keptAccountFields)) {
       FieldRules.copyFields(names, currentItem.fields().deepCopy(), fields);
     }
     FieldRules.copyFields(

@@ -45,8 +45,8 @@ public final class LostRestrictingEntities {
       Plan plan, SnapshotMounts olderMounts, SnapshotMounts currentMounts) throws IOException {
     LostRestrictingEntities finder = new LostRestrictingEntities(olderMounts, currentMounts);
     Set<FullPath> entities = new TreeSet<>();
-    for (Map.Entry<String, Set<String>> entry : finder.aliasKeysCreatedBy(plan).entrySet()) {
-      entities.addAll(finder.findIn(entry.getKey(), entry.getValue()));
+    for (Map.Entry<String, Set<String>> entry : finder.newAliasKeysByNamespace(plan).entrySet()) {
+      entities.addAll(finder.findInNamespace(entry.getKey(), entry.getValue()));
     }
     // The plan recovers these entities itself.
     plan.changes().forEach(change -> entities.remove(change.path()));
@@ -56,7 +56,7 @@ public final class LostRestrictingEntities {
   }
 
   /** An alias key names a login that the plan creates, as accessor/name or accessor/roleId. */
-  private Map<String, Set<String>> aliasKeysCreatedBy(Plan plan) throws IOException {
+  private Map<String, Set<String>> newAliasKeysByNamespace(Plan plan) throws IOException {
     Map<String, NamespacedMount> mountsByItemPath = new HashMap<>();
     for (PlannedChange change : plan.changes()) {
       if (change.action() == PlannedChange.Action.CREATE && change.accessChange().isPresent()) {
@@ -79,7 +79,8 @@ public final class LostRestrictingEntities {
     return aliasKeysByNamespace;
   }
 
-  private List<FullPath> findIn(String namespace, Set<String> aliasKeys) throws IOException {
+  private List<FullPath> findInNamespace(String namespace, Set<String> aliasKeys)
+      throws IOException {
     Set<String> keysWithoutEntity = new HashSet<>(aliasKeys);
     readIdentities(currentMounts, namespace).all().stream()
         .flatMap(LostRestrictingEntities::aliasKeysOf)

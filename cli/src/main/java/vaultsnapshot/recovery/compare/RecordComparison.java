@@ -132,7 +132,7 @@ public final class RecordComparison {
   }
 
   /** Renames the current item, a cryptographic key, so that it stays next to the recovered one. */
-  public RecordComparison withCurrentKeyRenamed(String newName, FullPath newPath)
+  public RecordComparison withCurrentItemRenamed(String newName, FullPath newPath)
       throws IOException {
     StoredItem current = currentItem.orElseThrow();
     String name = current.path().substring(current.path().lastIndexOf('/') + 1);
@@ -162,16 +162,18 @@ public final class RecordComparison {
     // different item, but gets no remark, because the user must not be told that it was recreated.
     boolean wasRecreated = write.difference().hasRemark(SideEffect.RECREATED);
     Difference difference =
-        wasRecreated ? rename.asRecreated() : rename.plusFlag(Difference.WriteFlag.RECREATED);
+        wasRecreated
+            ? rename.asRecreated()
+            : rename.plusFlag(Difference.WriteFlag.TREAT_AS_RECREATED);
     return new RecordComparison(this, new Write(difference, records));
   }
 
   /** A deleted item's leftovers are always rewritten: the server can delete them at any time. */
   public List<RecordChange> recordChanges(String path, String mountId) {
     Map<String, byte[]> now = currentItem.map(StoredItem::contentsByKey).orElse(Map.of());
-    Set<String> keys = new TreeSet<>(write.records().keySet());
-    keys.addAll(now.keySet());
-    return keys.stream()
+    Set<String> storageKeys = new TreeSet<>(write.records().keySet());
+    storageKeys.addAll(now.keySet());
+    return storageKeys.stream()
         .filter(key -> !existsInCluster() || !Arrays.equals(now.get(key), write.records().get(key)))
         .map(key ->
             new RecordChange(

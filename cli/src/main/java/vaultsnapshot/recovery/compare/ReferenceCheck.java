@@ -33,7 +33,7 @@ public final class ReferenceCheck {
 
   private final Set<String> createdIds = new HashSet<>();
   private final Set<String> removedIds = new HashSet<>();
-  private final Map<String, List<IdChanges>> changesByItem = new HashMap<>();
+  private final Map<String, List<IdChanges>> changesByPathOrId = new HashMap<>();
 
   private final Map<String, List<Note>> refusals = new TreeMap<>();
   private final Map<String, List<Note>> dangling = new TreeMap<>();
@@ -55,11 +55,12 @@ public final class ReferenceCheck {
     this.findOldItem = findOldItem;
     this.currentIds = currentIds;
 
-    changes.forEach((path, change) -> {
+    changes.forEach((pathOrId, change) -> {
       createdIds.addAll(change.createdIds);
       removedIds.addAll(change.removedIds);
-      Stream.concat(Stream.of(path), change.overwrittenIds.stream())
-          .forEach(key -> changesByItem.computeIfAbsent(key, _ -> new ArrayList<>()).add(change));
+      Stream.concat(Stream.of(pathOrId), change.overwrittenIds.stream())
+          .forEach(
+              key -> changesByPathOrId.computeIfAbsent(key, _ -> new ArrayList<>()).add(change));
     });
   }
 
@@ -94,7 +95,7 @@ public final class ReferenceCheck {
     return new Result(check.refusals, check.dangling, check.unchecked);
   }
 
-  private void checkGainedReferences(String path, IdChanges change)
+  private void checkGainedReferences(String pathOrId, IdChanges change)
       throws IOException, InterruptedException {
     Map<FullPath, IdentifiedItem> missing = new TreeMap<>();
     for (String id : change.gainedReferences) {
@@ -107,22 +108,23 @@ public final class ReferenceCheck {
       Optional<Boolean> targetExists =
           removedIds.contains(id) ? Optional.of(false) : currentIds.checkExists(id, oldItem);
       if (targetExists.isEmpty()) {
-        addNote(unchecked, path, OmissionReason.UNCHECKED_REFERENCE.noteAbout(target));
+        addNote(unchecked, pathOrId, OmissionReason.UNCHECKED_REFERENCE.noteAbout(target));
       } else if (!targetExists.get()) {
         missing.put(target, oldItem.get());
       }
     }
     if (!missing.isEmpty() && dropsWorkingReference(change)) {
       missing.forEach((target, oldItem) ->
-          addNote(refusals, path, ItemProblem.BREAKS_REFERENCE.noteAbout(target, oldItem.kind())));
+          addNote(
+              refusals, pathOrId, ItemProblem.BREAKS_REFERENCE.noteAbout(target, oldItem.kind())));
       return;
     }
     missing.forEach((target, oldItem) ->
-        addNote(dangling, path, ItemProblem.DEAD_REFERENCE.noteAbout(target, oldItem.kind())));
+        addNote(dangling, pathOrId, ItemProblem.DEAD_REFERENCE.noteAbout(target, oldItem.kind())));
   }
 
   /** Dependencies are items needed by name. That is their ID, so an overwrite never removes it. */
-  private void checkDependencies(String path, IdChanges change)
+  private void checkDependencies(String pathOrId, IdChanges change)
       throws IOException, InterruptedException {
     for (String id : new TreeSet<>(change.dependencyIds)) {
       Optional<IdentifiedItem> oldItem = findOldItem.apply(id);
@@ -132,9 +134,9 @@ public final class ReferenceCheck {
       FullPath target = new FullPath(oldItem.get().path());
       Optional<Boolean> targetExists = currentIds.checkExists(id, oldItem);
       if (targetExists.isEmpty()) {
-        addNote(unchecked, path, OmissionReason.UNCHECKED_REFERENCE.noteAbout(target));
+        addNote(unchecked, pathOrId, OmissionReason.UNCHECKED_REFERENCE.noteAbout(target));
       } else if (!targetExists.get()) {
-        addNote(dangling, path, ItemProblem.DEPENDENCY_MISSING.noteAbout(target));
+        addNote(dangling, pathOrId, ItemProblem.DEPENDENCY_MISSING.noteAbout(target));
       }
     }
   }
@@ -149,7 +151,7 @@ public final class ReferenceCheck {
     return false;
   }
 
-  private void checkRemovedIds(String path, IdChanges change) {
+  private void checkRemovedIds(String pathOrId, IdChanges change) {
     Set<FullPath> referrers = new TreeSet<>();
     for (String id : change.removedIds) {
       for (ItemIdLookup.Referrer referrer : currentIds.referrersOf(id)) {
@@ -162,16 +164,16 @@ public final class ReferenceCheck {
     }
     if (!referrers.isEmpty()) {
       // This replaces any refusal for the item's gained references.
-      refusals.put(path, List.of(ItemProblem.ID_IN_USE.noteAbout(referrers)));
+      refusals.put(pathOrId, List.of(ItemProblem.ID_IN_USE.noteAbout(referrers)));
     }
   }
 
-  private boolean dropsReference(String pathOrItemId, String id) {
-    return changesByItem.getOrDefault(pathOrItemId, List.of()).stream()
+  private boolean dropsReference(String pathOrId, String id) {
+    return changesByPathOrId.getOrDefault(pathOrId, List.of()).stream()
         .anyMatch(change -> change.droppedReferences.contains(id));
   }
 
-  private static void addNote(Map<String, List<Note>> notes, String path, Note note) {
-    notes.computeIfAbsent(path, _ -> new ArrayList<>()).add(note);
+  private static void addNote(Map<String, List<Note>> notes, String pathOrId, Note note) {
+    notes.computeIfAbsent(pathOrId, _ -> new ArrayList<>()).add(note);
   }
 }

@@ -11,16 +11,16 @@ import vaultsnapshot.core.errors.Failures;
 /** What the first bytes of a file say about it. No checksum covers them. */
 public sealed interface FileProbe {
   /** A snapshot with a usable start. Its tar header says when the server began to write it. */
-  record Snapshot(Instant time, long raftIndex, Set<String> nodes) implements FileProbe {}
+  record Snapshot(Instant takenAt, long raftIndex, Set<String> nodes) implements FileProbe {}
 
   /**
    * The file can't be used as a snapshot.
    *
    * @param problem a sentence that says why
    * @param mayContainSnapshot whether it may be a compressed, encrypted or corrupt snapshot
-   * @param startsLikeSnapshot whether it begins as a snapshot, as a truncated one does
+   * @param hasSnapshotFormat whether it begins as a snapshot, as a truncated one does
    */
-  record Unusable(String problem, boolean mayContainSnapshot, boolean startsLikeSnapshot)
+  record Unusable(String problem, boolean mayContainSnapshot, boolean hasSnapshotFormat)
       implements FileProbe {}
 
   /** Examines the first {@link OuterGzip#FORMAT_PROBE_BYTES} of a file, or all of a shorter one. */
@@ -31,8 +31,8 @@ public sealed interface FileProbe {
     if (format != FileFormat.SNAPSHOT) {
       return new Unusable(
           "It is %s.".formatted(format.description),
-          mayHoldSnapshot(archive),
-          /* startsLikeSnapshot= */ false);
+          looksWrappedOrEncrypted(archive),
+          /* hasSnapshotFormat= */ false);
     }
     try (ArchiveReader reader = new ArchiveReader(new ByteArrayInputStream(archive))) {
       return reader.takenAt().equals(Instant.EPOCH)
@@ -44,10 +44,10 @@ public sealed interface FileProbe {
   }
 
   private static Unusable unusableSnapshot(String problem) {
-    return new Unusable(problem, /* mayContainSnapshot= */ true, /* startsLikeSnapshot= */ true);
+    return new Unusable(problem, /* mayContainSnapshot= */ true, /* hasSnapshotFormat= */ true);
   }
 
-  private static boolean mayHoldSnapshot(byte[] firstBytes) {
+  private static boolean looksWrappedOrEncrypted(byte[] firstBytes) {
     FileFormat outerFormat = FileFormat.detect(firstBytes);
     FileFormat format =
         outerFormat == FileFormat.GZIP

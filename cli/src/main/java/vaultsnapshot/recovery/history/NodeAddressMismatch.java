@@ -11,8 +11,8 @@ import java.util.Optional;
 public record NodeAddressMismatch(HistoryFile tierSnapshot, HistoryFile earlierSnapshot) {
   /** Returns the mismatch if the file is in a tier folder and has one. Sends no request. */
   public static Optional<NodeAddressMismatch> find(
-      ReferenceSnapshots references, HistoryFile file) {
-    return references
+      TierComparison tierComparison, HistoryFile file) {
+    return tierComparison
         .findChoiceOutsideTiers(file)
         .filter(earlier ->
             !file.nodeAddresses().isEmpty()

@@ -37,7 +37,7 @@ public record SnapshotAtTime(
     // Runners-up may have been stored before the chosen file. mayMatchBetter() has an example.
     List<HistoryFile> runnersUp = new ArrayList<>(chosenAndCopies);
     runnersUp.removeIf(file -> file.sizeBytes() >= chosen.sizeBytes());
-    history.referenceSnapshots().findChoiceOutsideTiers(chosen).ifPresent(runnersUp::add);
+    history.tierComparison().findChoiceOutsideTiers(chosen).ifPresent(runnersUp::add);
 
     // Any higher number in a name is enough for a warning. Stopping a command needs more evidence:
     // that the numbers rise with time, and aren't reused.
@@ -57,7 +57,7 @@ public record SnapshotAtTime(
             .toList();
     List<HistoryFile> possiblyNewerFiles =
         skipped.stream()
-            .filter(SnapshotAtTime::mayBeLostBackup)
+            .filter(SnapshotAtTime::mayStopCommand)
             .filter(file -> mayMatchBetter(file, chosen, runnersUp, isSurelyLater, cutoff))
             .toList();
     return new SnapshotAtTime(chosen, skipped, possiblyNewerFiles);
@@ -119,7 +119,7 @@ public record SnapshotAtTime(
   }
 
   /** An empty file has no data. A misdated one fits any time, so it would stop every run. */
-  private static boolean mayBeLostBackup(HistoryFile skipped) {
+  private static boolean mayStopCommand(HistoryFile skipped) {
     return skipped.state() != HistoryFile.State.EMPTY
         && skipped.state() != HistoryFile.State.MISDATED
         && !skipped.hasWarningOnlyProblem();

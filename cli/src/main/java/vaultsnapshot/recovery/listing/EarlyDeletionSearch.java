@@ -43,7 +43,7 @@ public record EarlyDeletionSearch(SnapshotCatalog catalog) {
    * Like {@link #find}, but only for matching snapshots that are still missing. Leaves out misdated
    * ones, whose names have a future time, because the audit tells users to delete those.
    */
-  public List<String> findStillMissing(Predicate<SnapshotName> filter)
+  public List<String> findStillDeleted(Predicate<SnapshotName> filter)
       throws IOException, InterruptedException {
     Map<SnapshotName, DeletedObject> deleted =
         new DeletionFinder(catalog).listDeletedExceptMisdated();

@@ -86,13 +86,13 @@ public record NewestSnapshotFinder(SnapshotCatalog catalog, Consumer<String> not
           "\n  " + name.key() + " from " + ObjectMetadata.describeCluster(object.get());
       object.get().clusterId().ifPresent(id -> summaryByCluster.putIfAbsent(id, summary));
     }
-    warnIfOlderElseThrow(refusals, newestTime);
+    skipOlderRefusedOrThrow(refusals, newestTime);
     // A gateway can send a 404 too, so only a new listing shows that the snapshot is gone.
     if (newest.isEmpty() && !notFound.isEmpty() && catalog.isStillListed(notFound.getFirst())) {
       throw new ExplainedException(
           notFound.getFirst().key() + ": " + SnapshotCatalog.LISTED_BUT_404_MESSAGE);
     }
-    newest.ifPresent(choice -> warnIfNewer(notFound, choice));
+    newest.ifPresent(choice -> warnIfNewerNotFound(notFound, choice));
     if (summaryByCluster.size() > 1) {
       noteSink.accept(
           "This S3 prefix has snapshots from %s different cluster IDs, which is normal after a rebuild. Using the newest snapshot, %s. To use another cluster's data, specify its snapshot. The newest snapshot of each cluster:%s"
@@ -104,7 +104,7 @@ public record NewestSnapshotFinder(SnapshotCatalog catalog, Consumer<String> not
     return newest;
   }
 
-  private void warnIfOlderElseThrow(
+  private void skipOlderRefusedOrThrow(
       Map<ListedSnapshot, BucketException> refusals, Instant choiceTime) throws BucketException {
     for (Map.Entry<ListedSnapshot, BucketException> each : refusals.entrySet()) {
       if (!each.getKey().wasCertainlyTakenBefore(choiceTime)) {
@@ -120,7 +120,7 @@ public record NewestSnapshotFinder(SnapshotCatalog catalog, Consumer<String> not
     }
   }
 
-  private void warnIfNewer(List<SnapshotName> notFound, SnapshotName choice) {
+  private void warnIfNewerNotFound(List<SnapshotName> notFound, SnapshotName choice) {
     List<String> newerKeys =
         notFound.stream()
             .filter(name -> SnapshotName.OLDEST_FIRST.compare(name, choice) > 0)

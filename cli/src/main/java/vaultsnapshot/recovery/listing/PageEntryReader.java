@@ -76,7 +76,8 @@ record PageEntryReader(
     return refusal.status() == 403 ? "access denied" : "refused by S3";
   }
 
-  Optional<StoredFacts> readFacts(ListedSnapshot listed) throws IOException, InterruptedException {
+  Optional<StoredFacts> readFactsUnlessDeleted(ListedSnapshot listed)
+      throws IOException, InterruptedException {
     SnapshotName name = listed.name();
     try {
       Optional<BucketObject> storedObject = catalog.headWithChecksum(name);
@@ -163,8 +164,8 @@ record PageEntryReader(
     // it is when a backup may tag it, or after a failed read, the longest tier's end.
     Instant expiryTime =
         period.isExpiryTag(tag)
-            ? RetentionTag.expiryTimeOf(period.expiryTag(), storedAt, expiry.days())
-            : expiry.readExpiryTimeOrLatest(period, tag);
+            ? RetentionTag.keptUntil(period.expiryTag(), storedAt, expiry.days())
+            : expiry.readEffectiveEndOrLatest(period, tag);
     boolean expires =
         Duration.between(storedAt, expiryTime).toDays() < RetentionDays.FOREVER.longestDays();
     if (expires) {

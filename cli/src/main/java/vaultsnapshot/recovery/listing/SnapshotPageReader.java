@@ -58,16 +58,16 @@ public record SnapshotPageReader(
     Optional<String> nextPageKey =
         remaining.stream().skip(pageSize).findFirst().map(each -> each.name().key());
 
-    RetentionSetting setting = matching.isEmpty() ? RetentionSetting.NONE : readSetting(listing);
+    RetentionLookup lookup = matching.isEmpty() ? RetentionLookup.ABSENT : lookUpRetention(listing);
     SnapshotExpiry expiry =
-        new SnapshotExpiry(catalog, listing, setting.days().orElse(RetentionDays.FOREVER));
+        new SnapshotExpiry(catalog, listing, lookup.days().orElse(RetentionDays.FOREVER));
     PageEntryReader entryReader =
-        new PageEntryReader(catalog, expiry, readLastAudit(listing), setting.textIfNoExpiry());
+        new PageEntryReader(catalog, expiry, readLastAudit(listing), lookup.textIfNoExpiry());
 
     List<SnapshotPage.Entry> entries = new ArrayList<>();
     Map<ListedSnapshot, ExplainedException> failures = new LinkedHashMap<>();
     for (ListedSnapshot listed : page) {
-      Optional<StoredFacts> facts = entryReader.readFacts(listed);
+      Optional<StoredFacts> facts = entryReader.readFactsUnlessDeleted(listed);
       if (facts.isPresent()) {
         entries.add(entryReader.readEntry(listed, facts.get()));
         facts.get().failure().ifPresent(failure -> failures.put(listed, failure));
@@ -84,7 +84,7 @@ public record SnapshotPageReader(
         matching.size(),
         entries,
         nextPageKey,
-        earliestExpiries(listing, setting),
+        earliestExpiries(listing, lookup),
         newestError);
   }
 
@@ -97,21 +97,21 @@ public record SnapshotPageReader(
   }
 
   /** The RetentionDays found, if any, and the text to show for a snapshot with no expiry time. */
-  private record RetentionSetting(Optional<RetentionDays> days, String textIfNoExpiry) {
-    static final RetentionSetting NONE = of(Optional.empty());
-    static final RetentionSetting UNREADABLE =
-        new RetentionSetting(Optional.empty(), PageEntryReader.UNKNOWN_RETENTION);
+  private record RetentionLookup(Optional<RetentionDays> days, String textIfNoExpiry) {
+    static final RetentionLookup ABSENT = of(Optional.empty());
+    static final RetentionLookup UNREADABLE =
+        new RetentionLookup(Optional.empty(), PageEntryReader.UNKNOWN_RETENTION);
 
-    static RetentionSetting of(Optional<RetentionDays> days) {
-      return new RetentionSetting(days, RetentionTag.KEEP_FOREVER_VALUE);
+    static RetentionLookup of(Optional<RetentionDays> days) {
+      return new RetentionLookup(days, RetentionTag.KEEP_FOREVER_VALUE);
     }
   }
 
-  private RetentionSetting readSetting(SnapshotListing listing)
+  private RetentionLookup lookUpRetention(SnapshotListing listing)
       throws IOException, InterruptedException {
-    IoSupplier<RetentionSetting> readTask =
-        () -> RetentionSetting.of(new MetadataReader(catalog).readNewestRetentionDays(listing));
-    return IoSupplier.emptyOnPermanentFailure(readTask).orElse(RetentionSetting.UNREADABLE);
+    IoSupplier<RetentionLookup> readTask =
+        () -> RetentionLookup.of(new MetadataReader(catalog).readNewestRetentionDays(listing));
+    return IoSupplier.emptyOnPermanentFailure(readTask).orElse(RetentionLookup.UNREADABLE);
   }
 
   private Optional<LastAudit> readLastAudit(SnapshotListing listing)
@@ -141,7 +141,7 @@ public record SnapshotPageReader(
       Optional<ExplainedException> failure =
           page.contains(newest)
               ? Optional.ofNullable(pageFailures.get(newest))
-              : entryReader.readFacts(newest).flatMap(StoredFacts::failure);
+              : entryReader.readFactsUnlessDeleted(newest).flatMap(StoredFacts::failure);
       if (failure.isPresent()) {
         return failure;
       }
@@ -150,8 +150,8 @@ public record SnapshotPageReader(
   }
 
   private static Map<String, Instant> earliestExpiries(
-      SnapshotListing listing, RetentionSetting setting) {
-    return setting.days().stream()
+      SnapshotListing listing, RetentionLookup lookup) {
+    return lookup.days().stream()
         .flatMap(days -> Retention.minimumPeriodsOf(listing.snapshots(), days).stream())
         .collect(Collectors.toMap(period -> period.snapshotName().key(), RetentionPeriod::end));
   }

@@ -132,8 +132,8 @@ final class AliasMerge {
         || replacesUnusableAlias(added)) {
       return;
     }
-    if (isMethodExcluded(added)) {
-      reportMethodLeftOut(added);
+    if (isAuthMethodExcluded(added)) {
+      reportAuthMethodLeftOut(added);
     } else if (added.isSame(now)) {
       idsToRemove.add(added.id());
     } else {
@@ -154,7 +154,7 @@ final class AliasMerge {
     if (old.isSame(after) || old.isSame(nowById.get(old.id())) || !isChangeSelected(old, after)) {
       return false;
     }
-    return stillHasIncidentsEdit(old) || !isRepairedByHand(old);
+    return stillHasIncidentsEdit(old) || !hasOwnerGainedEqualAlias(old);
   }
 
   private boolean stillHasIncidentsEdit(OwnedAlias old) {
@@ -171,8 +171,8 @@ final class AliasMerge {
     OwnedAlias now = nowById.get(old.id());
     if (draft.merged(ownerId).isEmpty()) {
       removeFromNewOwnerOrReport(old);
-    } else if (isMethodExcluded(old) || !willHaveAuthMethod(old)) {
-      reportMethodLeftOut(old);
+    } else if (isAuthMethodExcluded(old) || !willHaveAuthMethod(old)) {
+      reportAuthMethodLeftOut(old);
     } else if (wasChangedAfterIncident(old)) {
       draft.addSkipNote(ownerId, MergeSkipReason.EDITED_LATER, List.of("aliases"));
     } else if (now == null) {
@@ -186,7 +186,7 @@ final class AliasMerge {
     if (afterById.containsKey(old.id())) {
       return !stillHasIncidentsEdit(old);
     }
-    return nowById.containsKey(old.id()) || wasSuccessorDeleted(old);
+    return nowById.containsKey(old.id()) || wasRecreatedThenDeleted(old);
   }
 
   private void revertExistingOrReport(OwnedAlias old, OwnedAlias now) {
@@ -226,7 +226,7 @@ final class AliasMerge {
     }
   }
 
-  private boolean wasSuccessorDeleted(OwnedAlias old) {
+  private boolean wasRecreatedThenDeleted(OwnedAlias old) {
     return draft.after.get(old.owner().id()).stream()
         .flatMap(owner -> owner.aliases().stream())
         .anyMatch(alias ->
@@ -238,7 +238,7 @@ final class AliasMerge {
   /** An alias that the incident moved is selected through either its old or its new owner. */
   private boolean isChangeSelected(OwnedAlias old, @Nullable OwnedAlias after) {
     if (!draft.options.overwritesExisting()) {
-      return isSelected(old) && needsNoOverwrite(old);
+      return isSelected(old) && isDeletionToRecover(old);
     }
     boolean isSelected =
         isSelected(old)
@@ -248,7 +248,7 @@ final class AliasMerge {
   }
 
   /** An alias is recovered with its deleted owner, or on its own if its auth method is local. */
-  private boolean needsNoOverwrite(OwnedAlias old) {
+  private boolean isDeletionToRecover(OwnedAlias old) {
     String owner = old.owner().id();
     if (draft.wasDeletedByIncident(owner)) {
       return draft.merged(owner).isPresent();
@@ -258,13 +258,13 @@ final class AliasMerge {
   }
 
   private boolean belongsToSelectedDeletedMethod(OwnedAlias old) {
-    return methodOf(old)
+    return authMethodOf(old)
         .filter(method -> inputs.after.activeMount(method.uuid()).isEmpty())
         .filter(method -> selection.selects(ItemRef.of(method.uuid(), method.path())))
         .isPresent();
   }
 
-  private boolean isRepairedByHand(OwnedAlias old) {
+  private boolean hasOwnerGainedEqualAlias(OwnedAlias old) {
     return draft.now.get(old.owner().id()).stream()
         .flatMap(owner -> owner.aliases().stream())
         .anyMatch(
@@ -298,7 +298,7 @@ final class AliasMerge {
     draft.addSkipNote(
         old.owner().id(),
         MergeSkipReason.ALIAS_TAKEN,
-        List.of(draft.currentPathOf(conflict.owner().id()), methodPathOf(conflict)));
+        List.of(draft.currentPathOf(conflict.owner().id()), authMethodPathOf(conflict)));
   }
 
   /** {@link #dropConflictingReverts} has left only conflicts with aliases that may be removed. */
@@ -307,7 +307,7 @@ final class AliasMerge {
     for (OwnedAlias old : aliasesToRevert.values()) {
       for (OwnedAlias conflicting : remaining.conflictsWith(old)) {
         if (isUntouchedLoginEntity(conflicting.owner())) {
-          draft.removeSuccessor(conflicting.owner().id(), old.owner().id());
+          draft.removeInFavorOf(conflicting.owner().id(), old.owner().id());
         } else {
           idsToRemove.add(conflicting.id());
         }
@@ -381,33 +381,35 @@ final class AliasMerge {
         && !entity.isDisabled()
         && entity.mfaMethodIds().isEmpty()
         && entity.aliases().size() == 1
-        && draft.now.groupsReferencing(entity).isEmpty();
+        && draft.now.groupsWithMemberOrParent(entity).isEmpty();
   }
 
-  private void reportMethodLeftOut(OwnedAlias owned) {
+  private void reportAuthMethodLeftOut(OwnedAlias owned) {
     draft.addSkipNote(
-        owned.owner().id(), MergeSkipReason.LINK_LEFT_OUT, List.of(methodPathOf(owned)));
+        owned.owner().id(), MergeSkipReason.LINK_LEFT_OUT, List.of(authMethodPathOf(owned)));
   }
 
-  private String methodPathOf(OwnedAlias owned) {
-    return methodOf(owned).map(found -> found.path().text()).orElse(owned.alias().mountAccessor());
+  private String authMethodPathOf(OwnedAlias owned) {
+    return authMethodOf(owned)
+        .map(found -> found.path().text())
+        .orElse(owned.alias().mountAccessor());
   }
 
-  private boolean isMethodExcluded(OwnedAlias owned) {
-    return methodOf(owned)
+  private boolean isAuthMethodExcluded(OwnedAlias owned) {
+    return authMethodOf(owned)
         .filter(method -> selection.mustNotWrite(ItemRef.of(method.uuid(), method.path())))
         .isPresent();
   }
 
   private boolean willHaveAuthMethod(OwnedAlias owned) {
-    return methodOf(owned)
+    return authMethodOf(owned)
         .map(MountState::uuid)
         .filter(
             uuid -> recoveredMountUuids.contains(uuid) || inputs.now.activeMount(uuid).isPresent())
         .isPresent();
   }
 
-  private Optional<MountState> methodOf(OwnedAlias owned) {
+  private Optional<MountState> authMethodOf(OwnedAlias owned) {
     return Optional.ofNullable(authMethodsByAccessor.get(owned.alias().mountAccessor()));
   }
 

@@ -44,7 +44,7 @@ public final class CaRecords {
   }
 
   /** Returns the mount's prefix plus the raw certificate or key, which survive a reimport. */
-  public static Optional<String> materialIdOf(StoredItem item) {
+  public static Optional<String> keyMaterialOf(StoredItem item) {
     if (!item.parsedKey().type().holdsKeyMaterial()
         || !item.parsedKey().type().format().isStoredById()) {
       return Optional.empty();
@@ -58,7 +58,7 @@ public final class CaRecords {
   }
 
   public static boolean haveSameKeyMaterial(StoredItem one, StoredItem other) {
-    return materialIdOf(one).isPresent() && materialIdOf(one).equals(materialIdOf(other));
+    return keyMaterialOf(one).isPresent() && keyMaterialOf(one).equals(keyMaterialOf(other));
   }
 
   /**

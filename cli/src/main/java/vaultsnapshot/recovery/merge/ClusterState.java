@@ -14,8 +14,8 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * @param mounts the mounts, by UUID
  * @param namespaces the paths of all namespaces except the root, by storage prefix
  * @param items roles, users, keys, policies and the like, by item ID
- * @param customFormatItems the items with a special storage format, such as the autopilot settings
- *     and audit devices, by item ID
+ * @param settingsAndSystemItems the items with a special storage format, such as the autopilot
+ *     settings and audit devices, by item ID
  * @param secrets the KV secrets, by item ID
  * @param identities each namespace's entities and groups, by the storage prefix of its {@code
  *     identity/} mount
@@ -26,14 +26,14 @@ public record ClusterState(
     Map<String, MountState> mounts,
     Map<String, FullPath> namespaces,
     Map<String, StoredItem> items,
-    Map<String, ItemRecord> customFormatItems,
+    Map<String, ItemRecord> settingsAndSystemItems,
     Map<String, SecretState> secrets,
     Map<String, IdentityStore> identities,
     Map<String, FullPath> quotaTargets) {
 
-  public ClusterState withSecrets(Map<String, SecretState> changed) {
+  public ClusterState withSecrets(Map<String, SecretState> replacement) {
     return new ClusterState(
-        mounts, namespaces, items, customFormatItems, changed, identities, quotaTargets);
+        mounts, namespaces, items, settingsAndSystemItems, replacement, identities, quotaTargets);
   }
 
   /** Returns empty for a tainted mount too, which the server has begun to disable. */
@@ -55,8 +55,8 @@ public record ClusterState(
     return Optional.ofNullable(items.get(id));
   }
 
-  Optional<ItemRecord> customFormatItem(String id) {
-    return Optional.ofNullable(customFormatItems.get(id));
+  Optional<ItemRecord> settingsOrSystemItem(String id) {
+    return Optional.ofNullable(settingsAndSystemItems.get(id));
   }
 
   Optional<SecretState> secret(String id) {

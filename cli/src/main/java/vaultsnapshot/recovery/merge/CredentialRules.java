@@ -29,12 +29,12 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
         : old.credentialsLostIn(later);
   }
 
-  List<String> lostAndStillMissing(StoredItem old, StoredItem after, StoredItem now) {
+  List<String> stillLostSinceIncident(StoredItem old, StoredItem after, StoredItem now) {
     return lostBetween(old, now).stream().filter(lostBetween(old, after)::contains).toList();
   }
 
   /** True if they may be reverted, and the edit lost some or changed their username or URL. */
-  boolean revertsCredentialsOfEdit(ItemRef item, StoredItem old, StoredItem after, StoredItem now) {
+  boolean shouldRevertCredentials(ItemRef item, StoredItem old, StoredItem after, StoredItem now) {
     boolean wasAccountEdited =
         old.fieldRules().credentialGroups().stream()
             .anyMatch(group -> differ(group.accountFields(), old, after));
@@ -56,7 +56,7 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
 
   boolean mayRevertCredentials(ItemRef item, StoredItem after, StoredItem now) {
     return selection.wantsOldCredentials(item)
-        && mode.mayReplaceCredentials(wouldLoseNewerCredentials(after, now));
+        && mode.allowsOldCredentials(wouldLoseNewerCredentials(after, now));
   }
 
   /** A <i>successor</i> is the item that the incident created in place of a deleted one. */
@@ -67,7 +67,7 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
     // Key material needs no --old-credentials, because a replaced key isn't lost: it is renamed to
     // NAME-replaced. The undo command that a run prints therefore lacks that option.
     return old.parsedKey().type().holdsKeyMaterial()
-        ? mode.mayReplaceCredentials(/* wouldLoseNewer= */ false)
+        ? mode.allowsOldCredentials(/* wouldLoseNewer= */ false)
         : mayRevertCredentials(item, successor, now);
   }
 
@@ -75,7 +75,7 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
    * Returns whether a user or role still has a password or ID that the run changed. Vault's own
    * account, such as an LDAP bind password, doesn't count, because it lets nobody log in.
    */
-  boolean stillHasEditedCredential(StoredItem old, StoredItem after, StoredItem now) {
+  boolean stillHasRevivedCredential(StoredItem old, StoredItem after, StoredItem now) {
     Set<String> fields = new HashSet<>(old.fieldRules().credentialFields());
     old.fieldRules()
         .credentialGroups()

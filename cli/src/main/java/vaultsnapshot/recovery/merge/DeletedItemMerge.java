@@ -19,29 +19,29 @@ final class DeletedItemMerge {
   private final UndoSelection selection;
   private final CredentialRules credentialRules;
   private final SuccessorFinder afterFinder;
-  private final SuccessorFinder currentFinder;
+  private final SuccessorFinder nowFinder;
 
   DeletedItemMerge(MergeInputs inputs, UndoSelection selection) {
     this.inputs = inputs;
     this.selection = selection;
     this.credentialRules = new CredentialRules(inputs.mode, selection);
     this.afterFinder = new SuccessorFinder(inputs.before.items(), inputs.after.items());
-    this.currentFinder = new SuccessorFinder(inputs.before.items(), inputs.now.items());
+    this.nowFinder = new SuccessorFinder(inputs.before.items(), inputs.now.items());
   }
 
   MergeResult merge(ItemRef item, NamespacedMount mount, StoredItem old) {
     Optional<StoredItem> successor = afterFinder.findSelfOrSuccessor(old);
-    Optional<StoredItem> now = currentFinder.findSelfOrSuccessor(old);
+    Optional<StoredItem> now = nowFinder.findSelfOrSuccessor(old);
     if (now.isEmpty()) {
       // If somebody has deleted the successor too, the item is no longer needed.
       return successor.isPresent()
           ? MergeResult.ofUnreverted(item, MergeSkipReason.DELETED_LATER)
           : wholeItemWrite(item, mount, now, old);
     }
-    if (old.isSameInstanceAs(now.get())) {
+    if (old.mayBeSameInstanceAs(now.get())) {
       return mergeWithReappearedItem(item, mount, old, now.get());
     }
-    if (successor.isPresent() && successor.get().isSameInstanceAs(now.get())) {
+    if (successor.isPresent() && successor.get().mayBeSameInstanceAs(now.get())) {
       return mergeWithSuccessor(item, mount, old, successor.get(), now.get());
     }
     // The current item was created after the incident, so it is later work.
@@ -93,10 +93,10 @@ final class DeletedItemMerge {
     }
     List<String> lostCredentials = credentialRules.lostBetween(old, now);
     // The item reappeared after the incident, so its credentials are always newer than that.
-    boolean mayRevertCredentials =
+    boolean mayRevert =
         selection.wantsOldCredentials(item)
-            && inputs.mode.mayReplaceCredentials(/* wouldLoseNewer= */ true);
-    if (mayRevertCredentials && !lostCredentials.isEmpty()) {
+            && inputs.mode.allowsOldCredentials(/* wouldLoseNewer= */ true);
+    if (mayRevert && !lostCredentials.isEmpty()) {
       return wholeItemWrite(item, mount, Optional.of(now), old);
     }
     return MergeResult.NOTHING.withUnrevertedIfAny(

@@ -46,11 +46,11 @@ final class EditedItemMerge {
   MergeResult merge(ItemRef item, NamespacedMount mount, StoredItem old, StoredItem after) {
     return old.parsedKey().isTransitKey()
         ? revertEditOfTransitKey(item, mount, old, after)
-        : revertEdit(item, mount, withoutLaterRevokedIds(old, after), after);
+        : revertEdit(item, mount, withoutRevokedSecretIds(old, after), after);
   }
 
   /** Secret IDs that disappeared after the incident were revoked on purpose or used up. */
-  private StoredItem withoutLaterRevokedIds(StoredItem old, StoredItem after) {
+  private StoredItem withoutRevokedSecretIds(StoredItem old, StoredItem after) {
     Set<String> revokedKeys = new HashSet<>(CredentialRules.secretIdStorageKeys(after));
     inputs.now.item(old.id()).ifPresent(now -> revokedKeys.removeAll(now.contentsByKey().keySet()));
     return old.withoutSecretIds(revokedKeys);
@@ -59,7 +59,7 @@ final class EditedItemMerge {
   /** Trimmed versions aren't recovered: nothing proves that they belong to the current key. */
   private MergeResult revertEditOfTransitKey(
       ItemRef item, NamespacedMount mount, StoredItem old, StoredItem after) {
-    Optional<StoredItem> now = inputs.now.item(old.id()).filter(old::isSameInstanceAs);
+    Optional<StoredItem> now = inputs.now.item(old.id()).filter(old::mayBeSameInstanceAs);
     long oldestVersion = now.map(TransitVersions::oldestStoredVersion).orElse(1L);
     boolean revertsWholeKey =
         selection.wantsOldCredentials(item) && !credentialRules.lostBetween(old, after).isEmpty();
@@ -92,7 +92,7 @@ final class EditedItemMerge {
   private MergeResult revertEdit(
       ItemRef item, NamespacedMount mount, StoredItem old, StoredItem after) {
     Optional<StoredItem> now = inputs.now.item(old.id());
-    if (now.filter(old::isSameInstanceAs).isEmpty()) {
+    if (now.filter(old::mayBeSameInstanceAs).isEmpty()) {
       return isSameExceptCredentials(old, after)
           ? MergeResult.NOTHING
           : MergeResult.ofUnreverted(
@@ -112,7 +112,7 @@ final class EditedItemMerge {
   /** Refuses a result that would reopen access. */
   private MergeResult mergeFieldsAndCredentials(
       ItemRef item, NamespacedMount mount, StoredItem old, StoredItem after, StoredItem now) {
-    boolean revertsCredentials = credentialRules.revertsCredentialsOfEdit(item, old, after, now);
+    boolean revertsCredentials = credentialRules.shouldRevertCredentials(item, old, after, now);
     FieldMerge.Result merged =
         old.parsedKey().belongsToAuthMethod()
             ? FieldMerge.mergeAuthItem(
@@ -133,11 +133,11 @@ final class EditedItemMerge {
         return MergeResult.NOTHING.withUnrevertedIfAny(
             item, MergeSkipReason.BOUND_TO_REVIVED_SECRET_IDS, revivedIds);
       }
-      if (!revertsCredentials && credentialRules.stillHasEditedCredential(old, after, now)) {
+      if (!revertsCredentials && credentialRules.stillHasRevivedCredential(old, after, now)) {
         return MergeResult.ofUnreverted(item, MergeSkipReason.BOUND_TO_RUN_CREDENTIALS);
       }
     }
-    List<String> lostCredentials = credentialRules.lostAndStillMissing(old, after, now);
+    List<String> lostCredentials = credentialRules.stillLostSinceIncident(old, after, now);
     return planWrite(item, mount, old, now, merged, revertsCredentials, lostCredentials);
   }
 
@@ -166,10 +166,10 @@ final class EditedItemMerge {
     // Report the lost credentials that aren't written back. Both lists hold display names.
     List<String> writtenFields =
         MergeResult.displayNames(old.fieldRules().differingFields(merged.fields(), now.fields()));
-    List<String> unreverted =
+    List<String> stillLost =
         lostCredentials.stream().filter(name -> !writtenFields.contains(name)).toList();
     return MergeResult.ofFieldMerge(item, merged, write)
-        .withUnrevertedIfAny(item, credentialRules.keptCredentialsReason(old), unreverted);
+        .withUnrevertedIfAny(item, credentialRules.keptCredentialsReason(old), stillLost);
   }
 
   private static Set<String> serialsIn(JsonObject revocationList) {

@@ -151,13 +151,13 @@ public final class FieldMerge {
       JsonObject now,
       boolean revertsCredentials) {
     FieldMerge fieldMerge = new FieldMerge(rules, before, after, now, "token_policies");
-    return fieldMerge.run(revertsCredentials).result(before, now);
+    return fieldMerge.run(revertsCredentials).toStoredResult(before, now);
   }
 
   static Result mergeIdentity(
       FieldRules rules, JsonObject before, JsonObject after, JsonObject now) {
     FieldMerge fieldMerge = new FieldMerge(rules, before, after, now, "policies");
-    return fieldMerge.run(/* revertsCredentials= */ false).result(before, now);
+    return fieldMerge.run(/* revertsCredentials= */ false).toStoredResult(before, now);
   }
 
   /** Merges a user, role or auth method. Its policies are reverted only with its other settings. */
@@ -169,7 +169,7 @@ public final class FieldMerge {
       boolean revertsCredentials) {
     FieldMerge fieldMerge = new FieldMerge(rules, before, after, now, "token_policies");
     fieldMerge.run(revertsCredentials).skipUnsafePolicyRevert();
-    return fieldMerge.result(before, now);
+    return fieldMerge.toStoredResult(before, now);
   }
 
   private FieldMerge run(boolean revertsCredentials) {
@@ -326,7 +326,7 @@ public final class FieldMerge {
     return fields;
   }
 
-  private Result result(JsonObject storedBefore, JsonObject storedNow) {
+  private Result toStoredResult(JsonObject storedBefore, JsonObject storedNow) {
     Set<String> allFields = new TreeSet<>(merged.keySet());
     allFields.addAll(now.keySet());
     List<String> changedFields = rules.differingFields(allFields, merged, now);

@@ -73,7 +73,7 @@ final class IdentityDraft {
     return recreatedIds.contains(id);
   }
 
-  Optional<Identity> holderOfOldName(String id) {
+  Optional<Identity> otherHolderOfOldName(String id) {
     Identity old = before.get(id).orElseThrow();
     return now.findWithSameName(old)
         .flatMap(other -> merged(other.id()))
@@ -123,13 +123,13 @@ final class IdentityDraft {
             .withParentIds(group.parentIds().stream().filter(id -> !ids.contains(id)).toList());
   }
 
-  void removeSuccessor(String successorId, String originalId) {
-    changedIdentities.put(successorId, Optional.empty());
-    originalIdByRemovedId.put(successorId, originalId);
+  void removeInFavorOf(String removedId, String originalId) {
+    changedIdentities.put(removedId, Optional.empty());
+    originalIdByRemovedId.put(removedId, originalId);
   }
 
   /** Gives up recovering a deleted entity or group. What was reported about it stays. */
-  void discardChanges(String id) {
+  void cancelRecovery(String id) {
     changedIdentities.remove(id);
     idsToRevertMfa.remove(id);
   }
@@ -184,7 +184,7 @@ final class IdentityDraft {
       boolean isUnchanged =
           current.isPresent()
               && target.isPresent()
-              && current.get().changesFrom(target.get()).isSame();
+              && current.get().changesNeededIn(target.get()).isSame();
       if (!isUnchanged) {
         // A removal is listed under the path of the original that takes its place.
         ItemRef item = ItemRef.of(id, itemRefOf(originalIdByRemovedId.getOrDefault(id, id)).path());

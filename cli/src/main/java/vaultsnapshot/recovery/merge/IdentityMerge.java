@@ -60,9 +60,9 @@ public final class IdentityMerge {
       IdentityMergeOptions options,
       Set<String> recoveredMountUuids,
       DenyPolicies denyPolicies) {
-    IdentityDraft originals = new IdentityDraft(inputs, mount, options, Map.of());
+    IdentityDraft initialDraft = new IdentityDraft(inputs, mount, options, Map.of());
     Map<String, String> recreatedIds =
-        findRecreatedIds(inputs, originals, originals.now, selection);
+        findRecreatedIds(inputs, initialDraft, initialDraft.now, selection);
     while (true) {
       IdentityDraft draft = new IdentityDraft(inputs, mount, options, Map.copyOf(recreatedIds));
       Predicate<PolicyName> hasDenyRule = policy -> denyPolicies.contains(mount.mount(), policy);
@@ -80,7 +80,7 @@ public final class IdentityMerge {
       // with the same name. Merge again in that case, or the copy would get the original's
       // memberships only in the next run.
       int previousCount = recreatedIds.size();
-      findRecreatedIds(inputs, originals, merged.identitiesAfterMerge(), selection)
+      findRecreatedIds(inputs, initialDraft, merged.identitiesAfterMerge(), selection)
           .forEach(recreatedIds::putIfAbsent);
       if (recreatedIds.size() == previousCount) {
         return merged;
@@ -102,8 +102,11 @@ public final class IdentityMerge {
    * recovered with its own ID.
    */
   private static Map<String, String> findRecreatedIds(
-      MergeInputs inputs, IdentityDraft originals, IdentityStore current, UndoSelection selection) {
-    IdentityMergeOptions options = originals.options;
+      MergeInputs inputs,
+      IdentityDraft initialDraft,
+      IdentityStore current,
+      UndoSelection selection) {
+    IdentityMergeOptions options = initialDraft.options;
     Set<String> existingAccessors =
         inputs.now.activeMounts().stream()
             .map(method -> method.mount().accessor())
@@ -111,17 +114,17 @@ public final class IdentityMerge {
     Map<String, String> recreatedIds =
         new HashMap<>(
             RecreatedIdentities.findRecreatedIds(
-                originals.before,
+                initialDraft.before,
                 current,
                 options,
                 alias -> existingAccessors.contains(alias.mountAccessor())));
     recreatedIds
         .entrySet()
-        .removeIf(ids -> isRejected(ids.getKey(), ids.getValue(), originals, selection));
+        .removeIf(ids -> isCopyRejected(ids.getKey(), ids.getValue(), initialDraft, selection));
     return recreatedIds;
   }
 
-  private static boolean isRejected(
+  private static boolean isCopyRejected(
       String originalId, String recreatedId, IdentityDraft draft, UndoSelection selection) {
     ItemRef original = draft.itemRefOf(originalId);
     if (selection.mustNotWrite(original)) {
@@ -187,7 +190,7 @@ public final class IdentityMerge {
   }
 
   private void mergeMfaSecrets(Identity old, boolean haveSecretsChangedLater) {
-    if (!mode.mayReplaceCredentials(haveSecretsChangedLater)
+    if (!mode.allowsOldCredentials(haveSecretsChangedLater)
         || !selection.wantsOldCredentials(draft.itemRefOf(old.id()))) {
       draft.addSkipNote(old.id(), MergeSkipReason.KEPT_CREDENTIALS, List.of("MFA secret"));
       return;
@@ -216,7 +219,7 @@ public final class IdentityMerge {
         && selection.mustNotWrite(draft.itemRefOf(successorNow.get().id()))) {
       return; // The successor is excluded, or the plan can't remove it.
     }
-    successorNow.ifPresent(other -> draft.removeSuccessor(other.id(), old.id()));
+    successorNow.ifPresent(other -> draft.removeInFavorOf(other.id(), old.id()));
     draft.put(old.withoutAliasesAndMemberships());
     draft.markMfaReverted(old.id()); // A deleted entity has no current MFA secrets to keep.
   }
@@ -250,7 +253,7 @@ public final class IdentityMerge {
     survivingRelatedIds.removeIf(other -> draft.now.get(other).isEmpty());
     // Going back to the state after the incident would lose an MFA secret that was generated since.
     boolean hasNewMfaSecret = now.hasMfaSecretsNotIn(after);
-    ItemComparison comparison = withoutMemberships(after).changesFrom(withoutMemberships(now));
+    ItemComparison comparison = withoutMemberships(after).changesNeededIn(withoutMemberships(now));
     return !comparison.nonCredentialChanges().isEmpty()
         || hasNewMfaSecret
         || !survivingRelatedIds.equals(relatedIds(draft.now, now));
@@ -294,7 +297,7 @@ public final class IdentityMerge {
   private void keepCurrentName(Identity merged, Identity nameHolder) {
     Optional<Identity> now = draft.now.get(merged.id());
     if (now.isEmpty()) {
-      draft.discardChanges(merged.id());
+      draft.cancelRecovery(merged.id());
     } else {
       JsonObject settings = merged.settings();
       FieldRules.copyFields(NAME_AND_DISABLED_FIELDS, now.get().settings(), settings);

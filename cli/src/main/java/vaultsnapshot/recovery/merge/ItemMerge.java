@@ -26,7 +26,7 @@ final class ItemMerge {
   private final EditedItemMerge editedItemMerge;
 
   /** The private keys and default settings that selected CAs need, which count as selected. */
-  private final Set<String> idsForIssuers = new HashSet<>();
+  private final Set<String> issuerDependencyIds = new HashSet<>();
 
   ItemMerge(MergeInputs inputs, UndoSelection selection) {
     this.inputs = inputs;
@@ -37,7 +37,7 @@ final class ItemMerge {
     for (StoredItem old : inputs.before.items().values()) {
       boolean isDeletedCa = inputs.after.item(old.id()).isEmpty() && CaRecords.isIssuer(old);
       if (isDeletedCa && isSelected(old)) {
-        caRecords.itemsNeededBy(old).forEach(needed -> idsForIssuers.add(needed.id()));
+        caRecords.itemsNeededBy(old).forEach(needed -> issuerDependencyIds.add(needed.id()));
       }
     }
   }
@@ -71,7 +71,7 @@ final class ItemMerge {
           : inputs.mergeIfMounted(
               oldMount.get(), item, mount -> mergeSettings(item, mount, candidate));
     }
-    boolean wasDeleted = after.filter(candidate::isSameInstanceAs).isEmpty();
+    boolean wasDeleted = after.filter(candidate::mayBeSameInstanceAs).isEmpty();
     if (wasDeleted) {
       return inputs.mergeIfMounted(
           oldMount.get(), item, mount -> deletedItemMerge.merge(item, mount, candidate));
@@ -87,7 +87,7 @@ final class ItemMerge {
 
   private boolean isSelected(StoredItem candidate) {
     ItemRef item = refOf(candidate);
-    return (idsForIssuers.contains(candidate.id()) && !selection.mustNotWrite(item))
+    return (issuerDependencyIds.contains(candidate.id()) && !selection.mustNotWrite(item))
         || inputs
             .oldMountAtPrefix(candidate.parsedKey().mountStoragePrefix())
             .filter(mount -> inputs.isSelected(selection, mount, item))

@@ -38,7 +38,7 @@ final class MembershipMerge {
   private final Map<String, Set<String>> memberIdsByGroup = new HashMap<>();
   private final Map<String, Set<String>> parentIdsByGroup = new HashMap<>();
 
-  private final Set<Membership> remaining;
+  private final Set<Membership> currentMinusRemoved;
 
   MembershipMerge(
       IdentityDraft draft,
@@ -49,13 +49,13 @@ final class MembershipMerge {
     this.selection = selection;
     this.mode = mode;
     this.isDenyingPolicy = isDenyingPolicy;
-    this.remaining = Membership.allIn(draft.now);
+    this.currentMinusRemoved = Membership.allIn(draft.now);
   }
 
   void run() {
     Set<Membership> before = Membership.allIn(draft.before);
     Set<Membership> after = Membership.allIn(draft.after);
-    Set<Membership> now = new LinkedHashSet<>(remaining);
+    Set<Membership> now = new LinkedHashSet<>(currentMinusRemoved);
     forgetDeletedParents();
     for (Membership membership : now) {
       if (draft.options.overwritesExisting()
@@ -70,7 +70,7 @@ final class MembershipMerge {
       }
     }
     // What a group denies depends on its merged parents, so these come last.
-    keepDenyingMemberships(now.stream().filter(this::isRevertedButKeepsAddedSide).toList());
+    keepDenyingMemberships(now.stream().filter(this::isRemovedAndHasNewGroupOrMember).toList());
 
     memberIdsByGroup.forEach(
         (group, ids) -> draft.updateIfPresent(group, each -> each.withMemberIds(ids)));
@@ -113,11 +113,11 @@ final class MembershipMerge {
     }
 
     // The referenced side isn't written, so only an exclusion or being unwritable protects it.
-    if (mustNotAffect(referencedId)) {
+    if (mustNotWriteOrAffect(referencedId)) {
       reportLeftOut(storingId, referencedId);
     } else {
       editableIdsFor(membership).remove(referencedId);
-      remaining.remove(membership);
+      currentMinusRemoved.remove(membership);
     }
   }
 
@@ -125,11 +125,11 @@ final class MembershipMerge {
   private boolean isKeptWithAddedGroup(Membership membership) {
     return !existedBefore(membership.groupId())
         && !existedBefore(membership.storingGroupId())
-        && !losesReferencedSide(membership);
+        && !goesWithRemovedMemberOrParent(membership);
   }
 
   /** An added group loses a membership only when reverting a {@code recover} or {@code undo}. */
-  private boolean losesReferencedSide(Membership membership) {
+  private boolean goesWithRemovedMemberOrParent(Membership membership) {
     if (!mode.revertsEarlierRun() || !draft.willBeRemoved(membership.referencedId())) {
       return false;
     }
@@ -141,8 +141,8 @@ final class MembershipMerge {
     return draft.now.policiesOfGroups(parent).stream().noneMatch(isDenyingPolicy);
   }
 
-  private boolean isRevertedButKeepsAddedSide(Membership membership) {
-    return !remaining.contains(membership)
+  private boolean isRemovedAndHasNewGroupOrMember(Membership membership) {
+    return !currentMinusRemoved.contains(membership)
         && !draft.willBeRemoved(membership.referencedId())
         && (isAddedAndKept(membership.memberId()) || isAddedAndKept(membership.groupId()));
   }
@@ -206,7 +206,7 @@ final class MembershipMerge {
   }
 
   private void revertRemovalFor(Membership membership, String selectedId, String otherSideId) {
-    if (draft.merged(otherSideId).isEmpty() || mustNotAffect(otherSideId)) {
+    if (draft.merged(otherSideId).isEmpty() || mustNotWriteOrAffect(otherSideId)) {
       reportUnavailableSide(membership, selectedId, otherSideId);
       return;
     }
@@ -238,9 +238,9 @@ final class MembershipMerge {
   private void reportUnavailableSide(Membership membership, String selectedId, String otherSideId) {
     // Another entity or group may have taken the name of a side that is gone. That doesn't matter
     // if an exclusion or a conflict already explains the missing membership.
-    boolean isExplained = mustNotAffect(otherSideId) || draft.hasFailure(otherSideId);
+    boolean isExplained = mustNotWriteOrAffect(otherSideId) || draft.hasFailure(otherSideId);
     Optional<Identity> sameNamed =
-        isExplained ? Optional.empty() : draft.holderOfOldName(otherSideId);
+        isExplained ? Optional.empty() : draft.otherHolderOfOldName(otherSideId);
     if (sameNamed.isPresent()) {
       reportReplacedSide(
           selectedId, membership.withIdsMapped(Map.of(otherSideId, sameNamed.get().id())));
@@ -278,7 +278,7 @@ final class MembershipMerge {
    * because only the user can decide whether it still applies.
    */
   private void reportReplacedSide(String selectedId, Membership membership) {
-    if (!remaining.contains(membership)) {
+    if (!currentMinusRemoved.contains(membership)) {
       String replacementId =
           selectedId.equals(membership.groupId()) ? membership.memberId() : membership.groupId();
       draft.addSkipNote(
@@ -335,7 +335,7 @@ final class MembershipMerge {
     return selection.selects(draft.itemRefOf(id));
   }
 
-  private boolean mustNotAffect(String id) {
-    return selection.mustNotAffect(draft.itemRefOf(id));
+  private boolean mustNotWriteOrAffect(String id) {
+    return selection.mustNotWriteOrAffect(draft.itemRefOf(id));
   }
 }

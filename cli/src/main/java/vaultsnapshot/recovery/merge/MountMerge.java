@@ -29,8 +29,8 @@ public final class MountMerge {
    * another mount still occupies its original path. If an interrupted run leaves the mount there,
    * the next run finishes the move.
    */
-  public static NamespacedMount atTemporaryPath(NamespacedMount original) {
-    return original.withPath(original.tableEntry().path().replaceFirst("/$", "-undo/"));
+  public static NamespacedMount atTemporaryPath(NamespacedMount oldMount) {
+    return oldMount.withPath(oldMount.tableEntry().path().replaceFirst("/$", "-undo/"));
   }
 
   MergeResult run() {
@@ -185,16 +185,16 @@ public final class MountMerge {
   }
 
   /** Finds a mount or namespace that isn't leaving, and overlaps the original's path. */
-  private Optional<FullPath> findBlockingPath(NamespacedMount original, Set<String> leavingUuids) {
+  private Optional<FullPath> findBlockingPath(NamespacedMount oldMount, Set<String> leavingUuids) {
     Stream<FullPath> mounts =
-        mountsOverlapping(original.path())
+        mountsOverlapping(oldMount.path())
             .filter(other -> !leavingUuids.contains(other.uuid()))
             .map(MountState::path);
     // The namespaces that contain the mount always overlap its path, but aren't in its way.
     Stream<FullPath> namespaces =
         inputs.now.namespaces().values().stream()
-            .filter(path -> !original.namespacePrefix().startsWith(path.text()))
-            .filter(original.path()::overlaps);
+            .filter(path -> !oldMount.namespacePrefix().startsWith(path.text()))
+            .filter(oldMount.path()::overlaps);
     return Stream.concat(mounts, namespaces).sorted().findFirst();
   }
 

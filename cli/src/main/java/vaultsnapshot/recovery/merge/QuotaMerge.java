@@ -49,11 +49,13 @@ final class QuotaMerge {
   private MergeResult merge(StoredItem old) {
     ItemRef item = ItemRef.of(old.mainRecord().orElseThrow());
     Optional<MountState> oldMount = mountAtStoredPath(old, inputs.before);
-    Optional<JsonObject> after = comparableFieldsIn(inputs.after, old);
-    Optional<JsonObject> now = comparableFieldsIn(inputs.now, old);
-    JsonObject before = comparableFields(old, oldMount);
+    Optional<JsonObject> afterFields = comparableFieldsIn(inputs.after, old);
+    Optional<JsonObject> nowFields = comparableFieldsIn(inputs.now, old);
+    JsonObject oldFields = comparableFields(old, oldMount);
     FieldRules rules = old.fieldRules();
-    if (!isSelected(item, oldMount) || isSame(rules, before, after) || isSame(rules, before, now)) {
+    if (!isSelected(item, oldMount)
+        || isSame(rules, oldFields, afterFields)
+        || isSame(rules, oldFields, nowFields)) {
       return MergeResult.NOTHING;
     }
     if (oldMount.isPresent() && !mountWillExist(oldMount.get().uuid())) {
@@ -64,17 +66,18 @@ final class QuotaMerge {
     WantedWrite write =
         new WantedWrite.Quota(
             item, inputs.now.item(old.id()), old, oldMount.map(MountState::mount));
-    if (now.isEmpty()) {
-      boolean wasDeletedLater = after.isPresent() && !losesItsMount(after.get());
+    if (nowFields.isEmpty()) {
+      boolean wasDeletedLater = afterFields.isPresent() && !losesItsMount(afterFields.get());
       return wasDeletedLater
           ? MergeResult.ofUnreverted(item, MergeSkipReason.DELETED_LATER)
           : MergeResult.ofWrite(write);
     }
-    if (after.isEmpty()) {
+    if (afterFields.isEmpty()) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.CREATED_AGAIN);
     }
     FieldMerge.Result result =
-        FieldMerge.merge(rules, before, after.get(), now.get(), /* revertsCredentials= */ false);
+        FieldMerge.merge(
+            rules, oldFields, afterFields.get(), nowFields.get(), /* revertsCredentials= */ false);
     return MergeResult.ofFieldMerge(item, result, () -> write);
   }
 

@@ -31,19 +31,19 @@ final class SecretMerge {
             .map(entry -> merge(entry.getKey(), entry.getValue())));
   }
 
-  private MergeResult merge(String id, SecretState old) {
-    MountState engine = inputs.before.activeMount(old.engineUuid()).orElseThrow();
+  private MergeResult merge(String id, SecretState before) {
+    MountState engine = inputs.before.activeMount(before.engineUuid()).orElseThrow();
     Optional<FullPath> enginePathAfter =
-        inputs.after.activeMount(old.engineUuid()).map(MountState::path);
+        inputs.after.activeMount(before.engineUuid()).map(MountState::path);
     ItemRef item =
-        ItemRef.of(id, engine.path().append(old.name()))
-            .withOtherPath(enginePathAfter.map(path -> path.append(old.name())));
+        ItemRef.of(id, engine.path().append(before.name()))
+            .withOtherPath(enginePathAfter.map(path -> path.append(before.name())));
     Optional<SecretState> maybeAfter = inputs.after.secret(id);
     Optional<SecretState> now = inputs.now.secret(id);
     if (!inputs.isSelected(selection, engine, item)) {
       return MergeResult.NOTHING;
     }
-    boolean wasSoftDeleted = !hasValue(old) && old.version() > 0;
+    boolean wasSoftDeleted = !hasValue(before) && before.version() > 0;
     if (wasSoftDeleted && maybeAfter.isEmpty()) {
       // The secret was already soft-deleted before the incident. That may have been intended, so it
       // isn't recovered. If its whole mount was recovered, there is nothing left to report.
@@ -52,86 +52,90 @@ final class SecretMerge {
           : MergeResult.ofUnreverted(item, MergeSkipReason.ALREADY_DELETED);
     }
     if (maybeAfter.isEmpty()) {
-      return inputs.mergeIfMounted(engine, item, mount -> revertDeletion(item, mount, old, now));
+      return inputs.mergeIfMounted(engine, item, mount -> revertDeletion(item, mount, before, now));
     }
 
     SecretState after = maybeAfter.get();
     MergeResult merged = MergeResult.NOTHING;
-    if (wasEdited(old, after)) {
+    if (wasEdited(before, after)) {
       Function<NamespacedMount, MergeResult> revert =
           mount ->
               now.isPresent()
-                  ? revertEdit(item, mount, old, after, now.get())
-                  : removedLater(item, old, after);
+                  ? revertEdit(item, mount, before, after, now.get())
+                  : removedLater(item, before, after);
       merged = inputs.mergeIfMounted(engine, item, revert);
     }
-    if (after.hasExpiredSince(old)) {
+    if (after.hasExpiredSince(before)) {
       merged =
           merged.withUnreverted(
               List.of(new UnrevertedChange(item, MergeSkipReason.EXPIRED, List.of())));
     }
     return merged.withUnrevertedIfAny(
-        item, MergeSkipReason.DESTROYED_VERSIONS, earlierVersionsDestroyed(old, after));
+        item, MergeSkipReason.DESTROYED_VERSIONS, earlierVersionsDestroyed(before, after));
   }
 
-  private static boolean wasEdited(SecretState old, SecretState after) {
-    return wasScheduledForDeletion(old, after)
+  private static boolean wasEdited(SecretState before, SecretState after) {
+    return wasScheduledForDeletion(before, after)
         || !SecretState.FIELD_RULES
-            .differingFields(old.comparableFields(), after.comparableFields())
+            .differingFields(before.comparableFields(), after.comparableFields())
             .isEmpty();
   }
 
   /** Versions before the old value are only reported: the merge writes back just that value. */
-  private static List<String> earlierVersionsDestroyed(SecretState old, SecretState after) {
+  private static List<String> earlierVersionsDestroyed(SecretState before, SecretState after) {
     return after.destroyedVersions().stream()
-        .filter(number -> Long.parseLong(number) < old.version())
-        .filter(number -> !old.destroyedVersions().contains(number))
+        .filter(number -> Long.parseLong(number) < before.version())
+        .filter(number -> !before.destroyedVersions().contains(number))
         .toList();
   }
 
   /** If somebody has since written the old value again, only the metadata is left to revert. */
   private static MergeResult revertDeletion(
-      ItemRef item, NamespacedMount engine, SecretState old, Optional<SecretState> now) {
+      ItemRef item, NamespacedMount engine, SecretState before, Optional<SecretState> now) {
     if (now.isEmpty()) {
       return MergeResult.ofWrite(
           new WantedWrite.KvSecret(
-              item, engine, now, old, /* revertsValue= */ hasValue(old), old.settings()));
+              item, engine, now, before, /* revertsValue= */ hasValue(before), before.settings()));
     }
-    FieldMerge.Result result = mergeFields(old.comparableFields(), Json.of(), now.get());
+    FieldMerge.Result result = mergeFields(before.comparableFields(), Json.of(), now.get());
     return result.conflicts().isEmpty()
         ? MergeResult.ofFieldMerge(
-            item, result, () -> wantedWrite(item, engine, old, now.get(), result))
+            item, result, () -> wantedWrite(item, engine, before, now.get(), result))
         : MergeResult.ofUnreverted(item, MergeSkipReason.CREATED_AGAIN);
   }
 
   /** If somebody has since removed a secret that the run revived, nothing is left to revert. */
-  private MergeResult removedLater(ItemRef item, SecretState old, SecretState after) {
-    boolean wasRevived = hadNoValueBeforeRun(old) && hasValue(after);
+  private MergeResult removedLater(ItemRef item, SecretState before, SecretState after) {
+    boolean wasRevived = mayHaveBeenRevived(before) && hasValue(after);
     return wasRevived
         ? MergeResult.NOTHING
         : MergeResult.ofUnreverted(item, MergeSkipReason.DELETED_LATER);
   }
 
-  private boolean hadNoValueBeforeRun(SecretState old) {
-    return inputs.mode.revertsEarlierRun() && !hasValue(old);
+  private boolean mayHaveBeenRevived(SecretState before) {
+    return inputs.mode.revertsEarlierRun() && !hasValue(before);
   }
 
   private MergeResult revertEdit(
-      ItemRef item, NamespacedMount engine, SecretState old, SecretState after, SecretState now) {
-    FieldMerge.Result result = mergeEditedFields(old, after, now);
-    if (hadNoValueBeforeRun(old) && !result.conflicts().isEmpty()) {
+      ItemRef item,
+      NamespacedMount engine,
+      SecretState before,
+      SecretState after,
+      SecretState now) {
+    FieldMerge.Result result = mergeEditedFields(before, after, now);
+    if (mayHaveBeenRevived(before) && !result.conflicts().isEmpty()) {
       // With no old value, only the metadata was merged. Its conflict isn't EDITED_LATER, whose
       // advice is another undo: that would count the revived secret as added, and keep it.
       MergeResult merged =
           result.needsWrite()
-              ? MergeResult.ofWrite(wantedWrite(item, engine, old, now, result))
+              ? MergeResult.ofWrite(wantedWrite(item, engine, before, now, result))
               : MergeResult.NOTHING;
       return merged.withUnrevertedIfAny(
           item, MergeSkipReason.METADATA_EDITED_AFTER_RUN, result.conflicts());
     }
 
     // Somebody destroyed the old value after the incident, so it must not be recovered.
-    String oldVersion = Long.toString(old.version());
+    String oldVersion = Long.toString(before.version());
     boolean wasDestroyedLater =
         now.destroyedVersions().contains(oldVersion)
             && !after.destroyedVersions().contains(oldVersion);
@@ -139,33 +143,34 @@ final class SecretMerge {
       return MergeResult.ofUnreverted(item, MergeSkipReason.DESTROYED_LATER, oldVersion);
     }
 
-    if (wasScheduledForDeletion(old, after) && hasSameCurrentVersion(after, now)) {
+    if (wasScheduledForDeletion(before, after) && hasSameCurrentVersion(after, now)) {
       // Even an unchanged value is written, because only a new version has no deletion time.
       JsonObject settings = withoutValue(result.fields());
       WantedWrite newVersion =
           new WantedWrite.KvSecret(
-              item, engine, Optional.of(now), old, /* revertsValue= */ true, settings);
+              item, engine, Optional.of(now), before, /* revertsValue= */ true, settings);
       return MergeResult.ofFieldMerge(item, result.withNeedsWrite(), () -> newVersion);
     }
     return MergeResult.ofFieldMerge(
-        item, result, () -> wantedWrite(item, engine, old, now, result));
+        item, result, () -> wantedWrite(item, engine, before, now, result));
   }
 
-  private FieldMerge.Result mergeEditedFields(SecretState old, SecretState after, SecretState now) {
-    if (!hasValue(old) || after.hasExpiredSince(old)) {
+  private FieldMerge.Result mergeEditedFields(
+      SecretState before, SecretState after, SecretState now) {
+    if (!hasValue(before) || after.hasExpiredSince(before)) {
       // Merge only the metadata: an added value is kept, and an expired one isn't brought back.
       return mergeFields(
-          withoutValue(old.comparableFields()), withoutValue(after.comparableFields()), now);
+          withoutValue(before.comparableFields()), withoutValue(after.comparableFields()), now);
     }
     boolean hasNewValueExpired =
         inputs.mode.revertsEarlierRun()
-            && after.version() != old.version()
+            && after.version() != before.version()
             && now.hasExpiredSince(after);
     if (hasNewValueExpired) {
       // Nobody deleted the value, so merge as if the run had left none. That avoids a conflict.
-      return mergeFields(old.comparableFields(), withoutValue(after.comparableFields()), now);
+      return mergeFields(before.comparableFields(), withoutValue(after.comparableFields()), now);
     }
-    return mergeFields(old.comparableFields(), after.comparableFields(), now);
+    return mergeFields(before.comparableFields(), after.comparableFields(), now);
   }
 
   private static FieldMerge.Result mergeFields(
@@ -182,8 +187,11 @@ final class SecretMerge {
    * Returns whether the incident scheduled the deletion of the secret's current version. Vault sets
    * the deletion time when a version is written, so the merge reverts it by writing a new version.
    */
-  private static boolean wasScheduledForDeletion(SecretState old, SecretState after) {
-    return hasValue(old) && !old.hasDeletionTime() && hasValue(after) && after.hasDeletionTime();
+  private static boolean wasScheduledForDeletion(SecretState before, SecretState after) {
+    return hasValue(before)
+        && !before.hasDeletionTime()
+        && hasValue(after)
+        && after.hasDeletionTime();
   }
 
   private static boolean hasSameCurrentVersion(SecretState one, SecretState other) {
@@ -201,14 +209,14 @@ final class SecretMerge {
   private static WantedWrite wantedWrite(
       ItemRef item,
       NamespacedMount engine,
-      SecretState old,
+      SecretState before,
       SecretState now,
       FieldMerge.Result result) {
     return new WantedWrite.KvSecret(
         item,
         engine,
         Optional.of(now),
-        old,
+        before,
         changesValue(result, now),
         withoutValue(result.fields()));
   }

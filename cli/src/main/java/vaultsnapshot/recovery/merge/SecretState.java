@@ -20,7 +20,7 @@ import vaultsnapshot.recovery.snapshot.items.FieldRules;
  * @param name the secret's path below the engine
  * @param valueHash the hash of the newest version's value, or empty if that version is deleted or
  *     there is none; {@link #UNREAD_HASH} if the value wasn't read
- * @param fieldHashes a hash for each entry of the value, only used to show which keys differ
+ * @param entryHashes a hash for each entry of the value, only used to show which keys differ
  * @param settings the secret's metadata settings, such as its version limit, in the API's format;
  *     empty for KV v1
  * @param version the number of the newest version; 0 for KV v1
@@ -32,7 +32,7 @@ public record SecretState(
     String engineUuid,
     String name,
     Optional<String> valueHash,
-    Map<String, Integer> fieldHashes,
+    Map<String, Integer> entryHashes,
     JsonObject settings,
     long version,
     String writtenAt,

@@ -36,42 +36,44 @@ final class SettingsMerge {
   MergeResult run() {
     // These are KV v2 configurations, autopilot's settings, audit devices, namespaces and internal
     // records. Include those that only exist after the incident: new settings count as an edit.
-    Map<String, ItemRecord> customFormatItems = new TreeMap<>(inputs.after.customFormatItems());
-    customFormatItems.putAll(inputs.before.customFormatItems());
+    Map<String, ItemRecord> itemsById = new TreeMap<>(inputs.after.settingsAndSystemItems());
+    itemsById.putAll(inputs.before.settingsAndSystemItems());
     return MergeResult.join(
         Stream.concat(
             inputs.before.activeMounts().stream().map(this::mergeTuning),
-            customFormatItems.values().stream().map(this::mergeCustomFormatItem)));
+            itemsById.values().stream().map(this::mergeSettingsOrSystemItem)));
   }
 
-  private MergeResult mergeTuning(MountState old) {
-    Optional<MountState> mountAfter = inputs.after.activeMount(old.uuid());
+  private MergeResult mergeTuning(MountState mountBefore) {
+    Optional<MountState> mountAfter = inputs.after.activeMount(mountBefore.uuid());
     if (mountAfter.isEmpty()) {
       return MergeResult.NOTHING; // The tuning is recovered with the mount.
     }
     FieldRules rules = ItemTable.TUNING.fieldRules();
-    JsonObject before = tuningOf(old.mount());
+    JsonObject before = tuningOf(mountBefore.mount());
     JsonObject after = tuningOf(mountAfter.get().mount());
     ItemRef item =
-        ItemRef.of("tuning " + old.uuid(), old.mount().tunePath())
+        ItemRef.of("tuning " + mountBefore.uuid(), mountBefore.mount().tunePath())
             .withOtherPath(mountAfter.get().mount().tunePath())
-            .withOtherPath(old.path())
+            .withOtherPath(mountBefore.path())
             .withOtherPath(mountAfter.get().path());
     if (rules.differingFields(before, after).isEmpty() || !selection.selects(item)) {
       return MergeResult.NOTHING;
     }
-    Optional<NamespacedMount> current = inputs.now.activeMount(old.uuid()).map(MountState::mount);
-    if (current.isEmpty()) {
-      return MergeResult.ofUnreverted(item, MergeSkipReason.ENGINE_DISABLED, old.path().text());
+    Optional<NamespacedMount> mountNow =
+        inputs.now.activeMount(mountBefore.uuid()).map(MountState::mount);
+    if (mountNow.isEmpty()) {
+      return MergeResult.ofUnreverted(
+          item, MergeSkipReason.ENGINE_DISABLED, mountBefore.path().text());
     }
-    JsonObject now = tuningOf(current.get());
+    JsonObject now = tuningOf(mountNow.get());
     // Leave the KV version out of the merge. A KV mount can't be downgraded, and an upgrade mustn't
     // block reverting the mount's other settings.
     FieldRules.copyFields(List.of(KV_VERSION_FIELD), /* source= */ now, /* target= */ before);
     FieldRules.copyFields(List.of(KV_VERSION_FIELD), /* source= */ now, /* target= */ after);
-    MergeResult result = mergeFields(item, ItemTable.TUNING, current.get(), before, after, now);
+    MergeResult result = mergeFields(item, ItemTable.TUNING, mountNow.get(), before, after, now);
     String typeAfter = mountAfter.get().mount().tableEntry().typeLabel();
-    if (old.mount().tableEntry().typeLabel().equals(typeAfter)) {
+    if (mountBefore.mount().tableEntry().typeLabel().equals(typeAfter)) {
       return result;
     }
     return MergeResult.join(
@@ -88,7 +90,7 @@ final class SettingsMerge {
         .flatten(UpgradeRules.withUpgradeDefaults(mount.tableEntry().json()));
   }
 
-  private MergeResult mergeCustomFormatItem(ItemRecord itemRecord) {
+  private MergeResult mergeSettingsOrSystemItem(ItemRecord itemRecord) {
     ItemRef item = ItemRef.of(itemRecord);
     RecordType type = itemRecord.type();
     // Autopilot's record is outside all mounts, but its API is in sys/.
@@ -99,9 +101,9 @@ final class SettingsMerge {
         mount
             .map(each -> inputs.isSelected(selection, each, item))
             .orElseGet(() -> selection.selects(item));
-    Optional<ItemRecord> before = inputs.before.customFormatItem(itemRecord.id());
-    Optional<ItemRecord> after = inputs.after.customFormatItem(itemRecord.id());
-    Optional<ItemRecord> now = inputs.now.customFormatItem(itemRecord.id());
+    Optional<ItemRecord> before = inputs.before.settingsOrSystemItem(itemRecord.id());
+    Optional<ItemRecord> after = inputs.after.settingsOrSystemItem(itemRecord.id());
+    Optional<ItemRecord> now = inputs.now.settingsOrSystemItem(itemRecord.id());
     if (!isSelected || isSame(type, before, after) || isSame(type, before, now)) {
       return MergeResult.NOTHING;
     }
@@ -110,8 +112,8 @@ final class SettingsMerge {
       return inputs.mergeIfMounted(
           mount.get(),
           item,
-          current ->
-              mergeFields(item, type, current, fieldsOf(before), fieldsOf(after), fieldsOf(now)));
+          mountNow ->
+              mergeFields(item, type, mountNow, fieldsOf(before), fieldsOf(after), fieldsOf(now)));
     }
     if (before.isEmpty()) {
       return MergeResult.NOTHING; // What the incident added is kept.

@@ -24,7 +24,7 @@ public final class SuccessorFinder {
     for (StoredItem item : laterItems.values()) {
       if (item.mainRecord().isPresent() && item.parsedKey().type().format().isStoredById()) {
         byNameOrMaterial.put(item.mainRecord().get().qualifiedName(), item);
-        CaRecords.materialIdOf(item).ifPresent(material -> byNameOrMaterial.put(material, item));
+        CaRecords.keyMaterialOf(item).ifPresent(material -> byNameOrMaterial.put(material, item));
       }
     }
   }
@@ -38,7 +38,7 @@ public final class SuccessorFinder {
     if (sameItem != null) {
       return Optional.of(sameItem);
     }
-    Optional<StoredItem> sameMaterial = CaRecords.materialIdOf(item).map(byNameOrMaterial::get);
+    Optional<StoredItem> sameMaterial = CaRecords.keyMaterialOf(item).map(byNameOrMaterial::get);
     if (sameMaterial.isPresent() && isNew(sameMaterial.get())) {
       return sameMaterial;
     }

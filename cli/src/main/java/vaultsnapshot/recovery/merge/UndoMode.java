@@ -35,7 +35,7 @@ public enum UndoMode {
    *
    * @param wouldLoseNewer whether that would lose credentials from after the second snapshot
    */
-  boolean mayReplaceCredentials(boolean wouldLoseNewer) {
+  boolean allowsOldCredentials(boolean wouldLoseNewer) {
     return this == INCIDENT || (this == EARLIER_RUN && !wouldLoseNewer);
   }
 }

@@ -79,7 +79,7 @@ public final class CurrentClusterReader implements IoSupplier<ClusterWithSnapsho
     cluster =
         Optional.of(
             new ClusterWithSnapshot(
-                session, target, limits, mounts, downloadTime, archive.sizeBytes()));
+                session, target, limits, mounts, downloadTime, archive.stateSizeBytes()));
     return cluster.get();
   }
 
@@ -89,7 +89,7 @@ public final class CurrentClusterReader implements IoSupplier<ClusterWithSnapsho
       if (!damage.isEmpty()) {
         connection.reportDamage(damage.records());
       }
-      return new SnapshotMounts(damage.viewWithoutDamage(snapshot));
+      return new SnapshotMounts(damage.filteredView(snapshot));
     } catch (DamagedArchiveException damagedTable) {
       snapshot.close();
       throw damagedTable.rewordForFreshSnapshot();

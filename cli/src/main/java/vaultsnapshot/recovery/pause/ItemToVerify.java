@@ -111,7 +111,7 @@ public record ItemToVerify(String reportedPath, String apiPath, boolean wasMissi
   private static boolean isVerifiableByApi(RecordType type) {
     return type.format().isUserManaged() // Excludes settings, which always return a value.
         && type.format() != RecordType.RecordFormat.UNKNOWN // A read could issue credentials.
-        && !type.isRecoveredOnlyByExactPath() // A revoked certificate is read from another record.
+        && !type.isRevocation() // A revoked certificate is read from another record.
         && type.isReadableWithoutExternalCall(); // Such a call can fail for unrelated reasons.
   }
 }

@@ -8,7 +8,7 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.recovery.cluster.InFlightRequests;
 import vaultsnapshot.recovery.cluster.NetworkSpeed;
-import vaultsnapshot.recovery.cluster.Poller;
+import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.cluster.WriteDetector;
 import vaultsnapshot.recovery.restore.send.AutopilotTickGuard;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
@@ -33,7 +33,7 @@ final class LateWriteCheck implements AutoCloseable {
   private static final Duration ROTATION_MARGIN = Duration.ofSeconds(2);
 
   private final VaultSession session;
-  private final Poller serverClock;
+  private final PollTimer serverTimer;
   private final AutopilotTickGuard autopilotGuard;
   private final Duration unobservedTimeLimit;
   private final List<NamespacedMount> mounts;
@@ -48,19 +48,19 @@ final class LateWriteCheck implements AutoCloseable {
 
   LateWriteCheck(
       VaultSession session,
-      Poller serverClock,
+      PollTimer serverTimer,
       AutopilotTickGuard autopilotGuard,
       NetworkSpeed network,
       List<NamespacedMount> mounts) {
     this.session = session;
-    this.serverClock = serverClock;
+    this.serverTimer = serverTimer;
     this.autopilotGuard = autopilotGuard;
     // Allow for the round trip that confirms the node is still the leader. Otherwise every check
     // would exceed the limit on a slow connection.
     this.unobservedTimeLimit = MAX_UNOBSERVED_TIME.plus(network.roundTrip());
     this.mounts = mounts;
-    this.inFlightRequests = new InFlightRequests(session, serverClock);
-    this.detector = new WriteDetector(session, serverClock);
+    this.inFlightRequests = new InFlightRequests(session, serverTimer);
+    this.detector = new WriteDetector(session, serverTimer);
   }
 
   /** Waits for a new {@code sys/metrics} interval. Take the snapshot right afterwards. */
@@ -103,7 +103,7 @@ final class LateWriteCheck implements AutoCloseable {
           // The end of the metrics interval dictated when this check ran. So the wait that avoids
           // Vault's autopilot deadlock can only come afterwards, and only for as long as the check
           // stays valid.
-          autopilotGuard.awaitSafeMomentIfWithin(Duration.between(now(), validUntil));
+          autopilotGuard.awaitMomentToSendAtOnce(Duration.between(now(), validUntil));
           return activity;
         }
       }
@@ -143,7 +143,7 @@ final class LateWriteCheck implements AutoCloseable {
   }
 
   private Instant now() {
-    return serverClock.clock().instant();
+    return serverTimer.clock().instant();
   }
 
   @Override

@@ -18,7 +18,7 @@ public final class PauseDamageCheck {
 
   /** A pause restores the cluster's own data, so the active node would load any damage again. */
   static void requireClusterCanUnseal(ClusterWithSnapshot cluster) throws ExplainedException {
-    List<DamagedRecord> dangerous = DamagedRecords.hiddenIn(cluster.snapshot()).unsealRisks();
+    List<DamagedRecord> dangerous = DamagedRecords.knownIn(cluster.snapshot()).unsealRisks();
     if (dangerous.isEmpty()) {
       return;
     }
@@ -44,16 +44,17 @@ public final class PauseDamageCheck {
       throws DamagedArchiveException {
     List<String> prefixes = content.mounts().stream().map(sourceMounts::storagePrefixOf).toList();
     List<DamagedRecord> damaged =
-        DamagedRecords.hiddenIn(sourceMounts.snapshot()).records().stream()
+        DamagedRecords.knownIn(sourceMounts.snapshot()).records().stream()
             .filter(record -> prefixes.stream().anyMatch(record.storageKey()::startsWith))
             .filter(record ->
-                record.risk() != DamagedRecord.Risk.ITEM_ONLY || isRecovered.test(record.path()))
+                record.risk() != DamagedRecord.ServerRisk.ITEM_ONLY
+                    || isRecovered.test(record.path()))
             .toList();
     if (damaged.isEmpty()) {
       return;
     }
     boolean affectsOnlyItems =
-        damaged.stream().allMatch(record -> record.risk() == DamagedRecord.Risk.ITEM_ONLY);
+        damaged.stream().allMatch(record -> record.risk() == DamagedRecord.ServerRisk.ITEM_ONLY);
     throw DamagedArchiveException.forDamagedRecords(
         "the pause would write records that can't be decrypted:\n%s\nNothing was changed. Use an older snapshot, or leave out %s with --exclude."
             .formatted(

@@ -8,7 +8,7 @@ import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
 import vaultsnapshot.recovery.cluster.InFlightRequests;
 import vaultsnapshot.recovery.cluster.NamespaceWithSeal;
 import vaultsnapshot.recovery.cluster.NetworkSpeed;
-import vaultsnapshot.recovery.cluster.Poller;
+import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.cluster.StandbyCheck;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.check.IncomingSnapshot;
@@ -30,7 +30,7 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
  * @param mounts the mounts that are recovered as a whole
  * @param items the items that are recovered individually
  * @param auditDevices the audit devices that the active node must reopen after the restore
- * @param unavailableStandbys the standbys that are unreachable or sealed
+ * @param uncheckableStandbys the standbys that are unreachable or sealed
  */
 public record PausePlan(
     ClusterWithSnapshot cluster,
@@ -40,24 +40,24 @@ public record PausePlan(
     SnapshotMerge snapshotMerge,
     boolean canListInFlightRequests,
     List<String> auditDevices,
-    List<StandbyCheck.StandbyProblem> unavailableStandbys,
+    List<StandbyCheck.StandbyProblem> uncheckableStandbys,
     List<NamespaceWithSeal> namespacesWithSeal,
     List<TargetWarning> warnings,
     PauseSchedule schedule) {
   /** Plans the pause, and runs its preflight checks against the cluster. */
   public static PausePlan prepare(
-      ClusterWithSnapshot cluster, UnsealedSnapshot older, PauseContent content)
+      ClusterWithSnapshot cluster, UnsealedSnapshot source, PauseContent content)
       throws IOException, InterruptedException {
-    return prepare(cluster, older, content, Poller.REAL_TIME);
+    return prepare(cluster, source, content, PollTimer.REAL_TIME);
   }
 
   static PausePlan prepare(
-      ClusterWithSnapshot cluster, UnsealedSnapshot older, PauseContent content, Poller poller)
+      ClusterWithSnapshot cluster, UnsealedSnapshot source, PauseContent content, PollTimer timer)
       throws IOException, InterruptedException {
     PauseDamageCheck.requireClusterCanUnseal(cluster);
     List<NamespacedMount> mounts = content.mounts();
     SnapshotMerge merge =
-        SnapshotMerge.prepare(cluster.snapshot(), older, content.toMergeChanges(cluster.mounts()));
+        SnapshotMerge.prepare(cluster.snapshot(), source, content.toMergeChanges(cluster.mounts()));
     List<Mount> addedMounts = mounts.stream().map(NamespacedMount::tableEntry).toList();
     VaultSession pinnedSession = ActiveNodeRoute.pinForPause(cluster.session(), cluster.target());
     List<TargetWarning> warnings =
@@ -66,23 +66,23 @@ public record PausePlan(
                 pinnedSession,
                 cluster.target(),
                 new IncomingSnapshot.Rewritten(
-                    versionOfMergedRecords(cluster, older),
+                    versionOfMergedRecords(cluster, source),
                     MountTableSize.afterAdding(cluster.snapshot(), addedMounts),
                     cluster.snapshot())));
     NetworkSpeed network =
         NetworkSpeed.measure(
-            cluster.session(), cluster.sizeBytes() + merge.addedBytes(), poller.clock());
-    PauseSchedule schedule = PauseSchedule.of(cluster, pinnedSession, network, poller);
+            cluster.session(), cluster.sizeBytes() + merge.addedBytes(), timer.clock());
+    PauseSchedule schedule = PauseSchedule.of(cluster, pinnedSession, network, timer);
     UploadCheck.run(pinnedSession, network, schedule.metricsWaitTime()).ifPresent(warnings::add);
     return new PausePlan(
         cluster,
         mounts,
         content.items(),
-        ItemToVerify.allOf(content, older, cluster.mounts()),
+        ItemToVerify.allOf(content, source, cluster.mounts()),
         merge,
-        new InFlightRequests(pinnedSession, poller).canList(),
+        new InFlightRequests(pinnedSession, timer).canList(),
         AuditDevices.describeAll(cluster.snapshot()),
-        new StandbyCheck(cluster.session(), cluster.target(), poller).findUncheckable(),
+        new StandbyCheck(cluster.session(), cluster.target(), timer).findUncheckable(),
         NamespaceWithSeal.listWithChildren(cluster.session(), cluster.target()),
         warnings,
         schedule);
@@ -93,9 +93,9 @@ public record PausePlan(
    * cluster's, because {@link SnapshotMerge} refuses records in a newer format.
    */
   private static ServerVersion versionOfMergedRecords(
-      ClusterWithSnapshot cluster, UnsealedSnapshot older) throws IOException {
+      ClusterWithSnapshot cluster, UnsealedSnapshot source) throws IOException {
     ServerVersion clusterVersion = ServerVersion.lastInstalled(cluster.snapshot());
-    ServerVersion snapshotVersion = ServerVersion.lastInstalled(older);
+    ServerVersion snapshotVersion = ServerVersion.lastInstalled(source);
     return clusterVersion.isOlderThan(snapshotVersion) ? clusterVersion : snapshotVersion;
   }
 
@@ -109,7 +109,7 @@ public record PausePlan(
         snapshotMerge,
         canListInFlightRequests,
         auditDevices,
-        unavailableStandbys,
+        uncheckableStandbys,
         namespacesWithSeal,
         warnings,
         schedule.withLostWritesAllowed());
@@ -124,7 +124,7 @@ public record PausePlan(
     return target().isOpenBao() && !target().standbyAddresses().isEmpty();
   }
 
-  public List<String> pathsCachedByStandbys() {
+  public List<String> pathsStaleOnStandbys() {
     return standbysServeReads()
         ? items.stream().filter(PauseItem::isStaleOnStandbys).map(PauseItem::path).toList()
         : List.of();

@@ -10,7 +10,7 @@ import vaultsnapshot.core.stream.TempFile;
 import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.core.vault.VaultSession;
-import vaultsnapshot.recovery.cluster.Poller;
+import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.cluster.StandbyCheck;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
@@ -33,7 +33,7 @@ public final class PauseRunner implements PauseWriter {
   /** Receives the progress events of a pause, in the order in which these methods are declared. */
   public interface Listener {
     /** Returns the listener for the events up to the end of the restore. */
-    PauseListener restoreListener();
+    PauseListener newProgressListener();
 
     /** The restore is over, whether or not it has succeeded. */
     void onRestoreEnded(PauseResult result);
@@ -77,7 +77,7 @@ public final class PauseRunner implements PauseWriter {
     VaultSession session = connection.logIn();
     requireAsPlanned(session);
     PausedRestore restore =
-        new PausedRestore(session, plan, listener.restoreListener(), Poller.REAL_TIME);
+        new PausedRestore(session, plan, listener.newProgressListener(), PollTimer.REAL_TIME);
     ItemReadBack readBack = ItemReadBack.readBaseline(session, plan.itemsToVerify());
     Path backup = backupFileCreator.get();
     PauseResult result =

@@ -10,7 +10,7 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.MetricsInterval;
 import vaultsnapshot.recovery.cluster.NetworkSpeed;
-import vaultsnapshot.recovery.cluster.Poller;
+import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.cluster.ServerClock;
 import vaultsnapshot.recovery.cluster.WriteDetector;
 
@@ -69,14 +69,14 @@ public record PauseSchedule(
       ClusterWithSnapshot cluster,
       VaultSession pinnedSession,
       NetworkSpeed network,
-      Poller localClock)
+      PollTimer localTimer)
       throws IOException, InterruptedException {
     LeaseExpiries expiries = LeaseExpiries.of(cluster.snapshot());
     List<Rotation> rotations = Rotation.findAll(cluster.snapshot(), cluster.mounts());
-    Poller serverClock = ServerClock.estimate(pinnedSession, localClock);
-    Instant now = serverClock.clock().instant();
+    PollTimer serverTimer = ServerClock.estimate(pinnedSession, localTimer);
+    Instant now = serverTimer.clock().instant();
     Duration downloadTime = cluster.downloadTime();
-    int quotaCount = cluster.rateLimits().quotasByPath().size();
+    int quotaCount = cluster.rateLimits().quotasByApiPath().size();
     boolean mayLoseWrites = false;
     Optional<WriteDetector.UnusableReason> problem = Optional.empty();
     PauseSchedule untested =
@@ -85,7 +85,7 @@ public record PauseSchedule(
     if (!untested.expectsExpiries()) {
       return untested;
     }
-    problem = WriteDetector.findUnusableReason(pinnedSession, serverClock);
+    problem = WriteDetector.findUnusableReason(pinnedSession, serverTimer);
     return new PauseSchedule(
         now, downloadTime, network, quotaCount, expiries, rotations, problem, mayLoseWrites);
   }
@@ -109,14 +109,14 @@ public record PauseSchedule(
   }
 
   /** Returns whether the counters of {@code sys/metrics} can tell expiries from other writes. */
-  public boolean canUseCounters() {
+  public boolean areCountersUsable() {
     return countersProblem.isEmpty() && pathsWithUnknownRotation().isEmpty();
   }
 
   /** Returns whether leases expire too often to leave a gap, and the counters can't help. */
   public boolean wouldAbortEveryAttempt() {
     return expectsExpiries()
-        && !canUseCounters()
+        && !areCountersUsable()
         && findGapStart(expiries.revocationWindows(), writeFreeTime(), plannedAt).isEmpty();
   }
 
@@ -129,8 +129,8 @@ public record PauseSchedule(
     return wouldAbortEveryAttempt() ? 1 : MAX_ATTEMPTS;
   }
 
-  private boolean plansToUseCounters() {
-    return expectsExpiries() && canUseCounters();
+  private boolean expectsMetricsWait() {
+    return expectsExpiries() && areCountersUsable();
   }
 
   /**
@@ -138,10 +138,10 @@ public record PauseSchedule(
    * other writes. That takes longer, so if no expiry is expected, only the last attempt uses them,
    * in case the cluster writes for a reason that the snapshot didn't show.
    */
-  boolean usesCounters(int attempt, Instant start) {
-    boolean expectsExpiry =
+  boolean attemptUsesCounters(int attempt, Instant start) {
+    boolean mayLeaseExpire =
         expectsExpiries() || expiries.mayCauseWriteBetween(start, start.plus(writeFreeTime()));
-    return canUseCounters() && (expectsExpiry || attempt == maxAttempts());
+    return areCountersUsable() && (mayLeaseExpire || attempt == maxAttempts());
   }
 
   /**
@@ -152,7 +152,7 @@ public record PauseSchedule(
   Instant earliestStart(Instant now) {
     Optional<Instant> rotationFreeStart =
         findGapStart(rotationWindows(now), rotationFreeTime(), now);
-    if (canUseCounters()) {
+    if (areCountersUsable()) {
       return rotationFreeStart.orElse(now);
     }
     return findGapStart(
@@ -171,14 +171,14 @@ public record PauseSchedule(
         MIN_RESTORE_TIME
             .plus(attemptTime())
             .plus(network.timeForRoundTrips(REQUESTS_PER_STAGE + 2 * quotaCount)); // To end it.
-    return plansToUseCounters()
+    return expectsMetricsWait()
         ? length.plus(timeToBegin()).plus(metricsWaitTime())
         : length.plus(network.timeForRoundTrips(quotaCount));
   }
 
   /** How long the first attempt may delay its last bytes, until a metrics interval ends. */
   Duration metricsWaitTime() {
-    return plansToUseCounters() ? MetricsInterval.LENGTH : Duration.ZERO;
+    return expectsMetricsWait() ? MetricsInterval.LENGTH : Duration.ZERO;
   }
 
   /**
@@ -199,7 +199,7 @@ public record PauseSchedule(
     Duration length = expectedDowntime();
     for (int attempt = 2; attempt <= maxAttempts(); attempt++) {
       length = length.plus(attemptTime());
-      if (usesCounters(attempt, plannedAt)) {
+      if (attemptUsesCounters(attempt, plannedAt)) {
         length = length.plus(MetricsInterval.LENGTH.multipliedBy(2));
       }
     }
@@ -221,7 +221,7 @@ public record PauseSchedule(
 
   /** How long no password may rotate. Using the counters adds up to two metrics intervals. */
   private Duration rotationFreeTime() {
-    return plansToUseCounters()
+    return expectsMetricsWait()
         ? writeFreeTime().plus(MetricsInterval.LENGTH.multipliedBy(2))
         : writeFreeTime();
   }

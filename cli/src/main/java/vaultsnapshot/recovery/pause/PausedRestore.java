@@ -29,7 +29,7 @@ import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.InFlightRequests;
 import vaultsnapshot.recovery.cluster.MetricsInterval;
 import vaultsnapshot.recovery.cluster.PauseState;
-import vaultsnapshot.recovery.cluster.Poller;
+import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.cluster.ServerClock;
 import vaultsnapshot.recovery.restore.DiskSync;
@@ -56,7 +56,7 @@ import vaultsnapshot.vault.SnapshotApi;
  */
 public final class PausedRestore {
   /** How long a node may take to begin an uploaded restore, or to respond in the leader search. */
-  private static final Duration MAX_RESTORE_START_DELAY = Duration.ofSeconds(5);
+  private static final Duration MAX_NODE_REACTION_TIME = Duration.ofSeconds(5);
 
   /** The upload, the check for late writes and the polling of metrics run at the same time. */
   private static final int PREOPENED_CONNECTIONS = 3;
@@ -83,7 +83,7 @@ public final class PausedRestore {
 
   private final PausePlan plan;
   private final PauseListener listener;
-  private final Poller localClock;
+  private final PollTimer localTimer;
   private RestoreEffect effect = RestoreEffect.UNCHANGED;
 
   /** What the last check for late writes found. Volatile: the HTTP client's thread runs it. */
@@ -100,16 +100,16 @@ public final class PausedRestore {
   public record Options(String user, Path backup, Path temporaryDirectory) {}
 
   public PausedRestore(
-      VaultSession session, PausePlan plan, PauseListener listener, Poller localClock) {
+      VaultSession session, PausePlan plan, PauseListener listener, PollTimer localTimer) {
     this.anyNodeSession = session;
     this.plan = plan;
     this.listener = listener;
-    this.localClock = localClock;
+    this.localTimer = localTimer;
   }
 
   /** The pause is always ended afterwards, unless no node can be reached. */
   public PauseResult run(Options options) {
-    Poller serverClock;
+    PollTimer serverTimer;
     String tokenName;
     AutopilotTickGuard guard;
     VaultSession pinnedSession;
@@ -123,8 +123,8 @@ public final class PausedRestore {
               plan.target(),
               plan.schedule().network(),
               listener::onDeadlockGuardUnavailable,
-              localClock);
-      serverClock = awaitStart(pinnedSession);
+              localTimer);
+      serverTimer = awaitStart(pinnedSession);
     } catch (IOException | InterruptedException failure) {
       return new PauseResult(
           effect, Optional.of(failure), PauseState.NOT_PAUSED, Duration.ZERO, ClusterActivity.NONE);
@@ -133,12 +133,12 @@ public final class PausedRestore {
     String owner = "%s (token '%s')".formatted(options.user(), tokenName);
     ClientPause pause = ClientPause.of(plan.cluster().rateLimits(), owner, pausedAt);
     Runnable reportProgress = () -> listener.onStillPaused(Duration.between(pausedAt, localNow()));
-    Poller reportingServerClock =
-        new Poller(
-            serverClock.clock(),
+    PollTimer reportingServerTimer =
+        new PollTimer(
+            serverTimer.clock(),
             duration -> {
               reportProgress.run();
-              localClock.sleeper().sleep(duration);
+              localTimer.sleeper().sleep(duration);
             });
     Optional<Exception> failure = Optional.empty();
     try {
@@ -149,13 +149,13 @@ public final class PausedRestore {
       // From here on, don't wait and retry when a request is rate limited. The quota that refuses
       // it is the pause's own, so waiting wouldn't help.
       VaultSession session = pinnedSession.withRateLimitWait(RateLimitWait.none());
-      restoreWithRetries(session, pause, guard, options, reportingServerClock, reportProgress);
+      restoreWithRetries(session, pause, guard, options, reportingServerTimer, reportProgress);
     } catch (ClosedByInterruptException | InterruptedIOException interrupted) {
       failure = Optional.of(new InterruptedException());
     } catch (IOException | InterruptedException | RuntimeException restoreFailure) {
       failure = Optional.of(restoreFailure);
     }
-    PauseState pauseState = endPause(pause, failure, reportingServerClock);
+    PauseState pauseState = endPause(pause, failure, reportingServerTimer);
     Duration length = Duration.between(pausedAt, localNow());
     return new PauseResult(effect, failure, pauseState, length, activity);
   }
@@ -200,33 +200,34 @@ public final class PausedRestore {
   }
 
   /** Waits for the scheduled start while clients can still work. Returns the server's time. */
-  private Poller awaitStart(VaultSession pinnedSession) throws IOException, InterruptedException {
+  private PollTimer awaitStart(VaultSession pinnedSession)
+      throws IOException, InterruptedException {
     recheckCluster(pinnedSession);
-    Poller serverClock = ServerClock.estimate(pinnedSession, localClock);
-    Instant now = serverClock.clock().instant();
+    PollTimer serverTimer = ServerClock.estimate(pinnedSession, localTimer);
+    Instant now = serverTimer.clock().instant();
     Instant start = plan.schedule().earliestStart(now);
     if (start.isAfter(now)) {
       listener.onPostponed(Duration.between(now, start));
-      localClock.sleeper().sleep(Duration.between(now, start));
+      localTimer.sleeper().sleep(Duration.between(now, start));
       recheckCluster(pinnedSession);
     }
-    if (plan.schedule().usesCounters(/* attempt= */ 1, start)) {
+    if (plan.schedule().attemptUsesCounters(/* attempt= */ 1, start)) {
       // The counters of sys/metrics tell lease expiries from other writes, but only for whole
       // intervals. Wait until just before the next interval now, while clients aren't blocked yet.
       // That needs a more exact clock than the estimate, which can be half a second off.
-      serverClock = ServerClock.measure(pinnedSession, localClock);
-      Instant blockedAt = serverClock.clock().instant().plus(plan.schedule().timeToBegin());
-      localClock.sleeper().sleep(MetricsInterval.timeUntilNextInterval(blockedAt));
+      serverTimer = ServerClock.measure(pinnedSession, localTimer);
+      Instant blockedAt = serverTimer.clock().instant().plus(plan.schedule().timeToBegin());
+      localTimer.sleeper().sleep(MetricsInterval.timeUntilNextInterval(blockedAt));
       requirePlannedQuotas(pinnedSession);
     }
-    return serverClock;
+    return serverTimer;
   }
 
   /** Repeats the checks of the cluster, which may have changed while the user reviewed the plan. */
   private void recheckCluster(VaultSession pinnedSession) throws IOException, InterruptedException {
     // Wait for in-flight requests before the pause too, so that a request that never ends is found
     // without any downtime.
-    new InFlightRequests(pinnedSession, localClock).awaitCompletion(listener::onWaitingForRequests);
+    new InFlightRequests(pinnedSession, localTimer).awaitCompletion(listener::onWaitingForRequests);
     requirePlannedQuotas(pinnedSession);
     ClientPause.requireTokenCanPause(pinnedSession, plan.cluster().rateLimits());
   }
@@ -246,7 +247,7 @@ public final class PausedRestore {
       ClientPause pause,
       AutopilotTickGuard guard,
       Options options,
-      Poller reportingServerClock,
+      PollTimer reportingServerTimer,
       Runnable reportProgress)
       throws IOException, InterruptedException {
     PauseSchedule schedule = plan.schedule();
@@ -254,23 +255,23 @@ public final class PausedRestore {
       if (attempt > 1) {
         listener.onStage(RestoreStage.RETRYING_PAUSE);
       }
-      new InFlightRequests(session, reportingServerClock)
+      new InFlightRequests(session, reportingServerTimer)
           .awaitCompletion(listener::onWaitingForRequests);
       boolean mayLoseWrites = schedule.mayLoseWrites() && attempt == schedule.maxAttempts();
       // Each attempt needs a new Restore, with a new cubbyhole marker. A restore is detected by its
       // marker disappearing, and this attempt's snapshot contains the previous attempt's marker.
       Restore restore =
           new Restore(
-              session, plan.target(), schedule.network(), listener::onStage, reportingServerClock);
+              session, plan.target(), schedule.network(), listener::onStage, reportingServerTimer);
       try (TempFile mergedFile = TempFile.createIn(options.temporaryDirectory());
           LateWriteCheck lateWrites =
               new LateWriteCheck(
                   session,
-                  reportingServerClock,
+                  reportingServerTimer,
                   guard,
                   schedule.network(),
                   plan.cluster().mounts().all())) {
-        if (schedule.usesCounters(attempt, reportingServerClock.clock().instant())) {
+        if (schedule.attemptUsesCounters(attempt, reportingServerTimer.clock().instant())) {
           lateWrites.startCounting();
         }
         LateWriteCheck.Baseline baseline =
@@ -278,12 +279,12 @@ public final class PausedRestore {
         pause.requireIntact(LogicalApi.of(session, "").withTimeout(RESPONSE_TIMEOUT));
         IoRunnable beforeLastBytes =
             () -> recordAndRequireQuiet(lateWrites.readActivitySince(baseline), mayLoseWrites);
-        restore.apply(
+        restore.sendAndWait(
             () -> new ProgressInputStream(mergedFile.open(), _ -> reportProgress.run()),
             mergedFile.sizeBytes(),
             /* force= */ false,
             beforeLastBytes);
-        restore.confirmIfSealed();
+        restore.requireRestoredIfNodeSealed();
         return;
       } catch (NotQuietException cause) {
         listener.onAttemptAborted(activity);
@@ -344,7 +345,7 @@ public final class PausedRestore {
 
   /** Ends the pause, and keeps retrying after Ctrl-C, a lost connection, an election or a 403. */
   private PauseState endPause(
-      ClientPause pause, Optional<Exception> failure, Poller reportingServerClock) {
+      ClientPause pause, Optional<Exception> failure, PollTimer reportingServerTimer) {
     boolean interrupted =
         Thread.interrupted() || failure.filter(InterruptedException.class::isInstance).isPresent();
     listener.onStage(
@@ -356,13 +357,13 @@ public final class PausedRestore {
     Duration delay =
         effect == RestoreEffect.UNCHANGED || effect == RestoreEffect.APPLIED
             ? Duration.ZERO
-            : MAX_RESTORE_START_DELAY;
+            : MAX_NODE_REACTION_TIME;
     boolean hasReportedFailure = false;
     boolean wasDenied = false;
     PauseState state = PauseState.UNKNOWN;
     while (localNow().isBefore(deadline)) {
       try {
-        reportingServerClock.sleeper().sleep(delay);
+        reportingServerTimer.sleeper().sleep(delay);
         List<VaultException> denials = new ArrayList<>();
         state = pause.end(findActiveNodeApi(), denials::add);
         if (denials.isEmpty()) {
@@ -394,14 +395,14 @@ public final class PausedRestore {
     VaultSession session = anyNodeSession.withRateLimitWait(RateLimitWait.upTo(RESPONSE_TIMEOUT));
     ActiveNode node =
         session
-            .withTimeout(MAX_RESTORE_START_DELAY)
+            .withTimeout(MAX_NODE_REACTION_TIME)
             .client()
             .findActiveNode(plan.target().addresses());
     return LogicalApi.of(session.withNode(node), "").withTimeout(RESPONSE_TIMEOUT);
   }
 
   private Instant localNow() {
-    return localClock.clock().instant();
+    return localTimer.clock().instant();
   }
 
   /** Aborts the upload, because the cluster was active during the pause. */

@@ -14,7 +14,7 @@ import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.recovery.cluster.Poller;
+import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.cluster.StandbyCheck;
 import vaultsnapshot.recovery.cluster.StandbyCheck.ExpectedValue;
 import vaultsnapshot.recovery.snapshot.items.Identity;
@@ -97,7 +97,7 @@ public record PostPauseCheck(
     return new PostPauseCheck(
         problems,
         result.unverifiedPaths(),
-        new StandbyCheck(session, plan.target(), Poller.REAL_TIME)
+        new StandbyCheck(session, plan.target(), PollTimer.REAL_TIME)
             .findProblems(List.copyOf(expected)));
   }
 

@@ -10,5 +10,5 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 @FunctionalInterface
 public interface ComparedPaths {
   /** A path that the item's mount has since moved away from doesn't count as compared. */
-  boolean hasCompared(FullPath path) throws IOException, InterruptedException;
+  boolean checkCompared(FullPath path) throws IOException, InterruptedException;
 }

@@ -2,8 +2,8 @@ package vaultsnapshot.recovery.plan;
 
 /**
  * The codes of the notes on why an item can't be written or won't work afterwards, on how a failed
- * write ended, and on what to do next. "The path" and "the value" are the note's arguments, and
- * a code without a comment has neither. "The token" runs the command. The names appear in the JSON
+ * write ended, and on what to do next. "The path" and "the value" are the note's arguments, and a
+ * code without a comment has neither. "The token" runs the command. The names appear in the JSON
  * output, so they can't change. The three-way merge's reasons are in {@link MergeSkipReason}.
  */
 public enum ItemProblem implements Note.Code {

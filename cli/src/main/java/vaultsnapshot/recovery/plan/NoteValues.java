@@ -35,7 +35,7 @@ public final class NoteValues {
   }
 
   /** The values of {@link SnapshotWarning#SEAL_KEY_UNCONFIRMED}. */
-  public record UnconfirmedSealKey(String keyId, boolean isInS3) {
+  public record UnconfirmedSealKey(String keyId, boolean isSnapshotInS3) {
     public static UnconfirmedSealKey of(Note note) {
       return new UnconfirmedSealKey(note.valueAt(0), note.booleanAt(1));
     }
@@ -49,7 +49,8 @@ public final class NoteValues {
   }
 
   /** The values of {@link SnapshotWarning#SEVERAL_CLUSTERS} and of a single drop in a history. */
-  public record SeveralClusters(IndexDrop exampleDrop, String historyOption, String historyFolder) {
+  public record SeveralClusters(
+      IndexDrop exampleDrop, String historyLocation, String historyFolder) {
     public static SeveralClusters of(Note note) {
       return new SeveralClusters(IndexDrop.of(note), note.valueAt(4), note.valueAt(5));
     }

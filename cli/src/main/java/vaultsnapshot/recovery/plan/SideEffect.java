@@ -1,8 +1,8 @@
 package vaultsnapshot.recovery.plan;
 
 /**
- * The codes of the notes on what a write does beyond changing fields. A code without a comment
- * has no arguments. The names appear in the JSON output, so they can't change.
+ * The codes of the notes on what a write does beyond changing fields. A code without a comment has
+ * no arguments. The names appear in the JSON output, so they can't change.
  */
 public enum SideEffect implements Note.Code {
   /** The current item isn't the original, but was recreated after the snapshot. */
@@ -148,14 +148,14 @@ public enum SideEffect implements Note.Code {
 
   /** Returns whether Vault itself can't revert the effect. The run's backup may still do so. */
   public boolean isIrreversible() {
-    return this == LOSES_VALUE || this == DESTROYS_KEY || backupCannotRevert();
+    return this == LOSES_VALUE || this == DESTROYS_KEY || isIrreversibleEvenWithBackup();
   }
 
-  public boolean backupCannotRevert() {
+  public boolean isIrreversibleEvenWithBackup() {
     return this == DESTROYS_VERSIONS || this == EVICTS_VERSIONS || this == REVOKES_LEASES;
   }
 
-  boolean isFollowUp() {
+  boolean isRepair() {
     return this == ROTATES_PASSWORD || this == REBUILDS_CRL || this == CHECKS_IN_ACCOUNTS;
   }
 

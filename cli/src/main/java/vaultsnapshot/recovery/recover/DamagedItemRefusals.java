@@ -27,7 +27,7 @@ record DamagedItemRefusals(DamagedItems damagedItems) {
             olderMounts.snapshot(),
             freshMounts.stream()
                 .map(SnapshotMounts::snapshot)
-                .map(DamagedRecords::hiddenIn)
+                .map(DamagedRecords::knownIn)
                 .toList()));
   }
 
@@ -54,7 +54,7 @@ record DamagedItemRefusals(DamagedItems damagedItems) {
       refusedPaths.addAll(pathsNotExcluded);
       refusedPaths.removeIf(path -> !item.covers(path));
       // No planner could read the item, so record that it matches a requested or excluded path.
-      if (draft.pathMatches().markSeenAndIsSelected(selection, item.path())) {
+      if (draft.pathMatches().trySelect(selection, item.path())) {
         refusedPaths.add(item.path());
       }
       refusedPaths.forEach(path -> draft.refuse(path, MergeSkipReason.of(item).note()));

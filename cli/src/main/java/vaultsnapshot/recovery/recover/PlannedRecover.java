@@ -52,7 +52,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
   public record Inputs(
       UnsealedSnapshot snapshot,
       CurrentClusterReader clusterReader,
-      SearchContext search,
+      SearchContext searchContext,
       Listener listener) {}
 
   public interface Listener {
@@ -113,7 +113,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
       return Optional.empty();
     }
     inputs.listener().onDamageFound(damage.records());
-    return Optional.of(damage.viewWithoutDamage(inputs.snapshot()));
+    return Optional.of(damage.filteredView(inputs.snapshot()));
   }
 
   private static PlannedRecover compare(
@@ -127,15 +127,15 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
       RecoverPlanner planner =
           new RecoverPlanner(
               request, dropped, source, inputs.clusterReader(), inputs.listener().onComparing());
-      RecoveryPlan recoveryPlan = planner.plan(inputs.search());
-      Plan reviewPlan = recoveryPlan.writePlan().reviewPlan();
+      RecoveryPlan recoveryPlan = planner.plan(inputs.searchContext());
+      Plan barePlan = recoveryPlan.writePlan().barePlan();
       List<Note> accessWarnings =
-          new ArrayList<>(MissingPolicies.findWarnings(reviewPlan, source, request.api()));
+          new ArrayList<>(MissingPolicies.findWarnings(barePlan, source, request.api()));
       // This check needs the cluster's snapshot, but must not be the reason to take one.
       if (recoveryPlan.needsPause() && inputs.clusterReader().hasSnapshot()) {
         accessWarnings.addAll(
             LostRestrictingEntities.findWarnings(
-                reviewPlan, new SnapshotMounts(source), inputs.clusterReader().get().mounts()));
+                barePlan, new SnapshotMounts(source), inputs.clusterReader().get().mounts()));
       }
 
       return new PlannedRecover(
@@ -159,14 +159,14 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
   }
 
   /** Returns whether a path is under a prefix where nothing is recoverable, such as cubbyhole/. */
-  public boolean hasRefusedPrefix() {
+  public boolean hasUnrecoverablePrefix() {
     return plan().skipped().stream()
         .flatMap(skip -> skip.reasons().stream())
         .anyMatch(Router::appliesToWholePrefix);
   }
 
   /** The caller assumes {@code --overwrite} for typed paths, and passes a notice to say so. */
-  public boolean impliesOverwrite() {
+  public boolean isOverwriteAssumed() {
     return callerNotices.contains(PlanNotice.OVERWRITE_ASSUMED.note());
   }
 
@@ -201,7 +201,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
   @Override
   public Plan plan() {
     return writePlan()
-        .reviewPlan()
+        .barePlan()
         .plusNotices(pauseWouldKeepIds() ? List.of(PlanNotice.EXACT_KEEPS_IDS.note()) : List.of())
         .plusNotices(callerNotices)
         .plusNotices(accessWarnings);
@@ -209,7 +209,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
 
   @Override
   public Optional<PausePlan> preparePause() throws IOException, InterruptedException {
-    if (pause.isEmpty() && recoveryPlan.needsPause() && !writePlan().reviewPlan().isBlocked()) {
+    if (pause.isEmpty() && recoveryPlan.needsPause() && !writePlan().barePlan().isBlocked()) {
       ClusterWithSnapshot cluster = inputs.clusterReader().get();
       pause = Optional.of(PausePlan.prepare(cluster, sourceSnapshot, writePlan().pauseContent()));
     }

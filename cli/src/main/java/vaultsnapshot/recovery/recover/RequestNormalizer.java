@@ -46,7 +46,7 @@ record RequestNormalizer(SnapshotMounts oldMounts) {
     UnaryOperator<String> toStoredSpelling = path -> spellings.getOrDefault(path, path);
     return new Selection(
         paths.stream()
-            .map(path -> path.withSourcePath(toStoredSpelling.apply(path.path())))
+            .map(path -> path.withSnapshotPath(toStoredSpelling.apply(path.path())))
             .toList(),
         exclusions.stream().map(toStoredSpelling).toList());
   }

@@ -31,12 +31,12 @@ public final class RequestedSecret {
     this.snapshotReader = snapshotReader;
   }
 
-  public static RequestedSecret of(LiveSecretReader liveReader) {
+  public static RequestedSecret withoutSnapshot(LiveSecretReader liveReader) {
     return new RequestedSecret(() -> Optional.of(liveReader), Optional.empty());
   }
 
   /** Returns nothing unless the plan is for one path that may be a KV secret. Sends no request. */
-  public static Optional<RequestedSecret> of(PlannedRecover run) throws IOException {
+  public static Optional<RequestedSecret> findIn(PlannedRecover run) throws IOException {
     // This request has its paths spelled as in the snapshot.
     RecoveryRequest request = run.recoveryPlan().request();
     if (!request.isForOneItem()) {

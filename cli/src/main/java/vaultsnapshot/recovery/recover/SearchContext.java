@@ -7,12 +7,12 @@ import java.util.Set;
  *
  * @param isFirstSnapshot false if the snapshot was reached by the automatic search through older
  *     snapshots. The request may then contain only some of the user's paths
- * @param knownExclusions the {@code --exclude} paths that matched something in a newer snapshot,
- *     and so aren't rejected as typos if this snapshot lacks them
+ * @param exclusionsMatchedBefore the {@code --exclude} paths that matched something in a newer
+ *     snapshot, and so aren't rejected as typos if this snapshot lacks them
  */
-public record SearchContext(boolean isFirstSnapshot, Set<String> knownExclusions) {
+public record SearchContext(boolean isFirstSnapshot, Set<String> exclusionsMatchedBefore) {
 
-  public static SearchContext duringSearch(Set<String> usedExclusions) {
-    return new SearchContext(/* isFirstSnapshot= */ false, usedExclusions);
+  public static SearchContext duringSearch(Set<String> matchedBefore) {
+    return new SearchContext(/* isFirstSnapshot= */ false, matchedBefore);
   }
 }

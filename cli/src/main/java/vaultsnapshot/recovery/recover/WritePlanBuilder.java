@@ -71,12 +71,12 @@ record WritePlanBuilder(
     // The draft is final from here on.
     PauseContent pause = roleWrites.isEmpty() ? draft.pauseContent() : PauseContent.NOTHING;
     List<Skip> skipped = findSkipped(absentPathSkips, pause, roleWrites);
-    List<PlannedChange> storageChanges = new ArrayList<>();
+    List<PlannedChange> pauseOrRoleChanges = new ArrayList<>();
     Map<String, PlannedChange> apiChanges = new LinkedHashMap<>();
     plannedChangesByKey(pause)
         .forEach((key, change) -> {
           if (draft.isAssignedToPause(key)) {
-            storageChanges.add(change);
+            pauseOrRoleChanges.add(change);
           } else {
             apiChanges.put(key, change);
           }
@@ -84,9 +84,9 @@ record WritePlanBuilder(
 
     List<WriteStep> steps = new ArrayList<>();
     if (pause.isEmpty()) {
-      storageChanges.forEach(role -> steps.addAll(roleWrites.steps(role)));
+      pauseOrRoleChanges.forEach(role -> steps.addAll(roleWrites.checkAndWriteSteps(role)));
     } else {
-      steps.add(WriteStep.ofPause(storageChanges));
+      steps.add(WriteStep.ofPause(pauseOrRoleChanges));
     }
     // Repairs, such as a password rotation, make the recovered items work again.
     repairs.forEach(repair -> steps.add(repairStep(repair)));
@@ -130,7 +130,7 @@ record WritePlanBuilder(
     // Items that move into the pause keep the differences found through the API. A saved plan's
     // MACs are computed from those, so comparing storage records instead would invalidate the
     // saved plan.
-    new PoliciesInPause(oldMounts, pausePlanner.currentMounts())
+    new PoliciesInPause(oldMounts, pausePlanner.loadCurrentMounts())
         .contentsFor(pathsToWrite())
         .forEach((path, content) ->
             draft.assignToPause(path.text(), content, /* isWritableByApi= */ true));
@@ -155,7 +155,7 @@ record WritePlanBuilder(
 
   private void requireStepForEachWrite(WritePlan plan) {
     Set<FullPath> pathsWithStep =
-        plan.reviewPlan().changeAndFailurePaths().collect(Collectors.toSet());
+        plan.barePlan().changeAndFailurePaths().collect(Collectors.toSet());
     if (!pathsWithStep.containsAll(pathsToWrite())) {
       throw new IllegalStateException("A difference has no step that writes it");
     }
@@ -254,7 +254,7 @@ record WritePlanBuilder(
   /** Uses the API unless the cluster's snapshot is loaded. With --exact, loads it if needed. */
   private PolicyHolders policyHoldersIn(String namespace) throws IOException, InterruptedException {
     if (pausePlanner.hasClusterSnapshot() || request.hasOption(RecoverOption.EXACT)) {
-      return PolicyHolders.countIn(pausePlanner.currentMounts(), namespace);
+      return PolicyHolders.countIn(pausePlanner.loadCurrentMounts(), namespace);
     }
     return LivePolicyHolders.read(request.api().inNamespace(namespace));
   }

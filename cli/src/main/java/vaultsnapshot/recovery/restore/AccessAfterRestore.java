@@ -45,7 +45,7 @@ public record AccessAfterRestore(
     Optional<String> operatorAccessor = token.flatMap(TokenStatus::accessor);
     boolean losesToken =
         token.isPresent()
-            && !isKeptRootToken(token.get(), payload)
+            && !isRootTokenInRewrite(token.get(), payload)
             && !restoredLogins.isValidAfterRestore(token.get());
     Optional<List<String>> loginMethods =
         losesToken ? restoredLogins.describeLoginMethods() : Optional.empty();
@@ -73,7 +73,7 @@ public record AccessAfterRestore(
         !rootTokens.isEmpty(), carriedOver, operatorAccessor, keepsKeys, losesToken, loginMethods);
   }
 
-  private static boolean isKeptRootToken(TokenStatus token, RestorePayload payload) {
+  private static boolean isRootTokenInRewrite(TokenStatus token, RestorePayload payload) {
     return payload instanceof RewrittenPayload && token.policies().equals(List.of("root"));
   }
 

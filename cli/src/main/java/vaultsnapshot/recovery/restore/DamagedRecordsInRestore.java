@@ -24,44 +24,44 @@ import vaultsnapshot.recovery.tasks.ParallelCalls;
  * The records that can't be decrypted in the snapshot to restore (the source) and in the cluster
  * (the target). A scan that can't run stops the restore only if the user asked to drop leases.
  *
- * @param snapshotScan the result of decrypting all of the snapshot's records, if that scan ran
+ * @param sourceScan the result of decrypting all of the snapshot's records, if that scan ran
  * @param scanFailure why a scan failed. {@code DecryptedSnapshots} says why unsealing failed
  */
 public record DamagedRecordsInRestore(
-    Optional<DecryptionScan> snapshotScan,
-    DamagedRecords clusterDamage,
+    Optional<DecryptionScan> sourceScan,
+    DamagedRecords targetDamage,
     DroppedLeases droppedLeases,
     Optional<String> scanFailure) {
   public static final String SKIP_LEASES_OPTION = "--skip-damaged-leases";
 
   public static DamagedRecordsInRestore find(DecryptedSnapshots decrypted, boolean dropsLeases)
       throws IOException, InterruptedException {
-    BestEffortChecks snapshotChecks = new BestEffortChecks();
-    BestEffortChecks clusterChecks = new BestEffortChecks();
+    BestEffortChecks sourceChecks = new BestEffortChecks();
+    BestEffortChecks targetChecks = new BestEffortChecks();
     AtomicReference<Optional<DecryptionScan>> result = new AtomicReference<>(Optional.empty());
-    List<DamagedRecord> clusterRecords = new ArrayList<>();
+    List<DamagedRecord> targetRecords = new ArrayList<>();
     // Another thread scans the target while this one scans the source, and run() awaits both.
     ParallelCalls.run(calls -> {
       calls.add(() ->
-          tryScan(decrypted.target(), clusterChecks)
+          tryScan(decrypted.target(), targetChecks)
               .map(DecryptionScan::damagedRecords)
-              .ifPresent(clusterRecords::addAll));
-      result.set(tryScan(decrypted.source(), snapshotChecks));
+              .ifPresent(targetRecords::addAll));
+      result.set(tryScan(decrypted.source(), sourceChecks));
     });
 
-    Optional<DecryptionScan> snapshotScan = Objects.requireNonNull(result.get());
-    if (dropsLeases && snapshotScan.isEmpty()) {
+    Optional<DecryptionScan> sourceScan = Objects.requireNonNull(result.get());
+    if (dropsLeases && sourceScan.isEmpty()) {
       throw new ExplainedException(
           "%s requires decrypting the snapshot, which failed. The cluster was not changed. %s"
               .formatted(
                   SKIP_LEASES_OPTION,
-                  snapshotChecks.firstSkipReason().or(decrypted::skipReason).orElse("")));
+                  sourceChecks.firstSkipReason().or(decrypted::skipReason).orElse("")));
     }
     return new DamagedRecordsInRestore(
-        snapshotScan,
-        new DamagedRecords(clusterRecords, /* isInCluster= */ true),
-        leasesAmong(dropsLeases ? snapshotScan.orElseThrow().damagedRecords() : List.of()),
-        snapshotChecks.firstSkipReason().or(clusterChecks::firstSkipReason));
+        sourceScan,
+        new DamagedRecords(targetRecords, /* isInCluster= */ true),
+        leasesAmong(dropsLeases ? sourceScan.orElseThrow().damagedRecords() : List.of()),
+        sourceChecks.firstSkipReason().or(targetChecks::firstSkipReason));
   }
 
   private static Optional<DecryptionScan> tryScan(
@@ -76,9 +76,8 @@ public record DamagedRecordsInRestore(
     return new DroppedLeases(records.stream().filter(DamagedRecord::isLease).toList());
   }
 
-  public DamagedRecords snapshotDamage() {
-    List<DamagedRecord> records =
-        snapshotScan.map(DecryptionScan::damagedRecords).orElse(List.of());
+  public DamagedRecords sourceDamage() {
+    List<DamagedRecord> records = sourceScan.map(DecryptionScan::damagedRecords).orElse(List.of());
     return new DamagedRecords(records, /* isInCluster= */ false);
   }
 
@@ -86,12 +85,12 @@ public record DamagedRecordsInRestore(
    * Returns views of both snapshots for planning. They hide the leases that the restore drops, and
    * the other damaged records that planning can do without.
    */
-  public DecryptedSnapshots withoutDamagedRecords(DecryptedSnapshots decrypted) throws IOException {
-    Optional<UnsealedSnapshot> source = viewOf(decrypted.source(), snapshotDamage(), droppedLeases);
+  public DecryptedSnapshots viewsForPlanning(DecryptedSnapshots decrypted) throws IOException {
+    Optional<UnsealedSnapshot> source = viewOf(decrypted.source(), sourceDamage(), droppedLeases);
     // Also remove the target's damaged leases with their tokens. A rewritten snapshot keeps the
     // target's root tokens, and a root token without its lease would never expire.
     Optional<UnsealedSnapshot> target =
-        viewOf(decrypted.target(), clusterDamage, leasesAmong(clusterDamage.records()));
+        viewOf(decrypted.target(), targetDamage, leasesAmong(targetDamage.records()));
     return new DecryptedSnapshots(
         source, target, decrypted.provenance(), decrypted.skipReason().or(() -> scanFailure));
   }
@@ -101,15 +100,15 @@ public record DamagedRecordsInRestore(
       throws IOException {
     return snapshot.isEmpty()
         ? Optional.empty()
-        : Optional.of(damage.viewWithoutDamage(leases.removeFrom(snapshot.get())));
+        : Optional.of(damage.filteredView(leases.removeFrom(snapshot.get())));
   }
 
   /**
-   * Takes the result of {@link #withoutDamagedRecords}, but the new archive has the other hidden
-   * records again. Dropping those could grant access: a missing policy loses its denials, and a
-   * missing entity lets a disabled user log in.
+   * Takes the result of {@link #viewsForPlanning}, but the new archive has the other hidden records
+   * again. Dropping those could grant access: a missing policy loses its denials, and a missing
+   * entity lets a disabled user log in.
    */
-  public SameSealPayload withoutDamagedLeases(SameSealPayload payload, DecryptedSnapshots views)
+  public SameSealPayload withoutDroppedLeases(SameSealPayload payload, DecryptedSnapshots views)
       throws IOException {
     if (droppedLeases.leases().isEmpty()) {
       return payload;
@@ -131,9 +130,9 @@ public record DamagedRecordsInRestore(
   }
 
   /** Drops the failures of damaged policies, because the user accepted that damage in the plan. */
-  public RestoreResult withoutDamagedPolicies(RestoreResult result) {
+  public RestoreResult ignoringDamagedPolicies(RestoreResult result) {
     Set<String> paths =
-        snapshotDamage().records().stream().map(DamagedRecord::path).collect(Collectors.toSet());
+        sourceDamage().records().stream().map(DamagedRecord::path).collect(Collectors.toSet());
     return new RestoreResult(
         result.isSealed(),
         result.nodesToRestart(),
@@ -145,7 +144,7 @@ public record DamagedRecordsInRestore(
   /** Fails if the upload has a damaged record that can seal the cluster. Dropped leases can't. */
   public void requireNoUnsealRisk(Predicate<String> isUploaded) throws DamagedArchiveException {
     List<DamagedRecord> risky =
-        snapshotDamage().unsealRisks().stream()
+        sourceDamage().unsealRisks().stream()
             .filter(record -> isUploaded.test(record.storageKey()))
             .filter(record -> !record.isLease() || droppedLeases.leases().isEmpty())
             .toList();

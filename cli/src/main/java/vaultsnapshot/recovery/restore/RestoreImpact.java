@@ -59,7 +59,7 @@ public record RestoreImpact(
         tryRemoveConflicts(payload, declared, decrypted, checks);
 
     Optional<Consequences> consequences = Optional.empty();
-    if (decrypted.source().isPresent() && purpose != RestorePurpose.COPY) {
+    if (decrypted.source().isPresent() && purpose != RestorePurpose.TEST_COPY) {
       Optional<UnsealedSnapshot> targetSnapshot =
           comparison.sourceRelation() == ClusterComparison.SourceRelation.OTHER_CLUSTER
               ? Optional.empty()

@@ -23,7 +23,7 @@ public enum RestoreMethod {
    */
   public static RestoreMethod choose(
       ClusterComparison comparison, RestorePurpose purpose, Predicate<Seal> canUseSealKey) {
-    if (comparison.needsRewriting() || purpose == RestorePurpose.COPY) {
+    if (comparison.needsRewriting() || purpose == RestorePurpose.TEST_COPY) {
       return REWRITTEN;
     }
     if (comparison.forcesNewCluster()
@@ -39,6 +39,6 @@ public enum RestoreMethod {
   public RestoreMethod rewrittenIfCopy(RestorePurpose purpose) {
     // Rewriting removes the leases. A copy that had them would revoke them, and so delete the
     // source cluster's database users.
-    return purpose == RestorePurpose.COPY ? REWRITTEN : this;
+    return purpose == RestorePurpose.TEST_COPY ? REWRITTEN : this;
   }
 }

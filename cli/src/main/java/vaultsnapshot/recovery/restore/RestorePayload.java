@@ -15,7 +15,7 @@ public interface RestorePayload {
 
   IncomingSnapshot incomingSnapshot();
 
-  /** Replaces the cluster's data with {@link Restore#apply}, which describes the callback. */
+  /** Replaces the cluster's data with {@link Restore#sendAndWait}, which describes the callback. */
   void restoreWith(Restore restore, IoRunnable beforeLastBytes)
       throws IOException, InterruptedException;
 }

@@ -78,6 +78,6 @@ record RestoredLogins(
 
   /** A copy gets none of the snapshot's tokens. */
   private boolean isCopy() {
-    return purpose == RestorePurpose.COPY;
+    return purpose == RestorePurpose.TEST_COPY;
   }
 }

@@ -57,7 +57,7 @@ public record RewrittenPayload(
   @Override
   public void restoreWith(Restore restore, IoRunnable beforeLastBytes)
       throws IOException, InterruptedException {
-    restore.apply(archive::open, sizeBytes, /* force= */ false, beforeLastBytes);
+    restore.sendAndWait(archive::open, sizeBytes, /* force= */ false, beforeLastBytes);
     restore.unsealIfSealed(incomingSnapshot.targetSnapshot().enteredKeys());
   }
 }

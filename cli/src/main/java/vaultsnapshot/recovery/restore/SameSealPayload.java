@@ -58,25 +58,25 @@ public record SameSealPayload(
       throws IOException {
     if (recoveryKeySource.isPresent() && incomingSnapshot.comparison().mayHaveOtherRecoveryKeys()) {
       try {
-        return withConflictRemoval(
+        return withAdaptation(
             declarations.adaptSnapshot(snapshot, recoveryKeySource), /* keepsRecoveryKeys= */ true);
       } catch (ExplainedException failure) {
         // The plan warns about the recovery keys. The conflicts must still be removed.
         checks.addSkipReason(failure.getMessage());
       }
     }
-    return withConflictRemoval(
+    return withAdaptation(
         declarations.adaptSnapshot(snapshot, Optional.empty()), /* keepsRecoveryKeys= */ false);
   }
 
-  private SameSealPayload withConflictRemoval(
-      ConfigFileDeclarations.ConflictRemoval edits, boolean keepsRecoveryKeys) throws IOException {
-    RewriteReport report = edits.report();
-    if (edits.archive().isEmpty()) {
+  private SameSealPayload withAdaptation(
+      ConfigFileDeclarations.Adaptation adaptation, boolean keepsRecoveryKeys) throws IOException {
+    RewriteReport report = adaptation.report();
+    if (adaptation.archive().isEmpty()) {
       return new SameSealPayload(
           incomingSnapshot, archiveOpener, sizeBytes, report, keepsRecoveryKeys, unsealKeys);
     }
-    RewrittenArchive edited = edits.archive().get();
+    RewrittenArchive edited = adaptation.archive().get();
     return new SameSealPayload(
         incomingSnapshot, edited::open, edited.sizeBytes(), report, keepsRecoveryKeys, unsealKeys);
   }
@@ -86,7 +86,7 @@ public record SameSealPayload(
       throws IOException, InterruptedException {
     ClusterComparison comparison = incomingSnapshot.comparison();
     boolean force = comparison.forcesNewCluster();
-    restore.apply(archiveOpener, sizeBytes, force, beforeLastBytes);
+    restore.sendAndWait(archiveOpener, sizeBytes, force, beforeLastBytes);
     // The cluster's keys can unseal it, unless --new-cluster forced the snapshot's seal onto it.
     // Then only the user has the keys.
     if (!comparison.mayEndSealed()) {

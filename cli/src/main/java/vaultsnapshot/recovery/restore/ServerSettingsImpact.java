@@ -34,7 +34,7 @@ public record ServerSettingsImpact(
       DecryptedSnapshots decrypted,
       BestEffortChecks checks)
       throws IOException, InterruptedException {
-    if (purpose == RestorePurpose.COPY && payload instanceof RewrittenPayload copy) {
+    if (purpose == RestorePurpose.TEST_COPY && payload instanceof RewrittenPayload copy) {
       return new ServerSettingsImpact(
           warningsForCopy(copy.keptTokens(), decrypted, checks),
           /* revertsKeyRotation= */ false,

@@ -37,7 +37,7 @@ record LegacyPlanRules(ApprovedPlan savedPlan, PlanMacs macs, boolean isUndo) {
   boolean acceptsExclusions() {
     return isOldestFormat()
         ? savedPlan.plan().changes().stream().noneMatch(this::writesExcludedPath)
-        : hasUnmarkedExclusionsMac();
+        : hasMacOfExcludedPathsOnly();
   }
 
   private boolean writesExcludedPath(PlannedChange change) {
@@ -56,11 +56,11 @@ record LegacyPlanRules(ApprovedPlan savedPlan, PlanMacs macs, boolean isUndo) {
    * current values, or it also covers a moved mount including its deleted KV versions.
    */
   boolean acceptsMac(PlannedChange fresh) {
-    return hasUnmarkedChangeMac(fresh)
+    return hasMacOfLiveValuesOnly(fresh)
         || fresh
             .movedMountHash()
             .filter(hash ->
-                savedPlan.matchesMac(fresh, macs.macOfChange(fresh, hash.withDeletedVersions())))
+                savedPlan.matchesMac(fresh, macs.macWithMark(fresh, hash.withDeletedVersions())))
             .isPresent();
   }
 
@@ -88,12 +88,12 @@ record LegacyPlanRules(ApprovedPlan savedPlan, PlanMacs macs, boolean isUndo) {
       return fresh.action() != Action.UPDATE && predatesRoleConstraints();
     }
     if (FieldDiffs.isRadiusPolicies(field)) {
-      return hasUnmarkedChangeMac(fresh)
+      return hasMacOfLiveValuesOnly(fresh)
           && (fresh.action() == Action.CREATE || listsFieldWithoutValues(saved, field));
     }
     return FieldDiffs.isGitHubPolicies(field)
         && fresh.action() == Action.CREATE
-        && hasUnmarkedChangeMac(fresh);
+        && hasMacOfLiveValuesOnly(fresh);
   }
 
   /** Older files list an updated field as sensitive: its name and kind of edit, but no values. */
@@ -127,14 +127,14 @@ record LegacyPlanRules(ApprovedPlan savedPlan, PlanMacs macs, boolean isUndo) {
   }
 
   private boolean predatesRoleConstraints() {
-    return isOldestFormat() || hasUnmarkedExclusionsMac();
+    return isOldestFormat() || hasMacOfExcludedPathsOnly();
   }
 
-  private boolean hasUnmarkedExclusionsMac() {
+  private boolean hasMacOfExcludedPathsOnly() {
     return savedPlan.matchesExclusionsMac(macs.macOfExclusions(savedPlan.excludedPaths(), NO_MARK));
   }
 
-  private boolean hasUnmarkedChangeMac(PlannedChange fresh) {
-    return savedPlan.matchesMac(fresh, macs.macOfChange(fresh.path(), fresh.liveValuesHash()));
+  private boolean hasMacOfLiveValuesOnly(PlannedChange fresh) {
+    return savedPlan.matchesMac(fresh, macs.macOfLiveValues(fresh.path(), fresh.liveValuesHash()));
   }
 }

@@ -63,20 +63,20 @@ public final class PlanMacs {
     // This mark is for files that list GitHub's and RADIUS's policies, which older ones omitted.
     if (recreatesGitHubMapping(change)
         || change.fields().stream().anyMatch(FieldDiffs::isRadiusPolicies)) {
-      return macOfChange(change, "policies");
+      return macWithMark(change, "policies");
     }
     // A moved mount's hash serves as the mark, so that the MAC also covers the mount's contents.
     return change
         .movedMountHash()
-        .map(hash -> macOfChange(change, hash.withoutDeletedVersions()))
-        .orElseGet(() -> macOfChange(change.path(), change.liveValuesHash()));
+        .map(hash -> macWithMark(change, hash.withoutDeletedVersions()))
+        .orElseGet(() -> macOfLiveValues(change.path(), change.liveValuesHash()));
   }
 
-  String macOfChange(PlannedChange change, String mark) {
+  String macWithMark(PlannedChange change, String mark) {
     return hmacHex(change.liveValuesHash() + "+" + mark + " " + change.path().text());
   }
 
-  String macOfChange(FullPath path, long liveValuesHash) {
+  String macOfLiveValues(FullPath path, long liveValuesHash) {
     return hmacHex(liveValuesHash + " " + path.text());
   }
 

@@ -88,8 +88,8 @@ final class ReviewCheck {
         || legacyRules.acceptsExclusions();
   }
 
-  boolean wasReviewed(PlannedChange saved, PlannedChange fresh) {
-    return matchesMacAndAction(saved, fresh)
+  boolean wasChangeReviewed(PlannedChange saved, PlannedChange fresh) {
+    return startsFromSavedState(saved, fresh)
         && saved.accessChange().isPresent() == fresh.accessChange().isPresent()
         && secretIds(saved).containsAll(secretIds(fresh))
         // An approved undelete must still be one, and not write a new version instead.
@@ -103,11 +103,11 @@ final class ReviewCheck {
   private boolean coversNote(PlannedChange saved, FullPath path, Note note) {
     return note.code() instanceof SideEffect
         ? isExemptOrListed(saved.notes(), note)
-        : wasReviewed(path, note);
+        : wasNoteReviewed(path, note);
   }
 
   /** Checks the saved MAC, and also the action unless the item is a KV secret without a version. */
-  private boolean matchesMacAndAction(PlannedChange saved, PlannedChange fresh) {
+  private boolean startsFromSavedState(PlannedChange saved, PlannedChange fresh) {
     boolean matchesMac =
         savedPlan.matchesMac(fresh, macs.macOfChange(fresh)) || legacyRules.acceptsMac(fresh);
     if (!fresh.hasNote(SideEffect.HAS_NO_VERSION)) {
@@ -116,7 +116,8 @@ final class ReviewCheck {
     // An interrupted run can leave a KV secret with its metadata but no version. That also matches
     // a change that was saved for a missing secret, although the action differs.
     long missingHash = Difference.MISSING.liveValuesHash();
-    return matchesMac || savedPlan.matchesMac(fresh, macs.macOfChange(fresh.path(), missingHash));
+    return matchesMac
+        || savedPlan.matchesMac(fresh, macs.macOfLiveValues(fresh.path(), missingHash));
   }
 
   private static Set<SecretId> secretIds(PlannedChange change) {
@@ -130,7 +131,7 @@ final class ReviewCheck {
         .filter(field -> !legacyRules.mayLackField(saved, fresh, field))
         .allMatch(field ->
             savedByName.getOrDefault(field.name(), List.of()).stream()
-                .anyMatch(savedField -> includes(savedField, field)));
+                .anyMatch(savedField -> coversField(savedField, field)));
   }
 
   /** Like {@link #coversFields}, for what differs from a replaced entity or group. */
@@ -143,10 +144,10 @@ final class ReviewCheck {
         .allMatch(field ->
             saved.diffFromCurrent().stream()
                 .anyMatch(savedField ->
-                    savedField.name().equals(field.name()) && includes(savedField, field)));
+                    savedField.name().equals(field.name()) && coversField(savedField, field)));
   }
 
-  private static boolean includes(FieldDiff saved, FieldDiff fresh) {
+  private static boolean coversField(FieldDiff saved, FieldDiff fresh) {
     if (saved instanceof FieldDiff.ListDiff superset
         && fresh instanceof FieldDiff.ListDiff subset) {
       return includes(superset.added(), subset.added())
@@ -161,14 +162,14 @@ final class ReviewCheck {
 
   /** These only explain why the saved plan is outdated, and don't decide whether it is. */
   List<Note> unreviewedNotes(PlannedChange fresh) {
-    return fresh.notes().stream().filter(note -> !wasReviewed(fresh.path(), note)).toList();
+    return fresh.notes().stream().filter(note -> !wasNoteReviewed(fresh.path(), note)).toList();
   }
 
-  boolean wasReviewed(Skip fresh) {
-    return fresh.reasons().stream().allMatch(note -> wasReviewed(fresh.path(), note));
+  boolean wasSkipReviewed(Skip fresh) {
+    return fresh.reasons().stream().allMatch(note -> wasNoteReviewed(fresh.path(), note));
   }
 
-  boolean wasReviewed(FullPath path, Note fresh) {
+  boolean wasNoteReviewed(FullPath path, Note fresh) {
     return isExemptOrListed(savedNotesByPath.getOrDefault(path, List.of()), fresh);
   }
 

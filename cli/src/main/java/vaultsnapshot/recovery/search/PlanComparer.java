@@ -31,7 +31,7 @@ public record PlanComparer(PlannedRecover older) {
       return true;
     }
     try {
-      if (older.request().kvChoice().isLimitedToFields()) {
+      if (older.request().kvChoice().hasChosenFields()) {
         return chosenFieldsDiffer(older.request(), newer);
       }
       if (newer.request().kvChoice().wantsAllMissingFields()) {
@@ -65,7 +65,7 @@ public record PlanComparer(PlannedRecover older) {
    */
   public Optional<RecoveryRequest> narrowToMissingFields(RecoveryRequest request)
       throws IOException, InterruptedException {
-    Optional<RequestedSecret> secret = RequestedSecret.of(older);
+    Optional<RequestedSecret> secret = RequestedSecret.findIn(older);
     if (secret.isEmpty()) {
       return Optional.empty();
     }
@@ -81,7 +81,7 @@ public record PlanComparer(PlannedRecover older) {
 
   private static JsonObject chosenFields(PlannedRecover run, RecoveryRequest request)
       throws IOException, InterruptedException {
-    Optional<RequestedSecret> secret = RequestedSecret.of(run);
+    Optional<RequestedSecret> secret = RequestedSecret.findIn(run);
     return secret.isPresent()
         ? request.kvChoice().chosenFieldsOf(secret.get().readSourceValue(request))
         : Json.of();

@@ -30,13 +30,13 @@ public record ServerBinary(Path program, ServerVersion version) {
     }
     List<ServerBinary> binaries = findAll(searchPath);
     Comparator<ServerBinary> sameProductFirst =
-        Comparator.comparing(server -> server.version.isOpenBao() != snapshotVersion.isOpenBao());
+        Comparator.comparing(binary -> binary.version.isOpenBao() != snapshotVersion.isOpenBao());
     Optional<ServerBinary> usable =
         binaries.stream()
             // Skip Vault Enterprise, which needs a license to start.
-            .filter(server -> !server.version.isEnterprise())
+            .filter(binary -> !binary.version.isEnterprise())
             // Any version of the other product passes, because it never counts as older.
-            .filter(server -> !server.version.isOlderThan(snapshotVersion))
+            .filter(binary -> !binary.version.isOlderThan(snapshotVersion))
             .min(sameProductFirst);
     if (usable.isPresent()) {
       return usable.get();

@@ -28,7 +28,7 @@ import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.NetworkSpeed;
 import vaultsnapshot.recovery.cluster.PauseState;
-import vaultsnapshot.recovery.cluster.Poller;
+import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.RewrittenPayload;
 import vaultsnapshot.recovery.restore.check.TargetCheck;
@@ -73,7 +73,7 @@ public final class TemporaryServer implements AutoCloseable {
     this.session = session;
   }
 
-  public static TemporaryServer start(ServerBinary server, Path parentDirectory)
+  public static TemporaryServer start(ServerBinary binary, Path parentDirectory)
       throws IOException, InterruptedException {
     List<Integer> ports = findFreePorts();
     URI address = URI.create("http://127.0.0.1:" + ports.getFirst());
@@ -82,9 +82,9 @@ public final class TemporaryServer implements AutoCloseable {
     // A random cluster name lets the CLI recognize this server. It must differ from the directory's
     // name, because other users can see that name, but can't read the configuration.
     String clusterName = UUID.randomUUID().toString();
-    JsonObject configuration = configuration(serverDirectory, ports, server.version().isOpenBao());
+    JsonObject configuration = configuration(serverDirectory, ports, binary.version().isOpenBao());
     configuration.addProperty("cluster_name", clusterName);
-    ServerProcess process = ServerProcess.start(server.program(), serverDirectory, configuration);
+    ServerProcess process = ServerProcess.start(binary.program(), serverDirectory, configuration);
     Instant deadline = Instant.now().plus(START_TIMEOUT);
     // Ignore the user's environment, whose settings, such as a proxy, are for the real cluster.
     Environment environment =
@@ -155,7 +155,7 @@ public final class TemporaryServer implements AutoCloseable {
           process.requireRunning();
           return readinessCheck.get();
         };
-    if (!Poller.REAL_TIME.pollUntil(START_TIMEOUT, isReady)) {
+    if (!PollTimer.REAL_TIME.pollUntil(START_TIMEOUT, isReady)) {
       throw new ExplainedException(
           "The temporary server isn't ready after %d s. Last log lines:\n%s"
               .formatted(START_TIMEOUT.toSeconds(), process.lastLogLines()));
@@ -163,14 +163,15 @@ public final class TemporaryServer implements AutoCloseable {
   }
 
   /** Loads a snapshot, and reports what was left out. */
-  public RewriteReport load(UnsealedSnapshot snapshot, ServerVersion version, Instant deadline)
+  public RewriteReport load(
+      UnsealedSnapshot snapshot, ServerVersion snapshotVersion, Instant deadline)
       throws IOException, InterruptedException {
     VaultSession cluster = session.withDeadline(deadline);
     try (UnsealedSnapshot emptySnapshot = openSnapshotOfEmptyServer(cluster)) {
       RewrittenPayload payload =
           RewrittenPayload.prepare(
               snapshot,
-              version,
+              snapshotVersion,
               emptySnapshot,
               SnapshotRewriter.Purpose.ISOLATED_COPY,
               // Claim that the server has every plugin built in, which is version "".
@@ -182,7 +183,7 @@ public final class TemporaryServer implements AutoCloseable {
       requireSpace(payload.sizeBytes());
       try {
         payload.restoreWith(
-            new Restore(cluster, target, NetworkSpeed.LOCAL, _ -> {}, Poller.REAL_TIME),
+            new Restore(cluster, target, NetworkSpeed.LOCAL, _ -> {}, PollTimer.REAL_TIME),
             /* beforeLastBytes= */ () -> {});
         LogicalApi api = LogicalApi.of(cluster, "");
         // Delete any quotas left by a pause. Their original rates don't matter here.

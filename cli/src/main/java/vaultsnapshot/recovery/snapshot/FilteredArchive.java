@@ -8,16 +8,16 @@ import vaultsnapshot.core.archive.ArchiveCursor;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /** A view of an archive without some records. Its checksums still cover all of the records. */
-public record FilteredArchive(SealedSnapshot.Archive unfilteredArchive, Predicate<String> isLeftOut)
+public record FilteredArchive(SealedSnapshot.Archive delegate, Predicate<String> isLeftOut)
     implements SealedSnapshot.Archive {
   @Override
   public ArchiveCursor open() throws IOException {
-    return new FilteringReader(new EntryReader(unfilteredArchive.open()), isLeftOut);
+    return new FilteringReader(new EntryReader(delegate.open()), isLeftOut);
   }
 
   @Override
   public SealedSnapshot.Archive original() {
-    return unfilteredArchive.original();
+    return delegate.original();
   }
 
   private static final class FilteringReader implements ArchiveCursor {

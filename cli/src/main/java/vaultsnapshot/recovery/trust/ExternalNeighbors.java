@@ -12,8 +12,8 @@ import java.util.Set;
 import vaultsnapshot.recovery.history.HistoryFile;
 import vaultsnapshot.recovery.history.HistoryLocation;
 import vaultsnapshot.recovery.history.NodeAddressMismatch;
-import vaultsnapshot.recovery.history.ReferenceSnapshots;
 import vaultsnapshot.recovery.history.StoredHistory;
+import vaultsnapshot.recovery.history.TierComparison;
 import vaultsnapshot.recovery.history.Timeline;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SnapshotWarning;
@@ -46,7 +46,7 @@ public record ExternalNeighbors(StoredHistory history, String location, ArchiveO
   }
 
   @Override
-  public boolean isCheckedAgainstS3History() throws InterruptedException {
+  public boolean isCoveredBySealKeyCheck() throws InterruptedException {
     try {
       return history.folderLocation().isInS3() && !chooseReferenceFiles().isEmpty();
     } catch (IOException listingFailure) {
@@ -65,7 +65,7 @@ public record ExternalNeighbors(StoredHistory history, String location, ArchiveO
 
   @Override
   public TrustFinding compareNodes() throws IOException, InterruptedException {
-    ReferenceSnapshots tierComparison = history.referenceSnapshots();
+    TierComparison tierComparison = history.tierComparison();
     return findCheckedFile()
         .flatMap(checked -> NodeAddressMismatch.find(tierComparison, checked))
         .map(mismatch -> warningAbout(mismatch, history.folderLocation()))
@@ -98,7 +98,7 @@ public record ExternalNeighbors(StoredHistory history, String location, ArchiveO
     if (checked.isEmpty()) {
       return List.of();
     }
-    Timeline timeline = history.referenceSnapshots().timelineToCompareWith(checked.get());
+    Timeline timeline = history.tierComparison().timelineToCompareWith(checked.get());
     return history.folderLocation().isInS3()
         ? findEarlierUploads(timeline, checked.get())
         : findAdjacentFiles(timeline, checked.get());

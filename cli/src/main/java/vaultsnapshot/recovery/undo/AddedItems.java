@@ -33,7 +33,7 @@ record AddedItems(List<ChangedItem> changes, MergeInputs inputs, UnsealedSnapsho
   private static final Set<RecordFormat> KEY_PER_ITEM_FORMATS =
       Set.of(RecordFormat.JSON, RecordFormat.APP_ROLE);
 
-  List<FullPath> pathsSelectedBy(UndoSelection selection) throws IOException {
+  List<FullPath> currentPathsSelectedBy(UndoSelection selection) throws IOException {
     boolean revertsEarlierRun = inputs.mode.revertsEarlierRun();
     // What a run created can still grant access, even if it is excluded from the revert.
     UndoSelection selectionToList = revertsEarlierRun ? selection.withNothingLeftOut() : selection;
@@ -72,7 +72,7 @@ record AddedItems(List<ChangedItem> changes, MergeInputs inputs, UnsealedSnapsho
             .map(ParsedStorageKey::storageKey)
             .collect(Collectors.toSet());
     Set<String> existingKeys = new HashSet<>();
-    DamagedRecords.viewWithDamage(freshSnapshot).scan(keys, (key, _) -> existingKeys.add(key));
+    DamagedRecords.unfilteredView(freshSnapshot).scan(keys, (key, _) -> existingKeys.add(key));
     return keys.stream().filter(key -> !existingKeys.contains(key)).collect(Collectors.toSet());
   }
 

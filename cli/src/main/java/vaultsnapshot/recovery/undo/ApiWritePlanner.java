@@ -52,7 +52,7 @@ final class ApiWritePlanner {
     }
   }
 
-  PlannedWrite plan(WantedWrite.KvSecret write) throws IOException, InterruptedException {
+  RoutedWrite plan(WantedWrite.KvSecret write) throws IOException, InterruptedException {
     Optional<SecretState> now = write.current();
     KvVersionLimits limits =
         new KvVersionLimits(
@@ -63,11 +63,10 @@ final class ApiWritePlanner {
         now.isPresent()
             ? describeUpdate(write, now.get(), limits)
             : describeRecreation(write, limits);
-    return PlannedWrite.throughApi(write, difference);
+    return RoutedWrite.throughApi(write, difference);
   }
 
-  private static Difference describeRecreation(
-      WantedWrite.KvSecret write, KvVersionLimits limits) {
+  private static Difference describeRecreation(WantedWrite.KvSecret write, KvVersionLimits limits) {
     List<Note> remarks = new ArrayList<>();
     if (!write.revertsValue()) {
       remarks.add(SideEffect.METADATA_ONLY.note());
@@ -87,7 +86,7 @@ final class ApiWritePlanner {
     if (write.revertsValue() && hasCurrentValue(now)) {
       fields.addAll(
           FieldDiffs.betweenSecrets(
-              now.fieldHashes(), write.original().fieldHashes(), Integer::equals));
+              now.entryHashes(), write.original().entryHashes(), Integer::equals));
     }
     fields.addAll(settingDiffs);
 
@@ -195,13 +194,13 @@ final class ApiWritePlanner {
     return kvSettingsByMount.getOrDefault(engine.uuid(), Json.of());
   }
 
-  static PlannedWrite plan(WantedWrite.Settings settings) {
-    return PlannedWrite.throughApi(
+  static RoutedWrite plan(WantedWrite.Settings settings) {
+    return RoutedWrite.throughApi(
         settings,
         describeFieldChanges(settings.type().fieldRules(), settings.current(), settings.wanted()));
   }
 
-  static PlannedWrite plan(WantedWrite.Quota quota) {
+  static RoutedWrite plan(WantedWrite.Quota quota) {
     FieldRules rules = quota.wanted().fieldRules();
     JsonObject wanted = quotaFields(quota.wanted());
     Difference difference =
@@ -214,18 +213,18 @@ final class ApiWritePlanner {
       // than before the incident.
       difference = Difference.of(State.DIFFERENT, List.of(SideEffect.REATTACHES_QUOTA.note()));
     }
-    return PlannedWrite.throughApi(quota, difference);
+    return RoutedWrite.throughApi(quota, difference);
   }
 
-  static PlannedWrite plan(WantedWrite.CancelDeletions cancellation) {
+  static RoutedWrite plan(WantedWrite.CancelDeletions cancellation) {
     Note note = SideEffect.UNDELETES_VERSIONS.noteWithValues(cancellation.deletionTimes().keySet());
     Difference difference = Difference.of(State.DIFFERENT, List.of(note));
-    return PlannedWrite.throughApi(
+    return RoutedWrite.throughApi(
         cancellation, difference.plusLiveValuesHash(cancellation.deletionTimes()));
   }
 
-  static PlannedWrite plan(WantedWrite.Repair repair) {
-    return PlannedWrite.throughApi(repair, RepairRequests.differenceOf(repair));
+  static RoutedWrite plan(WantedWrite.Repair repair) {
+    return RoutedWrite.throughApi(repair, RepairRequests.differenceOf(repair));
   }
 
   /** Servers store the same path, and the default of {@code group_by}, in several ways. */

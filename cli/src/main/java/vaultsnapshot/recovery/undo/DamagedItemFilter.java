@@ -35,7 +35,7 @@ final class DamagedItemFilter {
     allDamagedItems = new HashSet<>(damagedInSnapshots);
     // The fresh snapshot is a view that hides its damaged records. Name their items by the paths
     // from before the incident, which undo uses.
-    DamagedRecords clusterDamage = DamagedRecords.hiddenIn(freshSnapshot);
+    DamagedRecords clusterDamage = DamagedRecords.knownIn(freshSnapshot);
     for (DamagedItem item : new DamagedItems(olderSnapshot, List.of(clusterDamage)).all()) {
       allDamagedItems.add(item);
       if (changes.stream().anyMatch(change -> touches(change, item))) {
@@ -62,7 +62,7 @@ final class DamagedItemFilter {
     }
     return new UndoSelection(
         selection.namespace(),
-        selection.paths(),
+        selection.subtrees(),
         selection.listedPaths(),
         excludedPrefixes,
         selection.oldCredentialPaths(),

@@ -74,7 +74,8 @@ record ItemProbes(
     JsonObject wantedFields = quota.wanted().fields();
     String livePath = systemMount.read(name).flatMap(live -> Json.text(live, "path")).orElse("");
     String path = Quotas.targetPathOf(wantedFields);
-    Optional<String> plannedPath = quota.current().map(now -> Quotas.targetPathOf(now.fields()));
+    Optional<String> plannedPath =
+        quota.current().map(atPlan -> Quotas.targetPathOf(atPlan.fields()));
     if (quota.targetMount().isPresent()) {
       MountClient mount =
           new LiveMounts(apiSupplier.get())

@@ -49,7 +49,7 @@ final class ItemWritePlanner {
    * @param writesPoliciesInPause whether to write an ACL policy during the pause although the API
    *     could write it, because the run pauses anyway
    */
-  PlannedWrite plan(WantedWrite.OrdinaryItem write, boolean writesPoliciesInPause)
+  RoutedWrite plan(WantedWrite.OrdinaryItem write, boolean writesPoliciesInPause)
       throws IOException {
     String path = write.item().path().text();
     RecordComparison comparison =
@@ -57,20 +57,20 @@ final class ItemWritePlanner {
     if (mustRenameKey(write)) {
       String name = findFreeName(write.current().orElseThrow());
       comparison =
-          comparison.withCurrentKeyRenamed(
+          comparison.withCurrentItemRenamed(
               name, new FullPath(path.substring(0, path.lastIndexOf('/') + 1) + name));
     }
-    Difference difference = describe(write, comparison);
+    Difference difference = describeWithProblems(write, comparison);
 
     boolean usesApi =
         canApiWriteExactly(write) && !(writesPoliciesInPause && isUnexpiredPolicy(write));
     PauseContent content =
         usesApi ? PauseContent.NOTHING : pauseContentFor(write, path, comparison);
-    return new PlannedWrite(write, difference, content, comparison.idChanges(write.mount()));
+    return new RoutedWrite(write, difference, content, comparison.idChanges(write.mount()));
   }
 
-  private Difference describe(WantedWrite.OrdinaryItem write, RecordComparison comparison)
-      throws IOException {
+  private Difference describeWithProblems(
+      WantedWrite.OrdinaryItem write, RecordComparison comparison) throws IOException {
     StoredItem item = write.wantedOrCurrent();
     Difference difference = comparison.difference();
     if (difference.state() != Difference.State.MISSING) {

@@ -42,7 +42,7 @@ record KvSecretReverter(MountClient engine, StepWriter writer) {
             if (secret.revertsValue()) {
               valueReverts.put(secret.original().name(), secret);
             } else {
-              calls.add(() -> write(secret, Optional::empty));
+              calls.add(() -> writeIfAsPlanned(secret, Optional::empty));
             }
           }
           Set<String> names = valueReverts.keySet();
@@ -54,13 +54,13 @@ record KvSecretReverter(MountClient engine, StepWriter writer) {
                   (path, value) -> {
                     String name = path.substring(mountBefore.tableEntry().path().length());
                     WantedWrite.KvSecret secret = Objects.requireNonNull(valueReverts.get(name));
-                    calls.add(() -> write(secret, () -> Optional.of(value.read())));
+                    calls.add(() -> writeIfAsPlanned(secret, () -> Optional.of(value.read())));
                   });
         });
   }
 
   /** Probes first, but afterwards only on an error, as {@link UndoVerdict} verifies all writes. */
-  private void write(WantedWrite.KvSecret secret, LazyContent<Optional<KvSecret>> value)
+  private void writeIfAsPlanned(WantedWrite.KvSecret secret, LazyContent<Optional<KvSecret>> value)
       throws IOException, InterruptedException {
     writer.tryWrite(
         secret.item().path(), WriteProbe.readBackOnError(() -> probeSecret(secret, value.read())));
@@ -77,7 +77,7 @@ record KvSecretReverter(MountClient engine, StepWriter writer) {
     boolean isWritten =
         value.isEmpty()
             ? live.hasMetadata()
-            : live.hasValueInVersionAfter(
+            : live.hasNewCurrentValue(
                 value.get(), secret.current().map(SecretState::version).orElse(0L));
     return isWritten && live.hasSettings(secret.settings())
         ? WriteProbe.AS_WANTED
@@ -86,21 +86,21 @@ record KvSecretReverter(MountClient engine, StepWriter writer) {
 
   private boolean isAsPlanned(LiveSecret live, WantedWrite.KvSecret secret)
       throws IOException, InterruptedException {
-    Optional<SecretState> expectedState = secret.current();
+    Optional<SecretState> atPlanIfAny = secret.current();
     String name = secret.original().name();
     if (!engine.isKvV2()) {
       return engine
           .read(name)
           .map(SecretState::hashOf)
-          .equals(expectedState.flatMap(SecretState::valueHash));
+          .equals(atPlanIfAny.flatMap(SecretState::valueHash));
     }
-    if (expectedState.isEmpty()) {
+    if (atPlanIfAny.isEmpty()) {
       return !live.hasMetadata();
     }
-    SecretState planned = expectedState.get();
+    SecretState atPlan = atPlanIfAny.get();
     return live.isStillAtVersion(
-            planned.version(), planned.writtenAt(), planned.valueHash().isPresent())
-        && live.hasSettings(planned.settings())
+            atPlan.version(), atPlan.writtenAt(), atPlan.valueHash().isPresent())
+        && live.hasSettings(atPlan.settings())
         // Don't write back a value that somebody has destroyed since planning. If it was destroyed
         // earlier, the plan has said that it comes from the snapshot.
         && (!secret.revertsValue()

@@ -68,7 +68,7 @@ final class KvStateReader {
                           engine.uuid(),
                           name,
                           /* valueHash= */ Optional.empty(),
-                          /* fieldHashes= */ Map.of(),
+                          /* entryHashes= */ Map.of(),
                           /* settings= */ Json.of(),
                           /* version= */ 0,
                           /* writtenAt= */ "",

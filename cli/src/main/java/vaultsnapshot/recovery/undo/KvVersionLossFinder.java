@@ -44,7 +44,7 @@ final class KvVersionLossFinder {
   private final SnapshotMounts mountsNow;
   private final UndoSelection selection;
   private final Instant incidentStart;
-  private final Instant now;
+  private final Instant currentTime;
 
   /** The KV configurations and secrets whose limits were edited again after the incident. */
   private final Set<String> conflictingIds;
@@ -84,7 +84,7 @@ final class KvVersionLossFinder {
     this.selection = selection;
     // Start one second early, because the snapshot's time is rounded to seconds.
     this.incidentStart = mountsBefore.snapshot().takenAt().minusSeconds(1);
-    this.now = mountsNow.snapshot().takenAt();
+    this.currentTime = mountsNow.snapshot().takenAt();
     this.conflictingIds =
         mainMerge.unrevertedChanges().stream()
             .filter(change ->
@@ -149,7 +149,7 @@ final class KvVersionLossFinder {
   }
 
   private static JsonObject settingsIn(ClusterState state, String id) {
-    return Optional.ofNullable(state.customFormatItems().get(id))
+    return Optional.ofNullable(state.settingsAndSystemItems().get(id))
         .map(ItemRecord::fields)
         .orElseGet(JsonObject::new);
   }
@@ -178,7 +178,7 @@ final class KvVersionLossFinder {
               ItemRef.of(
                   mountsBefore.storagePrefixOf(mountBefore) + name,
                   mountBefore.path().append(name));
-          if (selection.mustNotAffect(item)) {
+          if (selection.mustNotWriteOrAffect(item)) {
             return;
           }
           LimitChange limitsOfSecret =
@@ -220,10 +220,10 @@ final class KvVersionLossFinder {
     }
 
     // Ignore versions that are so old that they would also have expired under the old lifetime.
-    Instant writtenSince =
-        oldLifetime.map(now::minus).filter(incidentStart::isBefore).orElse(incidentStart);
+    Instant earliestWriteTime =
+        oldLifetime.map(currentTime::minus).filter(incidentStart::isBefore).orElse(incidentStart);
     return metadata.findScheduledDeletions(
-        shorterLifetime.get(), notBeforeRevertedWrite(item, writtenSince));
+        shorterLifetime.get(), notBeforeRevertedWrite(item, earliestWriteTime));
   }
 
   /**

@@ -52,7 +52,7 @@ final class KvVersionsBeforeWindow {
     Map<String, PlannedChange> changesByPath =
         plan.changes().stream()
             .filter(change -> lastWriteTimeBefore(incident.window(), change).isPresent())
-            .filter(change -> !change.replacesData() && !change.hasNote(SideEffect.IN_MOVED_MOUNT))
+            .filter(change -> !change.mayLoseData() && !change.hasNote(SideEffect.IN_MOVED_MOUNT))
             .collect(Collectors.toMap(change -> change.path().text(), change -> change));
     Map<String, PlannedChange> changesByKey = new HashMap<>();
     for (ChangedItem item : incident.changes()) {

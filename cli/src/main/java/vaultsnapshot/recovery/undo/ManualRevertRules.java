@@ -66,7 +66,7 @@ public final class ManualRevertRules {
           movedMountPaths.addAll(List.of(change.path(), otherEndOfMove));
         }
       }
-      if (shownValueDiffs(change).map(FieldDiff::name).anyMatch(EXPIRY_FIELD::equals)) {
+      if (valueDiffsOf(change).map(FieldDiff::name).anyMatch(EXPIRY_FIELD::equals)) {
         expiryChanges.put(change.path(), change);
       }
     }
@@ -76,9 +76,9 @@ public final class ManualRevertRules {
   public Optional<KeptKvVersion> findRollbackVersion(PlannedChange change) {
     return change
         .keptVersion()
-        .filter(keptVersion ->
-            !keptVersion.hasDeletionTime()
-                && isUnmoved(keptVersion.secretPath())
+        .filter(version ->
+            !version.hasDeletionTime()
+                && isUnmoved(version.secretPath())
                 && expiryChangesFor(change).isEmpty());
   }
 
@@ -95,7 +95,7 @@ public final class ManualRevertRules {
         .toList();
   }
 
-  public static Stream<FieldDiff.Value> shownValueDiffs(PlannedChange change) {
+  public static Stream<FieldDiff.Value> valueDiffsOf(PlannedChange change) {
     return change.fields().stream()
         .filter(FieldDiff.Value.class::isInstance)
         .map(FieldDiff.Value.class::cast);

@@ -105,7 +105,7 @@ final class MergeScope {
    * undo could move it aside. From then on, {@link #readStateWithoutSecrets} reports changes in
    * them, so call this just before reading the current state.
    */
-  void rememberReplacementMounts(SnapshotMounts after) throws IOException {
+  void watchSuccessorMounts(SnapshotMounts after) throws IOException {
     Set<FullPath> freedPaths = new HashSet<>();
     for (NamespacedMount oldMount : older.all()) {
       if (after.byUuid(oldMount.uuid()).isEmpty()) {
@@ -114,13 +114,13 @@ final class MergeScope {
     }
     for (NamespacedMount mount : after.all()) {
       boolean isNew = older.byUuid(mount.uuid()).isEmpty();
-      if (isNew && freedPaths.contains(mount.path()) && MountWritePlanner.isMovableEngine(mount)) {
+      if (isNew && freedPaths.contains(mount.path()) && MountWritePlanner.isMovableAside(mount)) {
         successorContents.put(mount.uuid(), new MountContents(after, mount));
       }
     }
   }
 
-  private List<FullPath> findPathsChangedLater(SnapshotMounts mounts, NamespacedMount mount)
+  private List<FullPath> findChangesInSuccessor(SnapshotMounts mounts, NamespacedMount mount)
       throws IOException {
     MountContents earlier = successorContents.get(mount.uuid());
     if (earlier == null) {
@@ -139,7 +139,7 @@ final class MergeScope {
       identityPrefixes.add(parsedKey.mountStoragePrefix());
     } else if (format == RecordFormat.KV_METADATA || format == RecordFormat.KV_V1_SECRET) {
       addSecret(parsedKey, ids.iterator().next()); // A secret has only one ID.
-    } else if (olderKeyParser.isSafeToCopy(parsedKey) && !COMPARE_ONLY_FORMATS.contains(format)) {
+    } else if (olderKeyParser.isRecoverable(parsedKey) && !COMPARE_ONLY_FORMATS.contains(format)) {
       storedItems.add(parsedKey, ids);
     } else if (format == RecordFormat.AUDIT_DEVICES) {
       // Scan all audit devices, because OpenBao gives a re-enabled device a new storage key.
@@ -189,7 +189,7 @@ final class MergeScope {
               && mounts.namespaceReaderOf(mount).isMountEmpty(mount.tableEntry());
       mountsByUuid.put(
           mount.uuid(),
-          new MountState(mount, prefix, isNewAndEmpty, findPathsChangedLater(mounts, mount)));
+          new MountState(mount, prefix, isNewAndEmpty, findChangesInSuccessor(mounts, mount)));
       if (identityPrefixes.contains(prefix)) {
         identities.put(prefix, IdentityStore.read(snapshot, prefix));
       }

@@ -37,10 +37,10 @@ record MountWritePlanner(
     UndoSelection selection,
     IdIndexes idIndexes) {
   /** These may be moved aside: they can hold valuable new data, and do nothing by themselves. */
-  private static final Set<String> MOVABLE_ENGINE_TYPES =
+  private static final Set<String> TYPES_MOVABLE_ASIDE =
       Set.of("kv", "generic", "transit", "pki", "ssh", "totp");
 
-  PlannedWrite plan(WantedWrite.MountMove move) throws IOException {
+  RoutedWrite plan(WantedWrite.MountMove move) throws IOException {
     NamespacedMount currentMount = move.current();
     List<Note> remarks =
         new ArrayList<>(List.of(SideEffect.MOVES_MOUNT.noteAbout(currentMount.path())));
@@ -48,11 +48,11 @@ record MountWritePlanner(
     if (leaseCount > 0) {
       remarks.add(SideEffect.REVOKES_LEASES.note(leaseCount));
     }
-    return PlannedWrite.throughApi(
+    return RoutedWrite.throughApi(
         move, Difference.of(State.DIFFERENT, remarks).plusLiveValuesHash(currentMount.path()));
   }
 
-  PlannedWrite plan(WantedWrite.MountRecovery write) throws IOException, InterruptedException {
+  RoutedWrite plan(WantedWrite.MountRecovery write) throws IOException, InterruptedException {
     NamespacedMount original = write.original();
     List<MountItem> leftOutItems = findLeftOutItems(write);
     Difference difference = MountItem.wholeMountDifference(mountsBefore, original, leftOutItems);
@@ -69,7 +69,7 @@ record MountWritePlanner(
         leftOutItems.stream()
             .flatMap(item -> item.storageKeys().stream())
             .collect(Collectors.toSet());
-    return new PlannedWrite(
+    return new RoutedWrite(
         write,
         difference.plusRemarks(/* stateIfDifferent= */ State.MISSING, displacement.remarks()),
         new PauseContent(
@@ -130,11 +130,11 @@ record MountWritePlanner(
    * at the old path and end up with the recovered mount.
    */
   private boolean mayMoveAside(NamespacedMount successor) throws IOException {
-    return isMovableEngine(successor) && currentMounts.countLeases(successor) == 0;
+    return isMovableAside(successor) && currentMounts.countLeases(successor) == 0;
   }
 
-  static boolean isMovableEngine(NamespacedMount mount) {
-    return MOVABLE_ENGINE_TYPES.contains(mount.tableEntry().type())
+  static boolean isMovableAside(NamespacedMount mount) {
+    return TYPES_MOVABLE_ASIDE.contains(mount.tableEntry().type())
         && mount.tableEntry().hasNoExternalDependency();
   }
 

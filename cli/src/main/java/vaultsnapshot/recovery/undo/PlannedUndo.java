@@ -97,7 +97,7 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
     ClusterWithSnapshot cluster = inputs.clusterReader().readIgnoringPausePermission();
     WritePlan writePlan = incident.planUndo(cluster, selection, inputs.writesRolesInPause());
 
-    Plan barePlan = writePlan.reviewPlan();
+    Plan barePlan = writePlan.barePlan();
     Plan plan =
         barePlan.mapChanges(change -> change.withWriteTimes(incident.writeTimesOf(change.path())));
     if (!barePlan.changes().isEmpty()) {
@@ -197,7 +197,7 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
    * command that overrides a conflict and reverts nothing else. After {@link #finalResult}, they
    * reflect the writes. Until then, the list is empty unless the plan has a conflict.
    */
-  public List<FullPath> differingPaths() throws IOException {
+  public List<FullPath> latestDifferingPaths() throws IOException {
     if (cachedDifferingPaths.isEmpty()
         && plan.skipped().stream().anyMatch(skip -> skip.category() == Skip.Category.CONFLICT)) {
       cachedDifferingPaths =
@@ -238,7 +238,7 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
    * Returns whether {@code --exclude} would accept these paths and remove only them from the plan.
    * An exclusion also covers everything below the path, which could remove other changes.
    */
-  public boolean fitsExcludeOption(Set<FullPath> paths) throws IOException {
+  public boolean canExcludeExactly(Set<FullPath> paths) throws IOException {
     Set<FullPath> prefixes = paths.stream().map(FullPath::asPrefix).collect(Collectors.toSet());
     if (plan.changeAndFailurePaths()
         .anyMatch(path ->
@@ -249,7 +249,7 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
       UndoSelection exclusion =
           new UndoSelection(
               selection.namespace(),
-              /* paths= */ Set.of(),
+              /* subtrees= */ Set.of(),
               selection.listedPaths(), // When reverting a run, --exclude may name --paths lines.
               /* exclusions= */ paths,
               /* oldCredentialPaths= */ Set.of(),
@@ -284,7 +284,7 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
       UndoVerdict verdict =
           UndoVerdict.of(inputs.incident(), selection, reader.readIgnoringPausePermission());
       cachedDifferingPaths = Optional.of(changedOrDeletedPaths(verdict.totalDiff()));
-      return verdict.resultOf(plan, writeResult);
+      return verdict.correctedResult(plan, writeResult);
     } catch (ExplainedException failure) {
       if (!PermissionCheck.isDenial(failure)) {
         throw failure;

@@ -34,7 +34,7 @@ final class RenamedPaths {
   RenamedPaths(
       List<ChangedItem> changes,
       String namespace,
-      SnapshotMounts older,
+      SnapshotMounts oldMounts,
       ClusterState after,
       UndoMode mode) {
     this.changes = changes;
@@ -50,7 +50,7 @@ final class RenamedPaths {
             .forEach(path -> originalByAnyPath.putIfAbsent(path, originalPath));
         // The command that undoes a recover or undo already has the original paths.
         if (item.change().kind() == Change.Kind.DELETED && !mode.revertsEarlierRun()) {
-          findPathInMovedMount(originalPath, older, after)
+          findPathInMovedMount(originalPath, oldMounts, after)
               .ifPresent(path -> deletedByMovedPath.put(path, originalPath));
         }
       }
@@ -59,8 +59,8 @@ final class RenamedPaths {
   }
 
   private static Optional<FullPath> findPathInMovedMount(
-      FullPath item, SnapshotMounts older, ClusterState after) {
-    Optional<NamespacedMount> old = older.findMountOf(item.text());
+      FullPath item, SnapshotMounts oldMounts, ClusterState after) {
+    Optional<NamespacedMount> old = oldMounts.findMountOf(item.text());
     Optional<MountState> moved = old.flatMap(mount -> after.activeMount(mount.uuid()));
     return moved.map(state -> state.mount().pathAfterMove(item, old.orElseThrow()));
   }
@@ -79,9 +79,9 @@ final class RenamedPaths {
       return requested.withListedAndExcluded(listedPaths, requested.exclusions());
     }
     // Only a subtree (--path) or exclusion that matches no change as typed can mean a moved path.
-    Set<FullPath> unmatchedSelections =
+    Set<FullPath> unmatchedSubtrees =
         unmatchedPaths(
-            requested.paths(),
+            requested.subtrees(),
             changes.stream()
                 .filter(item -> item.change().kind() != Change.Kind.ADDED)
                 .map(item -> FullPath.of(requested.namespace(), item.change().path())));
@@ -92,7 +92,7 @@ final class RenamedPaths {
       if (selects(unmatchedExclusions, movedPath)) {
         excludedPaths.add(originalPath);
       } else if ((requested.listedPaths().contains(movedPath)
-              || selects(unmatchedSelections, movedPath))
+              || selects(unmatchedSubtrees, movedPath))
           && !selects(requested.exclusions(), movedPath)) {
         listedPaths.add(originalPath);
       }

@@ -42,7 +42,7 @@ public final class SecretFieldDiffs {
         diffsByPath.put(
             secret.change().path(),
             FieldDiffs.betweenSecrets(
-                oldState.fieldHashes(), newState.fieldHashes(), /* isSame= */ Integer::equals));
+                oldState.entryHashes(), newState.entryHashes(), /* isSame= */ Integer::equals));
       }
     }
     return diffsByPath;

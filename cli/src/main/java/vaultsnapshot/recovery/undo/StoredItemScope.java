@@ -33,7 +33,7 @@ final class StoredItemScope {
 
   void addAllQuotas() {
     includesAllQuotas = true;
-    itemPrefixes.add("sys/" + Quotas.PREFIX);
+    itemPrefixes.add("sys/" + Quotas.RATE_LIMIT_PREFIX);
   }
 
   void addAllPoliciesIn(String storagePrefix) {
@@ -47,10 +47,10 @@ final class StoredItemScope {
    */
   private static String prefixToScan(ParsedStorageKey parsedKey) {
     if (!parsedKey.mountStoragePrefix().endsWith("sys/")) {
-      return parsedKey.storagePrefix();
+      return parsedKey.prefixBeforeRelativeKey();
     }
     String firstWord = parsedKey.relativeKey().split("[/_]", 2)[0];
-    return parsedKey.storagePrefix() + firstWord;
+    return parsedKey.prefixBeforeRelativeKey() + firstWord;
   }
 
   Map<String, StoredItem> read(UnsealedSnapshot snapshot, StorageKeyParser keyParser)

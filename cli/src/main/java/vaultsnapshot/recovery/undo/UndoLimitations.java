@@ -40,7 +40,7 @@ public final class UndoLimitations {
 
   /** {@code undo} reverts an unrecognized record only if the command names its exact path. */
   public static boolean needsExactPath(PlannedChange change) {
-    return change.replacesData() && change.hasNote(SideEffect.UNRECOGNIZED_RECORD);
+    return change.mayLoseData() && change.hasNote(SideEffect.UNRECOGNIZED_RECORD);
   }
 
   /** Returns whether {@code undo} reverts the change only with {@code --old-credentials}. */

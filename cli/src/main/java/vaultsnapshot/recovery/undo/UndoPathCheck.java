@@ -34,39 +34,39 @@ public final class UndoPathCheck {
   public static void requirePathsMatchChanges(
       UndoSelection requested, Predicate<FullPath> mayBeUnchanged, Incident incident)
       throws IOException {
-    UndoSelection selection = requested.withoutListedPathsIf(mayBeUnchanged);
+    UndoSelection toCheck = requested.withoutListedPathsIf(mayBeUnchanged);
     if (Stream.of(
-            selection.paths(),
-            selection.listedPaths(),
-            selection.exclusions(),
-            selection.oldCredentialPaths())
+            toCheck.subtrees(),
+            toCheck.listedPaths(),
+            toCheck.exclusions(),
+            toCheck.oldCredentialPaths())
         .allMatch(Set::isEmpty)) {
       return;
     }
 
-    Set<FullPath> changedPaths = findChangedPaths(selection, incident);
+    Set<FullPath> changedPaths = findChangedPaths(toCheck, incident);
     if (incident.undoMode().revertsEarlierRun()) {
       // That run listed its items in --paths, so other options may name them even if unchanged.
       changedPaths.addAll(requested.listedPaths());
     }
     Set<FullPath> knownPrefixes = withAncestors(changedPaths.stream());
-    requireKnownPaths("--path", selection.paths(), knownPrefixes, selection, incident);
-    requireNoPrefixLines(selection, changedPaths, knownPrefixes);
-    requireKnownPaths("--paths", selection.listedPaths(), changedPaths, selection, incident);
+    requireKnownPaths("--path", toCheck.subtrees(), knownPrefixes, toCheck, incident);
+    requireNoPrefixLines(toCheck, changedPaths, knownPrefixes);
+    requireKnownPaths("--paths", toCheck.listedPaths(), changedPaths, toCheck, incident);
     // A run prints a command that reverts it, with a --paths file that the user may shorten. Its
     // --old-credentials can then name an item that is no longer listed, which isn't a typo.
     if (!incident.undoMode().revertsEarlierRun()) {
       requireKnownPaths(
-          "--old-credentials", selection.oldCredentialPaths(), knownPrefixes, selection, incident);
+          "--old-credentials", toCheck.oldCredentialPaths(), knownPrefixes, toCheck, incident);
     }
     // --exclude also accepts unchanged entities and groups. For example, excluding an entity keeps
     // the undo from adding it back to a group that it was removed from on purpose.
     knownPrefixes.addAll(withAncestors(incident.identityPaths()));
-    requireKnownPaths("--exclude", selection.exclusions(), knownPrefixes, selection, incident);
+    requireKnownPaths("--exclude", toCheck.exclusions(), knownPrefixes, toCheck, incident);
   }
 
   /** Includes locked namespaces and damaged items, which may hide changes, and moved paths. */
-  private static Set<FullPath> findChangedPaths(UndoSelection selection, Incident incident)
+  private static Set<FullPath> findChangedPaths(UndoSelection toCheck, Incident incident)
       throws IOException {
     Set<FullPath> changedPaths = new HashSet<>();
     for (ChangedItem item : incident.changes()) {
@@ -79,18 +79,18 @@ public final class UndoPathCheck {
         NamespacedMount mount =
             incident.mountsBefore().findMountOf(item.fullPaths().iterator().next()).orElseThrow();
         boolean namesPathInMount =
-            selection.selectsInside(mount.path())
-                || selection.excludesInside(mount.path())
-                || selection.oldCredentialPaths().stream().anyMatch(mount.path()::covers);
+            toCheck.selectsInside(mount.path())
+                || toCheck.excludesInside(mount.path())
+                || toCheck.oldCredentialPaths().stream().anyMatch(mount.path()::covers);
         if (namesPathInMount) {
           MountItem.listIn(incident.mountsBefore(), mount)
               .forEach(mountItem -> changedPaths.add(mountItem.item().path()));
         }
       }
     }
-    for (DamagedItems.DamagedItem item : incident.damagedItems()) {
+    for (DamagedItems.DamagedItem item : incident.damagedInSnapshots()) {
       changedPaths.add(new FullPath(item.path()));
-      Stream.of(selection.paths(), selection.listedPaths(), selection.exclusions())
+      Stream.of(toCheck.subtrees(), toCheck.listedPaths(), toCheck.exclusions())
           .flatMap(Set::stream)
           .filter(path -> item.covers(path.text()))
           .forEach(changedPaths::add);
@@ -100,10 +100,10 @@ public final class UndoPathCheck {
   }
 
   private static void requireNoPrefixLines(
-      UndoSelection selection, Set<FullPath> changedPaths, Set<FullPath> knownPrefixes)
+      UndoSelection toCheck, Set<FullPath> changedPaths, Set<FullPath> knownPrefixes)
       throws InvalidInputException {
     Optional<FullPath> prefix =
-        selection.listedPaths().stream()
+        toCheck.listedPaths().stream()
             .filter(line -> knownPrefixes.contains(line) && !changedPaths.contains(line))
             .sorted()
             .findFirst();
@@ -111,7 +111,7 @@ public final class UndoPathCheck {
       throw new InvalidInputException(
           "--paths",
           "a line names one item, but the changes are below %1$s. To revert them all, replace the line with the option --path %1$s"
-              .formatted(TerminalText.shellQuote(prefix.get().relativeTo(selection.namespace()))));
+              .formatted(TerminalText.shellQuote(prefix.get().relativeTo(toCheck.namespace()))));
     }
   }
 
@@ -125,7 +125,7 @@ public final class UndoPathCheck {
       String option,
       Set<FullPath> givenPaths,
       Set<FullPath> knownPaths,
-      UndoSelection selection,
+      UndoSelection toCheck,
       Incident incident)
       throws IOException {
     Optional<FullPath> unknownPath =
@@ -136,12 +136,12 @@ public final class UndoPathCheck {
               .filter(path -> path.text().equalsIgnoreCase(unknownPath.get().text()))
               .sorted()
               .findFirst()
-              .map(path -> ": " + TerminalText.shellQuote(path.relativeTo(selection.namespace())))
+              .map(path -> ": " + TerminalText.shellQuote(path.relativeTo(toCheck.namespace())))
               .orElse("");
-      String shownPath = unknownPath.get().relativeTo(selection.namespace());
+      String shownPath = unknownPath.get().relativeTo(toCheck.namespace());
       String advice =
           PathCorrections.correctionAdvice(
-                  incident.mountsBefore().snapshot(), selection.namespace(), shownPath)
+                  incident.mountsBefore().snapshot(), toCheck.namespace(), shownPath)
               .orElse(
                   "The path may have a typo. Type the path as 'diff' prints it" + suggestionSuffix);
       throw new InvalidInputException(

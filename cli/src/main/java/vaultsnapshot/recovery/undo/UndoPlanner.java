@@ -80,8 +80,8 @@ record UndoPlanner(
 
   /** If there are {@code rolesInsteadOfPause}, the pause is empty. */
   private record FinalRoutes(
-      List<PlannedWrite> writes, PauseContent pause, RoleWrites rolesInsteadOfPause) {
-    Route routeOf(PlannedWrite write) {
+      List<RoutedWrite> writes, PauseContent pause, RoleWrites rolesInsteadOfPause) {
+    Route routeOf(RoutedWrite write) {
       if (write.pauseContent().isEmpty()) {
         return Route.API;
       }
@@ -98,7 +98,7 @@ record UndoPlanner(
     while (true) {
       MergeResult merged = merger.merge(selection.withUnwritableIds(refusedById.keySet()));
       ApiWritePlanner apiPlanner = new ApiWritePlanner(cluster.mounts(), merged.wantedWrites());
-      List<PlannedWrite> writes =
+      List<RoutedWrite> writes =
           router().proposeRoutes(merged.wantedWrites(), idIndexes, apiPlanner);
       ReferenceCheck.Result references = checkReferences(writes, idIndexes);
       Map<String, Skip> refusals = findRefusals(writes, references);
@@ -116,18 +116,18 @@ record UndoPlanner(
 
   private static List<Skip> collectSkips(
       Collection<Skip> refusals, MergeResult merged, List<FullPath> addedPaths) {
-    List<Skip> skipped = new ArrayList<>(refusals);
-    merged.unrevertedChanges().forEach(change -> skipped.add(change.asSkip()));
+    List<Skip> skips = new ArrayList<>(refusals);
+    merged.unrevertedChanges().forEach(change -> skips.add(change.asSkip()));
     addedPaths.forEach(
-        path -> skipped.add(new Skip(path, Skip.Category.ADDED, OmissionReason.ADDED.note())));
-    return skipped;
+        path -> skips.add(new Skip(path, Skip.Category.ADDED, OmissionReason.ADDED.note())));
+    return skips;
   }
 
   /**
    * Avoids the pause if the API can write all of its content exactly. If the undo pauses anyway, it
    * also moves policies, entities and groups into the pause, which applies them atomically.
    */
-  private FinalRoutes finalizeRoutes(List<PlannedWrite> proposed)
+  private FinalRoutes finalizeRoutes(List<RoutedWrite> proposed)
       throws IOException, InterruptedException {
     RoleWrites roleWrites = findRoleWrites(proposed);
     if (!roleWrites.isEmpty()) {
@@ -135,12 +135,11 @@ record UndoPlanner(
     }
 
     boolean needsPause = proposed.stream().anyMatch(write -> !write.pauseContent().isEmpty());
-    List<PlannedWrite> writes = proposed;
+    List<RoutedWrite> writes = proposed;
     if (needsPause && cluster.pauseCanWriteAccess(older.snapshot())) {
       writes = router().moveAccessIntoPause(proposed);
     }
-    PauseContent pause =
-        PauseContent.join(writes.stream().map(PlannedWrite::pauseContent).toList());
+    PauseContent pause = PauseContent.join(writes.stream().map(RoutedWrite::pauseContent).toList());
     return new FinalRoutes(writes, pause, RoleWrites.NONE);
   }
 
@@ -150,20 +149,20 @@ record UndoPlanner(
       ReferenceCheck.Result references,
       List<Skip> leftOut)
       throws IOException, InterruptedException {
-    List<PlannedWrite> writes = routes.writes();
+    List<RoutedWrite> writes = routes.writes();
     PauseContent pause = routes.pause();
-    List<Skip> skipped = new ArrayList<>(leftOut);
+    List<Skip> skips = new ArrayList<>(leftOut);
     if (!writes.isEmpty()) {
-      skipped.addAll(findBlockers(writes, pause));
+      skips.addAll(findBlockers(writes, pause));
     }
-    skipped.addAll(findDanglingReferences(writes, references));
+    skips.addAll(findDanglingReferences(writes, references));
 
     IoSupplier<LogicalApi> activeNode = cluster.lazyActiveNodeApi();
     WritePlan plan =
         new WritePlan(
             buildSteps(routes, apiPlanner, activeNode),
             pause,
-            skipped,
+            skips,
             PlanNotice.notesForWholeMounts(pause.mounts()),
             /* unchangedCount= */ 0,
             /* ping= */ () -> activeNode.get().requireReachable());
@@ -172,7 +171,7 @@ record UndoPlanner(
   }
 
   /** Returns API writes that replace the pause, or none. KV secrets never affect role writes. */
-  private RoleWrites findRoleWrites(List<PlannedWrite> writes)
+  private RoleWrites findRoleWrites(List<RoutedWrite> writes)
       throws IOException, InterruptedException {
     if (writesRolesInPause) {
       return RoleWrites.NONE;
@@ -185,13 +184,13 @@ record UndoPlanner(
     return RoleWrites.insteadOfPause(pauseContentByPath(writes), cluster, older, otherApiChanges);
   }
 
-  private static Map<FullPath, PauseContent> pauseContentByPath(List<PlannedWrite> writes) {
+  private static Map<FullPath, PauseContent> pauseContentByPath(List<RoutedWrite> writes) {
     return writes.stream()
         .filter(write -> !write.pauseContent().isEmpty())
         .collect(
             Collectors.toMap(
-                PlannedWrite::path,
-                PlannedWrite::pauseContent,
+                RoutedWrite::path,
+                RoutedWrite::pauseContent,
                 (one, other) -> PauseContent.join(List.of(one, other))));
   }
 
@@ -202,13 +201,14 @@ record UndoPlanner(
     List<WriteStep> steps = new ArrayList<>();
     List<DescribedWrite<WantedWrite>> pauseWrites = new ArrayList<>();
     List<DescribedWrite<WantedWrite>> apiWrites = new ArrayList<>();
-    for (PlannedWrite write : routes.writes()) {
+    for (RoutedWrite write : routes.writes()) {
       Route route = routes.routeOf(write);
       PlannedChange change = describe(write, route, Optional.ofNullable(access.get(write.path())));
       switch (route) {
         case API -> apiWrites.add(new DescribedWrite<>(write.wanted(), change));
         case PAUSE -> pauseWrites.add(new DescribedWrite<>(write.wanted(), change));
-        case API_INSTEAD_OF_PAUSE -> steps.addAll(routes.rolesInsteadOfPause().steps(change));
+        case API_INSTEAD_OF_PAUSE ->
+            steps.addAll(routes.rolesInsteadOfPause().checkAndWriteSteps(change));
       }
     }
 
@@ -227,13 +227,13 @@ record UndoPlanner(
   private Map<FullPath, AccessChange> findAccessChanges(FinalRoutes routes)
       throws IOException, InterruptedException {
     return AccessChanges.classify(
-        routes.writes().stream().map(PlannedWrite::path).toList(),
+        routes.writes().stream().map(RoutedWrite::path).toList(),
         List.of(older, cluster.mounts()),
         namespace -> PolicyHolders.countIn(cluster.mounts(), namespace),
         routes.pause().revivedSecretIds(older));
   }
 
-  private PlannedChange describe(PlannedWrite write, Route route, Optional<AccessChange> access) {
+  private PlannedChange describe(RoutedWrite write, Route route, Optional<AccessChange> access) {
     return write
         .difference()
         .plusPathsToWrite(List.of(currentPath(write.wanted())))
@@ -283,12 +283,12 @@ record UndoPlanner(
   }
 
   /** Returns the problems that stop the whole run. A refusal only leaves out one write. */
-  private List<Skip> findBlockers(List<PlannedWrite> writes, PauseContent pause)
+  private List<Skip> findBlockers(List<RoutedWrite> writes, PauseContent pause)
       throws IOException, InterruptedException {
     List<IdentityChange> identities = new ArrayList<>();
     Set<String> replacedPaths = new HashSet<>();
     Set<String> mountsLosingTokens = new HashSet<>();
-    for (PlannedWrite write : writes) {
+    for (RoutedWrite write : writes) {
       switch (write.wanted()) {
         case WantedWrite.EntityOrGroup identity ->
             identities.add(identity.toIdentityChange(/* shownPath= */ ""));
@@ -307,7 +307,7 @@ record UndoPlanner(
   }
 
   /** Unlike in {@code recover}, the result is keyed by item ID instead of by path. */
-  private ReferenceCheck.Result checkReferences(List<PlannedWrite> writes, IdIndexes idIndexes)
+  private ReferenceCheck.Result checkReferences(List<RoutedWrite> writes, IdIndexes idIndexes)
       throws IOException, InterruptedException {
     Map<String, IdChanges> changes = new LinkedHashMap<>();
     writes.stream()
@@ -318,23 +318,23 @@ record UndoPlanner(
   }
 
   private static List<Skip> findDanglingReferences(
-      List<PlannedWrite> writes, ReferenceCheck.Result references) {
-    List<Skip> skipped = new ArrayList<>();
-    for (PlannedWrite write : writes) {
+      List<RoutedWrite> writes, ReferenceCheck.Result references) {
+    List<Skip> skips = new ArrayList<>();
+    for (RoutedWrite write : writes) {
       List<Note> notes = references.danglingReferences().get(write.wanted().item().id());
       if (notes != null) {
-        skipped.add(new Skip(write.path(), Skip.Category.NEEDS_REPAIR, notes));
+        skips.add(new Skip(write.path(), Skip.Category.NEEDS_REPAIR, notes));
       }
     }
-    return skipped;
+    return skips;
   }
 
   /** Returns the first reason found to refuse each write, by item ID. */
-  private Map<String, Skip> findRefusals(
-      List<PlannedWrite> writes, ReferenceCheck.Result references) throws IOException {
+  private Map<String, Skip> findRefusals(List<RoutedWrite> writes, ReferenceCheck.Result references)
+      throws IOException {
     List<String> lockedNamespaces = NamespaceReader.findLockedPaths(cluster.snapshot());
     Map<String, Skip> refusals = new HashMap<>();
-    for (PlannedWrite write : writes) {
+    for (RoutedWrite write : writes) {
       ItemRef item = write.wanted().item();
       String namespace = FullPath.namespacePrefix(write.wanted().namespace());
       Optional<String> lockedNamespace =

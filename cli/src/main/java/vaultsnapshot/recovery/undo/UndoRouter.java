@@ -27,26 +27,32 @@ import vaultsnapshot.recovery.write.IdentityRouter;
  * Decides for each write of an undo whether it goes through the API or is made during a pause. A
  * write needs the pause if its planner returns pause content. Sends no requests.
  *
- * @param older the mounts before the incident
- * @param fresh the mounts of the snapshot from which {@code inputs.now} was read
+ * @param oldMounts the mounts before the incident
+ * @param currentMounts the mounts of the snapshot from which {@code inputs.now} was read
  */
 record UndoRouter(
-    SnapshotMounts older, SnapshotMounts fresh, MergeInputs inputs, UndoSelection selection) {
+    SnapshotMounts oldMounts,
+    SnapshotMounts currentMounts,
+    MergeInputs inputs,
+    UndoSelection selection) {
   /** Describes each write, in order, with a route that {@link UndoPlanner} may still change. */
-  List<PlannedWrite> proposeRoutes(
+  List<RoutedWrite> proposeRoutes(
       List<WantedWrite> wantedWrites, IdIndexes idIndexes, ApiWritePlanner apiPlanner)
       throws IOException, InterruptedException {
-    MountWritePlanner mountPlanner = new MountWritePlanner(older, fresh, selection, idIndexes);
-    ItemWritePlanner itemPlanner = new ItemWritePlanner(fresh, inputs);
+    MountWritePlanner mountPlanner =
+        new MountWritePlanner(oldMounts, currentMounts, selection, idIndexes);
+    ItemWritePlanner itemPlanner = new ItemWritePlanner(currentMounts, inputs);
     IdentityRouter router =
-        new IdentityRouter(older, fresh, wantedWrites, /* writesAllInPause= */ false);
+        new IdentityRouter(oldMounts, currentMounts, wantedWrites, /* writesAllInPause= */ false);
     IdentityComparer comparer =
         new IdentityComparer(
-            inputs, new StorageKeyParser(older.snapshot()), new StorageKeyParser(fresh.snapshot()));
+            inputs,
+            new StorageKeyParser(oldMounts.snapshot()),
+            new StorageKeyParser(currentMounts.snapshot()));
 
     Map<String, IdentityStore> afterByMount = identitiesAfterWrites(wantedWrites);
 
-    List<PlannedWrite> writes = new ArrayList<>();
+    List<RoutedWrite> writes = new ArrayList<>();
     for (WantedWrite write : wantedWrites) {
       writes.add(
           switch (write) {
@@ -81,7 +87,7 @@ record UndoRouter(
     return storesByPrefix;
   }
 
-  private PlannedWrite plan(
+  private RoutedWrite plan(
       WantedWrite.EntityOrGroup write,
       IdentityRouter router,
       IdentityComparer comparer,
@@ -97,8 +103,8 @@ record UndoRouter(
                 Difference.State.MISSING,
                 write.current().isEmpty() ? List.of(SideEffect.ORIGINAL_ID.note()) : List.of())
             .plusRemarks(Difference.State.DIFFERENT, regainedSubgroupsNotes(write, afterRun))
-            .plusPathsToWrite(pathsToWrite(write));
-    return new PlannedWrite(
+            .plusPathsToWrite(pathAndRejoiningSubgroups(write));
+    return new RoutedWrite(
         write,
         difference,
         router.pauseContentOf(write),
@@ -121,33 +127,33 @@ record UndoRouter(
    * Vault leaves a deleted group's ID in its subgroups, so they rejoin the recreated group without
    * a write. They still count as written, because an {@code undo} of this run must select them.
    */
-  private List<FullPath> pathsToWrite(WantedWrite.EntityOrGroup write) {
+  private List<FullPath> pathAndRejoiningSubgroups(WantedWrite.EntityOrGroup write) {
     IdentityStore now = inputs.now.identitiesIn(write.mountState().storagePrefix());
     Stream<FullPath> subgroups =
         write.wanted().filter(group -> !group.isEntity() && write.current().isEmpty()).stream()
-            .flatMap(group -> now.groupsReferencing(group).stream())
+            .flatMap(group -> now.groupsWithMemberOrParent(group).stream())
             .map(subgroup -> write.mountState().path().append(subgroup.namePath()));
     return Stream.concat(Stream.of(write.currentPath()), subgroups.sorted()).toList();
   }
 
   /** If a run pauses anyway, moves its API writes of policies and identities into the pause. */
-  List<PlannedWrite> moveAccessIntoPause(List<PlannedWrite> writes) throws IOException {
-    ItemWritePlanner itemPlanner = new ItemWritePlanner(fresh, inputs);
+  List<RoutedWrite> moveAccessIntoPause(List<RoutedWrite> writes) throws IOException {
+    ItemWritePlanner itemPlanner = new ItemWritePlanner(currentMounts, inputs);
     List<WantedWrite> apiWrites =
         writes.stream()
             .filter(write -> write.pauseContent().isEmpty())
-            .map(PlannedWrite::wanted)
+            .map(RoutedWrite::wanted)
             .toList();
     IdentityRouter router =
-        new IdentityRouter(older, fresh, apiWrites, /* writesAllInPause= */ true);
-    List<PlannedWrite> rerouted = new ArrayList<>();
-    for (PlannedWrite write : writes) {
+        new IdentityRouter(oldMounts, currentMounts, apiWrites, /* writesAllInPause= */ true);
+    List<RoutedWrite> rerouted = new ArrayList<>();
+    for (RoutedWrite write : writes) {
       rerouted.add(
           switch (write.wanted()) {
             case WantedWrite.OrdinaryItem item when write.pauseContent().isEmpty() ->
                 itemPlanner.plan(item, /* writesPoliciesInPause= */ true);
             case WantedWrite.EntityOrGroup identity when write.pauseContent().isEmpty() ->
-                new PlannedWrite(
+                new RoutedWrite(
                     identity,
                     write.difference(),
                     router.pauseContentOf(identity),

@@ -126,7 +126,7 @@ public final class UndoSteps {
       List<WantedWrite.KvSecret> secrets,
       JsonObject settings)
       throws IOException, InterruptedException {
-    if (failIfBlockedByConfig(writer, mount)) {
+    if (blockRestIfConfigFailed(writer, mount)) {
       return;
     }
     MountClient mountClient = probes.requireLiveMount(mount);
@@ -149,8 +149,8 @@ public final class UndoSteps {
                 cancellation.namespace(),
                 List.of(describedWrite.change()),
                 writer -> {
-                  if (failIfBlockedByConfig(writer, cancellation.mount())
-                      || writer.failIfBlockedBy(cancellation.item().path())) {
+                  if (blockRestIfConfigFailed(writer, cancellation.mount())
+                      || writer.blockRestIfFailed(cancellation.item().path())) {
                     // A manual undelete would also only schedule a new deletion.
                     writer.clearAdvice(cancellation.item().path());
                   } else {
@@ -174,15 +174,15 @@ public final class UndoSteps {
             cancellation.namespace(),
             List.of(describedWrite.change()),
             writer -> {
-              writer.setAdviceIfUnfinished(cancellation.item().path(), undeleteAdvice);
+              writer.setAdviceEvenIfUntouched(cancellation.item().path(), undeleteAdvice);
               writer.tryWrite(() -> WriteProbe.AS_WANTED);
             }));
   }
 
   /** If writing the engine's version limits failed, fails this step too, and returns true. */
-  private boolean failIfBlockedByConfig(StepWriter writer, NamespacedMount mount) {
+  private boolean blockRestIfConfigFailed(StepWriter writer, NamespacedMount mount) {
     FullPath configPath = changedKvConfigs.get(mount.uuid());
-    return configPath != null && writer.failIfBlockedBy(configPath);
+    return configPath != null && writer.blockRestIfFailed(configPath);
   }
 
   private void addItem(DescribedWrite<WantedWrite.OrdinaryItem> item)
@@ -190,7 +190,7 @@ public final class UndoSteps {
     String namespace = item.wantedWrite().namespace();
     WriteProbe probe = () -> probes.probe(item.wantedWrite());
     if (Policies.isPolicy(namespace, item.change().path())) {
-      steps.addAll(Policies.steps(namespace, item.change(), probe, operator.get()));
+      steps.addAll(Policies.checkAndWriteSteps(namespace, item.change(), probe, operator.get()));
     } else {
       boolean isBuiltIn = item.wantedWrite().mount().tableEntry().isBuiltIn();
       addStep(isBuiltIn ? Phase.SYS_SETTINGS : Phase.DATA, item, probe);
@@ -199,7 +199,7 @@ public final class UndoSteps {
 
   private void addIdentities(List<DescribedWrite<WantedWrite.EntityOrGroup>> identities)
       throws IOException, InterruptedException {
-    Set<FullPath> itemPaths =
+    Set<FullPath> rewrittenPaths =
         writesOfType(WantedWrite.OrdinaryItem.class).stream()
             .map(item -> item.change().path())
             .collect(Collectors.toSet());
@@ -214,7 +214,7 @@ public final class UndoSteps {
                         Collectors.toMap(
                             write -> write.wantedWrite().item().id(),
                             write -> List.of(write.change()))),
-                /* isPathRewritten= */ itemPaths::contains,
+                /* isPathRewritten= */ rewrittenPaths::contains,
                 operator.get(),
                 api)
             .build());

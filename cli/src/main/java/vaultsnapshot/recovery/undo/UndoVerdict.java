@@ -38,7 +38,7 @@ public record UndoVerdict(MergeResult mergeResult, SnapshotDiff totalDiff) {
     return new UndoVerdict(mergeResult, incident.diffSinceStart(clusterAfterUndo.snapshot()));
   }
 
-  public RunResult resultOf(Plan plan, RunResult reportedResult) {
+  public RunResult correctedResult(Plan plan, RunResult reportedResult) {
     Set<FullPath> stillToWrite =
         mergeResult.wantedWrites().stream()
             .map(write -> write.item().path())
@@ -46,19 +46,19 @@ public record UndoVerdict(MergeResult mergeResult, SnapshotDiff totalDiff) {
     List<Skip> unreverted = unrevertedSkips(plan, stillToWrite);
 
     // A request can take effect despite an error, so drop failures of items that no longer differ.
-    Set<FullPath> differing = failedPaths(unreverted);
+    Set<FullPath> differing = problemPaths(unreverted);
     differing.addAll(stillToWrite);
-    List<Skip> reported =
+    List<Skip> confirmed =
         reportedResult.unresolved().stream()
             .filter(
                 skip -> skip.category() != Skip.Category.FAILED || differing.contains(skip.path()))
             .toList();
 
-    List<Skip> skips = new ArrayList<>(withoutExplainedConflicts(unreverted, reported, plan));
-    skips.addAll(reported);
+    List<Skip> skips = new ArrayList<>(withoutExplainedConflicts(unreverted, confirmed, plan));
+    skips.addAll(confirmed);
 
     // A write that is still wanted has failed, even if nothing above explains why.
-    stillToWrite.removeAll(failedPaths(skips));
+    stillToWrite.removeAll(problemPaths(skips));
     for (FullPath path : stillToWrite) {
       skips.add(new Skip(path, Skip.Category.FAILED, ItemProblem.STILL_DIFFERS.note()));
     }
@@ -86,12 +86,12 @@ public record UndoVerdict(MergeResult mergeResult, SnapshotDiff totalDiff) {
    * repeated merge mistakes for a later edit, or a refused check-and-set (WRITTEN_MEANWHILE).
    */
   private static List<Skip> withoutExplainedConflicts(
-      List<Skip> skips, List<Skip> reported, Plan plan) {
+      List<Skip> skips, List<Skip> confirmed, Plan plan) {
     Predicate<Skip> explainsConflict =
         skip ->
             skip.hasReason(ItemProblem.PARTLY_WRITTEN)
                 || skip.hasReason(ItemProblem.WRITTEN_MEANWHILE);
-    Set<FullPath> explained = failedPaths(reported.stream().filter(explainsConflict).toList());
+    Set<FullPath> explained = problemPaths(confirmed.stream().filter(explainsConflict).toList());
     Set<Skip> planned = Set.copyOf(plan.skipped());
     Predicate<Skip> isNewConflict =
         skip -> skip.category() == Skip.Category.CONFLICT && !planned.contains(skip);
@@ -101,7 +101,7 @@ public record UndoVerdict(MergeResult mergeResult, SnapshotDiff totalDiff) {
   }
 
   /** Includes conflicts and needed repairs, besides the category FAILED. */
-  private static Set<FullPath> failedPaths(List<Skip> skips) {
+  private static Set<FullPath> problemPaths(List<Skip> skips) {
     return skips.stream()
         .filter(Skip::isFailure)
         .map(Skip::path)

@@ -96,9 +96,9 @@ public final class BlockerFinder {
     return reasons;
   }
 
-  private static List<FullPath> userAndRolePaths(
-      SnapshotMounts snapshot, NamespacedMount authMethod) throws IOException {
-    return MountItem.listIn(snapshot, authMethod).stream()
+  private static List<FullPath> userAndRolePaths(SnapshotMounts mounts, NamespacedMount authMethod)
+      throws IOException {
+    return MountItem.listIn(mounts, authMethod).stream()
         .filter(each -> !each.isMountWide())
         .map(each -> each.item().path())
         .sorted()

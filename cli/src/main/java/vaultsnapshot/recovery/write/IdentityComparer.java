@@ -91,15 +91,15 @@ public final class IdentityComparer {
     if (!changesAliasOfExternalGroup(write)) {
       return List.of();
     }
-    IdentityStore identities = inputs.now.identitiesIn(write.mountState().storagePrefix());
-    Set<String> currentMembers = write.current().map(identities::memberNames).orElse(Set.of());
-    Identity wanted = identities.fillExternalMembers(write.wanted().orElseThrow());
-    Set<String> futureMembers = identities.memberNames(wanted);
-    IdentityStore before = inputs.before.identitiesIn(write.mountState().storagePrefix());
+    IdentityStore identitiesNow = inputs.now.identitiesIn(write.mountState().storagePrefix());
+    Set<String> currentMembers = write.current().map(identitiesNow::memberNames).orElse(Set.of());
+    Identity wanted = identitiesNow.fillExternalMembers(write.wanted().orElseThrow());
+    Set<String> futureMembers = identitiesNow.memberNames(wanted);
+    IdentityStore identitiesBefore = inputs.before.identitiesIn(write.mountState().storagePrefix());
     Set<String> formerMembers = // Only those that are future members too.
-        before
+        identitiesBefore
             .get(wanted.id())
-            .map(old -> identities.commonMemberNames(wanted, old))
+            .map(old -> identitiesNow.commonMemberNames(wanted, old))
             .orElse(Set.of());
 
     List<String> joiningMembers = namesNotIn(futureMembers, currentMembers);
@@ -133,19 +133,19 @@ public final class IdentityComparer {
     if (write.current().isPresent() || recreated.isEmpty()) {
       return Optional.empty();
     }
-    IdentityStore identities = inputs.now.identitiesIn(write.mountState().storagePrefix());
-    return identities
+    IdentityStore identitiesNow = inputs.now.identitiesIn(write.mountState().storagePrefix());
+    return identitiesNow
         .findWithSameName(recreated.get())
         .filter(current -> afterRun.get(current.id()).isEmpty())
         .map(current ->
-            new IdentityReplacement(identities, afterRun)
+            new IdentityReplacement(identitiesNow, afterRun)
                 .compare(current, recreated.get(), this::describeAlias));
   }
 
   private List<Note> lostPoliciesNotes(Identity removed, WantedWrite.EntityOrGroup write) {
-    IdentityStore before = inputs.before.identitiesIn(write.mountState().storagePrefix());
+    IdentityStore identitiesBefore = inputs.before.identitiesIn(write.mountState().storagePrefix());
     List<String> keptPolicies =
-        before.findWithSameName(removed).map(Identity::policies).orElse(List.of());
+        identitiesBefore.findWithSameName(removed).map(Identity::policies).orElse(List.of());
     return SideEffect.LOSES_POLICIES.noteIfAny(
         removed.policies().stream()
             .filter(policy -> !keptPolicies.contains(policy))
@@ -169,7 +169,7 @@ public final class IdentityComparer {
     }
     Identity wanted = write.wanted().get();
     Identity current = write.current().orElseGet(() -> baselineForRecreation(wanted));
-    return wanted.changesFrom(current).nonCredentialChanges().stream()
+    return wanted.changesNeededIn(current).nonCredentialChanges().stream()
         .map(field ->
             field.withIdsReplacedByNames(
                 field.name().equals("aliases") ? this::describeAlias : id -> nameOf(write, id)))

@@ -21,7 +21,7 @@ record IdentityReplacement(IdentityStore currentIdentities, IdentityStore identi
   List<FieldDiff> compare(
       Identity current, Identity recovered, UnaryOperator<String> describeAlias) {
     List<FieldDiff> fields = new ArrayList<>();
-    for (FieldChange field : recovered.changesFrom(current).fieldChanges()) {
+    for (FieldChange field : recovered.changesNeededIn(current).fieldChanges()) {
       if (field.name().equals("aliases")) {
         FieldChange named = field.withIdsReplacedByNames(describeAlias);
         fields.add(new FieldDiff.ListDiff(field.name(), named.removed(), named.added()));
@@ -35,8 +35,8 @@ record IdentityReplacement(IdentityStore currentIdentities, IdentityStore identi
     addMembershipDiff(
         fields,
         recovered.isEntity() ? "groups" : "subgroups", // A subgroup stores its parents' IDs.
-        idsOf(currentIdentities.groupsReferencing(current)),
-        idsOf(identitiesAfterRun.groupsReferencing(recovered)));
+        idsOf(currentIdentities.groupsWithMemberOrParent(current)),
+        idsOf(identitiesAfterRun.groupsWithMemberOrParent(recovered)));
     return fields;
   }
 

@@ -24,7 +24,7 @@ import vaultsnapshot.recovery.snapshot.items.Identity;
  * during the pause.
  */
 public final class IdentityRouter {
-  private final SnapshotMounts older;
+  private final SnapshotMounts oldMounts;
 
   /** The {@code identity/} mounts whose entities and groups are written during the pause. */
   private final Set<String> prefixesWrittenInPause = new HashSet<>();
@@ -36,12 +36,12 @@ public final class IdentityRouter {
 
   /** A run that pauses anyway sets {@code writesAllInPause}, even for writes that need no pause. */
   public IdentityRouter(
-      SnapshotMounts older,
-      SnapshotMounts fresh,
+      SnapshotMounts oldMounts,
+      SnapshotMounts currentMounts,
       List<WantedWrite> writes,
       boolean writesAllInPause)
       throws IOException {
-    this.older = older;
+    this.oldMounts = oldMounts;
 
     Set<String> totpStorageKeys = new HashSet<>();
     for (WantedWrite write : writes) {
@@ -51,8 +51,8 @@ public final class IdentityRouter {
         totpStorageKeys.addAll(totpStorageKeysOf(identity));
       }
     }
-    this.oldTotpKeys = older.snapshot().readRecords(totpStorageKeys);
-    this.currentTotpKeys = fresh.snapshot().readRecords(totpStorageKeys);
+    this.oldTotpKeys = oldMounts.snapshot().readRecords(totpStorageKeys);
+    this.currentTotpKeys = currentMounts.snapshot().readRecords(totpStorageKeys);
   }
 
   /** The API can't restore an original ID or MFA secrets. A removal needs a pause too. */
@@ -71,7 +71,7 @@ public final class IdentityRouter {
       return PauseContent.NOTHING;
     }
     String path = write.item().path().text();
-    String systemMountUuid = older.systemMount(write.namespace()).uuid();
+    String systemMountUuid = oldMounts.systemMount(write.namespace()).uuid();
     List<RecordChange> totpKeyChanges =
         totpStorageKeysOf(write).stream()
             .filter(oldTotpKeys::containsKey)
@@ -100,7 +100,7 @@ public final class IdentityRouter {
     if (!write.revertsMfaSecrets()) {
       return List.of();
     }
-    String prefix = older.storagePrefixOf(older.systemMount(write.namespace()));
+    String prefix = oldMounts.storagePrefixOf(oldMounts.systemMount(write.namespace()));
     return write.wanted().stream()
         .flatMap(entity -> entity.mfaMethodIds().stream())
         .map(method -> "%smfa/totpkeys/%s/%s".formatted(prefix, method, write.item().id()))

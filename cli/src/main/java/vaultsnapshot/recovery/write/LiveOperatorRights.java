@@ -50,16 +50,16 @@ public record LiveOperatorRights(LogicalApi api, SnapshotMounts older) implement
    * They then follow the steps that may restore the token's permissions.
    */
   @Override
-  public List<WriteStep> markDeferredSteps(List<WriteStep> steps)
+  public List<WriteStep> markAwaitingPermission(List<WriteStep> steps)
       throws IOException, InterruptedException {
     List<PlannedChange> changes = steps.stream().flatMap(step -> step.changes().stream()).toList();
     Map<String, List<String>> granted =
         readCapabilities(
             changes.stream().flatMap(this::endpointsOf).map(Endpoint::path).distinct().toList());
     List<FullPath> movedPaths = movedMountPaths(steps);
-    Set<FullPath> deferredMounts = new HashSet<>();
+    Set<FullPath> fullyDeferredMounts = new HashSet<>();
     Set<FullPath> deferredItems = new HashSet<>();
-    boolean defersMountItself = false;
+    boolean mayDeferEnabling = false;
     List<WriteStep> markedSteps = new ArrayList<>();
     for (WriteStep step : steps) {
       Predicate<PlannedChange> lacksCapability =
@@ -67,7 +67,7 @@ public record LiveOperatorRights(LogicalApi api, SnapshotMounts older) implement
               endpointsOf(change).anyMatch(endpoint -> isDenied(endpoint, step.phase(), granted));
       if (step.phase() != Phase.DATA) {
         markedSteps.add(
-            step.changes().stream().anyMatch(lacksCapability) ? step.asDeferred() : step);
+            step.changes().stream().anyMatch(lacksCapability) ? step.asAwaitingPermission() : step);
         continue;
       }
       FullPath firstPath = step.changes().getFirst().path();
@@ -80,12 +80,12 @@ public record LiveOperatorRights(LogicalApi api, SnapshotMounts older) implement
       if (movedPaths.stream().anyMatch(path -> path.covers(mount))) {
         // Never defer the steps in a moving mount, because they use its path from before the move.
         markedSteps.add(step);
-      } else if (deferredMounts.contains(mount)
+      } else if (fullyDeferredMounts.contains(mount)
           || !step.independentPaths().containsAll(deferredPaths)) {
         // Other writes may depend on a denied one, so defer this step and the mount's later ones.
-        deferredMounts.add(mount);
-        defersMountItself |= firstPath.endsWithSlash(); // Only a mount's path ends in a slash.
-        markedSteps.add(step.asDeferred());
+        fullyDeferredMounts.add(mount);
+        mayDeferEnabling |= firstPath.endsWithSlash(); // Only a mount's path ends in a slash.
+        markedSteps.add(step.asAwaitingPermission());
       } else {
         // Split the step and defer only its denied writes. Reverting the operator's policies may
         // grant the denied writes, but take away the ones that are allowed now.
@@ -94,13 +94,14 @@ public record LiveOperatorRights(LogicalApi api, SnapshotMounts older) implement
           markedSteps.add(step.withOnlyChanges(allowed));
         }
         if (!deferred.isEmpty()) {
-          markedSteps.add(step.withOnlyChanges(deferred).asDeferred());
+          markedSteps.add(step.withOnlyChanges(deferred).asAwaitingPermission());
         }
       }
     }
-    if (defersMountItself) {
+    if (mayDeferEnabling) {
       // Also defer the steps under sys/: Vault rejects a quota for a mount that isn't enabled yet.
-      markedSteps.replaceAll(step -> step.phase() == Phase.SYS_SETTINGS ? step.asDeferred() : step);
+      markedSteps.replaceAll(
+          step -> step.phase() == Phase.SYS_SETTINGS ? step.asAwaitingPermission() : step);
     }
     return markedSteps;
   }

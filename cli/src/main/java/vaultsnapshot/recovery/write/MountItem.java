@@ -46,7 +46,7 @@ public record MountItem(ItemRef item, Set<String> storageKeys, boolean isMountWi
             mounts.snapshot(),
             keyParser,
             List.of(mounts.storagePrefixOf(mount)),
-            (_, key) -> keyParser.isSafeToCopy(key) && !key.type().isRecoveredOnlyByExactPath());
+            (_, key) -> keyParser.isRecoverable(key) && !key.type().isRevocation());
     return items.values().stream()
         .filter(item -> item.mainRecord().isPresent())
         .map(MountItem::of)
@@ -91,7 +91,7 @@ public record MountItem(ItemRef item, Set<String> storageKeys, boolean isMountWi
     String salt =
         new String(snapshot.readRecords(Set.of(saltKey)).getOrDefault(saltKey, new byte[0]), UTF_8);
     Instant takenAt = snapshot.takenAt();
-    List<MountItem> secrets = new ArrayList<>();
+    List<MountItem> items = new ArrayList<>();
     snapshot.scan(
         List.of(mount.secretsPrefix(), mount.entriesPrefix() + "config"),
         (key, content) -> {
@@ -101,13 +101,13 @@ public record MountItem(ItemRef item, Set<String> storageKeys, boolean isMountWi
           if (record.type().format() == RecordFormat.KV_METADATA) {
             storageKeys.addAll(record.versionStorageKeys(salt));
           }
-          secrets.add(
+          items.add(
               new MountItem(
                   ItemRef.of(record.id(), new FullPath(record.path())),
                   storageKeys,
                   record.type().format().isSettings()));
         });
-    return secrets;
+    return items;
   }
 
   /** Omits the storage keys, because they can contain hashes of secrets. */

@@ -259,7 +259,7 @@ public final class OperatorTokenCheck {
       throws IOException {
     Identity changedEntity = after.get(entity.id()).orElseThrow();
     // Policy templates can refer to any field of the entity, so only credentials may change.
-    if (!changedEntity.changesFrom(entity).nonCredentialChanges().isEmpty()) {
+    if (!changedEntity.changesNeededIn(entity).nonCredentialChanges().isEmpty()) {
       return List.of(ItemProblem.TOKEN_ENTITY_CHANGES.note(entity.name()));
     }
     Set<PolicyName> inheritedBefore = before.policiesOf(entity);

@@ -44,7 +44,7 @@ import vaultsnapshot.vault.LogicalApi;
  * an interrupted run began.
  *
  * @param liveMounts the running cluster's mounts, as the API lists them
- * @param currentMounts a snapshot of the running cluster, if the run took one. Every run that can
+ * @param currentSnapshot a snapshot of the running cluster, if the run took one. Every run that can
  *     recover static roles or LDAP libraries does
  * @param hasOutdatedPassword tests whether a static role's password in the snapshot is known to be
  *     outdated. Such a role is rotated even if it lacks the marker that a pause adds
@@ -52,7 +52,7 @@ import vaultsnapshot.vault.LogicalApi;
 public record RepairRequests(
     SnapshotMounts oldMounts,
     LiveMounts liveMounts,
-    Optional<SnapshotMounts> currentMounts,
+    Optional<SnapshotMounts> currentSnapshot,
     BiPredicate<NamespacedMount, ItemRef> isSelected,
     Predicate<StoredItem> hasOutdatedPassword) {
   private static final String ISSUER_PREFIX = "config/issuer/";
@@ -67,7 +67,7 @@ public record RepairRequests(
             findCrlRebuilds(oldMount, readSelectedItems(keyParser, oldMount, ISSUER_PREFIX)));
       }
       Optional<NamespacedMount> currentMount =
-          currentMounts.flatMap(now -> findSameMount(now, oldMount));
+          currentSnapshot.flatMap(now -> findSameMount(now, oldMount));
       if (currentMount.isPresent() && StalePasswords.supportsRotateRole(oldMount.tableEntry())) {
         repairs.addAll(findPasswordRotations(keyParser, oldMount, currentMount.get()));
       }
@@ -104,15 +104,15 @@ public record RepairRequests(
 
   private static void run(LogicalApi cluster, WantedWrite.Repair repair)
       throws IOException, InterruptedException {
-    MountClient live = MountClient.of(cluster, repair.mount());
-    live.requireSameMount();
+    MountClient client = MountClient.of(cluster, repair.mount());
+    client.requireSameMount();
     Optional<String> error =
         switch (repair) {
-          case WantedWrite.RebuildCrl _ -> MountRepair.rebuildCrls(live.api(), live.path());
+          case WantedWrite.RebuildCrl _ -> MountRepair.rebuildCrls(client.api(), client.path());
           case WantedWrite.RotatePassword role ->
-              MountRepair.rotatePassword(live.api(), live.path(), role.roleName());
+              MountRepair.rotatePassword(client.api(), client.path(), role.roleName());
           case WantedWrite.CheckIn library ->
-              LdapCheckIn.run(live.api(), live.path(), library.libraryName());
+              LdapCheckIn.run(client.api(), client.path(), library.libraryName());
         };
     if (error.isPresent()) {
       throw new ExplainedException(error.get());
@@ -171,7 +171,7 @@ public record RepairRequests(
       throws IOException {
     Map<String, StoredItem> roles =
         readItems(
-            currentMounts.orElseThrow(),
+            currentSnapshot.orElseThrow(),
             keyParser,
             currentMount,
             StalePasswords.STATIC_ROLE_PREFIX);
@@ -193,10 +193,10 @@ public record RepairRequests(
       StorageKeyParser keyParser, NamespacedMount oldMount, NamespacedMount currentMount)
       throws IOException {
     Set<String> blockedAccounts =
-        StalePasswords.blockedAccounts(currentMounts.orElseThrow(), currentMount);
+        StalePasswords.blockedAccounts(currentSnapshot.orElseThrow(), currentMount);
     Map<String, StoredItem> libraries =
         readItems(
-            currentMounts.orElseThrow(), keyParser, currentMount, StalePasswords.LIBRARY_PREFIX);
+            currentSnapshot.orElseThrow(), keyParser, currentMount, StalePasswords.LIBRARY_PREFIX);
     List<WantedWrite.Repair> repairs = new ArrayList<>();
     readSelectedItems(keyParser, oldMount, StalePasswords.LIBRARY_PREFIX)
         .forEach((name, library) -> {
@@ -219,12 +219,12 @@ public record RepairRequests(
 
   /** Returns all of a mount's items under a storage prefix, by the rest of their storage key. */
   private static Map<String, StoredItem> readItems(
-      SnapshotMounts snapshot, StorageKeyParser keyParser, NamespacedMount mount, String prefix)
+      SnapshotMounts mounts, StorageKeyParser keyParser, NamespacedMount mount, String prefix)
       throws IOException {
     Map<String, StoredItem> items = new TreeMap<>();
-    List<String> prefixes = List.of(snapshot.storagePrefixOf(mount) + prefix);
+    List<String> prefixes = List.of(mounts.storagePrefixOf(mount) + prefix);
     for (StoredItem item :
-        StoredItem.find(snapshot.snapshot(), keyParser, prefixes, (_, _) -> true).values()) {
+        StoredItem.find(mounts.snapshot(), keyParser, prefixes, (_, _) -> true).values()) {
       items.put(item.parsedKey().relativeKey().substring(prefix.length()), item);
     }
     return items;

@@ -118,7 +118,7 @@ public final class SamConfigEnv {
     return secretArn.isEmpty() ? isTomlTable(OVERRIDES_KEY) : !hasPlaceholderSecret();
   }
 
-  public boolean namesStackClusterOrSecret() throws InvalidInputException {
+  public boolean specifiesStackClusterOrSecret() throws InvalidInputException {
     return stackName().isPresent()
         || !clusterName().isEmpty()
         || !parameter(SECRET_ARN_PARAMETER).isEmpty();

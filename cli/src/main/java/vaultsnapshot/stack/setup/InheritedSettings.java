@@ -14,7 +14,9 @@ import vaultsnapshot.stack.samconfig.Toml.Token;
 
 /** The settings and parameters that a new SAM environment inherits from {@code source}. */
 public record InheritedSettings(
-    SamConfigEnv source, Map<String, String> copiedValues, Map<Reason, List<String>> skippedNames) {
+    SamConfigEnv source,
+    Map<String, String> copiedValues,
+    Map<SkipReason, List<String>> skippedNames) {
   /**
    * The settings and parameters that are neither copied nor reported as skipped, because {@code
    * setup} chooses them for each stack or they have no effect on this template.
@@ -41,7 +43,7 @@ public record InheritedSettings(
   private static final Set<String> VALID_IN_ONE_REGION =
       Set.of("s3_bucket", "kms_key_id", "notification_arns", "signing_profiles");
 
-  public enum Reason {
+  public enum SkipReason {
     OTHER_ACCOUNT,
     OTHER_REGION,
     PER_CLUSTER
@@ -53,18 +55,18 @@ public record InheritedSettings(
       throws InvalidInputException {
     Set<String> parameterNames = source.parameters().keySet();
     InheritedSettings result =
-        new InheritedSettings(source, new TreeMap<>(), new EnumMap<>(Reason.class));
-    Map<String, String> values = customValues(source);
+        new InheritedSettings(source, new TreeMap<>(), new EnumMap<>(SkipReason.class));
+    Map<String, String> values = nonDefaultValues(source);
     values.keySet().removeAll(alreadySetNames);
     values.forEach((name, value) -> {
       // The permissions boundary is the only template parameter that is inherited.
       if (name.equals("s3_prefix")
           || (parameterNames.contains(name) && !name.equals(SamConfigEnv.BOUNDARY_ARN_PARAMETER))) {
-        result.skip(name, Reason.PER_CLUSTER);
+        result.skip(name, SkipReason.PER_CLUSTER);
       } else if (!isSameAccount && !VALID_IN_ANY_ACCOUNT.contains(name)) {
-        result.skip(name, Reason.OTHER_ACCOUNT);
+        result.skip(name, SkipReason.OTHER_ACCOUNT);
       } else if (!isSameRegion && VALID_IN_ONE_REGION.contains(name)) {
-        result.skip(name, Reason.OTHER_REGION);
+        result.skip(name, SkipReason.OTHER_REGION);
       } else {
         result.copiedValues.put(name, value);
       }
@@ -72,11 +74,11 @@ public record InheritedSettings(
     return result;
   }
 
-  private void skip(String name, Reason reason) {
+  private void skip(String name, SkipReason reason) {
     skippedNames.computeIfAbsent(reason, _ -> new ArrayList<>()).add(name);
   }
 
-  private static Map<String, String> customValues(SamConfigEnv source)
+  private static Map<String, String> nonDefaultValues(SamConfigEnv source)
       throws InvalidInputException {
     Map<String, String> values = new TreeMap<>(source.parameters());
     values
@@ -100,14 +102,14 @@ public record InheritedSettings(
                 .formatted(name, source.environmentName()));
       }
       if (source.setting(name).filter(value -> !value.equals(defaults.get(name))).isPresent()) {
-        values.put(name, toTomlText(source.settingTokens(name).orElseThrow()));
+        values.put(name, toDisplayText(source.settingTokens(name).orElseThrow()));
       }
     }
     values.keySet().removeAll(NEVER_INHERITED);
     return values;
   }
 
-  private static String toTomlText(List<Token> value) {
+  private static String toDisplayText(List<Token> value) {
     return value.stream()
         .map(token -> token.kind().equals(",") ? ", " : token.rawText())
         .collect(Collectors.joining())

@@ -14,13 +14,14 @@ import vaultsnapshot.stack.samconfig.SamConfigEnv;
 /**
  * What {@link Setup} will do. The plan contains no credentials.
  *
- * @param configEnv the cluster's environment in samconfig.toml, before setup changes it
+ * @param originalEnv the cluster's environment in samconfig.toml, before setup changes it
  * @param missingResources the resources to create. The others already have the right content
  * @param secretArn the ARN of the existing Secrets Manager secret, or empty if it must be created
  * @param changedParameters the template parameters to add or change in samconfig.toml, except for
  *     the ARN of a secret that doesn't exist yet
  * @param addresses the Vault addresses that the function will use
- * @param offeredAddresses the addresses of individual Vault nodes, which the user can choose to add
+ * @param extraNodeAddresses the addresses of individual Vault nodes, which the user can choose to
+ *     add
  * @param otherEnvsByAddress the new stack's addresses that another SAM environment has too, with
  *     that environment's name. Setup warns that both would back up the same cluster
  * @param hasGatewayHeaders whether the secret has HTTP headers for a gateway in front of Vault, or
@@ -30,13 +31,13 @@ import vaultsnapshot.stack.samconfig.SamConfigEnv;
  */
 public record SetupPlan(
     SetupRequest request,
-    SamConfigEnv configEnv,
+    SamConfigEnv originalEnv,
     DeployTarget target,
     Set<LoginResource> missingResources,
     Optional<String> secretArn,
     Map<String, String> changedParameters,
     List<URI> addresses,
-    List<URI> offeredAddresses,
+    List<URI> extraNodeAddresses,
     Map<URI, String> otherEnvsByAddress,
     boolean hasSubnets,
     boolean hasGatewayHeaders,
@@ -51,7 +52,7 @@ public record SetupPlan(
 
   /** Returns the name of the stack. A new Secrets Manager secret gets the same name. */
   public String stackName() {
-    return SetupRequest.stackNameOrDefault(configEnv);
+    return SetupRequest.stackNameOrDefault(originalEnv);
   }
 
   public AwsClients aws() {
@@ -59,7 +60,7 @@ public record SetupPlan(
   }
 
   /** Creating the secret, or saving its ARN in samconfig.toml, ties the cluster to an account. */
-  public boolean tiesClusterToAccount() {
+  public boolean createsOrLinksSecret() {
     return secretArn.isEmpty() || changedParameters.containsKey(SamConfigEnv.SECRET_ARN_PARAMETER);
   }
 
@@ -68,19 +69,19 @@ public record SetupPlan(
   }
 
   /** Returns a copy that appends the individual nodes' addresses to the VaultAddr parameter. */
-  public SetupPlan withNodeAddresses() {
-    List<URI> all = Stream.concat(addresses.stream(), offeredAddresses.stream()).toList();
+  public SetupPlan withExtraNodeAddresses() {
+    List<URI> all = Stream.concat(addresses.stream(), extraNodeAddresses.stream()).toList();
     Map<String, String> newParameters = new LinkedHashMap<>(changedParameters);
     newParameters.put("VaultAddr", joinAddresses(all));
     return new SetupPlan(
         request,
-        configEnv,
+        originalEnv,
         target,
         missingResources,
         secretArn,
         newParameters,
         all,
-        /* offeredAddresses= */ List.of(),
+        /* extraNodeAddresses= */ List.of(),
         otherEnvsByAddress,
         hasSubnets,
         hasGatewayHeaders,
@@ -91,13 +92,13 @@ public record SetupPlan(
   public SetupPlan withGatewayHeaders() {
     return new SetupPlan(
         request,
-        configEnv,
+        originalEnv,
         target,
         missingResources,
         secretArn,
         changedParameters,
         addresses,
-        offeredAddresses,
+        extraNodeAddresses,
         otherEnvsByAddress,
         hasSubnets,
         /* hasGatewayHeaders= */ true,

@@ -71,11 +71,11 @@ final class BucketStatusReader {
         stack.hasSchedule() && stack.deployedAt().plus(stack.maxSnapshotAge()).isBefore(now);
     if (snapshots.isEmpty()) {
       return expectsScheduledBackup
-          ? StatusColumn.bad(
+          ? StatusColumn.ofProblem(
               "none",
               Severity.FAILED,
               "The bucket has no usable snapshot. " + missingBackupAdvice(stack.createdAt()))
-          : StatusColumn.bad(
+          : StatusColumn.ofProblem(
               NONE_YET, Severity.WARNING, "There is no backup yet. " + backupAdvice("Run: "));
     }
     // Use the time in the name, because an old snapshot that was copied into the bucket has a
@@ -83,7 +83,7 @@ final class BucketStatusReader {
     SnapshotName newestName = snapshots.getFirst().name();
     Instant time = newestName.timestamp();
     if (newestName.isManual() && expectsScheduledBackup) {
-      return StatusColumn.bad(
+      return StatusColumn.ofProblem(
               "only by hand",
               Severity.FAILED,
               "No scheduled backup has succeeded. " + missingBackupAdvice(stack.createdAt()))
@@ -91,12 +91,12 @@ final class BucketStatusReader {
     }
     backupLog.ignoreErrorsBefore(snapshots.getFirst().storedAt());
     if (!time.plus(stack.maxSnapshotAge()).isBefore(now)) {
-      return StatusColumn.good(StatusColumn.OK).withTime(time);
+      return StatusColumn.ofLabel(StatusColumn.OK).withTime(time);
     }
     // An overdue backup is only a warning if the stack is new, because its schedule may not have
     // run yet, or if there are only manual backups, because the stack may have no schedule.
     boolean isOnlyWarning = stack.isTooNewForOverdue(now) || newestName.isManual();
-    return StatusColumn.bad(
+    return StatusColumn.ofProblem(
             "overdue",
             isOnlyWarning ? Severity.WARNING : Severity.FAILED,
             "The last backup is older than MaxAgeHours (%s). %s%s"
@@ -181,7 +181,7 @@ final class BucketStatusReader {
     // bucket, but does publish its number of problems.
     Optional<Datapoint> last = ClusterMetrics.of(stack).readLastPoint(Metrics.AUDIT_PROBLEMS, now);
     if (last.isEmpty()) {
-      return StatusColumn.bad(
+      return StatusColumn.ofProblem(
           NONE_YET,
           Severity.WARNING,
           "No backup audit has finished yet. The audit checks the snapshots in S3 once a day. "
@@ -243,7 +243,7 @@ final class BucketStatusReader {
   StatusColumn readReplicationHealth() throws IOException, InterruptedException {
     String replicaArn = stack.parameter("ReplicaBucketArn");
     if (replicaArn.isEmpty()) {
-      return StatusColumn.good("-");
+      return StatusColumn.ofLabel("-");
     }
     Optional<ReplicationStatus> audited =
         auditRecord()
@@ -253,14 +253,14 @@ final class BucketStatusReader {
             .filter(replication -> replication.state() != ReplicationStatus.State.WAITING);
     if (audited.isPresent()) {
       // Add no problem even for a bad state, because the audit's column reports it with its remedy.
-      return StatusColumn.good(JsonMapper.kebabCase(audited.get().state()));
+      return StatusColumn.ofLabel(JsonMapper.kebabCase(audited.get().state()));
     }
     ReplicationStatus replication =
         ReplicationStatus.check(catalog, listing(), replicaArn, stack.deployedAt(), now);
     if (replication.state() == ReplicationStatus.State.OK) {
-      return StatusColumn.good(StatusColumn.OK);
+      return StatusColumn.ofLabel(StatusColumn.OK);
     }
-    return StatusColumn.bad(
+    return StatusColumn.ofProblem(
         JsonMapper.kebabCase(replication.state()),
         Severity.WARNING,
         replication

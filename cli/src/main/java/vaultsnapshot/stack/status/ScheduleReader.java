@@ -42,7 +42,7 @@ record ScheduleReader(BackupStack stack) {
     StatusColumn backup =
         stack.hasSchedule()
             ? readBackupRuleHealth(stack.readResourceId(RULE_RESOURCE_TYPE, BACKUP_RULE_ID))
-            : StatusColumn.good("your own"); // An external scheduler starts the backups.
+            : StatusColumn.ofLabel("your own"); // An external scheduler starts the backups.
     List<HealthProblem> problems = new ArrayList<>(backup.problems());
     Map<String, String> ruleNamesById = stack.readResourceIds(RULE_RESOURCE_TYPE);
     for (Map.Entry<String, String> auditRule : AUDIT_RULE_TITLES.entrySet()) {
@@ -57,8 +57,8 @@ record ScheduleReader(BackupStack stack) {
   /**
    * Checks the EventBridge rule that starts backups. A schedule that is too infrequent is reported
    * only if it has drifted from the stack's Schedule parameter, because {@code check} already
-   * reports a parameter that is too infrequent. Any other drift is a note, which is a finding
-   * that, unlike a problem, leaves the status healthy.
+   * reports a parameter that is too infrequent. Any other drift is a note, which is a finding that,
+   * unlike a problem, leaves the status healthy.
    */
   private StatusColumn readBackupRuleHealth(String name) throws ExplainedException {
     StatusColumn rule = readRuleHealth("The schedule", name, Severity.FAILED);
@@ -67,11 +67,11 @@ record ScheduleReader(BackupStack stack) {
     }
     Schedule schedule = new Schedule(rule.label());
     if (schedule.expression().equals(stack.parameter("Schedule"))) {
-      return StatusColumn.good(schedule.describe());
+      return StatusColumn.ofLabel(schedule.describe());
     }
     Optional<Duration> interval = schedule.longestInterval();
     if (interval.isPresent() && interval.get().compareTo(stack.maxSnapshotAge()) > 0) {
-      return StatusColumn.bad(
+      return StatusColumn.ofProblem(
           schedule.describe(),
           Severity.FAILED,
           "The schedule was changed to %s, which runs less often than MaxAgeHours (%s) requires. Set the EventBridge rule %s back to %s."
@@ -98,7 +98,7 @@ record ScheduleReader(BackupStack stack) {
           call("events:DescribeRule", events -> events.describeRule(request -> request.name(name)));
     } catch (ExplainedException failure) {
       if (failure.getCause() instanceof ResourceNotFoundException) {
-        return StatusColumn.bad(
+        return StatusColumn.ofProblem(
             "deleted",
             severity,
             "%s was deleted. Create the EventBridge rule %s again, as in template.yaml."
@@ -107,7 +107,7 @@ record ScheduleReader(BackupStack stack) {
       throw failure;
     }
     if (rule.state() == RuleState.DISABLED) {
-      return StatusColumn.bad(
+      return StatusColumn.ofProblem(
           "switched off",
           severity,
           "%s is disabled. Run: aws events enable-rule %s --name %s"
@@ -116,13 +116,13 @@ record ScheduleReader(BackupStack stack) {
     ListTargetsByRuleRequest query = ListTargetsByRuleRequest.builder().rule(name).build();
     if (call("events:ListTargetsByRule", client -> client.listTargetsByRule(query).targets())
         .isEmpty()) {
-      return StatusColumn.bad(
+      return StatusColumn.ofProblem(
           "no target",
           severity,
           "%s has no target. Add the function as a target of the EventBridge rule %s again, as in template.yaml."
               .formatted(title, name));
     }
-    return StatusColumn.good(Objects.requireNonNullElse(rule.scheduleExpression(), "no times"));
+    return StatusColumn.ofLabel(Objects.requireNonNullElse(rule.scheduleExpression(), "no times"));
   }
 
   private <T> T call(String action, Function<EventBridgeClient, T> request)

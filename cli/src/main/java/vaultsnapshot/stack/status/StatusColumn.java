@@ -40,17 +40,17 @@ public record StatusColumn(
     this(label, time, problems, findings, Optional.empty());
   }
 
-  static StatusColumn good(String label) {
+  static StatusColumn ofLabel(String label) {
     return new StatusColumn(label, /* time= */ Optional.empty(), List.of(), List.of());
   }
 
-  static StatusColumn bad(String label, Severity severity, String message) {
+  static StatusColumn ofProblem(String label, Severity severity, String message) {
     HealthProblem problem = new HealthProblem(severity, message);
     return new StatusColumn(label, /* time= */ Optional.empty(), List.of(problem), List.of());
   }
 
   static StatusColumn unknown(IOException failure) {
-    return bad(UNKNOWN, Severity.UNKNOWN, withoutRequestId(Failures.message(failure)));
+    return ofProblem(UNKNOWN, Severity.UNKNOWN, withoutRequestId(Failures.message(failure)));
   }
 
   /** Without AWS's request ID, an error in several columns has one text, and is shown once. */

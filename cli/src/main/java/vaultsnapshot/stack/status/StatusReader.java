@@ -86,28 +86,28 @@ public record StatusReader(
         ClusterMetrics.of(stack).readLastPoint(ClusterMetrics.RESTORE_TEST_FAILED, now);
     if (last.isEmpty()) {
       return maxAge.isEmpty()
-          ? StatusColumn.good("never")
-          : StatusColumn.bad(
+          ? StatusColumn.ofLabel("never")
+          : StatusColumn.ofProblem(
               "never",
               Severity.WARNING,
               "RestoreTestDays is set, but no restore test was recorded in CloudWatch. Schedule one as described in docs/operate/restore-test.md.");
     }
     Instant time = last.get().time();
     if (last.get().value() != 0) {
-      return StatusColumn.bad(
+      return StatusColumn.ofProblem(
               "failed",
               Severity.WARNING,
               "The last restore test failed. Read the output of your last 'vault-snapshot open --record' run, fix the cause, and run the test again.")
           .withTime(time);
     }
     if (maxAge.isPresent() && time.plus(maxAge.get()).isBefore(now)) {
-      return StatusColumn.bad(
+      return StatusColumn.ofProblem(
               "overdue",
               Severity.WARNING,
               "The last restore test is older than RestoreTestDays (%d). Check that your scheduled restore test job still runs (see docs/operate/restore-test.md)."
                   .formatted(maxAge.get().toDays()))
           .withTime(time);
     }
-    return StatusColumn.good("passed").withTime(time);
+    return StatusColumn.ofLabel("passed").withTime(time);
   }
 }

@@ -20,7 +20,7 @@ import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.login.VaultToken;
 import vaultsnapshot.recovery.cluster.NetworkSpeed;
-import vaultsnapshot.recovery.cluster.Poller;
+import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.send.Restore;
 import vaultsnapshot.recovery.restore.send.RestoreEffect;
@@ -59,10 +59,10 @@ final class BalancedRestoreIT {
       production.admin().post("apps/later", Json.of("a", "b"));
       NetworkSpeed network = NetworkSpeed.measure(session, snapshot.length, InstantSource.system());
       Restore restore =
-          new Restore(session, TargetCluster.read(session), network, _ -> {}, Poller.REAL_TIME);
+          new Restore(session, TargetCluster.read(session), network, _ -> {}, PollTimer.REAL_TIME);
       AtomicInteger uploads = new AtomicInteger();
 
-      restore.apply(
+      restore.sendAndWait(
           () -> {
             if (uploads.incrementAndGet() == 1) {
               letStandbyBeNext(production);

@@ -86,6 +86,6 @@ final class KeyPromptTest {
     PrintStream screen = new PrintStream(OutputStream.nullOutputStream(), true, UTF_8);
     return new KeyPrompt(
         new CommandContext(Map.of(), input, screen, screen, false, InstantSource.system()),
-        KeyRequest.unsealKeys(KeyRequest.KeysOf.SNAPSHOT, threshold));
+        KeyRequest.unsealKeys(KeyRequest.KeyOwner.SNAPSHOT, threshold));
   }
 }

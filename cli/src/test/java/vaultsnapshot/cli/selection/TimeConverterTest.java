@@ -59,6 +59,6 @@ final class TimeConverterTest {
   @ParameterizedTest
   @ValueSource(strings = {"2026-12-24 13:23 CET", "2026-12-24 13:23+01:00 UTC", "2026-12-24-1323"})
   void unclearZoneIsNoTime(String text) {
-    assertThat(TimeConverter.parseTimeOrDayEnd(text)).isEmpty();
+    assertThat(TimeConverter.parseDateTimeOrDayEnd(text)).isEmpty();
   }
 }

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.access.AccessChange;
-import vaultsnapshot.recovery.cluster.Poller;
+import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.pause.PauseWriter;
@@ -46,7 +46,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 /** Runs steps whose items are in memory. Paths that begin with {@code kv/} don't concern access. */
 final class PlanRunnerTest {
   private static final AccessGain ADMIN_HOLDERS = AccessGain.ofAttaching(Set.of("admin"));
-  private static final AccessGain ADMIN_RIGHTS = AccessGain.NONE.withWidened(Set.of("admin"));
+  private static final AccessGain ADMIN_RIGHTS = AccessGain.NONE.plusWidening(Set.of("admin"));
 
   private final Map<String, PlannedChange> changes = new HashMap<>();
   private final List<String> sent = new ArrayList<>();
@@ -115,7 +115,7 @@ final class PlanRunnerTest {
 
   private PlanRunner runner(WriteStep... steps) {
     return new PlanRunner(
-        plan(steps), new Poller(() -> now, time -> now = now.plus(time)), progress::add);
+        plan(steps), new PollTimer(() -> now, time -> now = now.plus(time)), progress::add);
   }
 
   private RunResult run(WriteStep... steps) throws Exception {
@@ -168,8 +168,7 @@ final class PlanRunnerTest {
     changes.put("group", group);
     WriteStep[] steps = {step(REVOKE_ACCESS, "group"), step(MEMBERSHIPS, "group")};
 
-    assertThat(plan(steps).reviewPlan())
-        .isEqualTo(new Plan(List.of(group), List.of(), List.of(), 0));
+    assertThat(plan(steps).barePlan()).isEqualTo(new Plan(List.of(group), List.of(), List.of(), 0));
     assertThat(lines(run(steps))).containsExactly("group written");
     assertThat(progress).containsExactly(1);
   }
@@ -252,7 +251,7 @@ final class PlanRunnerTest {
         step(ENABLE_LOGINS, "ann").withAccessGain(AccessGain.ofAttaching(Set.of("web"))));
 
     assertThat(sent).containsExactly("early", "web", "team/role", "ann", "admin");
-    assertThat(plan(own).reviewPlan().notices())
+    assertThat(plan(own).barePlan().notices())
         .containsExactly(PlanNotice.AFFECTS_OWN_TOKEN.noteAbout(new FullPath("admin")));
   }
 
@@ -272,10 +271,10 @@ final class PlanRunnerTest {
 
   @Test
   void ownGroupFollowsItsGainedPoliciesAndPrecedesItsLostOnes() throws Exception {
-    AccessGain opsRights = AccessGain.NONE.withWidened(Set.of("ops"));
+    AccessGain opsRights = AccessGain.NONE.plusWidening(Set.of("ops"));
     run(
         step(POLICY_TEXTS, "ops").withAccessGain(opsRights),
-        step(Phase.OPERATOR_ATTACH, "admins")
+        step(Phase.OPERATOR_POLICY_LISTS, "admins")
             .withAccessGain(ADMIN_HOLDERS)
             .withLockoutRiskIf(true, opsRights),
         step(POLICY_TEXTS, "admin").withAccessGain(ADMIN_RIGHTS),
@@ -292,10 +291,10 @@ final class PlanRunnerTest {
             .withAccessGain(ADMIN_RIGHTS)
             .withLockoutRiskIf(true, ADMIN_HOLDERS),
         step(POLICY_TEXTS, "web"),
-        step(DATA, "pki/role").asDeferred(),
-        step(MOUNT_MOVES, "kv/").asDeferred(),
-        step(ROLE_POLICY_LISTS, "role").asDeferred(),
-        step(REVOKE_ACCESS, "intruder").asDeferred());
+        step(DATA, "pki/role").asAwaitingPermission(),
+        step(MOUNT_MOVES, "kv/").asAwaitingPermission(),
+        step(ROLE_POLICY_LISTS, "role").asAwaitingPermission(),
+        step(REVOKE_ACCESS, "intruder").asAwaitingPermission());
 
     assertThat(sent).containsExactly("intruder", "role", "kv/", "admin", "pki/role", "web");
   }
@@ -306,7 +305,7 @@ final class PlanRunnerTest {
         step(POLICY_TEXTS, "admin")
             .withAccessGain(ADMIN_RIGHTS)
             .withLockoutRiskIf(true, ADMIN_HOLDERS),
-        step(DATA, "kv/a").asDeferred(),
+        step(DATA, "kv/a").asAwaitingPermission(),
         step(ENABLE_LOGINS, "ann"));
 
     assertThat(sent).containsExactly("ann", "admin", "kv/a");
@@ -323,7 +322,7 @@ final class PlanRunnerTest {
     WriteStep removal =
         step(REVOKE_ACCESS, "team")
             .withLockoutRiskIf(true, ADMIN_RIGHTS)
-            .withTokenChanges(
+            .withOperatorChanges(
                 List.of(
                     new OperatorAccessChange(
                         "team", OperatorAccessChange.Kind.LEAVES_GROUP, "admins")));
@@ -395,7 +394,7 @@ final class PlanRunnerTest {
                 DATA,
                 "",
                 change("kv/c"),
-                writer -> assertThat(writer.failIfBlockedBy(new FullPath("kv/a"))).isTrue()));
+                writer -> assertThat(writer.blockRestIfFailed(new FullPath("kv/a"))).isTrue()));
 
     assertThat(lines(result))
         .containsExactly("kv/a ERROR UNTOUCHED", "kv/b ERROR UNTOUCHED", "kv/c BLOCKED UNTOUCHED");
@@ -410,7 +409,7 @@ final class PlanRunnerTest {
                 "",
                 change(path),
                 writer -> {
-                  writer.setAdviceIfPartlyWritten(
+                  writer.setAdviceIfTouched(
                       new FullPath(path), ItemProblem.DELETE_AND_RETRY.note());
                   writer.tryWrite(item(path, fault));
                 });
@@ -494,9 +493,9 @@ final class PlanRunnerTest {
     run(
         step(ROLES, "role").withAccessGain(ADMIN_HOLDERS),
         step(POLICY_TEXTS, "admin").withAccessGain(ADMIN_RIGHTS),
-        step(SYS_SETTINGS, "quota").asDeferred(),
-        step(DATA, "pki/role").asDeferred(),
-        step(Phase.PRECHECK, "check").asDeferred(),
+        step(SYS_SETTINGS, "quota").asAwaitingPermission(),
+        step(DATA, "pki/role").asAwaitingPermission(),
+        step(Phase.PRECHECK, "check").asAwaitingPermission(),
         step(REVOKE_ACCESS, "intruder"));
 
     assertThat(sent).containsExactly("intruder", "check", "pki/role", "quota", "admin", "role");
@@ -505,8 +504,8 @@ final class PlanRunnerTest {
   @Test
   void evenADeniedPolicyPrecedesTheOwnGroupThatGainsIt() throws Exception {
     run(
-        step(Phase.OPERATOR_ATTACH, "admins").withAccessGain(ADMIN_HOLDERS),
-        step(POLICY_TEXTS, "admin").withAccessGain(ADMIN_RIGHTS).asDeferred());
+        step(Phase.OPERATOR_POLICY_LISTS, "admins").withAccessGain(ADMIN_HOLDERS),
+        step(POLICY_TEXTS, "admin").withAccessGain(ADMIN_RIGHTS).asAwaitingPermission());
 
     assertThat(sent).containsExactly("admin", "admins");
   }
@@ -514,8 +513,10 @@ final class PlanRunnerTest {
   /** An operator whose entity has these policies, and who may not write data yet. */
   private record Ann(Set<String> policies) implements OperatorRights {
     @Override
-    public List<WriteStep> markDeferredSteps(List<WriteStep> steps) {
-      return steps.stream().map(step -> step.phase() == DATA ? step.asDeferred() : step).toList();
+    public List<WriteStep> markAwaitingPermission(List<WriteStep> steps) {
+      return steps.stream()
+          .map(step -> step.phase() == DATA ? step.asAwaitingPermission() : step)
+          .toList();
     }
 
     @Override
@@ -530,14 +531,14 @@ final class PlanRunnerTest {
         plan(
             step(REVOKE_ACCESS, "ann")
                 .withLockoutRiskIf(true, ADMIN_RIGHTS)
-                .withTokenChanges(
+                .withOperatorChanges(
                     List.of(
                         new OperatorAccessChange(
                             "ann", OperatorAccessChange.Kind.LOSES_POLICY, "admin"))),
             step(POLICY_TEXTS, "admin").withAccessGain(ADMIN_RIGHTS));
 
-    assertThat(plan.avoidingLockout(new Ann(Set.of("admin"))).reviewPlan().isBlocked()).isTrue();
-    assertThat(plan.avoidingLockout(new Ann(Set.of("admin", "ops"))).reviewPlan().isBlocked())
+    assertThat(plan.avoidingLockout(new Ann(Set.of("admin"))).barePlan().isBlocked()).isTrue();
+    assertThat(plan.avoidingLockout(new Ann(Set.of("admin", "ops"))).barePlan().isBlocked())
         .isFalse();
   }
 
@@ -546,14 +547,14 @@ final class PlanRunnerTest {
     WritePlan plan =
         plan(
             step(DATA, "kv/a"),
-            step(Phase.OPERATOR_ATTACH, "ann")
-                .withTokenChanges(
+            step(Phase.OPERATOR_POLICY_LISTS, "ann")
+                .withOperatorChanges(
                     List.of(
                         new OperatorAccessChange(
                             "ann", OperatorAccessChange.Kind.GAINS_POLICY, "admin"))));
 
-    assertThat(plan.avoidingLockout(new Ann(Set.of())).steps())
+    assertThat(plan.avoidingLockout(new Ann(Set.of())).orderedSteps())
         .extracting(WriteStep::phase)
-        .containsExactly(Phase.OPERATOR_ATTACH, Phase.DEFERRED_DATA_LATE);
+        .containsExactly(Phase.OPERATOR_POLICY_LISTS, Phase.DEFERRED_DATA_LATE);
   }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.recovery.cluster.Poller;
+import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.pause.PauseWriter;
@@ -93,7 +93,7 @@ final class StepWriterTest {
   void remedyNeverDeletesTheWriteOfSomeoneElse(String responses, boolean isShown) throws Exception {
     PlanRunner runner =
         run(writer -> {
-          writer.setAdviceIfUnfinished(PATH, ItemProblem.DELETE_AND_RETRY.note());
+          writer.setAdviceEvenIfUntouched(PATH, ItemProblem.DELETE_AND_RETRY.note());
           writer.tryWrite(item(responses, "other"));
         });
 
@@ -104,7 +104,7 @@ final class StepWriterTest {
   void withdrawnRemedyIsNotShown() throws Exception {
     PlanRunner runner =
         run(writer -> {
-          writer.setAdviceIfUnfinished(PATH, ItemProblem.DELETE_AND_RETRY.note());
+          writer.setAdviceEvenIfUntouched(PATH, ItemProblem.DELETE_AND_RETRY.note());
           writer.clearAdvice(PATH);
         });
 
@@ -130,7 +130,7 @@ final class StepWriterTest {
 
   @Test
   void prerequisiteWithoutAFailureBlocksNothing() throws Exception {
-    run(writer -> assertThat(writer.failIfBlockedBy(OTHER)).isFalse());
+    run(writer -> assertThat(writer.blockRestIfFailed(OTHER)).isFalse());
   }
 
   private WriteProbe item(String responses, String afterwards) {
@@ -157,7 +157,7 @@ final class StepWriterTest {
     PlanRunner runner =
         new PlanRunner(
             new WritePlan(steps, PauseContent.NOTHING, List.of(), List.of(), 0, () -> {}),
-            new Poller(() -> now, time -> now = now.plus(time)),
+            new PollTimer(() -> now, time -> now = now.plus(time)),
             _ -> {});
     runner.run(PauseWriter.NONE);
     return runner;

@@ -38,11 +38,11 @@ final class AutopilotTickIT {
       Secret token = new Secret(auth.get("client_token").getAsString());
       VaultSession session =
           new VaultSession(client, client.findActiveNode(), VaultToken.fromUser(token));
-      AutopilotWatch tick = new AutopilotWatch(session, Poller.REAL_TIME);
+      AutopilotWatch tick = new AutopilotWatch(session, PollTimer.REAL_TIME);
 
       // A stall of the machine spoils one observation.
       assertThat(
-              Poller.REAL_TIME.pollUntil(
+              PollTimer.REAL_TIME.pollUntil(
                   Duration.ofMinutes(1), () -> tick.observeTickTime().isPresent()))
           .isTrue();
       assertThat(LogicalApi.of(session, "").list("cubbyhole")).isEmpty();
@@ -68,7 +68,7 @@ final class AutopilotTickIT {
       assertThat(
               new AutopilotWatch(
                       session.withRateLimitWait(RateLimitWait.upTo(Duration.ofMinutes(1))),
-                      Poller.REAL_TIME)
+                      PollTimer.REAL_TIME)
                   .observeTickTime())
           .isEmpty();
 

@@ -66,7 +66,7 @@ final class StandbyCheckTest {
             .unsealWithKeysOf(OpenableSnapshots.openBao());
     NamespacedMount gone =
         new NamespacedMount("", older.namespace("").mountOf("gone/").orElseThrow());
-    return new StandbyCheck(cluster.session(), target, cluster.poller())
+    return new StandbyCheck(cluster.session(), target, cluster.timer())
         .findProblems(List.of(StandbyCheck.ExpectedValue.ofMountUuid(gone)));
   }
 }

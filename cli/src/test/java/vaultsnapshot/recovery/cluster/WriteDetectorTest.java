@@ -16,7 +16,7 @@ final class WriteDetectorTest {
   @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1);
 
   @AutoClose
-  private final WriteDetector detector = new WriteDetector(cluster.session(), cluster.poller());
+  private final WriteDetector detector = new WriteDetector(cluster.session(), cluster.timer());
 
   @Test
   void checkLeavesNoMark() throws Exception {
@@ -68,6 +68,6 @@ final class WriteDetectorTest {
   }
 
   private Optional<UnusableReason> check() throws InterruptedException {
-    return WriteDetector.findUnusableReason(cluster.session(), cluster.poller());
+    return WriteDetector.findUnusableReason(cluster.session(), cluster.timer());
   }
 }

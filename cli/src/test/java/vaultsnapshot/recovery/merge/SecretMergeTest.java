@@ -134,8 +134,8 @@ final class SecretMergeTest {
     SecretState now = secret.withHashesOf(Json.of("user", "ann", "password", "b"));
 
     assertThat(now.valueHash()).isNotEqualTo(old.valueHash());
-    assertThat(now.fieldHashes().get("user")).isEqualTo(old.fieldHashes().get("user"));
-    assertThat(now.fieldHashes().get("password")).isNotEqualTo(old.fieldHashes().get("password"));
+    assertThat(now.entryHashes().get("user")).isEqualTo(old.entryHashes().get("user"));
+    assertThat(now.entryHashes().get("password")).isNotEqualTo(old.entryHashes().get("password"));
   }
 
   @ParameterizedTest

@@ -29,9 +29,10 @@ final class PauseScheduleTest {
     expire("db/creds/app", true, IntStream.of(-3_600, 1_800));
     assertThat(schedule().expectedDowntime()).hasSeconds(7);
     assertThat(schedule().earliestStart(NOW)).isEqualTo(NOW);
-    assertThat(IntStream.of(1, 2, 3).filter(attempt -> schedule().usesCounters(attempt, NOW)))
+    assertThat(
+            IntStream.of(1, 2, 3).filter(attempt -> schedule().attemptUsesCounters(attempt, NOW)))
         .containsExactly(3);
-    assertThat(schedule().usesCounters(1, NOW.plusSeconds(1_799))).as("much later").isTrue();
+    assertThat(schedule().attemptUsesCounters(1, NOW.plusSeconds(1_799))).as("much later").isTrue();
   }
 
   @Test
@@ -91,7 +92,7 @@ final class PauseScheduleTest {
   @Test
   void rotationAtAnUnknownTimeLeavesTheDecisionToTheIndex() {
     rotate(Optional.empty(), Duration.ZERO);
-    assertThat(schedule().usesCounters(3, NOW)).isFalse();
+    assertThat(schedule().attemptUsesCounters(3, NOW)).isFalse();
   }
 
   @Test

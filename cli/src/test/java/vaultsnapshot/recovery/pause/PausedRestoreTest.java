@@ -97,8 +97,8 @@ final class PausedRestoreTest {
     makeBusy(Map.of());
     cluster.slowDown(Duration.ofMillis(120), Duration.ZERO);
     List<Instant> times = new ArrayList<>();
-    actions.put(RestoreStage.PAUSING, () -> times.add(cluster.poller().clock().instant()));
-    cluster.onDownload(() -> times.add(cluster.poller().clock().instant()));
+    actions.put(RestoreStage.PAUSING, () -> times.add(cluster.timer().clock().instant()));
+    cluster.onDownload(() -> times.add(cluster.timer().clock().instant()));
 
     assertEnded(run(false), RestoreEffect.APPLIED);
 
@@ -229,7 +229,7 @@ final class PausedRestoreTest {
 
   @Test
   void writeWhileThePauseAvoidsAutopilotIsNoticed() throws Exception {
-    Instant tick = cluster.poller().clock().instant();
+    Instant tick = cluster.timer().clock().instant();
     List<Long> stops = recordStopsAfter(tick);
     actions.put(
         RestoreStage.SENDING,
@@ -271,7 +271,7 @@ final class PausedRestoreTest {
   }
 
   private long millisFromTickToStop(Instant tick) {
-    return (Duration.between(tick, cluster.poller().clock().instant()).toMillis() + 500) % 2_000;
+    return (Duration.between(tick, cluster.timer().clock().instant()).toMillis() + 500) % 2_000;
   }
 
   @Test
@@ -349,7 +349,7 @@ final class PausedRestoreTest {
     // The snapshot of the pause has the time of the following rotation.
     cluster.serve(OpenableSnapshots.archiveWith(ldapRoleDueIn(Duration.ofHours(1))));
     List<Instant> paused = new ArrayList<>();
-    actions.put(RestoreStage.PAUSING, () -> paused.add(cluster.poller().clock().instant()));
+    actions.put(RestoreStage.PAUSING, () -> paused.add(cluster.timer().clock().instant()));
     assertEnded(run(plan, false), RestoreEffect.APPLIED);
     assertThat(paused.getFirst()).isAfter(takenAt.plusSeconds(22));
   }
@@ -473,7 +473,7 @@ final class PausedRestoreTest {
         "sys/expire/id/db/creds/app/1", Json.of("expire_time", takenAt.plusSeconds(30).toString()));
     archive = OpenableSnapshots.archiveWith(records);
     cluster.serve(archive);
-    cluster.skip(Duration.between(cluster.poller().clock().instant(), takenAt));
+    cluster.skip(Duration.between(cluster.timer().clock().instant(), takenAt));
     actions.put(RestoreStage.SENDING, cluster::writeByItself);
   }
 
@@ -499,7 +499,7 @@ final class PausedRestoreTest {
     assertThat(result.effect()).as(result::toString).isEqualTo(effect);
     assertThat(cluster.restores()).isEqualTo(effect == RestoreEffect.UNCHANGED ? 0 : 1);
     assertThat(result.pauseState().status()).isEqualTo(ClientStatus.PAUSE_ENDED);
-    assertThat(RateLimits.read(LogicalApi.of(cluster.session(), "")).quotasByPath()).isEmpty();
+    assertThat(RateLimits.read(LogicalApi.of(cluster.session(), "")).quotasByApiPath()).isEmpty();
     assertThat(ClientPause.readCurrent(LogicalApi.of(cluster.session(), ""))).isEmpty();
   }
 
@@ -522,7 +522,7 @@ final class PausedRestoreTest {
             sizeBytes),
         older,
         new PauseContent(List.of(gone), Set.of(), Map.of(), List.of(), List.of()),
-        cluster.poller());
+        cluster.timer());
   }
 
   private PauseResult run(boolean mayLoseWrites) throws IOException, InterruptedException {
@@ -532,7 +532,7 @@ final class PausedRestoreTest {
   private PauseResult run(PausePlan plan, boolean mayLoseWrites) throws IOException {
     Path backup = Files.createFile(folder.resolve("backup.snap"));
     PausePlan chosen = mayLoseWrites ? plan.withLostWritesAllowed() : plan;
-    return new PausedRestore(cluster.session(), chosen, new Listener(), cluster.poller())
+    return new PausedRestore(cluster.session(), chosen, new Listener(), cluster.timer())
         .run(new PausedRestore.Options("ann", backup, folder));
   }
 

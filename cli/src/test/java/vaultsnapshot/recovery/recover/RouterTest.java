@@ -146,7 +146,7 @@ typo/app/db               |                   | absent: NOT_IN_SNAPSHOT
     }
 
     @Override
-    public boolean isMovedOrHasData(NamespacedMount engine) {
+    public boolean isInUse(NamespacedMount engine) {
       return hasMountAt(engine);
     }
 

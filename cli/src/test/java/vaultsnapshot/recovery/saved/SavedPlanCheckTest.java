@@ -98,7 +98,7 @@ final class SavedPlanCheckTest {
             .collect(
                 Collectors.toMap(
                     PlannedChange::path,
-                    each -> MACS.macOfChange(each.path(), each.liveValuesHash())));
+                    each -> MACS.macOfLiveValues(each.path(), each.liveValuesHash())));
     return new SavedPlanCheck(
         new ApprovedPlan(
             saved,
@@ -167,8 +167,8 @@ final class SavedPlanCheckTest {
     ReviewCheck current = reviewing(fresh);
 
     assertThat(covers(bare, fresh)).isTrue();
-    assertThat(current.wasReviewed(fresh, fresh)).isTrue();
-    assertThat(current.wasReviewed(bare, fresh)).isFalse();
+    assertThat(current.wasChangeReviewed(fresh, fresh)).isTrue();
+    assertThat(current.wasChangeReviewed(bare, fresh)).isFalse();
   }
 
   @ParameterizedTest
@@ -183,9 +183,9 @@ final class SavedPlanCheckTest {
 
     assertThat(covers(hidden, fresh)).isTrue();
     assertThat(covers(bare, fresh)).isEqualTo(action == Action.CREATE);
-    assertThat(reviewing(fresh).wasReviewed(fresh, fresh)).isTrue();
-    assertThat(reviewing(fresh).wasReviewed(hidden, fresh)).isFalse();
-    assertThat(reviewing(fresh).wasReviewed(bare, fresh)).isFalse();
+    assertThat(reviewing(fresh).wasChangeReviewed(fresh, fresh)).isTrue();
+    assertThat(reviewing(fresh).wasChangeReviewed(hidden, fresh)).isFalse();
+    assertThat(reviewing(fresh).wasChangeReviewed(bare, fresh)).isFalse();
   }
 
   @Test
@@ -550,9 +550,9 @@ final class SavedPlanCheckTest {
     PlannedChange reviewed = update("kv/").withMovedMountHash(Optional.of(new MountHash("a", "b")));
     PlannedChange edited = update("kv/").withMovedMountHash(Optional.of(new MountHash("c", "d")));
 
-    assertThat(reviewing(reviewed).wasReviewed(reviewed, reviewed)).isTrue();
-    assertThat(reviewing(reviewed).wasReviewed(reviewed, edited)).isFalse();
-    assertThat(reviewing(update("a")).wasReviewed(update("a"), change(Action.UPDATE, "a", 2)))
+    assertThat(reviewing(reviewed).wasChangeReviewed(reviewed, reviewed)).isTrue();
+    assertThat(reviewing(reviewed).wasChangeReviewed(reviewed, edited)).isFalse();
+    assertThat(reviewing(update("a")).wasChangeReviewed(update("a"), change(Action.UPDATE, "a", 2)))
         .isFalse();
   }
 

@@ -25,7 +25,7 @@ final class ApiWritePlannerTest {
     List<WantedWrite> wanted = MergeResult.of(inputs, SampleMerge.selection("")).wantedWrites();
 
     try (UnsealedSnapshot fresh = OpenableSnapshots.incident("after")) {
-      PlannedWrite write =
+      RoutedWrite write =
           new ApiWritePlanner(new SnapshotMounts(fresh), wanted)
               .plan((WantedWrite.KvSecret) wanted.getLast());
 

@@ -81,7 +81,7 @@ final class UndoRoutingTest {
       String from, String to, String alone, String besidePause) throws Exception {
     MergeInputs inputs = SampleMerge.states(TRANSIT, from, to, "=");
 
-    List<PlannedWrite> writes = route(inputs);
+    List<RoutedWrite> writes = route(inputs);
     assertThat(writes).map(UndoRoutingTest::routeOf).containsExactly(alone);
 
     assertThat(router(inputs).moveAccessIntoPause(writes))
@@ -117,7 +117,7 @@ final class UndoRoutingTest {
         .containsExactly("identity/group/name/admins", "identity/group/name/ops");
   }
 
-  private List<PlannedWrite> route(MergeInputs inputs) throws IOException, InterruptedException {
+  private List<RoutedWrite> route(MergeInputs inputs) throws IOException, InterruptedException {
     List<WantedWrite> wanted = MergeResult.of(inputs, everything).wantedWrites();
     return router(inputs)
         .proposeRoutes(
@@ -128,7 +128,7 @@ final class UndoRoutingTest {
     return new UndoRouter(older, fresh, inputs, everything);
   }
 
-  private static String routeOf(PlannedWrite write) {
+  private static String routeOf(RoutedWrite write) {
     return write.pauseContent().isEmpty() ? "API" : "pause";
   }
 }

@@ -52,13 +52,13 @@ final class VerdictTest {
 
   @Test
   void revertedItemIsComplete() {
-    assertThat(verdict("good").resultOf(plan(), run()))
+    assertThat(verdict("good").correctedResult(plan(), run()))
         .isEqualTo(new RunResult(Status.COMPLETE, List.of(POLICY), List.of(), List.of()));
   }
 
   @Test
   void itemThatMatchesIsWrittenEvenIfItsRequestFailed() {
-    RunResult result = verdict("good").resultOf(plan(), run(FAILED_WRITE));
+    RunResult result = verdict("good").correctedResult(plan(), run(FAILED_WRITE));
 
     assertThat(result.status()).isEqualTo(Status.COMPLETE);
     assertThat(result.writtenPaths()).containsExactly(POLICY);
@@ -67,13 +67,13 @@ final class VerdictTest {
   @Test
   void itemThatStillDiffersFailsEvenIfItsRequestSucceeded() {
     assertLeaves(
-        verdict("bad").resultOf(plan(), run()),
+        verdict("bad").correctedResult(plan(), run()),
         new Skip(POLICY, Category.FAILED, ItemProblem.STILL_DIFFERS.note()));
   }
 
   @Test
   void failedWriteKeepsTheRunnersReason() {
-    assertLeaves(verdict("bad").resultOf(plan(), run(FAILED_WRITE)), FAILED_WRITE);
+    assertLeaves(verdict("bad").correctedResult(plan(), run(FAILED_WRITE)), FAILED_WRITE);
   }
 
   @Test
@@ -85,39 +85,39 @@ final class VerdictTest {
             MergeSkipReason.NAMESPACE_LOCKED.noteAbout(new FullPath("team/")));
     Plan refusing = Plan.of(List.of(), List.of(locked), List.of(), 0);
 
-    assertLeaves(verdict("bad").resultOf(refusing, run()), locked);
-    assertThat(verdict("good").resultOf(refusing, run()).unresolved()).isEmpty();
+    assertLeaves(verdict("bad").correctedResult(refusing, run()), locked);
+    assertThat(verdict("good").correctedResult(refusing, run()).unresolved()).isEmpty();
   }
 
   @Test
   void neededRepairRemainsAlthoughTheItemMatches() {
     Skip repair = new Skip(POLICY, Category.NEEDS_REPAIR, ERROR);
 
-    assertLeaves(verdict("good").resultOf(plan(repair), run()), repair);
-    assertLeaves(verdict("good").resultOf(plan(), run(repair)), repair);
+    assertLeaves(verdict("good").correctedResult(plan(repair), run()), repair);
+    assertLeaves(verdict("good").correctedResult(plan(), run(repair)), repair);
   }
 
   @Test
   void editDuringTheRunIsAConflict() {
-    assertLeaves(verdict("edited").resultOf(plan(), run()), conflict());
+    assertLeaves(verdict("edited").correctedResult(plan(), run()), conflict());
   }
 
   @Test
   void partlyWrittenItemIsNotMistakenForLaterWork() {
-    assertLeaves(verdict("edited").resultOf(plan(), run(partlyWritten())), partlyWritten());
+    assertLeaves(verdict("edited").correctedResult(plan(), run(partlyWritten())), partlyWritten());
   }
 
   @Test
   void plannedConflictRemainsBesideAPartialWrite() {
     assertLeaves(
-        verdict("edited").resultOf(plan(conflict()), run(partlyWritten())),
+        verdict("edited").correctedResult(plan(conflict()), run(partlyWritten())),
         conflict(),
         partlyWritten());
   }
 
   @Test
   void addedItemsAndNewCredentialsAreReportedWithoutFailing() {
-    RunResult result = new UndoVerdict(merge("good"), laterChanges).resultOf(plan(), run());
+    RunResult result = new UndoVerdict(merge("good"), laterChanges).correctedResult(plan(), run());
 
     assertThat(result.status()).isEqualTo(Status.COMPLETE);
     assertThat(result.notices())

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.stack.AwsClients;
 import vaultsnapshot.stack.samconfig.SamConfigEnv;
 import vaultsnapshot.stack.samconfig.Toml;
-import vaultsnapshot.stack.setup.InheritedSettings.Reason;
+import vaultsnapshot.stack.setup.InheritedSettings.SkipReason;
 import vaultsnapshot.support.fakes.NoAws;
 
 final class DeployTargetTest {
@@ -40,8 +40,8 @@ final class DeployTargetTest {
     DeployTarget target = target(COMPANY, SHELL, Optional.of(ACCOUNT));
     assertThat(target.possibleMismatch()).isEmpty();
     assertThat(target.inheritedSettings().orElseThrow().skippedNames())
-        .isEqualTo(Map.of(Reason.PER_CLUSTER, List.of("SubnetIds")));
-    assertThat(target.configEnv().fileText())
+        .isEqualTo(Map.of(SkipReason.PER_CLUSTER, List.of("SubnetIds")));
+    assertThat(target.envWithDefaults().fileText())
         .isEqualTo(
             "version = 0.1\n"
                 + COMPANY
@@ -74,8 +74,8 @@ final class DeployTargetTest {
             new AwsClients(NoAws.sessions(), "us-east-1", Optional.empty()),
             Optional.of(ACCOUNT));
     assertThat(target.inheritedSettings().orElseThrow().skippedNames())
-        .containsEntry(Reason.OTHER_REGION, List.of("s3_bucket"));
-    assertThat(target.configEnv().setting("resolve_s3")).contains("true");
+        .containsEntry(SkipReason.OTHER_REGION, List.of("s3_bucket"));
+    assertThat(target.envWithDefaults().setting("resolve_s3")).contains("true");
   }
 
   @Test
@@ -83,7 +83,8 @@ final class DeployTargetTest {
     for (Optional<String> id : List.of(Optional.of(OTHER), Optional.<String>empty())) {
       DeployTarget target = target(COMPANY, SHELL, id);
       assertThat(target.possibleMismatch().orElseThrow().accountId()).isEqualTo(ACCOUNT);
-      assertThat(target.inheritedSettings().orElseThrow().skippedNames().get(Reason.OTHER_ACCOUNT))
+      assertThat(
+              target.inheritedSettings().orElseThrow().skippedNames().get(SkipReason.OTHER_ACCOUNT))
           .containsExactly("PermissionsBoundaryArn", "profile", "role_arn", "s3_bucket", "tags");
       assertThat(target.tags()).isEmpty();
     }
@@ -93,7 +94,10 @@ final class DeployTargetTest {
   void thirdClusterInheritsFromItsOwnAccount() throws IOException {
     String second =
         COMPANY.replace("prod", "dev").replace(ACCOUNT, OTHER).replace("company", "sandbox");
-    assertThat(target(COMPANY + second, SHELL, Optional.of(OTHER)).configEnv().setting("profile"))
+    assertThat(
+            target(COMPANY + second, SHELL, Optional.of(OTHER))
+                .envWithDefaults()
+                .setting("profile"))
         .contains("sandbox");
   }
 
@@ -105,8 +109,8 @@ final class DeployTargetTest {
             new AwsClients(NoAws.sessions(), "eu-west-1", Optional.of("typed")),
             Optional.of(ACCOUNT));
     assertThat(target.tags()).isEqualTo(Map.of("a", "b"));
-    assertThat(target.configEnv().setting("s3_prefix")).contains("ours");
-    assertThat(target.configEnv().setting("profile")).contains("typed");
+    assertThat(target.envWithDefaults().setting("s3_prefix")).contains("ours");
+    assertThat(target.envWithDefaults().setting("profile")).contains("typed");
   }
 
   @Test

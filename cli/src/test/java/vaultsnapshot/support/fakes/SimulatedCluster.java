@@ -38,7 +38,7 @@ import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.login.VaultToken;
 import vaultsnapshot.recovery.cluster.ClusterContents;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
-import vaultsnapshot.recovery.cluster.Poller;
+import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.origin.KeyFingerprints;
@@ -167,11 +167,11 @@ public final class SimulatedCluster implements AutoCloseable {
   }
 
   /**
-   * Returns the simulated time. A pause of 200 ms, as in {@link Poller#pollUntil}, lasts a second
-   * longer, so that long waits need few requests.
+   * Returns the simulated time. A pause of 200 ms, as in {@link PollTimer#pollUntil}, lasts a
+   * second longer, so that long waits need few requests.
    */
-  public Poller poller() {
-    return new Poller(
+  public PollTimer timer() {
+    return new PollTimer(
         () -> now,
         duration -> {
           if (Thread.interrupted()) {

@@ -203,7 +203,7 @@ public final class SampleState {
   }
 
   private void addQuota(List<String> words, JsonObject fields) {
-    String name = Quotas.PREFIX + words.get(1);
+    String name = Quotas.RATE_LIMIT_PREFIX + words.get(1);
     fields.addProperty("mount_path", words.get(2).equals("-") ? "" : words.get(2));
     fields.addProperty("rate", words.get(3));
     addItem("sys", name, fields);

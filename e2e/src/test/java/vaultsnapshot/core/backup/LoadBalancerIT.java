@@ -24,7 +24,7 @@ import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.lambda.check.SetupReport;
 import vaultsnapshot.recovery.cluster.NetworkSpeed;
-import vaultsnapshot.recovery.cluster.Poller;
+import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.send.Restore;
 import vaultsnapshot.support.backup.BackupFixture;
@@ -101,8 +101,9 @@ final class LoadBalancerIT {
         balancer.drop();
         Thread.sleep(Duration.ofSeconds(1));
         Restore restore =
-            new Restore(session, target, NetworkSpeed.LOCAL, _ -> {}, Poller.REAL_TIME);
-        restore.apply(() -> new ByteArrayInputStream(snapshot), snapshot.length, false, () -> {});
+            new Restore(session, target, NetworkSpeed.LOCAL, _ -> {}, PollTimer.REAL_TIME);
+        restore.sendAndWait(
+            () -> new ByteArrayInputStream(snapshot), snapshot.length, false, () -> {});
         assertThat(restore.nodeSealedItself()).isFalse();
       }
     }

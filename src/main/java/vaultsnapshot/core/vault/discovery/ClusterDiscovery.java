@@ -70,18 +70,18 @@ public final class ClusterDiscovery {
    * be reachable from here. Throws {@link VaultException.NoLeader} if the cluster seems to have no
    * leader.
    */
-  public ServingAddress chooseAddress() throws VaultException, InterruptedException {
+  public DataAddress chooseDataAddress() throws VaultException, InterruptedException {
     NodeSurvey survey = new NodeSurvey();
     askNodes(addresses, survey);
     addresses.stream().filter(survey::hasTimedOut).forEach(transport::deprioritize);
     survey.requireSingleCluster();
 
-    Optional<ServingAddress> unknownRoleAddress = findUnknownRoleAddress(survey);
+    Optional<DataAddress> unknownRoleAddress = findUnknownRoleAddress(survey);
     if (unknownRoleAddress.isPresent()) {
       return unknownRoleAddress.get();
     }
     NodeStatus node = chooseNode(survey);
-    return new ServingAddress(node.address(), node.seal());
+    return new DataAddress(node.address(), node.seal());
   }
 
   /** Returns the failure of each address that would be unusable even if its node were active. */
@@ -97,7 +97,7 @@ public final class ClusterDiscovery {
    *
    * <p>If another node has revealed its role, only the first configured address is considered.
    */
-  private Optional<ServingAddress> findUnknownRoleAddress(NodeSurvey survey)
+  private Optional<DataAddress> findUnknownRoleAddress(NodeSurvey survey)
       throws InterruptedException {
     List<URI> candidates = survey.nodes().isEmpty() ? addresses : List.of(addresses.getFirst());
     for (URI address : candidates) {
@@ -107,7 +107,7 @@ public final class ClusterDiscovery {
       try {
         SealStatus seal = statusReader.readSealStatus(address);
         if (!seal.sealed()) {
-          return Optional.of(new ServingAddress(address, seal));
+          return Optional.of(new DataAddress(address, seal));
         }
       } catch (VaultException requestFailure) {
         // The survey already has this address's first failure, for the error message.
@@ -146,7 +146,7 @@ public final class ClusterDiscovery {
 
   /** A rate limit can hide the leader, by rejecting its status requests. */
   private static boolean mayLackLeader(NodeSurvey survey) {
-    return survey.reachedNodeOrBalancer() && !survey.hasLeader() && !survey.wasRateLimited();
+    return survey.reachedNodeOrEmptyBalancer() && !survey.hasLeader() && !survey.wasRateLimited();
   }
 
   /**
@@ -230,9 +230,9 @@ public final class ClusterDiscovery {
     for (URI address : addresses) {
       VaultException firstFailure = survey.failures().get(address);
       // A node that can't serve responds at once, and others behind its address may be fine.
-      boolean wasOutOfService = firstFailure instanceof VaultException.CannotServe;
+      boolean couldNotServe = firstFailure instanceof VaultException.CannotServe;
       boolean failedTransiently = firstFailure != null && firstFailure.canRetry();
-      if (transport.seemsUnreachable(address) || (failedTransiently && !wasOutOfService)) {
+      if (transport.seemsUnreachable(address) || (failedTransiently && !couldNotServe)) {
         // Each attempt at such an address could take a full timeout.
         continue;
       }
@@ -242,7 +242,7 @@ public final class ClusterDiscovery {
           survey.addNode(status);
           return;
         }
-        if (wasOutOfService) {
+        if (couldNotServe) {
           // Record the standby, so that the error is retryable: the cluster is unsealed after all,
           // and an election may be running.
           survey.addNode(status);

@@ -59,7 +59,7 @@ final class NodeSurvey {
   }
 
   /** {@code NoTarget} comes from a load balancer that has no healthy node. */
-  boolean reachedNodeOrBalancer() {
+  boolean reachedNodeOrEmptyBalancer() {
     return !nodes.isEmpty() || hasFailure(VaultException.NoTarget.class);
   }
 

@@ -102,9 +102,9 @@ public record ConnectionErrorMapper(
   private boolean isPermanentTlsError(IOException failure) {
     Throwable root = rootCauseOf(failure);
     boolean isIoError = root instanceof IOException && !(root instanceof SSLException);
-    boolean isInHandshake =
+    boolean mayBeSetupError =
         failure instanceof SSLHandshakeException || progress != ConnectionProgress.RESPONDED;
-    return failure instanceof SSLException && isInHandshake && !isIoError;
+    return failure instanceof SSLException && mayBeSetupError && !isIoError;
   }
 
   private Optional<String> adviceFor(IOException failure) {

@@ -153,18 +153,18 @@ public final class HttpTransport implements Closeable {
   OpenResponse send(VaultRequest request, Exchange exchange, Optional<ActiveNodePin> pin)
       throws IOException, InterruptedException {
     if (!request.operation().isDataRequest()) {
-      return sendWithPin(request, exchange, pin);
+      return sendRespectingPin(request, exchange, pin);
     }
     dataRequestPermits.acquire();
     try {
-      return sendWithPin(request, exchange, pin);
+      return sendRespectingPin(request, exchange, pin);
     } finally {
       dataRequestPermits.release();
     }
   }
 
   /** A pinned request is sent only once a connection leads to its node. Others need one try. */
-  private OpenResponse sendWithPin(
+  private OpenResponse sendRespectingPin(
       VaultRequest request, Exchange exchange, Optional<ActiveNodePin> pin)
       throws IOException, InterruptedException {
     URI address = exchange.address();

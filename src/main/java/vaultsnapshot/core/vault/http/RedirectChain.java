@@ -31,7 +31,7 @@ final class RedirectChain {
   /** Returns the address for the next request, or throws if the redirect must not be followed. */
   URI nextAddress(OpenResponse redirect) throws VaultException {
     URI target =
-        redirect.status() == 308 ? permanentRedirectTarget(redirect) : checkedTarget(redirect);
+        redirect.status() == 308 ? permanentRedirectTarget(redirect) : chooseTarget(redirect);
     visitedAddresses.add(target);
     return target;
   }
@@ -40,7 +40,7 @@ final class RedirectChain {
   private URI permanentRedirectTarget(OpenResponse redirect) throws VaultException {
     URI target;
     try {
-      target = checkedTarget(redirect);
+      target = chooseTarget(redirect);
     } catch (VaultException unusableTarget) {
       throw redirect.nonVaultRedirectError();
     }
@@ -50,12 +50,12 @@ final class RedirectChain {
     return target;
   }
 
-  private URI checkedTarget(OpenResponse redirect) throws VaultException {
+  private URI chooseTarget(OpenResponse redirect) throws VaultException {
     String errorPrefix = redirect.request().operation().errorPrefix(redirect.address());
-    String leader = requireLeaderAddress(redirect);
+    String reportedAddress = requireReportedAddress(redirect);
     // A gateway can have one path prefix for each node, and the redirect doesn't say which is the
     // leader's. So pick a candidate that hasn't been tried yet.
-    List<URI> candidates = trustedLeaderAddresses(errorPrefix, redirect.address(), leader);
+    List<URI> candidates = requireTrustedRoutes(errorPrefix, redirect.address(), reportedAddress);
     URI target =
         candidates.stream()
             .filter(candidate -> !visitedAddresses.contains(candidate))
@@ -93,16 +93,16 @@ final class RedirectChain {
   }
 
   /** Returns the address to which Vault's 307 or a gateway's 308 leads. Throws for the rest. */
-  static String requireLeaderAddress(OpenResponse redirect) throws VaultException {
+  static String requireReportedAddress(OpenResponse redirect) throws VaultException {
     String path = redirect.request().path();
     String location = redirect.header("Location").orElse("");
-    String leader = location.substring(0, Math.max(0, location.length() - path.length()));
+    String reportedAddress = location.substring(0, Math.max(0, location.length() - path.length()));
     // Both keep the method and the body, and append the request's path to the address. Reject a
     // query, because a login page's URL can end with that path too, as a parameter.
-    if (redirect.status() < 307 || !location.endsWith(path) || leader.contains("?")) {
+    if (redirect.status() < 307 || !location.endsWith(path) || reportedAddress.contains("?")) {
       throw redirect.nonVaultRedirectError();
     }
-    return leader;
+    return reportedAddress;
   }
 
   /**
@@ -110,10 +110,10 @@ final class RedirectChain {
    * the node that was found to be active, so a redirect means that another node has become active,
    * or that a load balancer chose a standby.
    */
-  private List<URI> trustedLeaderAddresses(String errorPrefix, URI node, String leader)
+  private List<URI> requireTrustedRoutes(String errorPrefix, URI node, String reportedAddress)
       throws VaultException {
     try {
-      return trustedHosts.requireTrustedRoutes(errorPrefix, node, leader);
+      return trustedHosts.requireTrustedRoutes(errorPrefix, node, reportedAddress);
     } catch (VaultException untrustedLeader) {
       throw new VaultException.Redirected(untrustedLeader.getMessage());
     }

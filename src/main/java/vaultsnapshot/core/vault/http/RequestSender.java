@@ -242,7 +242,7 @@ public record RequestSender(
     if (redirect.status() != 307) {
       throw redirect.nonVaultRedirectError();
     }
-    RedirectChain.requireLeaderAddress(redirect); // Throws unless the redirect is Vault's.
+    RedirectChain.requireReportedAddress(redirect); // Throws unless the redirect is Vault's.
     throw new VaultException.Redirected(
         "%sthe node redirected the request, so it is no longer the leader. Run the command again. %s"
             .formatted(request.operation().errorPrefix(address), VaultErrorHints.BALANCER_ADVICE));

@@ -43,14 +43,14 @@ public record TrustedHosts(VaultSettings settings) {
           "%sthe leader's address %s is not %s. Correct api_addr in the leader's configuration"
               .formatted(errorPrefix, leader, node.getScheme()));
     }
-    List<URI> leaderAddresses = routesTo(leader);
+    List<URI> routes = routesTo(leader);
     // Several routes are all configured and differ only in their path, so one check covers them.
-    if (!isTrusted(leaderAddresses.getFirst())) {
+    if (!isTrusted(routes.getFirst())) {
       throw new VaultException(
           "%sthe request wasn't sent to the leader %s, because the CLI and the function only trust hosts that you have configured. If this node belongs to your cluster, add %s to VAULT_ADDR (a comma-separated list). For the function, add it to the stack parameter VaultAddr, or its host to allowed_hosts in the Secrets Manager secret"
               .formatted(errorPrefix, leader, leader));
     }
-    return leaderAddresses;
+    return routes;
   }
 
   /**

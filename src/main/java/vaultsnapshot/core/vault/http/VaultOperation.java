@@ -8,7 +8,7 @@ import vaultsnapshot.core.errors.ConnectionHelp;
 /** The requests to Vault, each with its path and the capabilities that the token needs. */
 public enum VaultOperation {
   HEALTH("health", "sys/health", "read"),
-  PRODUCT("product", "sys/health", "read"),
+  READ_VERSION("product", "sys/health", "read"),
   SEAL_STATUS("seal status", "sys/seal-status", "read"),
   INITIALIZE("initialization", "sys/init", "update"),
   LEADER("leader status", "sys/leader", "read"),
@@ -30,8 +30,8 @@ public enum VaultOperation {
   READ_SECRET("reading data", "", "read"), // These three take any path, not only a secret's.
   WRITE_SECRET("writing data", "", "update"),
   DELETE("deleting", "", "delete"),
-  MARK("marking the current data", "cubbyhole/vault-snapshot", "create", "update"),
-  READ_MARK("checking for restored data", "cubbyhole/vault-snapshot", "read"),
+  WRITE_MARKER("marking the current data", "cubbyhole/vault-snapshot", "create", "update"),
+  READ_MARKER("checking for restored data", "cubbyhole/vault-snapshot", "read"),
   WEB_PAGE("web page", "", "read"), // The response doesn't have to be JSON.
   MOUNTS("secrets engines and auth methods", "sys/internal/ui/mounts", "read"),
   POLICIES("policies", "sys/policy", "read"),

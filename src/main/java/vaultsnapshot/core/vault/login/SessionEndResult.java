@@ -11,8 +11,8 @@ public sealed interface SessionEndResult {
   record NoNeedToRevoke(String reason) implements SessionEndResult {}
 
   /** The stored token couldn't be renewed, so it will expire. The reason says what to change. */
-  record NotRenewed(String reason) implements SessionEndResult {}
+  record RenewalFailed(String reason) implements SessionEndResult {}
 
   /** The token stays valid until it expires. The reason says what to change. */
-  record Failed(String reason) implements SessionEndResult {}
+  record RevocationFailed(String reason) implements SessionEndResult {}
 }

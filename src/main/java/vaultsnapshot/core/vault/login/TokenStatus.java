@@ -18,8 +18,9 @@ import vaultsnapshot.core.vault.http.VaultErrorHints;
  * @param ttl the token's remaining lifetime; zero if it never expires, which is only possible for
  *     root tokens
  * @param isPeriodic whether renewals can keep the token valid forever
- * @param roleIfRenewable the token's role, which may have a period that the lookup doesn't show.
- *     Empty if no period could help, because the token isn't renewable or has an explicit max TTL
+ * @param possiblyPeriodicRole the token's role, which may have a period that the lookup doesn't
+ *     show. Empty if no period could help, because the token isn't renewable or has an explicit max
+ *     TTL
  * @param namespace the path of the token's namespace, without a trailing slash
  * @param creationPath the endpoint that issued the token, relative to its namespace
  * @param entityId the ID of the token's entity; empty if it has none
@@ -29,7 +30,7 @@ public record TokenStatus(
     long remainingUses,
     Duration ttl,
     boolean isPeriodic,
-    Optional<String> roleIfRenewable,
+    Optional<String> possiblyPeriodicRole,
     boolean isBatch,
     boolean isOrphan,
     Instant createdAt,
@@ -99,13 +100,13 @@ public record TokenStatus(
               + PERIODIC_TOKEN_ADVICE);
     }
     boolean mayExpire = expires() && !isPeriodic;
-    if (mayExpire && roleIfRenewable.isEmpty()) {
+    if (mayExpire && possiblyPeriodicRole.isEmpty()) {
       return Optional.of(
           "The Vault token in the Secrets Manager secret will expire, which will stop backups. "
               + PERIODIC_TOKEN_ADVICE);
     }
     if (mayExpire && isOrphan) {
-      return roleIfRenewable.map(role ->
+      return possiblyPeriodicRole.map(role ->
           "The Vault token in the Secrets Manager secret expires, which stops backups, unless its token role has a period. Check token_period with: vault read "
               + TerminalText.shellQuote("auth/token/roles/" + role));
     }

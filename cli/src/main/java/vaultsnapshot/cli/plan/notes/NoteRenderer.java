@@ -88,7 +88,7 @@ public record NoteRenderer(
   }
 
   String copyKeyAdvice(String suffix) {
-    return suggester.hasOptionTo()
+    return suggester.commandHasOtherTarget()
         ? "choose a new name with --to."
         : suggester
             .adjustedCommand(command -> command.asRecoverTo(itemPath, itemPath.append(suffix)))

@@ -153,7 +153,7 @@ public final class NoticeTexts {
         });
   }
 
-  public static TextKind kindOfOmittedText(Note notice) {
+  public static TextKind kindOfFullText(Note notice) {
     return notice.is(PlanNotice.WIDER_THAN_REQUESTED) || notice.is(PlanNotice.WHOLE_MOUNTS)
         ? TextKind.EXPLANATION
         : TextKind.ESSENTIAL;
@@ -220,7 +220,7 @@ public final class NoticeTexts {
   private static String partialRecoveryMessage(String lostParts, NoteRenderer renderer) {
     String lossMessage =
         "%s will be recovered without %s.".formatted(renderer.quotedPaths(), lostParts);
-    return renderer.suggester().hasOptionTo()
+    return renderer.suggester().commandHasOtherTarget()
             || renderer.suggester().isFromOtherCluster()
             || renderer.note().isInOtherNamespace()
         ? lossMessage

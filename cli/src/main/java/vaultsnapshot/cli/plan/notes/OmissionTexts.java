@@ -12,7 +12,7 @@ final class OmissionTexts {
       case ADDED -> "created after the snapshot that you are reverting to";
       case DIFFERS -> "differs from the snapshot; add --overwrite to revert it";
       case UNCOMPARED ->
-          renderer.suggester().hasOptionTo()
+          renderer.suggester().commandHasOtherTarget()
               ? "not copied, because Vault's API can't write it"
               : "not compared, because that takes a snapshot of the cluster. If you suspect a change, pass this path by itself to 'recover' with "
                   + renderer.suggester().snapshotOption();

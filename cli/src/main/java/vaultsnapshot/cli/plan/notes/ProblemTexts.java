@@ -265,7 +265,7 @@ final class ProblemTexts {
   }
 
   private static String keyConflictMessage(NoteRenderer renderer) {
-    if (renderer.suggester().hasOptionTo()) {
+    if (renderer.suggester().commandHasOtherTarget()) {
       return "A different key already has this name. Choose a new name with --to.";
     }
     if (renderer.note().values().contains(ItemProblem.IN_OTHER_MOUNT)) {

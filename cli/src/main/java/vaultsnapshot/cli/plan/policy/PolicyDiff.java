@@ -71,7 +71,8 @@ public final class PolicyDiff {
     }
     List<String> removedRules = new ArrayList<>();
     List<String> addedRules = new ArrayList<>();
-    for (AbstractDelta<String> delta : deltas(linesOf(oldRules.get()), linesOf(newRules.get()))) {
+    for (AbstractDelta<String> delta :
+        deltas(oneLineForms(oldRules.get()), oneLineForms(newRules.get()))) {
       removedRules.addAll(delta.getSource().getLines());
       addedRules.addAll(delta.getTarget().getLines());
     }
@@ -89,20 +90,20 @@ public final class PolicyDiff {
     return DiffUtils.diff(before, after, new MyersDiffWithLinearSpace<>()).getDeltas();
   }
 
-  private static List<String> linesOf(List<Rule> rules) {
-    return rules.stream().map(rule -> TerminalText.escapeLine(rule.line())).toList();
+  private static List<String> oneLineForms(List<Rule> rules) {
+    return rules.stream().map(rule -> TerminalText.escapeLine(rule.oneLine())).toList();
   }
 
   /** Finds an unchanged rule with another layout, or a difference in the first indentation. */
   private static boolean isReformatted(List<Rule> oldRules, List<Rule> newRules) {
-    Set<String> lines = oldRules.stream().map(Rule::line).collect(Collectors.toSet());
+    Set<String> lines = oldRules.stream().map(Rule::oneLine).collect(Collectors.toSet());
     Set<Rule> oldRuleSet = Set.copyOf(oldRules);
     return newRules.stream()
-            .anyMatch(rule -> lines.contains(rule.line()) && !oldRuleSet.contains(rule))
+            .anyMatch(rule -> lines.contains(rule.oneLine()) && !oldRuleSet.contains(rule))
         || Stream.of(oldRules, newRules)
                 .flatMap(rules ->
                     rules.stream()
-                        .flatMap(rule -> INDENT.matcher(rule.source()).results())
+                        .flatMap(rule -> INDENT.matcher(rule.originalText()).results())
                         .limit(1))
                 .map(MatchResult::group)
                 .distinct()

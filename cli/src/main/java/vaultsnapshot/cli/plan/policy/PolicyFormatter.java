@@ -20,7 +20,7 @@ final class PolicyFormatter {
   private static final Pattern PATH = Pattern.compile("(?:\\w+ )?\"(?:\\\\.|[^\"\\\\])*+\"");
 
   /** A rule, comment or brace, reformatted as one {@code line}, and its original text. */
-  record Rule(String line, String source) {}
+  record Rule(String oneLine, String originalText) {}
 
   private final List<Rule> rules = new ArrayList<>();
   private final StringBuilder line = new StringBuilder();

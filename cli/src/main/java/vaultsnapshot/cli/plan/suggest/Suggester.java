@@ -95,17 +95,17 @@ public record Suggester(
         .map(SuggestedRecover.class::cast);
   }
 
-  public boolean runHasFieldsOrLiveVersion() {
+  public boolean commandHasFieldsOrLiveVersion() {
     return asRecover().filter(command -> command.kvChoice().hasFieldsOrLiveVersion()).isPresent();
   }
 
   /** Returns whether the command has {@code --to}, or chooses fields or any version. */
-  public boolean hasSinglePathOptions() {
+  public boolean commandHasSinglePathOptions() {
     return asRecover().filter(SuggestedRecover::hasSinglePathOptions).isPresent();
   }
 
-  public boolean hasOptionTo() {
-    return asRecover().filter(SuggestedRecover::hasOptionTo).isPresent();
+  public boolean commandHasOtherTarget() {
+    return asRecover().filter(SuggestedRecover::hasOtherTarget).isPresent();
   }
 
   /** Each flag is followed by a space. */
@@ -143,7 +143,7 @@ public record Suggester(
       return NEEDS_SOURCE_CLUSTER_ADVICE;
     }
     // Of these flags, only --overwrite can be combined with --to.
-    if (hasOptionTo() && !Stream.of(flags).allMatch(Flag.OVERWRITE::equals)) {
+    if (commandHasOtherTarget() && !Stream.of(flags).allMatch(Flag.OVERWRITE::equals)) {
       return "you need %sinstead of --to, which writes to the original path."
           .formatted(formatFlags(flags));
     }
@@ -151,7 +151,10 @@ public record Suggester(
         .map("run:"::concat)
         .orElseGet(() ->
             "run 'recover' for only that path, with %s%s%s"
-                .formatted(hasOptionTo() ? "--to and " : "", formatFlags(flags), snapshotOption()));
+                .formatted(
+                    commandHasOtherTarget() ? "--to and " : "",
+                    formatFlags(flags),
+                    snapshotOption()));
   }
 
   public String recoverMountElsewhereAdvice(FullPath mount, FullPath target) {
@@ -164,7 +167,7 @@ public record Suggester(
   }
 
   /** Omits all options, because some would keep the prompt from offering the choice of fields. */
-  public Optional<String> bareRecoverCommand(FullPath secret) {
+  public Optional<String> recoverCommandWithoutOptions(FullPath secret) {
     return adjustedCommand(command ->
         command
             .asRecoverOfPlanPaths(List.of(secret))

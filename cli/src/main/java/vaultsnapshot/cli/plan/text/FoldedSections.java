@@ -40,7 +40,7 @@ final class FoldedSections {
   /** The detail that each group has reached. A group that hasn't grown yet has no entry. */
   private final Map<RowGroup, Detail> detailByGroup = new HashMap<>();
 
-  private final Map<Integer, List<Line>> footers = new HashMap<>();
+  private final Map<Integer, List<Line>> footersBySection = new HashMap<>();
 
   private FoldedSections(List<Section> sections, Layout layout, int maxHeight, int maxGroups) {
     this.sections = sections;
@@ -144,7 +144,7 @@ final class FoldedSections {
         footer = section.withReasonOnly().footer(layout);
       }
       if (Line.height(footer, layout) <= freeLines()) {
-        footers.put(i, footer);
+        footersBySection.put(i, footer);
       }
     }
   }
@@ -206,7 +206,7 @@ final class FoldedSections {
       groupsBySection
           .get(i)
           .forEach(group -> lines.addAll(linesByGroup.getOrDefault(group, List.of())));
-      lines.addAll(footers.getOrDefault(i, List.of()));
+      lines.addAll(footersBySection.getOrDefault(i, List.of()));
       lines.add(Line.EMPTY);
     }
     return lines;

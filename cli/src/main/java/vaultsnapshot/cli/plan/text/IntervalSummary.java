@@ -23,15 +23,15 @@ import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
  */
 public record IntervalSummary(
     List<Change> firstChanges, Map<Kind, Long> countsByKind, List<String> uncompared) {
-  private static final int MAX_NAMED_PATHS = 3;
-  private static final int MAX_LINES = 10;
-  private static final int LINES_KEPT_FOR_ADDED = 3;
+  private static final int MAX_PATHS_IN_ONE_LINE = 3;
+  private static final int MAX_CHANGES = 10;
+  private static final int ROOM_FOR_ADDED = 3;
   private static final List<Kind> KIND_ORDER = List.of(Kind.DELETED, Kind.CHANGED, Kind.ADDED);
 
-  /** Changes that are worth naming come first, which {@link #lines} relies on. */
+  /** Changes that are worth naming come first, which {@link #linePerChange} relies on. */
   private static final Comparator<Change> ORDER =
       Comparator.comparingInt((Change change) -> KIND_ORDER.indexOf(change.kind()))
-          .thenComparing(change -> !mayBreakClients(change));
+          .thenComparing(change -> !isWorthNaming(change));
 
   /** Summarizes two snapshots, between which lie {@code unreadableCount} unreadable ones. */
   public static IntervalSummary of(SnapshotDiff diff, int unreadableCount) {
@@ -44,11 +44,11 @@ public record IntervalSummary(
     boolean hasOnlyAdded = changes.stream().allMatch(change -> change.kind() == Kind.ADDED);
     List<Change> sorted =
         changes.stream()
-            .filter(change -> hasOnlyAdded || mayBreakClients(change))
+            .filter(change -> hasOnlyAdded || isWorthNaming(change))
             .sorted(ORDER)
             .toList();
     return new IntervalSummary(
-        hasOnlyAdded ? sorted.stream().limit(MAX_LINES).toList() : shorten(sorted),
+        hasOnlyAdded ? sorted.stream().limit(MAX_CHANGES).toList() : shorten(sorted),
         changes.stream().collect(Collectors.groupingBy(Change::kind, Collectors.counting())),
         uncompared);
   }
@@ -56,12 +56,12 @@ public record IntervalSummary(
   /** Keeps room for a few added items that restrict clients, which may be the outage's cause. */
   private static List<Change> shorten(List<Change> sorted) {
     List<Change> added = sorted.stream().filter(change -> change.kind() == Kind.ADDED).toList();
-    int room = MAX_LINES - Math.min(added.size(), LINES_KEPT_FOR_ADDED);
+    int room = MAX_CHANGES - Math.min(added.size(), ROOM_FOR_ADDED);
     Stream<Change> others = sorted.stream().filter(change -> change.kind() != Kind.ADDED);
-    return Stream.concat(others.limit(room), added.stream()).limit(MAX_LINES).toList();
+    return Stream.concat(others.limit(room), added.stream()).limit(MAX_CHANGES).toList();
   }
 
-  private static boolean mayBreakClients(Change change) {
+  private static boolean isWorthNaming(Change change) {
     return change.kind() != Kind.ADDED || ClientRestriction.ofPath(change.path()).isPresent();
   }
 
@@ -76,38 +76,40 @@ public record IntervalSummary(
   }
 
   /** As in "- a, ~ b, and 2 added": the paths that fit after {@code indent}, but at least one. */
-  public String text(Layout layout, int indent) {
-    int namedCount = Math.min(firstChanges.size(), MAX_NAMED_PATHS);
+  public String oneLine(Layout layout, int indent) {
+    int namedCount = Math.min(firstChanges.size(), MAX_PATHS_IN_ONE_LINE);
     while (namedCount > 1
-        && indent + joinParts(namedCount).length() > layout.terminal().columns()) {
+        && indent + joinPhrases(namedCount).length() > layout.terminal().columns()) {
       namedCount--;
     }
-    return joinParts(namedCount);
+    return joinPhrases(namedCount);
   }
 
-  private String joinParts(int namedCount) {
-    return String.join(", ", parts(namedCount));
+  private String joinPhrases(int namedCount) {
+    return String.join(", ", phrases(namedCount));
   }
 
   /** Returns a line for each change that is worth naming, followed by the other counts. */
-  public List<String> lines(Layout layout, int indent) {
-    int namedCount = (int) firstChanges.stream().filter(IntervalSummary::mayBreakClients).count();
+  public List<String> linePerChange(Layout layout, int indent) {
+    int namedCount = (int) firstChanges.stream().filter(IntervalSummary::isWorthNaming).count();
     if (namedCount == 0) {
-      return List.of(text(layout, indent));
+      return List.of(oneLine(layout, indent));
     }
     // The counts share the line of the last named change, if they fit.
-    List<String> parts = parts(namedCount);
-    List<String> lines = new ArrayList<>(parts.subList(0, namedCount - 1));
-    List<String> lastParts = parts.subList(namedCount - 1, parts.size());
-    String lastLine = String.join(", ", lastParts);
+    List<String> phrases = phrases(namedCount);
+    List<String> lines = new ArrayList<>(phrases.subList(0, namedCount - 1));
+    List<String> lastPhrases = phrases.subList(namedCount - 1, phrases.size());
+    String lastLine = String.join(", ", lastPhrases);
     lines.addAll(
-        indent + lastLine.length() <= layout.terminal().columns() ? List.of(lastLine) : lastParts);
+        indent + lastLine.length() <= layout.terminal().columns()
+            ? List.of(lastLine)
+            : lastPhrases);
     return List.copyOf(lines);
   }
 
-  private List<String> parts(int namedCount) {
+  private List<String> phrases(int namedCount) {
     List<Change> named = firstChanges.subList(0, namedCount);
-    List<String> parts = new ArrayList<>(named.stream().map(IntervalSummary::describe).toList());
+    List<String> phrases = new ArrayList<>(named.stream().map(IntervalSummary::describe).toList());
     List<String> counts = new ArrayList<>();
     for (Kind kind : KIND_ORDER) {
       long namedOfKind = named.stream().filter(change -> change.kind() == kind).count();
@@ -117,10 +119,10 @@ public record IntervalSummary(
       }
     }
     if (!counts.isEmpty()) {
-      parts.add("and " + String.join(", ", counts));
+      phrases.add("and " + String.join(", ", counts));
     }
-    uncompared.forEach(description -> parts.add("? " + description));
-    return parts;
+    uncompared.forEach(description -> phrases.add("? " + description));
+    return phrases;
   }
 
   private static String describe(Change change) {
@@ -136,7 +138,7 @@ public record IntervalSummary(
         + TerminalText.shellQuote(change.path());
   }
 
-  public static String describeHiddenIntervals(long count, boolean areOthersShown) {
+  public static String describeUnchangedIntervals(long count, boolean areOthersShown) {
     return "%s %s no changes."
         .formatted(
             Amounts.pluralize(count, areOthersShown ? "other interval" : "interval"),

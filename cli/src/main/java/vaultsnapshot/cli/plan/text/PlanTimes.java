@@ -47,7 +47,7 @@ public final class PlanTimes {
   /** Describes an interval that starts on the day in a plan's header. */
   public static String describeInterval(Instant start, Instant end) {
     return "between %s and %s"
-        .formatted(formatOmittingDate(start, start), formatOmittingDate(end, start));
+        .formatted(formatOmittingSameDate(start, start), formatOmittingSameDate(end, start));
   }
 
   /** Describes the times outside a window, as in "outside 13:40-13:45" or "before 13:40". */
@@ -64,7 +64,7 @@ public final class PlanTimes {
   }
 
   private static String formatWindowBound(Instant time, TimeWindow window) {
-    return formatOmittingDate(time, window.start().orElse(time)).replaceFirst(":00$", "");
+    return formatOmittingSameDate(time, window.start().orElse(time)).replaceFirst(":00$", "");
   }
 
   /** When a KV v2 secret was written or deleted. */
@@ -72,14 +72,14 @@ public final class PlanTimes {
 
   static List<WriteTime> formatWriteTimes(List<Instant> times, PlanReport report) {
     // Omit the date that the user typed for the incident, or else the one in the plan's header.
-    Optional<Instant> typedTime = report.incident().start().or(report.incident()::end);
+    Optional<Instant> typedTime = report.incidentWindow().start().or(report.incidentWindow()::end);
     Instant referenceTime =
         typedTime
             .or(() -> report.snapshots().stream().map(PlanReport.Snapshot::takenAt).findFirst())
             .orElse(Instant.EPOCH);
     return times.stream()
         .sorted()
-        .map(time -> new WriteTime(time, formatOmittingDate(time, referenceTime)))
+        .map(time -> new WriteTime(time, formatOmittingSameDate(time, referenceTime)))
         .toList();
   }
 
@@ -89,7 +89,7 @@ public final class PlanTimes {
         "^" + referenceTime.atZone(ZoneOffset.UTC).toLocalDate() + "T(.*)Z$", "$1");
   }
 
-  private static String formatOmittingDate(Instant time, Instant referenceTime) {
+  private static String formatOmittingSameDate(Instant time, Instant referenceTime) {
     String datePrefix = formatWithoutZone(referenceTime).replaceFirst(" .*", " ");
     return formatWithoutZone(time).replace(datePrefix, "");
   }

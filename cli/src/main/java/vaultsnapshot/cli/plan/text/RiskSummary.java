@@ -62,7 +62,7 @@ enum RiskSummary {
   private Optional<String> lineFor(PlanReport report) {
     List<String> paths =
         report.plan().changes().stream()
-            .filter(change -> appliesTo(change, report.incident()))
+            .filter(change -> appliesTo(change, report.incidentWindow()))
             .map(change -> report.suggester().quotedPath(change.path()))
             .toList();
     return paths.isEmpty()

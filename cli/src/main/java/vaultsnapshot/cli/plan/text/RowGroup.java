@@ -159,7 +159,7 @@ final class RowGroup {
         .toList();
   }
 
-  /** As in "+ secret/  5 items, each add x: a, b, ...". A long description moves or is cut. */
+  /** As in "+ secret/ 5 items, each add x: a, b, ...". A long description moves or is cut. */
   private List<Line> headingAndNames(int nameCount, Layout layout) {
     String label = prefix.isEmpty() ? "(several mounts)" : ShellText.quote(prefix);
     boolean needsPause = rows.stream().anyMatch(Row::needsPause);

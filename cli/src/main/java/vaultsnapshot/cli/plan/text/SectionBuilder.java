@@ -46,7 +46,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
 
   private enum Risk {
     IRREVERSIBLE,
-    NEEDS_BACKUP,
+    IRREVERSIBLE_WITHOUT_BACKUP,
     OUTSIDE_WINDOW, // Written outside the incident's times, as the user gave them to undo.
     CHANGES_ACCESS,
     NONE
@@ -69,13 +69,14 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
             .filter(change -> isShown.test(change.path()))
             .collect(
                 Collectors.groupingBy(
-                    this::riskOf, Collectors.mapping(this::row, Collectors.toList())));
+                    this::riskOf, Collectors.mapping(this::changeRow, Collectors.toList())));
     List<Skip> skipped =
         report.plan().skipped().stream().filter(skip -> isShown.test(skip.path())).toList();
     List<Section> sections = new ArrayList<>();
     sections.add(section("Irreversible changes", Risk.IRREVERSIBLE, rows));
-    sections.add(section("Irreversible without the backup", Risk.NEEDS_BACKUP, rows));
-    String outside = "Written " + PlanTimes.describeOutside(report.incident());
+    sections.add(
+        section("Irreversible without the backup", Risk.IRREVERSIBLE_WITHOUT_BACKUP, rows));
+    String outside = "Written " + PlanTimes.describeOutside(report.incidentWindow());
     sections.add(section(outside + ", but will be reverted too", Risk.OUTSIDE_WINDOW, rows));
     sections.add(section("Access changes", Risk.CHANGES_ACCESS, rows));
     sections.addAll(sectionsForSkips(skipped.stream().filter(Skip::isFailure).toList()));
@@ -110,7 +111,8 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
     List<Skip> otherSkips = new ArrayList<>();
     for (Skip skip : skips) {
       ClientRestriction.ofPath(skip.path().text())
-          .map(restriction -> row(skip, () -> List.of(restriction.advice(skip.path(), commands))))
+          .map(restriction ->
+              skipRow(skip, () -> List.of(restriction.advice(skip.path(), commands))))
           .ifPresentOrElse(restrictions::add, () -> otherSkips.add(skip));
     }
 
@@ -148,7 +150,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
     for (Skip skip : skips) {
       // Without paths, the messages of items with the same reason are equal.
       List<String> messages =
-          notesOf(skip, List.of()).stream().map(DeniedRequest::withoutItemPath).toList();
+          skipNotes(skip, List.of()).stream().map(DeniedRequest::withoutItemPath).toList();
       if (!messages.isEmpty()) {
         skipsByMessages.computeIfAbsent(messages, _ -> new ArrayList<>()).add(skip);
       }
@@ -163,13 +165,13 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
     List<Row> otherRows =
         skips.stream()
             .filter(skip -> !groupedSkips.contains(skip))
-            .map(skip -> row(skip, () -> notesOf(skip, List.of(skip.path()))))
+            .map(skip -> skipRow(skip, () -> skipNotes(skip, List.of(skip.path()))))
             .toList();
 
     List<Section> sections = new ArrayList<>(List.of(new Section(title, isRisky, otherRows)));
     for (List<Skip> group : groups) {
-      List<Row> rows = group.stream().map(skip -> row(skip, /* notes= */ List::of)).toList();
-      List<String> notes = notesOf(group.getFirst(), group.stream().map(Skip::path).toList());
+      List<Row> rows = group.stream().map(skip -> skipRow(skip, /* notes= */ List::of)).toList();
+      List<String> notes = skipNotes(group.getFirst(), group.stream().map(Skip::path).toList());
       List<String> messages = notes.stream().map(DeniedRequest::rewordAsExample).toList();
       sections.add(new Section(title, isRisky, rows, messages));
     }
@@ -208,8 +210,9 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
 
   private Risk riskOf(PlannedChange change) {
     if (change.needsDataLossWarning()) {
-      return report.backsUpFirst() && change.sideEffects().noneMatch(SideEffect::backupCannotRevert)
-          ? Risk.NEEDS_BACKUP
+      return report.backsUpFirst()
+              && change.sideEffects().noneMatch(SideEffect::isIrreversibleEvenWithBackup)
+          ? Risk.IRREVERSIBLE_WITHOUT_BACKUP
           : Risk.IRREVERSIBLE;
     }
     if (change.writeTimes().areAllOutsideWindow()) {
@@ -218,7 +221,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
     return change.accessChange().isPresent() ? Risk.CHANGES_ACCESS : Risk.NONE;
   }
 
-  private Row row(PlannedChange change) {
+  private Row changeRow(PlannedChange change) {
     Marker marker =
         switch (change.action()) {
           case CREATE -> Marker.CREATE;
@@ -232,7 +235,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
         change.needsPause(),
         change.diffFromCurrent(),
         PlanTimes.formatWriteTimes(change.writeTimes().instants(), report),
-        () -> notesOf(change),
+        () -> changeNotes(change),
         describeSourceVersion(change));
   }
 
@@ -254,14 +257,15 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
         .orElse("");
   }
 
-  private List<String> notesOf(PlannedChange change) {
+  private List<String> changeNotes(PlannedChange change) {
     List<String> notes = new ArrayList<>();
     // A change is in only one section, so its row must name its other risks.
     if (change.writeTimes().areAllOutsideWindow() && change.needsDataLossWarning()) {
-      notes.add(PlanTimes.describeOutside(report.incident()));
+      notes.add(PlanTimes.describeOutside(report.incidentWindow()));
     }
-    if (change.writeTimes().arePartlyOutsideWindow(report.incident())) {
-      notes.add("also reverts what was written " + PlanTimes.describeOutside(report.incident()));
+    if (change.writeTimes().arePartlyOutsideWindow(report.incidentWindow())) {
+      notes.add(
+          "also reverts what was written " + PlanTimes.describeOutside(report.incidentWindow()));
     }
     if (change.accessChange().isPresent() && change.needsDataLossWarning()) {
       notes.add("access change");
@@ -305,7 +309,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
     return Optional.ofNullable(hintsByPath.get(path));
   }
 
-  private Row row(Skip skip, Supplier<List<String>> notes) {
+  private Row skipRow(Skip skip, Supplier<List<String>> notes) {
     Optional<Hint> hint = hintFor(skip.path()).filter(_ -> skip.category() == Category.CONFLICT);
     return new Row(
         skip.isFailure() ? Marker.FAILURE : Marker.UNTOUCHED,
@@ -318,7 +322,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
   }
 
   /** The {@code paths} are those of all items that share these notes, for suggested commands. */
-  private List<String> notesOf(Skip skip, List<FullPath> paths) {
+  private List<String> skipNotes(Skip skip, List<FullPath> paths) {
     List<NoteRenderer> renderers =
         skip.reasons().stream()
             // Omit these two reasons, because the section's heading already states them.

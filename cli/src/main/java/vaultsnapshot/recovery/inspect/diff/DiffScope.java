@@ -30,7 +30,7 @@ public record DiffScope(String namespace, List<String> paths) {
     return paths.stream().anyMatch(path -> covers(namespace + path, fullPath));
   }
 
-  public List<String> pathsMatching(List<ChangedItem> items) {
+  public List<String> pathsWithChanges(List<ChangedItem> items) {
     List<String> matchingPaths = new ArrayList<>();
     for (String path : paths) {
       DiffScope singlePathScope = new DiffScope(namespace, path);

@@ -38,12 +38,12 @@ final class DifferingItem {
   }
 
   /** Returns the main records, or else a secondary one. Callers collect sets, so one may repeat. */
-  Stream<ItemRecord> recordsWithPaths() {
+  Stream<ItemRecord> preferredRecords() {
     return Stream.concat(Stream.of(preferredRecord()), inSecond.stream());
   }
 
   Set<String> paths() {
-    return recordsWithPaths()
+    return preferredRecords()
         .flatMap(
             record -> Stream.concat(Stream.of(record.path()), record.tunedMountPath().stream()))
         .collect(Collectors.toSet());

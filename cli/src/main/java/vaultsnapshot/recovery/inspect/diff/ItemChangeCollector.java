@@ -38,11 +38,11 @@ final class ItemChangeCollector {
   private final DiffSide second;
   private final Consumer<String> countRoutineChange;
   private final Map<String, DifferingItem> items = new LinkedHashMap<>();
-  private final Map<String, ChangedVersion> versions = new HashMap<>();
+  private final Map<String, KvVersionChange> changedKvVersions = new HashMap<>();
   private final SecretIdCounts secretIdCounts;
   private final Map<String, String> identityNames = new HashMap<>();
 
-  private record ChangedVersion(ParsedStorageKey parsedKey, Kind kind) {}
+  private record KvVersionChange(ParsedStorageKey parsedKey, Kind kind) {}
 
   ItemChangeCollector(
       DiffSide first,
@@ -65,24 +65,24 @@ final class ItemChangeCollector {
       if (match != null && Json.equalsExactly(record.fields(), match.fields())) {
         unmatched.remove(record.id());
       } else {
-        keepFromFirst(record);
+        registerFromFirst(record);
         differs = true;
       }
     }
-    unmatched.values().forEach(this::keepFromSecond);
+    unmatched.values().forEach(this::registerFromSecond);
     if (!differs && unmatched.isEmpty()) {
       countRoutineChange.accept(SAME_VALUE_CATEGORY);
     }
   }
 
-  private void keepFromFirst(ItemRecord record) {
+  private void registerFromFirst(ItemRecord record) {
     DifferingItem item = register(record);
     if (record.isMainRecord()) {
       item.inFirst = Optional.of(record);
     }
   }
 
-  private void keepFromSecond(ItemRecord record) {
+  private void registerFromSecond(ItemRecord record) {
     DifferingItem item = register(record);
     if (record.isMainRecord()) {
       item.inSecond = Optional.of(record);
@@ -98,8 +98,8 @@ final class ItemChangeCollector {
     return items.computeIfAbsent(record.id(), _ -> new DifferingItem(record));
   }
 
-  void addVersion(ParsedStorageKey parsedKey, Kind kind) {
-    versions.put(parsedKey.storageKey(), new ChangedVersion(parsedKey, kind));
+  void addKvVersion(ParsedStorageKey parsedKey, Kind kind) {
+    changedKvVersions.put(parsedKey.storageKey(), new KvVersionChange(parsedKey, kind));
   }
 
   /** Counts a record of an added or deleted mount, if it is an item that users know. */
@@ -135,7 +135,7 @@ final class ItemChangeCollector {
             itemCountsByMount,
             reusedMountPaths);
     long outOfScopeCount = emitItems(describer, scope, receiver);
-    return outOfScopeCount + emitOrphanVersions(salts, scope, receiver);
+    return outOfScopeCount + emitOrphanKvVersions(salts, scope, receiver);
   }
 
   private List<ItemRecord> mainRecords(Function<DifferingItem, Optional<ItemRecord>> recordInSide) {
@@ -155,7 +155,7 @@ final class ItemChangeCollector {
       }
       if (isInScope(scope, item, change.get())
           || isSelectedThroughMovedMount(scope, item, changedPaths)) {
-        Set<String> ids = item.recordsWithPaths().map(ItemRecord::id).collect(Collectors.toSet());
+        Set<String> ids = item.preferredRecords().map(ItemRecord::id).collect(Collectors.toSet());
         ParsedStorageKey key = item.preferredRecord().parsedKey();
         receiver.accept(new ChangedItem(change.get(), key, ids, item.paths(), item.policyTexts()));
       } else {
@@ -165,10 +165,10 @@ final class ItemChangeCollector {
     return outOfScopeCount;
   }
 
-  private long emitOrphanVersions(
+  private long emitOrphanKvVersions(
       Map<String, String> salts, DiffScope scope, Consumer<ChangedItem> receiver) {
     long outOfScopeCount = 0;
-    for (ChangedVersion orphan : orphanVersions(salts)) {
+    for (KvVersionChange orphan : orphanKvVersions(salts)) {
       String path = orphan.parsedKey().path();
       if (scope.contains(path)) {
         Change change = Change.of(orphan.kind(), scope.relativize(path), Subject.RECORD);
@@ -259,7 +259,7 @@ final class ItemChangeCollector {
    * because caching all unchanged records would take as much memory as the snapshot.
    */
   private void loadMemberNamesAndRoles() throws IOException {
-    Set<String> prefixes = new TreeSet<>(secretIdCounts.prefixesToSearch());
+    Set<String> foldersToScan = new TreeSet<>(secretIdCounts.unchangedRoleFolders());
     Set<String> memberIds = new HashSet<>();
     for (DifferingItem item : items.values()) {
       if (item.preferredRecord().type().format() == RecordFormat.IDENTITIES) {
@@ -267,42 +267,42 @@ final class ItemChangeCollector {
           if (ID_LIST_FIELDS.contains(field.name())) {
             memberIds.addAll(field.removed());
             memberIds.addAll(field.added());
-            prefixes.add(item.preferredRecord().parsedKey().mountStoragePrefix() + "packer/");
+            foldersToScan.add(item.preferredRecord().parsedKey().mountStoragePrefix() + "packer/");
           }
         }
       }
     }
-    Set<String> roleKeysToFind = secretIdCounts.unchangedRoleKeys();
+    Set<String> idPrefixesToFind = secretIdCounts.idPrefixesOfUnchangedRoles();
     first.scanItemRecords(
-        prefixes,
+        foldersToScan,
         record -> {
           if (memberIds.contains(record.id())) {
             Json.text(record.fields(), "name")
                 .ifPresent(name -> identityNames.put(record.id(), name));
-          } else if (record.secretIdPrefix().filter(roleKeysToFind::contains).isPresent()) {
-            roleKeysToFind.remove(record.secretIdPrefix().orElseThrow());
+          } else if (record.secretIdPrefix().filter(idPrefixesToFind::contains).isPresent()) {
+            idPrefixesToFind.remove(record.secretIdPrefix().orElseThrow());
             // The role is the same in both snapshots, but is listed for its destroyed secret IDs.
-            keepFromFirst(record);
-            keepFromSecond(record);
+            registerFromFirst(record);
+            registerFromSecond(record);
           }
         });
     // The other secret IDs outlived roles deleted before the first snapshot, so they are routine.
-    roleKeysToFind.forEach(
-        roleKey -> countRoutineChange.accept(SnapshotComparer.SECRET_IDS_CATEGORY));
+    idPrefixesToFind.forEach(
+        idPrefix -> countRoutineChange.accept(SnapshotComparer.SECRET_IDS_CATEGORY));
   }
 
   /** Returns the differing KV v2 version records whose secrets' metadata hasn't changed. */
-  private List<ChangedVersion> orphanVersions(Map<String, String> salts) {
+  private List<KvVersionChange> orphanKvVersions(Map<String, String> salts) {
     Set<String> keysOfChangedSecrets = new HashSet<>();
     for (DifferingItem item : items.values()) {
       item.mainRecords()
           .filter(record -> record.type().format() == RecordFormat.KV_METADATA)
           .flatMap(record ->
               record.versionStorageKeys(salts.getOrDefault(record.saltStorageKey(), "")).stream())
-          .filter(versions::containsKey)
+          .filter(changedKvVersions::containsKey)
           .forEach(keysOfChangedSecrets::add);
     }
-    return versions.values().stream()
+    return changedKvVersions.values().stream()
         .filter(version -> !keysOfChangedSecrets.contains(version.parsedKey().storageKey()))
         .toList();
   }

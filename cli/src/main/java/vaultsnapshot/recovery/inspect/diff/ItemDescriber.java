@@ -108,7 +108,7 @@ record ItemDescriber(
 
   private static boolean isRevocation(ItemRecord record) {
     // Issued certificates are routine, so a change at a certificate's path is about its revocation.
-    return record.type().isRecoveredOnlyByExactPath();
+    return record.type().isRevocation();
   }
 
   private static Subject subject(ItemRecord record) {

@@ -18,18 +18,18 @@ import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 final class SecretIdCounts {
   private final DiffSide first;
   private final DiffSide second;
-  private final Set<String> changedRoleKeys = new HashSet<>();
+  private final Set<String> idPrefixesOfChangedRoles = new HashSet<>();
   private final Map<String, Long> addedOrDeletedCounts = new HashMap<>();
   private final Map<String, Long> destroyedCounts = new HashMap<>();
-  private final Set<String> prefixesToSearch = new HashSet<>();
+  private final Set<String> unchangedRoleFolders = new HashSet<>();
 
   SecretIdCounts(DiffSide first, DiffSide second) {
     this.first = first;
     this.second = second;
   }
 
-  void addChangedRole(String roleKey) {
-    changedRoleKeys.add(roleKey);
+  void addChangedRole(String idPrefix) {
+    idPrefixesOfChangedRoles.add(idPrefix);
   }
 
   /** Returns false if a deleted secret ID may have expired or been used up, which is routine. */
@@ -41,29 +41,29 @@ final class SecretIdCounts {
   }
 
   /** Roles sort before secret IDs, so {@link #addChangedRole} has already been called. */
-  void count(ParsedStorageKey parsedKey, boolean wasDestroyed) {
-    String roleKey = parsedKey.secretIdPrefix();
-    boolean hasRoleChanged = changedRoleKeys.contains(roleKey);
+  void countUnlessRoutine(ParsedStorageKey parsedKey, boolean wasDestroyed) {
+    String idPrefix = parsedKey.secretIdPrefix();
+    boolean hasRoleChanged = idPrefixesOfChangedRoles.contains(idPrefix);
     if (hasRoleChanged) {
-      addedOrDeletedCounts.merge(roleKey, 1L, Long::sum);
+      addedOrDeletedCounts.merge(idPrefix, 1L, Long::sum);
     }
     if (wasDestroyed) {
-      destroyedCounts.merge(roleKey, 1L, Long::sum);
+      destroyedCounts.merge(idPrefix, 1L, Long::sum);
       if (!hasRoleChanged) {
-        prefixesToSearch.add(parsedKey.mountStoragePrefix() + "role/");
+        unchangedRoleFolders.add(parsedKey.mountStoragePrefix() + "role/");
       }
     }
   }
 
   /** Covers only the roles that have destroyed secret IDs. */
-  Set<String> unchangedRoleKeys() {
-    Set<String> roleKeys = new HashSet<>(destroyedCounts.keySet());
-    roleKeys.removeAll(changedRoleKeys);
-    return roleKeys;
+  Set<String> idPrefixesOfUnchangedRoles() {
+    Set<String> idPrefixes = new HashSet<>(destroyedCounts.keySet());
+    idPrefixes.removeAll(idPrefixesOfChangedRoles);
+    return idPrefixes;
   }
 
-  Set<String> prefixesToSearch() {
-    return prefixesToSearch;
+  Set<String> unchangedRoleFolders() {
+    return unchangedRoleFolders;
   }
 
   /** Counts all of an added or deleted role's secret IDs, but another role's destroyed ones. */

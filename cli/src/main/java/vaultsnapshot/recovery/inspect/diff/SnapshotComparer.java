@@ -145,13 +145,13 @@ final class SnapshotComparer {
       case SECRET_ID -> {
         boolean wasDestroyed = kind == Kind.DELETED && secretIdCounts.wasDestroyed(parsedKey);
         if (kind != Kind.CHANGED) {
-          secretIdCounts.count(parsedKey, wasDestroyed);
+          secretIdCounts.countUnlessRoutine(parsedKey, wasDestroyed);
         }
         if (!wasDestroyed) {
           countRoutineChange(SECRET_IDS_CATEGORY);
         }
       }
-      case KV_VERSION -> itemCollector.addVersion(parsedKey, kind);
+      case KV_VERSION -> itemCollector.addKvVersion(parsedKey, kind);
       case SALT_OR_KEY -> {
         // A mount creates its salt or internal key once, so only a later change is listed.
         if (kind == Kind.ADDED) {
@@ -207,7 +207,7 @@ final class SnapshotComparer {
       }
     }
     DamagedItems damagedItems =
-        new DamagedItems(first.snapshot, List.of(DamagedRecords.hiddenIn(second.snapshot)));
+        new DamagedItems(first.snapshot, List.of(DamagedRecords.knownIn(second.snapshot)));
     removeDamaged(changes, damagedItems);
     // Sort by path. If something was deleted and created again, the deletion comes first.
     changes.sort(
@@ -238,7 +238,7 @@ final class SnapshotComparer {
     // Both sets hold both snapshots' damage, by the first's paths and by the second's, as a mount
     // may have moved. A mount and its tuning are in the mount table, so damage under its path
     // doesn't affect them.
-    DamagedRecords damageInFirst = DamagedRecords.hiddenIn(first.snapshot);
+    DamagedRecords damageInFirst = DamagedRecords.knownIn(first.snapshot);
     DamagedItems damagedInSecondPaths = new DamagedItems(second.snapshot, List.of(damageInFirst));
     changes.removeIf(item ->
         !item.change().isMount()
@@ -250,7 +250,7 @@ final class SnapshotComparer {
     Set<String> damagedMountPrefixes =
         Stream.concat(
                 damageInFirst.records().stream(),
-                DamagedRecords.hiddenIn(second.snapshot).records().stream())
+                DamagedRecords.knownIn(second.snapshot).records().stream())
             .map(record -> first.keyParser.parse(record.storageKey()).mountStoragePrefix())
             .collect(Collectors.toSet());
     changes.removeIf(item ->

@@ -38,9 +38,9 @@ final class KvParentFinder {
 
   private record Engine(
       NamespaceReader namespace,
-      KvMount mount,
-      String path,
-      String secretsPrefix,
+      KvMount kvMount,
+      String vaultPath,
+      String secretMetadataPrefix,
       String versionsPrefix,
       String salt) {}
 
@@ -88,8 +88,8 @@ final class KvParentFinder {
     }
     // In KV v1, the storage key contains the secret's name. A KV v2 engine still has such entries
     // while it is being upgraded.
-    if (!engine.mount().isVersioned() || !key.startsWith(engine.mount().entriesPrefix())) {
-      return KvParentPath.ofSecret(engine.path(), key.substring(mountPrefix.length()));
+    if (!engine.kvMount().isVersioned() || !key.startsWith(engine.kvMount().entriesPrefix())) {
+      return KvParentPath.ofSecret(engine.vaultPath(), key.substring(mountPrefix.length()));
     }
     if (!mountPrefix.equals(currentEnginePrefix)) {
       currentEnginePrefix = mountPrefix;
@@ -99,14 +99,14 @@ final class KvParentFinder {
     if (key.startsWith(engine.versionsPrefix())) {
       return parentOfVersion(key, engine.versionsPrefix().length());
     }
-    return key.startsWith(engine.secretsPrefix())
+    return key.startsWith(engine.secretMetadataPrefix())
         ? addSecret(engine, KvMetadata.read(key, engine.namespace().decrypt(entry)))
         : Optional.empty();
   }
 
   /** Returns a KV v2 secret's parent path, and remembers it for its versions, which come later. */
   private Optional<KvParentPath> addSecret(Engine engine, KvMetadata metadata) throws IOException {
-    Optional<KvParentPath> parent = KvParentPath.ofSecret(engine.path(), metadata.name());
+    Optional<KvParentPath> parent = KvParentPath.ofSecret(engine.vaultPath(), metadata.name());
     if (parent.isPresent()) {
       // Secrets with the same parent are adjacent, so only the last path can be a duplicate.
       if (parentPaths.isEmpty() || !parentPaths.getLast().equals(parent.get())) {

@@ -8,7 +8,6 @@ import vaultsnapshot.recovery.snapshot.items.Autopilot;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
-import vaultsnapshot.recovery.write.api.ApiItem;
 
 /**
  * The types of mounts whose items the API can write, each with the paths of those items relative to
@@ -76,7 +75,7 @@ public enum ApiMountKind {
     }
     String prefix = context.oldMounts.storagePrefixOf(context.oldMount);
     for (Identity identity : IdentityStore.read(context.oldMounts.snapshot(), prefix).all()) {
-      identity.itemPaths().forEach(context::markSeenAndShouldRead);
+      identity.itemPaths().forEach(context::trySelectToRead);
     }
   }
 }

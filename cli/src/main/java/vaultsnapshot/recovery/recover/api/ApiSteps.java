@@ -81,8 +81,8 @@ public final class ApiSteps {
     policies.put(key, new PolicyItem(namespace, compare));
   }
 
-  void addMissingEngine(MissingEngine mount) {
-    missingEngines.put(mount.newMount().fullPath(), mount);
+  void addMissingEngine(MissingEngine engine) {
+    missingEngines.put(engine.newMount().fullPath(), engine);
   }
 
   /** Returns the steps for the changes that need no pause, which are given by item key. */
@@ -92,11 +92,11 @@ public final class ApiSteps {
     List<WriteStep> steps = new ArrayList<>();
     // The step that enables an engine is listed under the first change in that mount. That is the
     // change of the mount itself, unless the user has excluded it.
-    missingEngines.forEach((path, mount) ->
+    missingEngines.forEach((path, engine) ->
         changes.entrySet().stream()
             .filter(change -> change.getKey().startsWith(path))
             .min(Map.Entry.comparingByKey())
-            .ifPresent(first -> steps.add(mount.createStep(first.getValue()))));
+            .ifPresent(first -> steps.add(engine.enableStep(first.getValue()))));
 
     // The first step with a change's key claims it. The caller adds steps for entities and groups.
     Map<String, PlannedChange> unclaimed = new HashMap<>(changes);
@@ -106,7 +106,8 @@ public final class ApiSteps {
       if (change != null) {
         Difference planned = draft.differenceOf(entry.getKey());
         WriteProbe probe = new GuardedWrite(planned, policy.compare(), /* isInNewEngine= */ false);
-        steps.addAll(Policies.steps(policy.namespace(), change, probe, operator.get()));
+        steps.addAll(
+            Policies.checkAndWriteSteps(policy.namespace(), change, probe, operator.get()));
       }
     }
 
@@ -142,15 +143,15 @@ public final class ApiSteps {
             .map(missingEngines::get)
             .filter(Objects::nonNull)
             .findFirst();
-    if (newEngine.isPresent() && newEngine.get().failItemsIfNotEnabled(writer)) {
+    if (newEngine.isPresent() && newEngine.get().blockRestIfNotEnabled(writer)) {
       return;
     }
-    Set<String> pending = new ConcurrentSkipListSet<>(keys);
+    Set<String> remainingKeys = new ConcurrentSkipListSet<>(keys);
     ItemAction write =
         (key, compare) -> {
           FullPath path = PlanDraft.pathOf(key);
           // The feed also supplies items that need no write, or that have moved to another step.
-          if (pending.remove(key) && writer.isInStep(path)) {
+          if (remainingKeys.remove(key) && writer.isInStep(path)) {
             new GuardedWrite(draft.differenceOf(key), compare, newEngine.isPresent())
                 .write(path, writer);
           }

@@ -50,7 +50,7 @@ final class ComparedPathTracker implements ComparedPaths {
   }
 
   @Override
-  public boolean hasCompared(FullPath path) throws IOException, InterruptedException {
+  public boolean checkCompared(FullPath path) throws IOException, InterruptedException {
     IoSupplier<DifferenceAndWrite> settingsComparison = lazyComparisons.get(path.text());
     if (settingsComparison != null) {
       // The plan doesn't list these settings, so they only count if they match.

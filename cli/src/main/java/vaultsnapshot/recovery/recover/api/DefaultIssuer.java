@@ -18,18 +18,18 @@ import vaultsnapshot.recovery.write.api.MountClient;
  * side effect, so this class also says what must be corrected after an import.
  */
 final class DefaultIssuer {
-  private final MountClient mountClient;
+  private final MountClient targetMount;
   private final LiveIssuers liveIssuers;
   private final JsonObject snapshotConfig;
   private final boolean wasUnsetDuringPlanning;
 
   /** Reads the live default, so it must be called during planning, before any import. */
-  DefaultIssuer(MountClient mountClient, LiveIssuers liveIssuers, JsonObject snapshotConfig)
+  DefaultIssuer(MountClient targetMount, LiveIssuers liveIssuers, JsonObject snapshotConfig)
       throws IOException, InterruptedException {
-    this.mountClient = mountClient;
+    this.targetMount = targetMount;
     this.liveIssuers = liveIssuers;
     this.snapshotConfig = snapshotConfig;
-    this.wasUnsetDuringPlanning = !mountClient.existedAtPlan() || idIn(readConfig()).isEmpty();
+    this.wasUnsetDuringPlanning = !targetMount.existedAtPlan() || idIn(readConfig()).isEmpty();
   }
 
   static Optional<String> idIn(JsonObject config) {
@@ -41,7 +41,7 @@ final class DefaultIssuer {
   }
 
   JsonObject readConfig() throws IOException, InterruptedException {
-    return mountClient.read(ISSUERS_CONFIG_PATH).orElse(Json.of());
+    return targetMount.read(ISSUERS_CONFIG_PATH).orElse(Json.of());
   }
 
   Optional<String> readId() throws IOException, InterruptedException {
@@ -60,7 +60,7 @@ final class DefaultIssuer {
   }
 
   void setTo(StoredIssuer issuer) throws IOException, InterruptedException {
-    mountClient.write(ISSUERS_CONFIG_PATH, configFor(issuer));
+    targetMount.write(ISSUERS_CONFIG_PATH, configFor(issuer));
   }
 
   /** The snapshot's default is set only if the mount had none, and nobody has chosen one since. */
@@ -87,13 +87,13 @@ final class DefaultIssuer {
 
   void revertTo(String previousId) throws IOException, InterruptedException {
     try {
-      mountClient.write(ISSUERS_CONFIG_PATH, Json.of("default", previousId));
+      targetMount.write(ISSUERS_CONFIG_PATH, Json.of("default", previousId));
     } catch (VaultException failure) {
       throw new ExplainedException(
           "Vault made the imported CA the default issuer, and that couldn't be reverted: %s To revert it, run: vault write %s default=%s"
               .formatted(
                   Failures.messageAsSentence(failure),
-                  mountClient.api().vaultCliArguments(mountClient.path() + ISSUERS_CONFIG_PATH),
+                  targetMount.api().vaultCliArguments(targetMount.path() + ISSUERS_CONFIG_PATH),
                   TerminalText.shellQuote(previousId)),
           failure);
     }

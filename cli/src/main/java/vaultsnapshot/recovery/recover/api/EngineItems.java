@@ -14,8 +14,8 @@ import vaultsnapshot.recovery.write.api.ApiItem;
 /** The items of one engine in a snapshot. There can be too many to keep them in memory. */
 public interface EngineItems {
   /**
-   * Passes the selected items to the receiver. Call {@link MountContext#markSeenAndShouldRead} for
-   * every item found, even an unselected one, to record which paths exist in the snapshot.
+   * Passes the selected items to the receiver. Call {@link MountContext#trySelectToRead} for every
+   * item found, even an unselected one, to record which paths exist in the snapshot.
    */
   void forEachItem(IoConsumer<ApiItem> receiver) throws IOException, InterruptedException;
 

@@ -66,7 +66,7 @@ final class GuardedWrite implements WriteProbe {
       // item a new ID, they would wrongly say that somebody else recreated it, so drop them.
       List<Note> notes =
           new ArrayList<>(
-              lastDifference.flags().contains(Difference.WriteFlag.RECREATED)
+              lastDifference.flags().contains(Difference.WriteFlag.TREAT_AS_RECREATED)
                   ? List.of()
                   : lastDifference.omissions());
       notes.removeAll(planned.omissions());
@@ -75,11 +75,11 @@ final class GuardedWrite implements WriteProbe {
     } else if (planned.state() == Difference.State.MISSING
         && lastDifference.state() != Difference.State.MISSING) {
       // The item exists now, so a second run without --overwrite would keep it as it is.
-      writer.setAdviceIfPartlyWritten(path, ItemProblem.RETRY_WITH_OVERWRITE.note());
+      writer.setAdviceIfTouched(path, ItemProblem.RETRY_WITH_OVERWRITE.note());
     } else if (isInNewEngine && !lastDifference.fieldDiffs().isEmpty()) {
       // A second run would take the new engine's default settings for somebody's changes and keep
       // them, so suggest --overwrite.
-      writer.setAdviceIfUnfinished(path, ItemProblem.RETRY_WITH_OVERWRITE.note());
+      writer.setAdviceEvenIfUntouched(path, ItemProblem.RETRY_WITH_OVERWRITE.note());
     }
   }
 }

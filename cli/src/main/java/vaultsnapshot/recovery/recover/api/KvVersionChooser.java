@@ -30,7 +30,7 @@ final class KvVersionChooser implements KvSecretReader.SecretSelector {
   @Override
   public boolean visitAndSelect(String name) {
     hasSecretNamedConfig |= name.equals(KvItems.CONFIG);
-    return context.markSeenAndShouldRead(name);
+    return context.trySelectToRead(name);
   }
 
   /** A deleted secret is recovered only if the user names it, as the deletion may be intended. */
@@ -41,7 +41,7 @@ final class KvVersionChooser implements KvSecretReader.SecretSelector {
       return Optional.empty();
     }
     Optional<Long> version = context.request.kvVersion();
-    boolean needsValue = version.isPresent() || context.request.kvChoice().isLimitedToFields();
+    boolean needsValue = version.isPresent() || context.request.kvChoice().hasChosenFields();
     if (metadata.currentVersion() == 0 && !needsValue) {
       metadataOnlySecrets.put(name, metadata.settings());
       return Optional.empty();

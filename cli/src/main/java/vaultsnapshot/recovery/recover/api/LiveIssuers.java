@@ -15,26 +15,26 @@ import vaultsnapshot.recovery.write.api.MountClient;
  * from the snapshot by its certificate, because an imported issuer gets a new ID.
  */
 final class LiveIssuers {
-  private final MountClient mountClient;
-  private final Map<String, StoredIssuer> oldIssuers;
+  private final MountClient targetMount;
+  private final Map<String, StoredIssuer> oldIssuersById;
 
   /** The issuers as the API returns them, by PEM certificate. */
   private final Map<String, JsonObject> issuersByCertificate = new ConcurrentHashMap<>();
 
   /** Creates a cache that is empty until {@link #refreshAll} is called. */
-  LiveIssuers(MountClient mountClient, Map<String, StoredIssuer> oldIssuers) {
-    this.mountClient = mountClient;
-    this.oldIssuers = oldIssuers;
+  LiveIssuers(MountClient targetMount, Map<String, StoredIssuer> oldIssuersById) {
+    this.targetMount = targetMount;
+    this.oldIssuersById = oldIssuersById;
   }
 
   void refreshAll() throws IOException, InterruptedException {
     // If the engine was missing at planning, the run may have enabled it since. So list its issuers
     // anyway, and treat a refusal as an empty list.
     IoSupplier<List<String>> listIssuerIds =
-        () -> mountClient.api().list(mountClient.path() + "issuers");
+        () -> targetMount.api().list(targetMount.path() + "issuers");
     issuersByCertificate.clear();
     List<String> ids =
-        mountClient.existedAtPlan()
+        targetMount.existedAtPlan()
             ? listIssuerIds.get()
             : IoSupplier.emptyOnPermanentFailure(listIssuerIds).orElse(List.of());
     for (String id : ids) {
@@ -43,7 +43,7 @@ final class LiveIssuers {
   }
 
   void refresh(String liveId) throws IOException, InterruptedException {
-    mountClient
+    targetMount
         .read("issuer/" + liveId)
         .ifPresent(issuer ->
             issuersByCertificate.put(Json.text(issuer, "certificate").orElse("").strip(), issuer));
@@ -64,13 +64,15 @@ final class LiveIssuers {
 
   /** Translates an issuer's ID in the snapshot. Returns empty if the cluster lacks that issuer. */
   Optional<String> liveIdOf(String oldId) {
-    return Optional.ofNullable(oldIssuers.get(oldId))
+    return Optional.ofNullable(oldIssuersById.get(oldId))
         .flatMap(this::find)
         .flatMap(liveIssuer -> Json.text(liveIssuer, "issuer_id"));
   }
 
   boolean isInSnapshot(String liveId) {
-    return oldIssuers.keySet().stream().map(this::liveIdOf).anyMatch(Optional.of(liveId)::equals);
+    return oldIssuersById.keySet().stream()
+        .map(this::liveIdOf)
+        .anyMatch(Optional.of(liveId)::equals);
   }
 
   /** Translates the issuer's {@code manual_chain}. Returns empty if one of its CAs is missing. */

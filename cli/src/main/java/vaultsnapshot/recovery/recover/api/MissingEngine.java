@@ -14,7 +14,7 @@ import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.StepWriter;
 import vaultsnapshot.recovery.apply.WriteProbe;
 import vaultsnapshot.recovery.apply.WriteStep;
-import vaultsnapshot.recovery.cluster.Poller;
+import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
@@ -32,8 +32,8 @@ final class MissingEngine {
   private final String displayPath;
 
   private Optional<FullPath> pathInPlan = Optional.empty();
-  private boolean mayHaveEnabled;
-  private boolean isEnabled;
+  private boolean requestMayHaveWorked;
+  private boolean hasStepSucceeded;
 
   MissingEngine(MountClient newMount, Mount oldMount, String displayPath) {
     this.newMount = newMount;
@@ -74,18 +74,18 @@ final class MissingEngine {
         .filter(name -> Json.bool(oldMount.json(), name).orElse(false));
   }
 
-  WriteStep createStep(PlannedChange change) {
+  WriteStep enableStep(PlannedChange change) {
     pathInPlan = Optional.of(change.path());
     return new WriteStep(
         Phase.DATA,
         newMount.api().namespace(),
         List.of(change),
-        writer -> isEnabled = writer.tryWrite(this::probeAndAwaitReady));
+        writer -> hasStepSucceeded = writer.tryWrite(this::probeAndAwaitReady));
   }
 
   /** Returns true if it marks the items as failed, as somebody else's engine may be at the path. */
-  boolean failItemsIfNotEnabled(StepWriter writer) {
-    return !isEnabled && writer.failIfBlockedBy(pathInPlan.orElseThrow());
+  boolean blockRestIfNotEnabled(StepWriter writer) {
+    return !hasStepSucceeded && writer.blockRestIfFailed(pathInPlan.orElseThrow());
   }
 
   /** Runs before and after the write. An engine that this run didn't enable is a conflict. */
@@ -93,12 +93,13 @@ final class MissingEngine {
     if (!isMounted()) {
       return new WriteProbe.NeedsWrite(this::enable);
     }
-    if (!mayHaveEnabled) {
+    if (!requestMayHaveWorked) {
       return WriteProbe.DRIFTED;
     }
     // A new KV v2 engine refuses all requests for a moment, so wait until it responds.
     if (newMount.isKvV2()
-        && !Poller.REAL_TIME.pollUntil(READY_TIMEOUT, () -> newMount.read("config").isPresent())) {
+        && !PollTimer.REAL_TIME.pollUntil(
+            READY_TIMEOUT, () -> newMount.read("config").isPresent())) {
       // Send the request once more, so that it throws with Vault's error message.
       newMount.read("config");
     }
@@ -127,14 +128,14 @@ final class MissingEngine {
     }
     try {
       newMount.api().write("sys/mounts/" + mountPath(), body);
-      mayHaveEnabled = true;
+      requestMayHaveWorked = true;
     } catch (VaultException failure) {
       // After a transient failure, the request may still have enabled the engine. After a definite
       // refusal, any engine at this path is somebody else's.
-      mayHaveEnabled = failure.canRetry();
+      requestMayHaveWorked = failure.canRetry();
       throw failure;
     }
     // Wait until the mount is visible, because an OpenBao standby learns of it a moment later.
-    Poller.REAL_TIME.pollUntil(READY_TIMEOUT, this::isMounted);
+    PollTimer.REAL_TIME.pollUntil(READY_TIMEOUT, this::isMounted);
   }
 }

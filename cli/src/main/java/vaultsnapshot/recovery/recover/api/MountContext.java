@@ -21,9 +21,9 @@ public final class MountContext {
   public final RecoveryRequest request;
   public final SnapshotMounts oldMounts;
   public final NamespacedMount oldMount;
-  public final MountClient mountClient;
+  public final MountClient targetMount;
   private final Selection mountSelection;
-  private final Predicate<String> markSeenAndShouldRead;
+  private final Predicate<String> trySelectToRead;
 
   /** Tests whether a full target path was excluded, or isn't in the saved plan being applied. */
   private final Predicate<String> isDropped;
@@ -35,16 +35,16 @@ public final class MountContext {
       RecoveryRequest request,
       SnapshotMounts oldMounts,
       NamespacedMount oldMount,
-      MountClient mountClient,
+      MountClient targetMount,
       Selection mountSelection,
-      Predicate<String> markSeenAndShouldRead,
+      Predicate<String> trySelectToRead,
       Predicate<String> isDropped) {
     this.request = request;
     this.oldMounts = oldMounts;
     this.oldMount = oldMount;
-    this.mountClient = mountClient;
+    this.targetMount = targetMount;
     this.mountSelection = mountSelection;
-    this.markSeenAndShouldRead = markSeenAndShouldRead;
+    this.trySelectToRead = trySelectToRead;
     this.isDropped = isDropped;
     this.hasOtherTarget = mountSelection.paths().stream().anyMatch(RequestedPath::hasOtherTarget);
   }
@@ -54,7 +54,7 @@ public final class MountContext {
   }
 
   public ServerProducts products() throws IOException, InterruptedException {
-    return new ServerProducts(oldNamespace().isOpenBao(), mountClient.api().isOpenBao());
+    return new ServerProducts(oldNamespace().isOpenBao(), targetMount.api().isOpenBao());
   }
 
   /** The mount itself has the empty name. */
@@ -64,14 +64,14 @@ public final class MountContext {
         .toList();
   }
 
-  public boolean overlapsRequest(String prefix) {
+  public boolean overlapsRequestedName(String prefix) {
     return requestedNames().stream()
         .anyMatch(name -> name.startsWith(prefix) || prefix.startsWith(name));
   }
 
   /** Returns whether to read an item, and records which paths and exclusions match it. */
-  public boolean markSeenAndShouldRead(String name) {
-    return markSeenAndShouldRead.test(oldMount.fullPathText() + name);
+  public boolean trySelectToRead(String name) {
+    return trySelectToRead.test(oldMount.fullPathText() + name);
   }
 
   /**
@@ -80,7 +80,7 @@ public final class MountContext {
    */
   public boolean isSelected(String name) {
     return request.selection().selects(oldMount.fullPathText() + name)
-        && !isDropped.test(mountClient.fullPath() + targetOf(name));
+        && !isDropped.test(targetMount.fullPath() + targetOf(name));
   }
 
   /** Returns whether the user requested the item itself, and not only a prefix of it. */
@@ -100,7 +100,7 @@ public final class MountContext {
     if (requestedPaths.isEmpty() || !requestedPaths.getFirst().hasOtherTarget()) {
       return name;
     }
-    return requestedPaths.getFirst().targetOf(path).substring(mountClient.fullPath().length());
+    return requestedPaths.getFirst().targetOf(path).substring(targetMount.fullPath().length());
   }
 
   /** Returns an item's path in the snapshot, relative to the user's namespace. */

@@ -45,8 +45,8 @@ final class MountItemPlanner {
   private final PlanDraft draft;
   private final ApiSteps steps;
   private final ComparedPathTracker comparedPaths;
-  private final NamespacedMount mount;
-  private final MountClient mountClient;
+  private final NamespacedMount oldMount;
+  private final MountClient targetMount;
   private final ApiMountKind kind;
   private final Selection selection;
   private final MountContext context;
@@ -71,26 +71,26 @@ final class MountItemPlanner {
       PlanDraft draft,
       ApiSteps steps,
       ComparedPathTracker comparedPaths,
-      NamespacedMount mount,
-      MountClient mountClient,
+      NamespacedMount oldMount,
+      MountClient targetMount,
       List<RequestedPath> paths)
       throws IOException, InterruptedException {
     this.request = request;
     this.draft = draft;
     this.steps = steps;
     this.comparedPaths = comparedPaths;
-    this.mount = mount;
-    this.mountClient = mountClient;
-    this.kind = ApiMountKind.of(mount.tableEntry()).orElseThrow();
+    this.oldMount = oldMount;
+    this.targetMount = targetMount;
+    this.kind = ApiMountKind.of(oldMount.tableEntry()).orElseThrow();
     this.selection = request.selection().withPaths(paths);
     this.context =
         new MountContext(
             request,
             oldMounts,
-            mount,
-            mountClient,
+            oldMount,
+            targetMount,
             selection,
-            this::markSeenAndShouldRead,
+            this::trySelectToRead,
             draft::isDropped);
     this.items = kind.itemsOf(context);
     this.reader = new MountItemReader(context, items);
@@ -99,11 +99,11 @@ final class MountItemPlanner {
   Result plan(LiveMounts liveMounts) throws IOException, InterruptedException {
     // The items come first: reading them shows which are deleted, and which paths are found.
     reader.forEach(
-        item -> draft.pathMatches().markFound(selection, mount.fullPathText() + item.name()),
-        this::compare);
+        item -> draft.pathMatches().markFound(selection, oldMount.fullPathText() + item.name()),
+        this::planItem);
     List<Skip> skips = new ArrayList<>();
     for (String name : items.deletedNames()) {
-      skips.add(omissionAt(mount.path().append(name), MergeSkipReason.ALREADY_DELETED.note()));
+      skips.add(omissionAt(oldMount.path().append(name), MergeSkipReason.ALREADY_DELETED.note()));
     }
     List<ApiItem> settings = selectSettings();
     if (selection.paths().stream().noneMatch(draft.pathMatches()::isFound)) {
@@ -111,10 +111,10 @@ final class MountItemPlanner {
     }
 
     for (ApiItem item : settings) {
-      compare(item);
+      planItem(item);
     }
     List<Note> noticesIfWritten = new ArrayList<>();
-    planMissingEngine().ifPresent(noticesIfWritten::add);
+    planTargetMount().ifPresent(noticesIfWritten::add);
     noticesIfWritten.addAll(goneEngineNotices(liveMounts));
     skips.addAll(findUncomparedItems());
     addStep(settings);
@@ -122,8 +122,8 @@ final class MountItemPlanner {
   }
 
   /** Identities and the pause's items are marked as found, but left to other planners. */
-  private boolean markSeenAndShouldRead(String path) {
-    if (!draft.pathMatches().markSeenAndIsSelected(selection, path)) {
+  private boolean trySelectToRead(String path) {
+    if (!draft.pathMatches().trySelect(selection, path)) {
       return false;
     }
     if (kind == ApiMountKind.IDENTITY) {
@@ -136,9 +136,8 @@ final class MountItemPlanner {
     return !hasOtherPlanner;
   }
 
-  private boolean markSeenAndIsSelectedForApi(String path) {
-    return draft.pathMatches().markSeenAndIsSelected(selection, path)
-        && !draft.isAssignedToPause(path);
+  private boolean trySelectForApi(String path) {
+    return draft.pathMatches().trySelect(selection, path) && !draft.isAssignedToPause(path);
   }
 
   /**
@@ -151,14 +150,15 @@ final class MountItemPlanner {
     // settings must not change.
     boolean isWholeMount = isWholeMountRequested() && context.targetOf("").isEmpty();
     boolean needsSettings =
-        mount.tableEntry().isUserMountedOrToken() && (isWholeMount || !mountClient.existedAtPlan());
-    if (needsSettings && !selection.excludes(mount.fullPathText())) {
-      settings.add(MountSettings.mountItem(mount.tableEntry(), mountClient));
+        oldMount.tableEntry().isUserMountedOrToken()
+            && (isWholeMount || !targetMount.existedAtPlan());
+    if (needsSettings && !selection.excludes(oldMount.fullPathText())) {
+      settings.add(MountSettings.itemAtMountPath(oldMount.tableEntry(), targetMount));
     }
 
     for (ApiItem item : items.settings()) {
-      String path = mount.fullPathText() + item.name();
-      boolean isSelected = markSeenAndIsSelectedForApi(path);
+      String path = oldMount.fullPathText() + item.name();
+      boolean isSelected = trySelectForApi(path);
       if (isSelected) {
         // Settings don't mark a request for the whole mount as found, so that a mount with
         // nothing but settings counts as empty.
@@ -168,24 +168,24 @@ final class MountItemPlanner {
       }
 
       boolean keepsName = context.targetOf(item.name()).equals(item.name());
-      boolean isNeededByNewMount = !mountClient.existedAtPlan() && !selection.excludes(path);
+      boolean isNeededByNewMount = !targetMount.existedAtPlan() && !selection.excludes(path);
       if (keepsName && (isSelected || isNeededByNewMount)) {
         settings.add(item);
-      } else if (mountClient.existedAtPlan()
+      } else if (targetMount.existedAtPlan()
           && !draft.isAssignedToPause(path)
           && item.sharedPathSuffix().isEmpty()) {
         // A saved plan may list these settings, and its check then compares them.
         comparedPaths.addLazyComparison(
-            mountClient.fullPath() + item.name(), () -> item.comparer().compare(item.name()));
+            targetMount.fullPath() + item.name(), () -> item.comparer().compare(item.name()));
       }
     }
     return settings;
   }
 
-  private void compare(ApiItem item) throws IOException, InterruptedException {
+  private void planItem(ApiItem item) throws IOException, InterruptedException {
     String key = reader.draftKeyOf(item);
     boolean hasExactPath = context.hasExactPath(item.name()) && item.sharedPathSuffix().isEmpty();
-    if (mountClient.existedAtPlan()) {
+    if (targetMount.existedAtPlan()) {
       draft.compareAndAdd(key, reader.comparisonOf(item), hasExactPath);
     } else if (!hasDefaultValues(item)) {
       draft.compareAndAdd(
@@ -197,8 +197,8 @@ final class MountItemPlanner {
     if (!draft.willWrite(key)) {
       return;
     }
-    if (kind == ApiMountKind.SYSTEM && Policies.isPolicy(mount.namespace(), new FullPath(key))) {
-      steps.addPolicy(mount.namespace(), key, reader.comparisonOf(item));
+    if (kind == ApiMountKind.SYSTEM && Policies.isPolicy(oldMount.namespace(), new FullPath(key))) {
+      steps.addPolicy(oldMount.namespace(), key, reader.comparisonOf(item));
     } else {
       keysToWrite.add(key);
     }
@@ -211,16 +211,16 @@ final class MountItemPlanner {
   }
 
   /** Records an existing mount as compared, or plans to enable it and returns a notice of that. */
-  private Optional<Note> planMissingEngine() {
-    if (mountClient.existedAtPlan()) {
-      if (mount.tableEntry().isUserMountedOrToken()) {
-        comparedPaths.addComparedMount(mountClient);
+  private Optional<Note> planTargetMount() {
+    if (targetMount.existedAtPlan()) {
+      if (oldMount.tableEntry().isUserMountedOrToken()) {
+        comparedPaths.addComparedMount(targetMount);
       }
       return Optional.empty();
     }
     MissingEngine engine =
         new MissingEngine(
-            mountClient, mount.tableEntry(), request.relativePath(mountClient.fullPath()));
+            targetMount, oldMount.tableEntry(), request.relativePath(targetMount.fullPath()));
     steps.addMissingEngine(engine);
     return Optional.of(PlanNotice.ENABLES_ENGINE.noteAbout(livePath(), engine.equivalentCommand()));
   }
@@ -234,7 +234,7 @@ final class MountItemPlanner {
     }
     if (isEngineGone()) {
       boolean canRecoverWhole =
-          liveMounts.isOriginalNamespace(context.oldMounts, mount.namespace());
+          liveMounts.isOriginalNamespace(context.oldMounts, oldMount.namespace());
       Optional<PlanNotice> loss = items.noticeIfEngineIsGone();
       if (loss.isPresent() && canRecoverWhole) {
         notices.add(loss.get().noteAbout(livePath()));
@@ -248,7 +248,7 @@ final class MountItemPlanner {
   private List<Note> mountChangeNotices() {
     List<Note> notices = new ArrayList<>();
     // If the user asked for the whole mount, the plan has an entry for the move instead.
-    boolean isMoved = isOriginalEngine() && !mountClient.fullPath().equals(mount.fullPathText());
+    boolean isMoved = isOriginalEngine() && !targetMount.fullPath().equals(oldMount.fullPathText());
     if (isMoved && !isWholeMountRequested() && !context.hasOtherTarget()) {
       notices.add(PlanNotice.FOLLOWS_MOVED_MOUNT.noteAbout(livePath()));
     }
@@ -263,8 +263,7 @@ final class MountItemPlanner {
     }
     // Search even if the engine is gone, so that an exclusion of such an item counts as used.
     Set<String> paths =
-        UncomparedItems.findPaths(
-            context.oldMounts, mount, kind, this::markSeenAndIsSelectedForApi);
+        UncomparedItems.findPaths(context.oldMounts, oldMount, kind, this::trySelectForApi);
     if (isEngineGone()) {
       return List.of();
     }
@@ -276,16 +275,16 @@ final class MountItemPlanner {
   private void addStep(List<ApiItem> settings) {
     List<String> settingKeys = settings.stream().map(reader::draftKeyOf).toList();
     Predicate<String> isSecret = key -> kind == ApiMountKind.KV && !settingKeys.contains(key);
-    String issuerPrefix = mountClient.fullPath() + "issuer/";
+    String issuerPrefix = targetMount.fullPath() + "issuer/";
     Predicate<String> isIssuer = key -> kind == ApiMountKind.PKI && key.startsWith(issuerPrefix);
-    List<String> issuerKeys = keysToWrite.stream().filter(isIssuer).toList();
+    List<String> issuerDraftKeys = keysToWrite.stream().filter(isIssuer).toList();
     steps.add(
         new ApiSteps.ItemGroup(
             kind == ApiMountKind.SYSTEM ? Phase.SYS_SETTINGS : Phase.DATA,
-            mountClient.api().namespace(),
+            targetMount.api().namespace(),
             keysToWrite,
             isSecret,
-            new OrderedItemFeed(reader, draft, settings, issuerKeys)));
+            new OrderedItemFeed(reader, draft, settings, issuerDraftKeys)));
   }
 
   /** Call after {@link #plan}. Returns the paths that it didn't find, each with the reasons. */
@@ -308,7 +307,8 @@ final class MountItemPlanner {
     // Users may type sys/mounts/PATH or sys/auth/PATH to mean a mount, but the only item under
     // those paths is the mount's tune settings. Point them to the mount's own path.
     if (kind == ApiMountKind.SYSTEM && nameOf(path).matches("(mounts|auth)/.+")) {
-      String mountPath = mount.namespacePrefix() + nameOf(path).replaceFirst("^mounts/", "") + "/";
+      String mountPath =
+          oldMount.namespacePrefix() + nameOf(path).replaceFirst("^mounts/", "") + "/";
       return new ExplainedException(
           "A mount can't be recovered by its sys/ path. To recover this mount, use its own path: "
               + TerminalText.shellQuote(request.relativePath(mountPath)));
@@ -323,25 +323,25 @@ final class MountItemPlanner {
   }
 
   private boolean isOriginalEngine() {
-    return mountClient.existedAtPlan() && mountClient.uuid().equals(mount.uuid());
+    return targetMount.existedAtPlan() && targetMount.uuid().equals(oldMount.uuid());
   }
 
   private boolean isReplacedByOtherEngine() {
-    return mountClient.existedAtPlan()
+    return targetMount.existedAtPlan()
         && !isOriginalEngine()
-        && mountClient.fullPath().equals(mount.fullPathText());
+        && targetMount.fullPath().equals(oldMount.fullPathText());
   }
 
   private boolean isEngineGone() {
-    return !mountClient.existedAtPlan() || isReplacedByOtherEngine();
+    return !targetMount.existedAtPlan() || isReplacedByOtherEngine();
   }
 
   private FullPath livePath() {
-    return new FullPath(mountClient.fullPath());
+    return new FullPath(targetMount.fullPath());
   }
 
   private String nameOf(RequestedPath path) {
-    return path.path().substring(mount.fullPathText().length());
+    return path.path().substring(oldMount.fullPathText().length());
   }
 
   private static Skip omissionAt(FullPath path, Note reason) {

@@ -23,7 +23,7 @@ record MountItemReader(MountContext context, EngineItems items) {
       throws IOException, InterruptedException {
     List<ApiItem> deferredItems = new ArrayList<>();
     ParallelCalls.run(
-        context.mountClient.api().parallelism(),
+        context.targetMount.api().parallelism(),
         calls ->
             items.forEachItem(item -> {
               onRead.accept(item);
@@ -42,7 +42,7 @@ record MountItemReader(MountContext context, EngineItems items) {
 
   /** Returns an item's target path, plus a suffix if it shares that path, as KV's config can. */
   String draftKeyOf(ApiItem item) {
-    return context.mountClient.fullPath() + context.targetOf(item.name()) + item.sharedPathSuffix();
+    return context.targetMount.fullPath() + context.targetOf(item.name()) + item.sharedPathSuffix();
   }
 
   /** Returns a task that compares an item with the running cluster each time that it runs. */

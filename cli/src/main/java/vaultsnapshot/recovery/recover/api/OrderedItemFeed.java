@@ -11,10 +11,10 @@ import vaultsnapshot.recovery.write.api.KvVersionLimits;
  * Supplies one mount's items to its step when the plan is applied: first the settings, then the
  * other items. It holds back the items that would be unsafe after a failed write.
  *
- * @param issuerKeys the PKI issuers that the step writes, by draft key (an item's target path)
+ * @param issuerDraftKeys the PKI issuers that the step writes, by draft key (an item's target path)
  */
 record OrderedItemFeed(
-    MountItemReader reader, PlanDraft draft, List<ApiItem> settings, List<String> issuerKeys)
+    MountItemReader reader, PlanDraft draft, List<ApiItem> settings, List<String> issuerDraftKeys)
     implements ApiSteps.ItemFeed {
 
   @Override
@@ -22,9 +22,9 @@ record OrderedItemFeed(
       throws IOException, InterruptedException {
     MountContext context = reader.context();
     // Built-in mounts such as sys/ can't be replaced, so they need no check.
-    if (context.mountClient.existedAtPlan()
+    if (context.targetMount.existedAtPlan()
         && context.oldMount.tableEntry().isUserMountedOrToken()) {
-      context.mountClient.requireSameMount();
+      context.targetMount.requireSameMount();
     }
 
     for (ApiItem item : settings) {
@@ -32,7 +32,7 @@ record OrderedItemFeed(
       writeItem.run(key, reader.comparisonOf(item));
       // Under the wrong KV limits, writing a secret could destroy versions that the plan keeps.
       boolean changesLimits = KvVersionLimits.changesLimits(draft.differenceOf(key).fieldDiffs());
-      if (changesLimits && stepWriter.failIfBlockedBy(PlanDraft.pathOf(key))) {
+      if (changesLimits && stepWriter.blockRestIfFailed(PlanDraft.pathOf(key))) {
         return;
       }
     }
@@ -44,14 +44,14 @@ record OrderedItemFeed(
         item -> {
           // Roles come last, so the step's remaining items are all roles.
           boolean isRole = item.name().startsWith("roles/");
-          if (!isRole || !failRestIfIssuerFailed(stepWriter)) {
+          if (!isRole || !blockRestIfIssuerFailed(stepWriter)) {
             writeItem.run(reader.draftKeyOf(item), reader.comparisonOf(item));
           }
         });
   }
 
   /** An imported CA is unrestricted until its settings are written, so no role may use it. */
-  private boolean failRestIfIssuerFailed(StepWriter stepWriter) {
-    return issuerKeys.stream().map(PlanDraft::pathOf).anyMatch(stepWriter::failIfBlockedBy);
+  private boolean blockRestIfIssuerFailed(StepWriter stepWriter) {
+    return issuerDraftKeys.stream().map(PlanDraft::pathOf).anyMatch(stepWriter::blockRestIfFailed);
   }
 }

@@ -42,12 +42,12 @@ final class PkiIssuers {
   static final String ISSUERS_CONFIG_PATH = "config/issuers";
 
   private final Map<String, JsonObject> records;
-  private final MountClient mountClient;
+  private final MountClient targetMount;
   private final ServerProducts products;
   private final Predicate<String> isSelected;
   private final FullPath oldMountPath;
   private final PkiKeys keys;
-  private final Map<String, StoredIssuer> oldIssuers = new TreeMap<>();
+  private final Map<String, StoredIssuer> oldIssuersById = new TreeMap<>();
   private final LiveIssuers liveIssuers;
   private final DefaultIssuer defaultIssuer;
 
@@ -63,31 +63,32 @@ final class PkiIssuers {
    */
   PkiIssuers(
       Map<String, JsonObject> records,
-      MountClient mountClient,
+      MountClient targetMount,
       ServerProducts products,
       Predicate<String> isSelected,
       FullPath oldMountPath)
       throws IOException, InterruptedException {
     this.records = records;
-    this.mountClient = mountClient;
+    this.targetMount = targetMount;
     this.products = products;
     this.isSelected = isSelected;
     this.oldMountPath = oldMountPath;
-    this.keys = new PkiKeys(mountClient);
+    this.keys = new PkiKeys(targetMount);
     for (Map.Entry<String, JsonObject> issuer :
         PkiItems.recordsUnder(records, "config/issuer/").entrySet()) {
       String path = oldMountPath.text() + "issuer/" + issuer.getKey();
-      oldIssuers.put(issuer.getKey(), StoredJson.read(path, issuer.getValue(), StoredIssuer.class));
+      oldIssuersById.put(
+          issuer.getKey(), StoredJson.read(path, issuer.getValue(), StoredIssuer.class));
     }
-    if (oldIssuers.isEmpty() && records.containsKey("config/ca_bundle")) {
+    if (oldIssuersById.isEmpty() && records.containsKey("config/ca_bundle")) {
       throw new ExplainedException(
           "The CA of %s uses the storage format from before Vault 1.11, so it can only be recovered together with its entire mount. Recover the mount with --whole, which needs brief downtime."
               .formatted(oldMountPath.text()));
     }
-    this.liveIssuers = new LiveIssuers(mountClient, oldIssuers);
+    this.liveIssuers = new LiveIssuers(targetMount, oldIssuersById);
     this.defaultIssuer =
         new DefaultIssuer(
-            mountClient, liveIssuers, records.getOrDefault(ISSUERS_CONFIG_PATH, Json.of()));
+            targetMount, liveIssuers, records.getOrDefault(ISSUERS_CONFIG_PATH, Json.of()));
   }
 
   /**
@@ -99,7 +100,7 @@ final class PkiIssuers {
     List<ApiItem> items = new ArrayList<>();
     Map<String, JsonObject> keysWithoutIssuer = PkiItems.recordsUnder(records, "config/key/");
     // A manual_chain can only refer to existing issuers, so import those with shorter chains first.
-    List<StoredIssuer> ordered = new ArrayList<>(oldIssuers.values());
+    List<StoredIssuer> ordered = new ArrayList<>(oldIssuersById.values());
     ordered.sort(Comparator.comparingInt(issuer -> issuer.manualChain().size()));
     for (StoredIssuer issuer : ordered) {
       issuer.keyId().ifPresent(keysWithoutIssuer::remove);
@@ -108,13 +109,13 @@ final class PkiIssuers {
                   nameOf(issuer),
                   _ -> compare(issuer),
                   () -> Difference.MISSING.plusFlag(Difference.WriteFlag.GETS_NEW_ID))
-              .plusOmissionNotes(
+              .plusOmissions(
                   () -> issuer.omissionNotes(recordOf(issuer), products.isTargetOpenBao()))
-              .plusOmissionNotes(() -> PkiKeys.unknownFieldNotes(keyOf(issuer).orElse(Json.of()))));
+              .plusOmissions(() -> PkiKeys.unknownFieldNotes(keyOf(issuer).orElse(Json.of()))));
     }
     defaultIssuer
         .idInSnapshot()
-        .map(oldIssuers::get)
+        .map(oldIssuersById::get)
         .map(this::defaultSettingItem)
         .ifPresent(items::add);
     keysWithoutIssuer.forEach((id, key) -> items.add(keys.itemForPendingKey(id, key)));
@@ -135,26 +136,26 @@ final class PkiIssuers {
    * because the API can't import such keys. Going on with the other items could fill a new mount,
    * which would keep the original mount from being recovered as a whole.
    */
-  void requireImportable(String name) throws IOException, InterruptedException {
+  void requireImportable(String itemName) throws IOException, InterruptedException {
     for (Map.Entry<String, JsonObject> key :
         PkiItems.recordsUnder(records, "config/key/").entrySet()) {
       if (PkiKeys.isExternal(key.getValue())
-          && importsKey(name, key.getKey(), key.getValue())
+          && wouldImportKey(itemName, key.getKey(), key.getValue())
           && !keys.exists(key.getKey())) {
         throw new ExplainedException(
             "%s needs an external key that is missing from the mount, and the API can't import external keys. To recover it at its original path in the snapshot's cluster, add --exact, which needs brief downtime. Otherwise, skip it with --exclude."
-                .formatted(TerminalText.escapeLine(oldMountPath.text() + name)));
+                .formatted(TerminalText.escapeLine(oldMountPath.text() + itemName)));
       }
     }
   }
 
-  private boolean importsKey(String name, String keyId, JsonObject key) {
-    for (StoredIssuer issuer : oldIssuers.values()) {
-      if (nameOf(issuer).equals(name) && issuer.keyId().equals(Optional.of(keyId))) {
+  private boolean wouldImportKey(String itemName, String keyId, JsonObject key) {
+    for (StoredIssuer issuer : oldIssuersById.values()) {
+      if (nameOf(issuer).equals(itemName) && issuer.keyId().equals(Optional.of(keyId))) {
         return !liveIssuers.hasKeyOf(issuer);
       }
     }
-    return name.equals(PkiKeys.pathOf(keyId, key));
+    return itemName.equals(PkiKeys.pathOf(keyId, key));
   }
 
   private static String text(JsonObject json, String field) {
@@ -178,7 +179,7 @@ final class PkiIssuers {
    * becomes its current ID, or empty if it is missing. Any other reference is returned as it is.
    */
   Optional<String> toLiveIssuerRef(String reference) {
-    return oldIssuers.containsKey(reference)
+    return oldIssuersById.containsKey(reference)
         ? liveIssuers.liveIdOf(reference)
         : Optional.of(reference);
   }
@@ -188,7 +189,7 @@ final class PkiIssuers {
    * refused if it refers by ID to an issuer that will still be missing after this run.
    */
   Difference differenceOfMissingItem(String reference) {
-    StoredIssuer referencedIssuer = oldIssuers.get(reference);
+    StoredIssuer referencedIssuer = oldIssuersById.get(reference);
     if (referencedIssuer == null || !remainsMissing(referencedIssuer)) {
       return Difference.MISSING;
     }
@@ -203,9 +204,9 @@ final class PkiIssuers {
    */
   List<Note> issuerNotesFor(String reference) {
     StoredIssuer referencedIssuer =
-        oldIssuers.get(
+        oldIssuersById.get(
             reference.equals("default") ? defaultIssuer.idInSnapshot().orElse("") : reference);
-    for (StoredIssuer candidate : oldIssuers.values()) {
+    for (StoredIssuer candidate : oldIssuersById.values()) {
       if (candidate.name().equals(Optional.of(reference))) {
         if (liveIssuers.isNameTaken(candidate)) {
           return List.of(OmissionReason.ISSUER_REPLACED.note(reference));
@@ -300,7 +301,7 @@ final class PkiIssuers {
         .settingsComparer(recordOf(issuer), products.isTargetOpenBao())
         .differenceFromLive(current, State.DIFFERENT)
         .plusFieldDiffs(State.DIFFERENT, changes)
-        .plusPathsToWrite(List.of(PkiKeys.livePathOf(mountClient, "issuer", current)))
+        .plusPathsToWrite(List.of(PkiKeys.livePathOf(targetMount, "issuer", current)))
         .plusPathsToWrite(
             keyDifference.fieldDiffs().isEmpty() ? List.of() : keyDifference.pathsToWrite());
   }
@@ -332,7 +333,7 @@ final class PkiIssuers {
             .filter(role -> text(role.getValue(), "issuer").equals(issuer.id()))
             .map(role -> oldMountPath.append("roles/" + role.getKey()))
             .toList();
-    return roles.isEmpty() || !mountClient.existedAtPlan()
+    return roles.isEmpty() || !targetMount.existedAtPlan()
         ? List.of()
         : List.of(OmissionReason.ISSUER_ID.noteAbout(roles));
   }
@@ -348,7 +349,7 @@ final class PkiIssuers {
 
     JsonObject written = writeSettings(issuer, id);
     if (issuer.revoked().orElse(false)) {
-      mountClient.write("issuer/" + id + "/revoke", Json.of());
+      targetMount.write("issuer/" + id + "/revoke", Json.of());
     }
     if (defaultIssuer.shouldBecomeDefault(issuer)) {
       defaultIssuer.setTo(issuer);
@@ -372,9 +373,9 @@ final class PkiIssuers {
     JsonObject bundle =
         Json.of("pem_bundle", text(key, "private_key") + "\n" + issuer.certificate());
     JsonObject response =
-        mountClient
+        targetMount
             .api()
-            .writeRedacting(mountClient.path() + "issuers/import/bundle", bundle, bundle);
+            .writeRedacting(targetMount.path() + "issuers/import/bundle", bundle, bundle);
     // If the import only added the key to an existing issuer, Vault's response lists no issuer, so
     // use the ID that is already known.
     String id =
@@ -393,7 +394,7 @@ final class PkiIssuers {
     // Send all settings, because this endpoint resets any that the request leaves out.
     JsonObject settings = issuer.settings(recordOf(issuer), products.isTargetOpenBao());
     settings.asMap().putAll(Json.of("manual_chain", liveIssuers.translatedChainOf(issuer)).asMap());
-    JsonObject written = mountClient.write("issuer/" + id, settings);
+    JsonObject written = targetMount.write("issuer/" + id, settings);
     liveIssuers.cacheResponse(issuer, written);
     return written;
   }

@@ -31,25 +31,25 @@ public final class PkiItems implements EngineItems {
       Pattern.compile("config/(issuer/.+|key/.+|issuers|ca_bundle|cluster|crl)|urls|role/.+");
 
   private final Map<String, JsonObject> records;
-  private final MountClient mountClient;
-  private final Predicate<String> markSeenAndShouldRead;
+  private final MountClient targetMount;
+  private final Predicate<String> trySelectToRead;
   private final PkiIssuers issuers;
   private final PkiRoles roles;
 
   /** {@code isSelected} is true for any item that this run recovers, even in a pause. */
   PkiItems(
       Map<String, JsonObject> records,
-      MountClient mountClient,
+      MountClient targetMount,
       ServerProducts products,
-      Predicate<String> markSeenAndShouldRead,
+      Predicate<String> trySelectToRead,
       Predicate<String> isSelected,
-      FullPath oldPath)
+      FullPath oldMountPath)
       throws IOException, InterruptedException {
     this.records = records;
-    this.mountClient = mountClient;
-    this.markSeenAndShouldRead = markSeenAndShouldRead;
-    this.issuers = new PkiIssuers(records, mountClient, products, isSelected, oldPath);
-    this.roles = new PkiRoles(mountClient, products, issuers);
+    this.targetMount = targetMount;
+    this.trySelectToRead = trySelectToRead;
+    this.issuers = new PkiIssuers(records, targetMount, products, isSelected, oldMountPath);
+    this.roles = new PkiRoles(targetMount, products, issuers);
   }
 
   public static PkiItems of(MountContext context) throws IOException, InterruptedException {
@@ -61,9 +61,9 @@ public final class PkiItems implements EngineItems {
     }
     return new PkiItems(
         context.oldNamespace().readJsonRecords(context.oldMount.tableEntry(), RECORD_KEY_PATTERN),
-        context.mountClient,
+        context.targetMount,
         context.products(),
-        name -> context.markSeenAndShouldRead(name) && !isImpliedDefaultIssuer(name, context),
+        name -> context.trySelectToRead(name) && !isImpliedDefaultIssuer(name, context),
         context::isSelected,
         context.oldMount.path());
   }
@@ -71,7 +71,7 @@ public final class PkiItems implements EngineItems {
   /** In an engine that this run enables, importing the default issuer also makes it the default. */
   private static boolean isImpliedDefaultIssuer(String name, MountContext context) {
     return name.equals(PkiIssuers.ISSUERS_CONFIG_PATH)
-        && !context.mountClient.existedAtPlan()
+        && !context.targetMount.existedAtPlan()
         && !context.hasExactPath(name);
   }
 
@@ -92,7 +92,7 @@ public final class PkiItems implements EngineItems {
     List<ApiItem> items = new ArrayList<>(issuers.readItems());
     recordsUnder(records, "role/").forEach((name, role) -> items.add(roles.item(name, role)));
     for (ApiItem item : items) {
-      if (markSeenAndShouldRead.test(item.name())) {
+      if (trySelectToRead.test(item.name())) {
         issuers.requireImportable(item.name());
         receiver.accept(item);
       }
@@ -110,7 +110,7 @@ public final class PkiItems implements EngineItems {
     new TreeMap<>(PkiComparer.STORAGE_KEYS_BY_API_PATH)
         .forEach((path, key) -> {
           JsonObject stored = PkiComparer.toApiSettings(records.getOrDefault(key, Json.of()));
-          ApiItem item = PkiComparer.settingsItem(mountClient, path, stored);
+          ApiItem item = PkiComparer.settingsItem(targetMount, path, stored);
           if (path.equals(IrreversibleSettings.PKI_CLUSTER_CONFIG_PATH)) {
             String name = item.name();
             ApiItem.Comparer comparer = targetPath -> compareKeepingUrls(name, stored, targetPath);
@@ -127,7 +127,7 @@ public final class PkiItems implements EngineItems {
    */
   private DifferenceAndWrite compareKeepingUrls(String name, JsonObject stored, String targetPath)
       throws IOException, InterruptedException {
-    JsonObject current = mountClient.read(targetPath).orElse(Json.of());
+    JsonObject current = targetMount.read(targetPath).orElse(Json.of());
     JsonObject writable = stored.deepCopy();
     List<Note> problems = new ArrayList<>();
     for (String field : IrreversibleSettings.newlySetUrls(stored, current)) {
@@ -136,7 +136,7 @@ public final class PkiItems implements EngineItems {
     }
 
     ApiItem item =
-        new JsonComparer(writable, FieldRules.forApiJson()).toConfigItem(name, mountClient);
+        new JsonComparer(writable, FieldRules.forApiJson()).toConfigItem(name, targetMount);
     DifferenceAndWrite comparison = item.comparer().compare(targetPath);
     return comparison.withDifference(comparison.difference().plusProblems(problems));
   }

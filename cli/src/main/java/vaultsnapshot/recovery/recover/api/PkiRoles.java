@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.write.api.PkiComparer;
 import vaultsnapshot.recovery.write.api.ServerProducts;
 
 /** The roles of a PKI engine. Each refers to its issuer by name, by ID, or as {@code default}. */
-record PkiRoles(MountClient mountClient, ServerProducts products, PkiIssuers issuers) {
+record PkiRoles(MountClient targetMount, ServerProducts products, PkiIssuers issuers) {
 
   ApiItem item(String name, JsonObject storedRole) {
     JsonObject role = PkiComparer.toApiRole(storedRole);
@@ -27,8 +27,8 @@ record PkiRoles(MountClient mountClient, ServerProducts products, PkiIssuers iss
             "roles/" + name,
             path -> compare(path, role),
             /* differenceIfNoMount= */ () -> issuers.differenceOfMissingItem(issuerRef))
-        .plusOmissionNotes(() -> products.lostFieldNotes(ProductDifferences.PKI_ROLE, storedRole))
-        .plusOmissionNotes(() -> issuers.issuerNotesFor(issuerRef));
+        .plusOmissions(() -> products.lostFieldNotes(ProductDifferences.PKI_ROLE, storedRole))
+        .plusOmissions(() -> issuers.issuerNotesFor(issuerRef));
   }
 
   private DifferenceAndWrite compare(String path, JsonObject role)
@@ -46,16 +46,16 @@ record PkiRoles(MountClient mountClient, ServerProducts products, PkiIssuers iss
           if (liveIssuerRef.isEmpty()) {
             throw new ExplainedException(PkiIssuers.CA_MISSING_MESSAGE);
           }
-          mountClient.write(path, roleToWrite);
+          targetMount.write(path, roleToWrite);
         };
-    Optional<JsonObject> currentRole = mountClient.read(path);
-    Difference ifRoleMissing = issuers.differenceOfMissingItem(issuerRef);
+    Optional<JsonObject> currentRole = targetMount.read(path);
+    Difference missingOrRefused = issuers.differenceOfMissingItem(issuerRef);
     if (currentRole.isEmpty()) {
-      return new DifferenceAndWrite(ifRoleMissing, write);
+      return new DifferenceAndWrite(missingOrRefused, write);
     }
     // An existing role is refused too if its issuer will still be missing after this run.
-    if (liveIssuerRef.isEmpty() && ifRoleMissing.state() == State.WONT_WRITE) {
-      return DifferenceAndWrite.withNoOpWrite(ifRoleMissing);
+    if (liveIssuerRef.isEmpty() && missingOrRefused.state() == State.WONT_WRITE) {
+      return DifferenceAndWrite.withNoOpWrite(missingOrRefused);
     }
     return new DifferenceAndWrite(
         PkiComparer.differenceOfRole(currentRole.get(), roleToWrite), write);

@@ -107,16 +107,15 @@ public final class PlannedLiveVersion implements PlannedRun<PlannedLiveVersion> 
         Decision.of(difference, /* hasExactPath= */ true, request.allowsOverwrite());
     if (!decision.writes()) {
       List<Skip> skips = decision.skipsAt(secret.path());
-      int unchanged = decision.isWrittenOrSame() ? 1 : 0;
+      int unchanged = decision.willMatchSnapshot() ? 1 : 0;
       return new PlannedLiveVersion(request, secret, /* steps= */ List.of(), skips, unchanged);
     }
-    GuardedWrite guardedWrite =
-        new GuardedWrite(difference, comparison, /* isInNewEngine= */ false);
+    GuardedWrite secretProbe = new GuardedWrite(difference, comparison, /* isInNewEngine= */ false);
     WriteProbe probe =
         () -> {
           engine.requireSameMount();
           KvVersionLimits.requireAsPlanned(engine, config);
-          return guardedWrite.read();
+          return secretProbe.read();
         };
     PlannedChange change =
         difference.toPlannedChange(secret.path(), Optional.empty(), /* needsPause= */ false);
@@ -136,7 +135,7 @@ public final class PlannedLiveVersion implements PlannedRun<PlannedLiveVersion> 
 
   @Override
   public Plan plan() {
-    return writePlan.reviewPlan();
+    return writePlan.barePlan();
   }
 
   @Override

@@ -35,7 +35,7 @@ final class TransitKeys implements EngineItems {
         .forEachBackup(
             products.isTargetOpenBao(),
             (key, backup) -> {
-              if (context.markSeenAndShouldRead("keys/" + key)) {
+              if (context.trySelectToRead("keys/" + key)) {
                 receiver.accept(item("keys/" + key, backup));
               }
             });
@@ -44,18 +44,18 @@ final class TransitKeys implements EngineItems {
   private ApiItem item(String name, LazyContent<JsonObject> backup) {
     return new ApiItem(
             name,
-            target -> compare(target, backup.read()),
+            targetPath -> compare(targetPath, backup.read()),
             /* differenceIfNoMount= */ () -> TransitComparer.KEY_MISSING_DIFFERENCE)
-        .plusOmissionNotes(() ->
+        .plusOmissions(() ->
             products.lostFieldNotes(
                 ProductDifferences.TRANSIT, TransitComparer.storedKeyOf(backup.read())));
   }
 
-  private DifferenceAndWrite compare(String target, JsonObject backup)
+  private DifferenceAndWrite compare(String targetPath, JsonObject backup)
       throws IOException, InterruptedException {
-    DifferenceAndWrite result = TransitComparer.compare(context.mountClient, target, backup);
+    DifferenceAndWrite result = TransitComparer.compare(context.targetMount, targetPath, backup);
     if (result.difference().remarks().contains(ItemProblem.DIFFERENT_KEY.note())
-        && !context.mountClient.uuid().equals(context.oldMount.uuid())) {
+        && !context.targetMount.uuid().equals(context.oldMount.uuid())) {
       // The write is already refused. Add that not even a pause could replace this key.
       Note reason = ItemProblem.DIFFERENT_KEY.note(ItemProblem.IN_OTHER_MOUNT);
       result = DifferenceAndWrite.withNoOpWrite(Difference.wontWrite(reason));

@@ -30,8 +30,8 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  */
 record ConflictFreeMerge(
     RecoveryRequest request,
-    MountState mount,
-    IdentityStatesBuilder stateBuilder,
+    MountState mountState,
+    MergeInputsBuilder inputsBuilder,
     Map<String, Identity> requestedByPath,
     Set<String> refusedPaths,
     DroppedPaths dropped) {
@@ -55,7 +55,7 @@ record ConflictFreeMerge(
       UndoSelection selection = selectionWithout(allConflicts.keySet());
       MergedIdentities merged =
           IdentityMerge.merge(
-              stateBuilder.toThreeStates(identitiesBefore, options), mount, selection, options);
+              inputsBuilder.build(identitiesBefore, options), mountState, selection, options);
       Map<String, UnrevertedChange> conflicts = conflictsOfRequested(merged);
       if (allConflicts.keySet().containsAll(conflicts.keySet())) {
         return new MergeOutcome(identitiesBefore, merged, options, allConflicts);
@@ -86,7 +86,7 @@ record ConflictFreeMerge(
 
   private UndoSelection selectionWithout(Set<String> conflictingIds) {
     // An empty UndoSelection selects everything, so start with a path that matches no identity.
-    Set<FullPath> selectedPaths = new HashSet<>(Set.of(mount.path()));
+    Set<FullPath> selectedPaths = new HashSet<>(Set.of(mountState.path()));
     Set<FullPath> oldCredentialPaths = new HashSet<>();
     requestedByPath.forEach((path, identity) -> {
       if (!conflictingIds.contains(identity.id())) {
@@ -116,7 +116,7 @@ record ConflictFreeMerge(
 
     return new UndoSelection(
         /* namespace= */ "",
-        /* paths= */ Set.of(),
+        /* subtrees= */ Set.of(),
         /* listedPaths= */ selectedPaths,
         excludedPaths,
         oldCredentialPaths,

@@ -45,9 +45,9 @@ final class IdentityDecisions {
   private final PlanDraft draft;
 
   /** The merge whose writes this run applies. It keeps the original IDs only in a pause. */
-  private final MergeOutcome outcome;
+  private final MergeOutcome applied;
 
-  /** Shows what only {@code --overwrite} would write. With that option, it is {@link #outcome}. */
+  /** Shows what only {@code --overwrite} would write. With that option, it is {@link #applied}. */
   private final MergeOutcome preview;
 
   private final Map<String, List<WantedWrite.EntityOrGroup>> previewWritesById;
@@ -69,17 +69,17 @@ final class IdentityDecisions {
       FullPath mountPath,
       IdentityComparer comparer,
       PlanDraft draft,
-      MergeOutcome outcome,
+      MergeOutcome applied,
       MergeOutcome preview) {
     this.request = request;
     this.mountPath = mountPath;
     this.comparer = comparer;
     this.draft = draft;
-    this.outcome = outcome;
+    this.applied = applied;
     this.preview = preview;
     this.previewWritesById = preview.merged().writesById();
     this.unrevertedById =
-        outcome.merged().mergeResult().unrevertedChanges().stream()
+        applied.merged().mergeResult().unrevertedChanges().stream()
             .collect(Collectors.groupingBy(change -> change.item().id()));
     this.cyclicSubgroups = findCyclicSubgroups();
   }
@@ -91,22 +91,22 @@ final class IdentityDecisions {
   Map<String, Set<String>> addToDraft(Map<String, Identity> requestedByPath) {
     Map<String, Set<String>> idsByDraftKey = new TreeMap<>();
     // Two requested local aliases can share an entity, whose write only the first one lists.
-    Map<String, List<WantedWrite.EntityOrGroup>> unlisted = outcome.merged().writesById();
+    Map<String, List<WantedWrite.EntityOrGroup>> unlistedById = applied.merged().writesById();
     requestedByPath.forEach((path, original) -> {
-      String id = outcome.merged().idAfterMerge(original);
-      List<WantedWrite.EntityOrGroup> writes = unlisted.getOrDefault(id, List.of());
+      String id = applied.merged().idAfterMerge(original);
+      List<WantedWrite.EntityOrGroup> writes = unlistedById.getOrDefault(id, List.of());
       Verdict verdict = verdictOn(path, original, writes);
       addRequestedDecision(path, original, writes, verdict);
       idsByDraftKey.put(path, idsOf(id, writes));
       if (verdict == Verdict.WRITTEN) {
-        unlisted.remove(id);
+        unlistedById.remove(id);
       }
     });
 
     // Without --overwrite, the remaining entries only report what that option would remove.
     Collection<List<WantedWrite.EntityOrGroup>> unrequestedWrites =
         request.allowsOverwrite()
-            ? unlisted.values()
+            ? unlistedById.values()
             : previewWritesExcept(requestedByPath.values());
     idsByDraftKey.putAll(addUnrequestedDecisions(unrequestedWrites, requestedByPath.keySet()));
     return idsByDraftKey;
@@ -156,15 +156,15 @@ final class IdentityDecisions {
 
   /** Finds the running cluster's counterpart of an entity or group, which can have another ID. */
   private Optional<Identity> findCurrent(Identity original) {
-    return outcome.beforeMerge().get(outcome.merged().idAfterMerge(original));
+    return applied.beforeMerge().get(applied.merged().idAfterMerge(original));
   }
 
   private Difference describeWrites(Identity original, List<WantedWrite.EntityOrGroup> writes) {
     boolean replacesCurrent =
         request.allowsOverwrite()
-            && (findCurrent(original).isPresent() || outcome.replacesSameNamed(original));
+            && (findCurrent(original).isPresent() || applied.replacesSameNamed(original));
     State state = replacesCurrent ? State.WOULD_OVERWRITE : State.MISSING;
-    return new IdentityWriteDescriber(mountPath, comparer, outcome)
+    return new IdentityWriteDescriber(mountPath, comparer, applied)
         .describe(original, writes, state);
   }
 
@@ -217,7 +217,7 @@ final class IdentityDecisions {
    * merge reports a cycle under the subgroup, which has no entry unless it was requested too.
    */
   private Map<FullPath, Set<FullPath>> findCyclicSubgroups() {
-    return Stream.of(outcome, preview)
+    return Stream.of(applied, preview)
         .flatMap(each -> each.merged().mergeResult().unrevertedChanges().stream())
         .filter(change -> change.reason() == MergeSkipReason.CYCLE)
         .filter(cycle -> !preview.conflictsById().containsKey(cycle.item().id()))
@@ -250,7 +250,7 @@ final class IdentityDecisions {
    */
   private Difference withRecreatedIdNote(Difference difference) {
     Difference recreated = difference.asRecreated();
-    if (outcome.options().matchesByName()) {
+    if (applied.options().matchesByName()) {
       return recreated.plusOmissions(List.of(OmissionReason.ID_IN_OTHER_CLUSTER.note()));
     }
     Difference noted = recreated.plusOmissions(List.of(OmissionReason.ID_OF_COPY.note()));
@@ -258,17 +258,17 @@ final class IdentityDecisions {
   }
 
   private boolean leavesOutMfaSecrets(Identity original) {
-    if (!outcome.options().keepsOriginalIds()) {
+    if (!applied.options().keepsOriginalIds()) {
       return !original.mfaMethodIds().isEmpty();
     }
     // With --overwrite, the merge itself reports the secrets that a pause leaves unchanged.
-    Optional<Identity> current = outcome.beforeMerge().get(original.id());
+    Optional<Identity> current = applied.beforeMerge().get(original.id());
     return !request.allowsOverwrite() && current.filter(original::hasMfaSecretsNotIn).isPresent();
   }
 
   private boolean leavesOutAliasIds(Identity original) {
-    Optional<Identity> current = outcome.beforeMerge().get(original.id());
-    return !outcome.options().keepsOriginalIds()
+    Optional<Identity> current = applied.beforeMerge().get(original.id());
+    return !applied.options().keepsOriginalIds()
         && current.isPresent()
         && Identity.hasRecreatedAliases(
             original.toRecordWithoutStorageKey(), current.get().toRecordWithoutStorageKey());
@@ -276,7 +276,7 @@ final class IdentityDecisions {
 
   /** Notes the memberships and aliases that aren't recovered, or go to a recreated identity. */
   private Difference withUnrevertedChangeNotes(Difference difference, Identity original) {
-    String id = outcome.merged().idAfterMerge(original);
+    String id = applied.merged().idAfterMerge(original);
     List<Note> omissions = new ArrayList<>();
     List<Note> problems = new ArrayList<>();
     List<Note> recreatedIdNotes = new ArrayList<>();
@@ -286,7 +286,7 @@ final class IdentityDecisions {
         case LINK_TO_NAMESAKE -> problems.add(change.asNote());
         case LINKED_TO_COPY ->
             recreatedIdNotes.add(
-                outcome.options().matchesByName()
+                applied.options().matchesByName()
                     ? SideEffect.MATCHED_BY_NAME.noteAbout(change.asNote().paths())
                     : change.asNote());
         default -> omissions.add(change.asNote());
@@ -330,7 +330,7 @@ final class IdentityDecisions {
 
   /** Returns the IDs and references that the writes add or remove, to check for broken ones. */
   private IdChanges idChangesOf(List<WantedWrite.EntityOrGroup> writes) {
-    return outcome.options().keepsOriginalIds()
+    return applied.options().keepsOriginalIds()
         ? IdentityRouter.idChangesOf(writes)
         : idChangesOfAliases(writes);
   }

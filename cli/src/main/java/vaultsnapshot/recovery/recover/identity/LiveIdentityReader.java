@@ -29,8 +29,8 @@ final class LiveIdentityReader {
   private static final int LISTING_THRESHOLD = 100;
 
   private final MountClient mountClient;
-  private final IdentityStore oldIdentities;
-  private final Set<String> selectedIds;
+  private final IdentityStore originals;
+  private final Set<String> requestedIds;
   private final Runnable onProgress;
 
   /** The IDs of all entities in the running cluster's namespace; empty if they weren't listed. */
@@ -43,41 +43,41 @@ final class LiveIdentityReader {
 
   private LiveIdentityReader(
       MountClient mountClient,
-      IdentityStore oldIdentities,
-      Set<String> selectedIds,
+      IdentityStore originals,
+      Set<String> requestedIds,
       Optional<Set<String>> listedEntityIds,
       Runnable onProgress) {
     this.mountClient = mountClient;
-    this.oldIdentities = oldIdentities;
-    this.selectedIds = selectedIds;
+    this.originals = originals;
+    this.requestedIds = requestedIds;
     this.listedEntityIds = listedEntityIds;
     this.onProgress = onProgress;
   }
 
   static IdentityStore read(
       MountClient mountClient,
-      IdentityStore oldIdentities,
-      Set<Identity> selected,
+      IdentityStore originals,
+      Set<Identity> requested,
       Runnable onProgress)
       throws IOException, InterruptedException {
     Optional<Set<String>> entityIds = Optional.empty();
-    if (selected.stream().mapToInt(each -> each.internalMemberIds().size()).sum()
+    if (requested.stream().mapToInt(each -> each.internalMemberIds().size()).sum()
         >= LISTING_THRESHOLD) {
       entityIds =
           IoSupplier.emptyOnPermanentFailure(
               () -> Set.copyOf(mountClient.api().list(mountClient.path() + "entity/id")));
     }
 
-    Set<String> selectedIds = selected.stream().map(Identity::id).collect(Collectors.toSet());
+    Set<String> requestedIds = requested.stream().map(Identity::id).collect(Collectors.toSet());
     LiveIdentityReader reader =
-        new LiveIdentityReader(mountClient, oldIdentities, selectedIds, entityIds, onProgress);
-    for (Identity original : selected) {
-      reader.readSelected(original);
+        new LiveIdentityReader(mountClient, originals, requestedIds, entityIds, onProgress);
+    for (Identity original : requested) {
+      reader.readRequested(original);
     }
     return IdentityStore.of(reader.foundById.values());
   }
 
-  private void readSelected(Identity original) throws IOException, InterruptedException {
+  private void readRequested(Identity original) throws IOException, InterruptedException {
     readTransitively(List.of(original.idPath()));
     Optional<Identity> current = Optional.ofNullable(foundById.get(original.id()));
     boolean isRenamed =
@@ -87,14 +87,14 @@ final class LiveIdentityReader {
       readTransitively(List.of(original.namePath()));
     }
 
-    List<String> linkedPaths =
-        oldIdentities.directlyRelatedTo(original).stream().map(Identity::idPath).toList();
+    List<String> relatedPaths =
+        originals.directlyRelatedTo(original).stream().map(Identity::idPath).toList();
     if (current.isPresent() && original.isEntity()) {
       // An existing entity isn't added to its old groups, so no write depends on reading them, and
       // the token needs no access to them.
-      readUntilRefused(linkedPaths);
+      readUntilRefused(relatedPaths);
     } else {
-      readTransitively(linkedPaths);
+      readTransitively(relatedPaths);
     }
 
     List<Alias> aliases = current.map(Identity::aliases).orElse(List.of());
@@ -105,11 +105,11 @@ final class LiveIdentityReader {
     }
   }
 
-  private void readCurrentOwner(Alias alias, Identity oldOwner)
+  private void readCurrentOwner(Alias alias, Identity original)
       throws IOException, InterruptedException {
     JsonObject body =
         Json.of("alias_name", alias.name(), "alias_mount_accessor", alias.mountAccessor());
-    String path = mountClient.path() + "lookup/" + (oldOwner.isEntity() ? "entity" : "group");
+    String path = mountClient.path() + "lookup/" + (original.isEntity() ? "entity" : "group");
     // The lookup endpoint takes a write request, but changes nothing.
     Optional<JsonObject> owner =
         IoSupplier.emptyOnPermanentFailure(
@@ -141,7 +141,7 @@ final class LiveIdentityReader {
   /** Reads one entity or group by ID or by name, and returns the paths to read next. */
   private List<String> visit(String path) throws IOException, InterruptedException {
     String id = path.substring(path.lastIndexOf('/') + 1);
-    Optional<Identity> original = oldIdentities.get(id).filter(each -> each.idPath().equals(path));
+    Optional<Identity> original = originals.get(id).filter(each -> each.idPath().equals(path));
     // If an ID from the snapshot is gone, try its name, because someone may have recreated it.
     List<String> fallbackPaths = original.map(Identity::namePath).stream().toList();
 
@@ -149,7 +149,7 @@ final class LiveIdentityReader {
       if (!listedEntityIds.get().contains(id)) {
         return fallbackPaths;
       }
-      if (!selectedIds.contains(id)) {
+      if (!requestedIds.contains(id)) {
         // The merge only needs to know that a member exists, and the listing shows that. So use the
         // snapshot's entity instead of reading the current one.
         foundById.putIfAbsent(id, original.get().withoutAliasesAndMemberships());
@@ -167,16 +167,16 @@ final class LiveIdentityReader {
     List<String> relatedPaths = new ArrayList<>();
     // Read all ancestors, so that the merge notices a group that would contain itself.
     current.parentIds().forEach(id -> relatedPaths.add("group/id/" + id));
-    boolean isNew = oldIdentities.get(current.id()).isEmpty();
-    Optional<Identity> oldSameNamed =
-        isNew ? oldIdentities.findWithSameName(current) : Optional.empty();
-    oldSameNamed.map(Identity::idPath).ifPresent(relatedPaths::add);
+    boolean isNew = originals.get(current.id()).isEmpty();
+    Optional<Identity> sameNamedOriginal =
+        isNew ? originals.findWithSameName(current) : Optional.empty();
+    sameNamedOriginal.map(Identity::idPath).ifPresent(relatedPaths::add);
 
     // The memberships of a replacement for a deleted identity show whether someone recreated that
     // identity, or a login created it automatically.
-    boolean mayBeReplacement = oldSameNamed.isPresent() || current.isAutoCreatedByLogin();
-    boolean isSelectedGroup = selectedIds.contains(current.id()) && !current.isEntity();
-    if (mayBeReplacement || isSelectedGroup) {
+    boolean mayBeReplacement = sameNamedOriginal.isPresent() || current.isAutoCreatedByLogin();
+    boolean isRequestedGroup = requestedIds.contains(current.id()) && !current.isEntity();
+    if (mayBeReplacement || isRequestedGroup) {
       current.internalMemberIds().forEach(id -> relatedPaths.add("entity/id/" + id));
       String groupsField = current.isEntity() ? "direct_group_ids" : "member_group_ids";
       Json.textList(response, groupsField).forEach(id -> relatedPaths.add("group/id/" + id));

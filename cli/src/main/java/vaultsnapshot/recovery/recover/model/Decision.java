@@ -41,7 +41,7 @@ public record Decision(Action action, Difference difference) {
               .plusFieldDiffs(Difference.State.WONT_WRITE, difference.fieldDiffs());
       return new Decision(
           Action.REFUSE,
-          difference.flags().contains(Difference.WriteFlag.RECREATED)
+          difference.flags().contains(Difference.WriteFlag.TREAT_AS_RECREATED)
               ? refusal.asRecreated()
               : refusal);
     }
@@ -50,13 +50,13 @@ public record Decision(Action action, Difference difference) {
         switch (difference.state()) {
           case MISSING -> Action.ADD;
           case DIFFERENT, WOULD_OVERWRITE -> mayReplace ? Action.REPLACE : Action.KEEP_CURRENT;
-          case SAME -> actionForMatchingItem(difference, mayReplace);
+          case SAME -> actionWithoutWrite(difference, mayReplace);
           case WONT_WRITE -> Action.REFUSE;
         };
     return new Decision(action, difference);
   }
 
-  private static Action actionForMatchingItem(Difference difference, boolean mayReplace) {
+  private static Action actionWithoutWrite(Difference difference, boolean mayReplace) {
     // SAME only means that no write would help. Problems can remain, and a remark means an expiry.
     if (!mayReplace && !difference.problems().isEmpty()) {
       return Action.KEEP_CURRENT;
@@ -72,7 +72,7 @@ public record Decision(Action action, Difference difference) {
     return action == Action.ADD || action == Action.REPLACE;
   }
 
-  public boolean isWrittenOrSame() {
+  public boolean willMatchSnapshot() {
     return action != Action.KEEP_CURRENT && action != Action.REFUSE;
   }
 

@@ -39,10 +39,10 @@ public record KvChoice(
   }
 
   public boolean hasFieldsOrLiveVersion() {
-    return isLimitedToFields() || liveVersion.isPresent();
+    return hasChosenFields() || liveVersion.isPresent();
   }
 
-  public boolean isLimitedToFields() {
+  public boolean hasChosenFields() {
     return !fields.isEmpty();
   }
 
@@ -59,7 +59,7 @@ public record KvChoice(
 
   public JsonObject chosenFieldsOf(JsonObject value) {
     JsonObject chosenFields = value.deepCopy();
-    if (isLimitedToFields()) {
+    if (hasChosenFields()) {
       chosenFields.keySet().retainAll(fields);
     }
     return chosenFields;

@@ -24,7 +24,7 @@ public final class PathMatches {
    * <p>An excluded item marks its requested paths as found. A selected item doesn't, because it may
    * turn out to be unusable, like a deleted secret. The caller must call {@code markFound} for it.
    */
-  public boolean markSeenAndIsSelected(Selection selection, String item) {
+  public boolean trySelect(Selection selection, String item) {
     selection.findPathLackingSlash(item).ifPresent(path -> pathsLackingSlash.add(path.path()));
     if (!selection.excludes(item)) {
       return selection.selects(item);

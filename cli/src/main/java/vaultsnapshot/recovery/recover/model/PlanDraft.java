@@ -140,7 +140,7 @@ public final class PlanDraft {
   /** Changes an item's difference, unless its action is {@code KEEP_CURRENT} or {@code REFUSE}. */
   public void amend(String key, UnaryOperator<Difference> change) {
     Decision old = decisions.getOrDefault(key, new Decision(Decision.Action.NONE, Difference.SAME));
-    if (old.isWrittenOrSame()) {
+    if (old.willMatchSnapshot()) {
       putUnlessDropped(key, new Decision(old.action(), change.apply(old.difference())));
     }
   }
@@ -209,7 +209,7 @@ public final class PlanDraft {
     return parts;
   }
 
-  public boolean hasApiItemsInPause() {
+  public boolean hasApiWritableItemsInPause() {
     return apiWritableKeys.stream().anyMatch(this::willWrite);
   }
 

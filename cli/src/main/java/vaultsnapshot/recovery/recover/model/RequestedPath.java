@@ -102,7 +102,7 @@ public record RequestedPath(String path, String target, boolean onlyPlace) {
   }
 
   /** The target changes too, unless the item is recovered to another path. */
-  public RequestedPath withSourcePath(String storedPath) {
+  public RequestedPath withSnapshotPath(String storedPath) {
     return new RequestedPath(storedPath, hasOtherTarget() ? target : storedPath, onlyPlace);
   }
 

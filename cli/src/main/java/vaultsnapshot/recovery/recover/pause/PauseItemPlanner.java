@@ -130,7 +130,7 @@ final class PauseItemPlanner {
       List<RecordChange> relatedChanges)
       throws IOException, InterruptedException {
     String path = item.path();
-    SnapshotMounts now = pausePlanner.currentMounts();
+    SnapshotMounts now = pausePlanner.loadCurrentMounts();
     Optional<NamespacedMount> found = now.byUuid(mount.uuid());
     if (found.isEmpty()
         && !MountConflicts.namespaceStillExists(mount, pausePlanner.oldMounts, now)) {
@@ -170,7 +170,7 @@ final class PauseItemPlanner {
                   item.parsedKey(), pausePlanner.oldMounts.snapshot()));
     }
     draft.add(path, difference, selection.hasExactPath(path), idChanges);
-    boolean isWritableByApi = pausePlanner.isWritableByApi.test(mount, item.parsedKey());
+    boolean isWritableByApi = pausePlanner.apiSupportsRecord.test(mount, item.parsedKey());
     draft.assignToPause(path, PauseContent.of(pauseItem, relatedChanges), isWritableByApi);
   }
 }

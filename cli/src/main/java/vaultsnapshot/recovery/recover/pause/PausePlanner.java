@@ -39,7 +39,7 @@ public final class PausePlanner {
   final PlanDraft draft;
   public final IdIndexes idIndexes;
 
-  final BiPredicate<NamespacedMount, ParsedStorageKey> isWritableByApi;
+  final BiPredicate<NamespacedMount, ParsedStorageKey> apiSupportsRecord;
 
   private final IoSupplier<ClusterWithSnapshot> clusterReader;
   private @Nullable ClusterWithSnapshot currentCluster;
@@ -48,14 +48,14 @@ public final class PausePlanner {
       RecoveryRequest request,
       SnapshotMounts oldMounts,
       PlanDraft draft,
-      BiPredicate<NamespacedMount, ParsedStorageKey> isWritableByApi,
+      BiPredicate<NamespacedMount, ParsedStorageKey> apiSupportsRecord,
       IoSupplier<ClusterWithSnapshot> clusterReader) {
     this.request = request;
     this.oldMounts = oldMounts;
     this.draft = draft;
-    this.isWritableByApi = isWritableByApi;
+    this.apiSupportsRecord = apiSupportsRecord;
     this.clusterReader = clusterReader;
-    this.idIndexes = new IdIndexes(oldMounts, this::currentMounts);
+    this.idIndexes = new IdIndexes(oldMounts, this::loadCurrentMounts);
   }
 
   public boolean isRecoveredWhole(NamespacedMount mount) {
@@ -70,7 +70,7 @@ public final class PausePlanner {
       throws IOException, InterruptedException {
     String path = mount.fullPathText();
     draft.removeDecisionsBelow(path);
-    List<MountItem> excludedItems = markSeenAndListExcluded(mount);
+    List<MountItem> excludedItems = matchExclusions(mount);
     Set<String> excludedStorageKeys = new HashSet<>();
     excludedItems.forEach(item -> excludedStorageKeys.addAll(item.storageKeys()));
     PauseContent content =
@@ -83,13 +83,13 @@ public final class PausePlanner {
     // Assign even a mount that is refused below, so that the API planner leaves it alone.
     draft.assignToPause(path, content, isDataWritableByApi);
 
-    if (!MountConflicts.namespaceStillExists(mount, oldMounts, currentMounts())) {
+    if (!MountConflicts.namespaceStillExists(mount, oldMounts, loadCurrentMounts())) {
       draft.refuse(path, MergeSkipReason.NAMESPACE_DELETED.note());
       return;
     }
     Difference difference = MountItem.wholeMountDifference(oldMounts, mount, excludedItems);
     List<NamespacedMount> replaced =
-        MountConflicts.find(currentMounts(), mount, /* movedAsideUuids= */ Set.of())
+        MountConflicts.find(loadCurrentMounts(), mount, /* movedAsideUuids= */ Set.of())
             .replaceableMounts();
     // Only an empty mount may be replaced, so the recovered one still counts as missing. Hashing
     // the empty mount's UUID shows if someone recreates it after planning.
@@ -105,22 +105,21 @@ public final class PausePlanner {
         path, difference, /* hasExactPath= */ false, idIndexes.idChangesForMount(mount, replaced));
   }
 
-  private List<MountItem> markSeenAndListExcluded(NamespacedMount mount) throws IOException {
+  private List<MountItem> matchExclusions(NamespacedMount mount) throws IOException {
     Selection selection = request.selection();
     if (!selection.excludesPartOf(mount.fullPathText())) {
       return List.of();
     }
     draft.pathMatches().markFound(selection, mount.fullPathText());
     return MountItem.listIn(oldMounts, mount).stream()
-        .filter(each ->
-            !draft.pathMatches().markSeenAndIsSelected(selection, each.item().path().text()))
+        .filter(each -> !draft.pathMatches().trySelect(selection, each.item().path().text()))
         .toList();
   }
 
   /** Takes over a disabled mount from the API planner, if it had data and its path is free. */
   public void planWholeMountIfDisabled(NamespacedMount mount)
       throws IOException, InterruptedException {
-    SnapshotMounts now = currentMounts();
+    SnapshotMounts now = loadCurrentMounts();
     if (!isRecoveredWhole(mount)
         && now.byUuid(mount.uuid()).isEmpty()
         && MountConflicts.namespaceStillExists(mount, oldMounts, now)
@@ -145,7 +144,7 @@ public final class PausePlanner {
     Map<RequestedPath, NamespacedMount> stillMountedPaths = new LinkedHashMap<>();
     for (Map.Entry<RequestedPath, NamespacedMount> path : paths.entrySet()) {
       NamespacedMount mount = path.getValue();
-      Optional<NamespacedMount> current = currentMounts().byUuid(mount.uuid());
+      Optional<NamespacedMount> current = loadCurrentMounts().byUuid(mount.uuid());
       if (current.isPresent() && current.get().namespace().equals(mount.namespace())) {
         stillMountedPaths.put(path.getKey(), mount);
       }
@@ -166,7 +165,7 @@ public final class PausePlanner {
     return currentCluster != null;
   }
 
-  public SnapshotMounts currentMounts() throws IOException, InterruptedException {
+  public SnapshotMounts loadCurrentMounts() throws IOException, InterruptedException {
     return loadCluster().mounts();
   }
 }

@@ -36,7 +36,7 @@ public final class NodeVersionCheck {
   private static List<JsonObject> readNodes(VaultSession session) throws InterruptedException {
     try {
       return Json.objects(
-          new StatusApi(session).readIfAllowed(VaultOperation.NODES).orElseGet(JsonObject::new),
+          new StatusApi(session).readUnlessRefused(VaultOperation.NODES).orElseGet(JsonObject::new),
           "nodes");
     } catch (VaultException nodesUnreadable) {
       // A restore must not fail for the sake of a warning.

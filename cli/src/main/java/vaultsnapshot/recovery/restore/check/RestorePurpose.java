@@ -5,7 +5,7 @@ import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
 /** Whether a restore is a copy or a move: the user says if the source cluster still runs. */
 public enum RestorePurpose {
   /** The restore makes a copy, which must not disturb the snapshot's cluster. */
-  COPY,
+  TEST_COPY,
   /** The snapshot's cluster no longer runs, so the restore is a move. */
   MOVE,
   /**
@@ -15,6 +15,6 @@ public enum RestorePurpose {
   UNKNOWN;
 
   public SnapshotRewriter.Purpose rewritePurpose() {
-    return this == COPY ? SnapshotRewriter.Purpose.COPY : SnapshotRewriter.Purpose.MOVE;
+    return this == TEST_COPY ? SnapshotRewriter.Purpose.TEST_COPY : SnapshotRewriter.Purpose.MOVE;
   }
 }

@@ -24,12 +24,12 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 final class AccessDescriber {
   private static final String REPLACED = "will be replaced by the snapshot's item of the same name";
 
-  private final SnapshotMounts mounts;
+  private final SnapshotMounts oldMounts;
 
   private final Map<String, IdentityStore> identitiesByMountPrefix = new HashMap<>();
 
-  private AccessDescriber(SnapshotMounts mounts) {
-    this.mounts = mounts;
+  private AccessDescriber(SnapshotMounts oldMounts) {
+    this.oldMounts = oldMounts;
   }
 
   /** Lists recreated items first, and removed ones last. The diff is from snapshot to current. */
@@ -80,7 +80,7 @@ final class AccessDescriber {
     }
     if (change.kind() == Change.Kind.ADDED) {
       // Certificate revocations are the only records that recover selects only by exact path.
-      boolean isRevocation = item.parsedKey().type().isRecoveredOnlyByExactPath();
+      boolean isRevocation = item.parsedKey().type().isRevocation();
       return List.of(isRevocation ? "will no longer be revoked" : "will be removed");
     }
     List<String> descriptions = new ArrayList<>();
@@ -101,7 +101,7 @@ final class AccessDescriber {
     IdentityStore store =
         identitiesByMountPrefix.containsKey(prefix)
             ? identitiesByMountPrefix.get(prefix)
-            : IdentityStore.read(mounts.snapshot(), prefix);
+            : IdentityStore.read(oldMounts.snapshot(), prefix);
     identitiesByMountPrefix.put(prefix, store);
     List<String> descriptions = new ArrayList<>();
     for (Identity identity : item.ids().stream().flatMap(id -> store.get(id).stream()).toList()) {

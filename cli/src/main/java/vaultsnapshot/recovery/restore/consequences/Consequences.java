@@ -30,13 +30,13 @@ public record Consequences(
 
   /** The target's {@code current} data is absent if unavailable, or the clusters are unrelated. */
   public static Consequences of(
-      UnsealedSnapshot snapshot, Optional<UnsealedSnapshot> targetSnapshot, Instant now)
+      UnsealedSnapshot snapshot, Optional<UnsealedSnapshot> current, Instant now)
       throws IOException, InterruptedException {
     ExternallyUsedSecrets secrets = ExternallyUsedSecrets.read(snapshot);
-    SecretIdChanges secretIdChanges = SecretIdChanges.of(snapshot, targetSnapshot, now);
+    SecretIdChanges secretIdChanges = SecretIdChanges.of(snapshot, current, now);
     boolean hasTransitKey =
         secrets.keys().values().stream().anyMatch(key -> key.parsedKey().isTransitKey());
-    if (targetSnapshot.isEmpty()) {
+    if (current.isEmpty()) {
       return new Consequences(
           Optional.empty(),
           List.of(),
@@ -45,13 +45,13 @@ public record Consequences(
           secretIdChanges,
           hasTransitKey);
     }
-    SnapshotDiff diff = SnapshotDiff.between(snapshot, targetSnapshot.get(), DiffScope.EVERYTHING);
+    SnapshotDiff diff = SnapshotDiff.between(snapshot, current.get(), DiffScope.EVERYTHING);
     return new Consequences(
         Optional.of(ItemChanges.of(diff)),
         AccessDescriber.describeEffects(
-            snapshot, targetSnapshot.get(), diff, secretIdChanges.revivedIds()),
-        RevertedCredentials.between(secrets, ExternallyUsedSecrets.read(targetSnapshot.get()), now),
-        LeaseChanges.between(snapshot, targetSnapshot.get(), now),
+            snapshot, current.get(), diff, secretIdChanges.revivedIds()),
+        RevertedCredentials.between(secrets, ExternallyUsedSecrets.read(current.get()), now),
+        LeaseChanges.between(snapshot, current.get(), now),
         secretIdChanges,
         hasTransitKey);
   }

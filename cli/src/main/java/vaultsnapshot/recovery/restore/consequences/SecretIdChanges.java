@@ -50,10 +50,10 @@ public record SecretIdChanges(
     List<SecretId> revivedIds = new ArrayList<>();
     NavigableSet<String> rolesNeedingNewIds = new TreeSet<>(old.rolesWithUseLimit());
     if (current.isPresent()) {
-      Set<String> validKeys = read(current.get(), now).validSecretIdKeys();
+      Set<String> validNow = read(current.get(), now).validSecretIdKeys();
       List<String> prefixes = appRoleStoragePrefixes(snapshot);
-      revivedIds.addAll(SecretId.readAll(snapshot, prefixes, key -> !validKeys.contains(key), now));
-      validKeys.stream()
+      revivedIds.addAll(SecretId.readAll(snapshot, prefixes, key -> !validNow.contains(key), now));
+      validNow.stream()
           .filter(key -> !old.validSecretIdKeys().contains(key))
           .flatMap(key -> old.roleOf(key).stream())
           .forEach(rolesNeedingNewIds::add);

@@ -10,7 +10,7 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
 import vaultsnapshot.recovery.cluster.AutopilotWatch;
 import vaultsnapshot.recovery.cluster.NetworkSpeed;
-import vaultsnapshot.recovery.cluster.Poller;
+import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 
 /**
@@ -41,7 +41,7 @@ public final class AutopilotTickGuard {
 
   private final Optional<Instant> observedTick;
   private final NetworkSpeed networkSpeed;
-  private final Poller poller;
+  private final PollTimer timer;
 
   private record Margins(Duration before, Duration after) {
     Margins widenedBy(Duration latency) {
@@ -50,10 +50,10 @@ public final class AutopilotTickGuard {
   }
 
   private AutopilotTickGuard(
-      Optional<Instant> observedTick, NetworkSpeed networkSpeed, Poller poller) {
+      Optional<Instant> observedTick, NetworkSpeed networkSpeed, PollTimer timer) {
     this.networkSpeed = networkSpeed;
     this.observedTick = observedTick;
-    this.poller = poller;
+    this.timer = timer;
   }
 
   /** Observes a tick. On failure, runs the callback and returns a guard that never waits. */
@@ -62,18 +62,17 @@ public final class AutopilotTickGuard {
       TargetCluster target,
       NetworkSpeed networkSpeed,
       Runnable onFailure,
-      Poller poller)
+      PollTimer timer)
       throws IOException, InterruptedException {
     if (target.isOpenBao()) {
-      return new AutopilotTickGuard(Optional.empty(), networkSpeed, poller);
+      return new AutopilotTickGuard(Optional.empty(), networkSpeed, timer);
     }
     Optional<Instant> observedTick =
-        new AutopilotWatch(ActiveNodeRoute.pinForRestore(cluster, target), poller)
-            .observeTickTime();
+        new AutopilotWatch(ActiveNodeRoute.pinForRestore(cluster, target), timer).observeTickTime();
     if (observedTick.isEmpty()) {
       onFailure.run();
     }
-    return new AutopilotTickGuard(observedTick, networkSpeed, poller);
+    return new AutopilotTickGuard(observedTick, networkSpeed, timer);
   }
 
   /**
@@ -85,7 +84,7 @@ public final class AutopilotTickGuard {
     // for the checks that a pause makes in between.
     Duration delay = delayUntilSafe(WIDE_MARGINS.widenedBy(networkSpeed.timeForRoundTrips(5)));
     if (delay.isPositive()) {
-      poller.sleeper().sleep(delay);
+      timer.sleeper().sleep(delay);
     }
   }
 
@@ -93,10 +92,10 @@ public final class AutopilotTickGuard {
    * Unlike after {@link #awaitSafeMoment}, no request may precede the last bytes. Skips a wait
    * longer than {@code maxWait}, because a shorter one would only bring the stop nearer the tick.
    */
-  public void awaitSafeMomentIfWithin(Duration limit) throws InterruptedException {
+  public void awaitMomentToSendAtOnce(Duration maxWait) throws InterruptedException {
     Duration delay = delayUntilSafe(NARROW_MARGINS.widenedBy(networkSpeed.timeForRoundTrips(2)));
-    if (delay.isPositive() && delay.compareTo(limit) <= 0) {
-      poller.sleeper().sleep(delay);
+    if (delay.isPositive() && delay.compareTo(maxWait) <= 0) {
+      timer.sleeper().sleep(delay);
     }
   }
 
@@ -105,7 +104,7 @@ public final class AutopilotTickGuard {
     if (observedTick.isEmpty()) {
       return Duration.ZERO;
     }
-    Instant stopTime = poller.clock().instant().plus(STOP_DELAY);
+    Instant stopTime = timer.clock().instant().plus(STOP_DELAY);
     long elapsedMillis =
         Duration.between(observedTick.get().minus(margins.before()), stopTime).toMillis();
     Duration unsafeTime = margins.before().plus(margins.after());

@@ -34,7 +34,7 @@ final class NodeUnsealer {
 
   /** Returns whether every trusted node has been found sealed and sent the keys, in any call. */
   boolean unsealNodes(List<byte[]> keys) throws IOException, InterruptedException {
-    boolean areAllUnsealed = true;
+    boolean haveAllGotKeys = true;
     for (URI address : target.addresses()) {
       // Through a tunnel, the active node isn't reachable at the address that it advertises.
       URI node = address.equals(target.advertisedAddress()) ? session.node().address() : address;
@@ -42,10 +42,10 @@ final class NodeUnsealer {
         if (sendKeysIfSealed(node, keys)) {
           unsealedAddresses.add(address);
         }
-        areAllUnsealed &= unsealedAddresses.contains(address);
+        haveAllGotKeys &= unsealedAddresses.contains(address);
       }
     }
-    return areAllUnsealed;
+    return haveAllGotKeys;
   }
 
   private boolean sendKeysIfSealed(URI node, List<byte[]> keys)

@@ -18,7 +18,7 @@ import vaultsnapshot.core.vault.http.UnclearChangeException;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
 import vaultsnapshot.recovery.cluster.NetworkSpeed;
-import vaultsnapshot.recovery.cluster.Poller;
+import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.vault.NodeApi;
 import vaultsnapshot.vault.SessionPinning;
@@ -62,7 +62,7 @@ public final class Restore {
   private final TargetCluster target;
   private final NetworkSpeed networkSpeed;
   private final Consumer<RestoreStage> progress;
-  private final Poller poller;
+  private final PollTimer timer;
   private final NodeUnsealer unsealer;
   private final RestoreErrors errors;
 
@@ -88,19 +88,19 @@ public final class Restore {
       TargetCluster target,
       NetworkSpeed networkSpeed,
       Consumer<RestoreStage> progress,
-      Poller poller) {
+      PollTimer timer) {
     this.callerSession = callerSession;
     this.receiverSession = SessionPinning.unpinned(callerSession);
     this.networkSpeed = networkSpeed;
     this.target = target;
     this.progress = progress;
-    this.poller = poller;
+    this.timer = timer;
     this.unsealer = new NodeUnsealer(receiverSession, target);
     this.errors = new RestoreErrors(target);
     this.activeNode = callerSession.node();
   }
 
-  public VaultSession session() {
+  public VaultSession activeNodeSession() {
     return receiverSession.withNode(activeNode);
   }
 
@@ -126,8 +126,9 @@ public final class Restore {
   }
 
   /**
-   * Sends the snapshot, and waits until the node has applied it or has sealed itself. The
-   * restore has succeeded only once {@link #unsealIfSealed} or {@link #confirmIfSealed} returns.
+   * Sends the snapshot, and waits until the node has applied it or has sealed itself. The restore
+   * has succeeded only once {@link #unsealIfSealed} or {@link #requireRestoredIfNodeSealed}
+   * returns.
    *
    * @param force whether to use {@code snapshot-force}, so that the node accepts a snapshot that
    *     its seal can't decrypt
@@ -135,7 +136,7 @@ public final class Restore {
    *     If it fails, nothing is restored
    * @throws UnclearChangeException if the upload failed, but a node may have restored the snapshot
    */
-  public void apply(
+  public void sendAndWait(
       IoSupplier<InputStream> archiveOpener,
       long sizeBytes,
       boolean force,
@@ -155,22 +156,22 @@ public final class Restore {
       marker.write(uploadSession);
     }
 
-    new RestoreUpload(uploadSession, target, networkSpeed, poller, marker, effect)
+    new RestoreUpload(uploadSession, target, networkSpeed, timer, marker, effect)
         .run(receiverSession, archiveOpener, sizeBytes, force, beforeLastBytes);
 
     progress.accept(RestoreStage.APPLYING);
-    Instant startDeadline = poller.clock().instant().plus(GRACE_PERIOD);
+    Instant startDeadline = timer.clock().instant().plus(GRACE_PERIOD);
     awaitCompletion(waitsForSeal ? this::pollSealed : () -> pollMarkerAndSeal(startDeadline));
   }
 
   /** A deadlocked node looks like a busy one, so the error sends the user to the node's log. */
   private void awaitCompletion(IoSupplier<Boolean> hasFinished)
       throws IOException, InterruptedException {
-    if (poller.pollUntil(USUAL_DURATION, hasFinished)) {
+    if (timer.pollUntil(USUAL_DURATION, hasFinished)) {
       return;
     }
     progress.accept(RestoreStage.STILL_APPLYING);
-    if (!poller.pollUntil(COMPLETION_TIMEOUT.minus(USUAL_DURATION), hasFinished)) {
+    if (!timer.pollUntil(COMPLETION_TIMEOUT.minus(USUAL_DURATION), hasFinished)) {
       effect.set(RestoreEffect.UNCLEAR);
       throw errors.applyTimeoutError(COMPLETION_TIMEOUT);
     }
@@ -189,7 +190,7 @@ public final class Restore {
    */
   private boolean pollMarkerAndSeal(Instant startDeadline)
       throws IOException, InterruptedException {
-    boolean isOverdue = poller.clock().instant().isAfter(startDeadline);
+    boolean isOverdue = timer.clock().instant().isAfter(startDeadline);
     try {
       boolean isMarkerGone =
           !isSealed(receiverSession.node().address()) && !marker.existsOn(shortTimeoutSession());
@@ -260,7 +261,7 @@ public final class Restore {
         // That is normal while a node applies the snapshot.
         throw failure;
       }
-      Instant now = poller.clock().instant();
+      Instant now = timer.clock().instant();
       refusingSince = refusingSince.or(() -> Optional.of(now));
       if (now.isBefore(refusingSince.orElseThrow().plus(GRACE_PERIOD))) {
         throw failure;
@@ -287,10 +288,10 @@ public final class Restore {
    */
   public void unsealIfSealed(List<byte[]> keys) throws IOException, InterruptedException {
     if (!nodeSealedItself || !target.seal().isShamir() || keys.isEmpty()) {
-      confirmIfSealed();
+      requireRestoredIfNodeSealed();
       return;
     }
-    poller.pollUntil(SEALING_TIMEOUT, () -> unsealer.unsealNodes(keys));
+    timer.pollUntil(SEALING_TIMEOUT, () -> unsealer.unsealNodes(keys));
     IoSupplier<Boolean> hasNewData =
         () -> {
           // Keep unsealing while waiting: a busy standby seals itself late, and without it there
@@ -298,7 +299,7 @@ public final class Restore {
           unsealer.unsealNodes(keys);
           return pollRestoredOrFail();
         };
-    if (!poller.pollUntil(ELECTION_TIMEOUT, hasNewData)) {
+    if (!timer.pollUntil(ELECTION_TIMEOUT, hasNewData)) {
       throw errors.noActiveNodeError();
     }
   }
@@ -308,13 +309,13 @@ public final class Restore {
    * snapshot's data. A sealed node doesn't show whether the restore worked: it seals itself if its
    * disk is full, and also if it has the restored data but can't open an audit device.
    */
-  public void confirmIfSealed() throws IOException, InterruptedException {
+  public void requireRestoredIfNodeSealed() throws IOException, InterruptedException {
     if (!nodeSealedItself) {
       return;
     }
     effect.set(RestoreEffect.UNCLEAR);
     if (!target.standbyAddresses().isEmpty()
-        && poller.pollUntil(ELECTION_TIMEOUT, this::pollRestoredOrFail)) {
+        && timer.pollUntil(ELECTION_TIMEOUT, this::pollRestoredOrFail)) {
       return;
     }
     throw errors.nodeSealedError();

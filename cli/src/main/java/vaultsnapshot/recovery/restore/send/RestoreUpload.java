@@ -17,7 +17,7 @@ import vaultsnapshot.core.vault.http.UnclearChangeException;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultException.Outcome;
 import vaultsnapshot.recovery.cluster.NetworkSpeed;
-import vaultsnapshot.recovery.cluster.Poller;
+import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.vault.RaftApi;
 import vaultsnapshot.vault.SessionPinning;
@@ -39,7 +39,7 @@ final class RestoreUpload {
   private final VaultSession uploadSession;
   private final TargetCluster target;
   private final NetworkSpeed networkSpeed;
-  private final Poller poller;
+  private final PollTimer timer;
   private final OldDataMarker marker;
 
   /** Also set by the HTTP client's thread, which reads the snapshot. */
@@ -52,13 +52,13 @@ final class RestoreUpload {
       VaultSession uploadSession,
       TargetCluster target,
       NetworkSpeed networkSpeed,
-      Poller poller,
+      PollTimer timer,
       OldDataMarker marker,
       AtomicReference<RestoreEffect> effect) {
     this.uploadSession = uploadSession;
     this.target = target;
     this.networkSpeed = networkSpeed;
-    this.poller = poller;
+    this.timer = timer;
     this.marker = marker;
     this.effect = effect;
   }
@@ -69,7 +69,7 @@ final class RestoreUpload {
    * marker, because another node may be active by then.
    */
   void run(
-      VaultSession unpinned,
+      VaultSession unpinnedSession,
       IoSupplier<InputStream> snapshot,
       long sizeBytes,
       boolean force,
@@ -79,7 +79,7 @@ final class RestoreUpload {
       sendToActiveNode(snapshot, sizeBytes, force, beforeLastBytes);
     } catch (IOException failure) {
       if (isRefusalUnconfirmed) {
-        confirmRefusal(unpinned, failure);
+        confirmRefusal(unpinnedSession, failure);
       }
       throw failure;
     }
@@ -93,7 +93,7 @@ final class RestoreUpload {
       IoSupplier<InputStream> snapshot, long sizeBytes, boolean force, IoRunnable beforeLastBytes)
       throws IOException, InterruptedException {
     for (int attempt = 1; effect.get() != RestoreEffect.ACCEPTED; attempt++) {
-      Instant start = poller.clock().instant();
+      Instant start = timer.clock().instant();
       try (InputStream archive = snapshot.get()) {
         sendOnce(archive, sizeBytes, force, beforeLastBytes);
       } catch (VaultException failure) {
@@ -124,7 +124,8 @@ final class RestoreUpload {
           }
         };
     // Tracking must be outermost, so that an end that is still held back doesn't count as sent.
-    InputStream archive = trackEnd(holdBackEnd(snapshot, sizeBytes, trackedCheck), sizeBytes);
+    InputStream archive =
+        markUnclearAtEnd(holdBackEnd(snapshot, sizeBytes, trackedCheck), sizeBytes);
 
     try {
       if (marker.isWritten()) {
@@ -150,14 +151,14 @@ final class RestoreUpload {
   }
 
   private InputStream holdBackEnd(InputStream snapshot, long sizeBytes, IoRunnable check) {
-    Instant start = poller.clock().instant();
+    Instant start = timer.clock().instant();
     IoRunnable awaitDelivery =
-        () -> poller.sleeper().sleep(networkSpeed.bufferDrainTime(elapsedSince(start)));
+        () -> timer.sleeper().sleep(networkSpeed.bufferDrainTime(elapsedSince(start)));
     // The probes notice that a standby has closed the connection, before the end is sent.
     InputStream archive =
         mayReachStandby()
             ? StandbyRejection.withConnectionProbes(
-                snapshot, sizeBytes, awaitDelivery, poller.sleeper())
+                snapshot, sizeBytes, awaitDelivery, timer.sleeper())
             : snapshot;
     return new DelayedEndStream(
         archive,
@@ -170,7 +171,7 @@ final class RestoreUpload {
         });
   }
 
-  private InputStream trackEnd(InputStream archive, long sizeBytes) {
+  private InputStream markUnclearAtEnd(InputStream archive, long sizeBytes) {
     return new ProgressInputStream(
         archive,
         sentBytes -> {
@@ -195,15 +196,15 @@ final class RestoreUpload {
    * @throws UnclearChangeException in place of an error from Vault that the marker doesn't confirm.
    *     The caller throws any other error as it is
    */
-  private void confirmRefusal(VaultSession unpinned, IOException refusal)
+  private void confirmRefusal(VaultSession unpinnedSession, IOException refusal)
       throws IOException, InterruptedException {
     // The poll retries after a VaultException, and ends with the first read that succeeds.
     AtomicBoolean hasMarker = new AtomicBoolean();
     boolean wasMarkerRead =
-        poller.pollUntil(
+        timer.pollUntil(
             CONFIRMATION_TIMEOUT,
             () -> {
-              VaultSession session = unpinned.withTimeout(MARKER_READ_TIMEOUT);
+              VaultSession session = unpinnedSession.withTimeout(MARKER_READ_TIMEOUT);
               ActiveNode activeNode = session.client().findActiveNode(target.addresses());
               hasMarker.set(marker.existsOn(session.withNode(activeNode)));
               return true;
@@ -245,6 +246,6 @@ final class RestoreUpload {
   }
 
   private Duration elapsedSince(Instant start) {
-    return Duration.between(start, poller.clock().instant());
+    return Duration.between(start, timer.clock().instant());
   }
 }

@@ -15,8 +15,8 @@ import vaultsnapshot.recovery.snapshot.FilteredArchive;
 import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
-import vaultsnapshot.recovery.snapshot.damage.DamagedRecord.ReadEffect;
-import vaultsnapshot.recovery.snapshot.damage.DamagedRecord.Risk;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecord.CommandEffect;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecord.ServerRisk;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
@@ -64,8 +64,8 @@ final class DamageClassifier {
         /* mountPath= */ "",
         path,
         /* detail= */ "",
-        Risk.MAY_SEAL_CLUSTER,
-        ReadEffect.COMMAND_FAILS);
+        ServerRisk.MAY_SEAL_CLUSTER,
+        CommandEffect.COMMAND_FAILS);
   }
 
   private List<DamagedRecord> classifyAll() throws IOException {
@@ -96,24 +96,24 @@ final class DamageClassifier {
     String mount = record.mountPath();
     switch (record.type().format()) {
       case JSON, SETTINGS, KV_V1_SECRET, APP_ROLE, OIDC_KEY, UNKNOWN ->
-          put(record, record.path(), "", ReadEffect.ITEM_UNREADABLE);
+          put(record, record.path(), "", CommandEffect.ITEM_UNREADABLE);
       case SECONDARY_RECORD ->
-          put(record, record.path(), record.relativeKey(), ReadEffect.ITEM_UNREADABLE);
+          put(record, record.path(), record.relativeKey(), CommandEffect.ITEM_UNREADABLE);
       case JSON_BY_ID, SALT_OR_KEY, KV_SETTINGS, IDENTITIES ->
-          put(record, mount, record.relativeKey(), ReadEffect.ITEM_UNREADABLE);
+          put(record, mount, record.relativeKey(), CommandEffect.ITEM_UNREADABLE);
       case MFA_METHOD, MFA_ENFORCEMENT ->
           put(
               record,
               record.namespace() + "identity/mfa/",
               record.relativeKey(),
-              ReadEffect.ITEM_UNREADABLE);
-      case KV_METADATA -> put(record, mount, "a secret's metadata", ReadEffect.ITEM_UNREADABLE);
-      case KV_VERSION -> put(record, mount, "a version of a secret", ReadEffect.NOT_NEEDED);
+              CommandEffect.ITEM_UNREADABLE);
+      case KV_METADATA -> put(record, mount, "a secret's metadata", CommandEffect.ITEM_UNREADABLE);
+      case KV_VERSION -> put(record, mount, "a version of a secret", CommandEffect.NONE);
       case ROLE_ID, SECRET_ID, SECRET_ID_ACCESSOR ->
-          put(record, mount + "role/", "a role ID or secret ID", ReadEffect.ITEM_UNREADABLE);
+          put(record, mount + "role/", "a role ID or secret ID", CommandEffect.ITEM_UNREADABLE);
       case ROUTINE -> classifyRoutineRecord(record);
       case MOUNTS, TUNING, AUDIT_DEVICES, NAMESPACE, AUTOPILOT, SEAL, CORE, UNDECRYPTABLE ->
-          put(record, "sys/raw/" + record.storageKey(), "", ReadEffect.COMMAND_FAILS);
+          put(record, "sys/raw/" + record.storageKey(), "", CommandEffect.COMMAND_FAILS);
     }
   }
 
@@ -121,17 +121,17 @@ final class DamageClassifier {
   private void classifyRoutineRecord(ParsedStorageKey record) {
     if (matchesUnderSys(record, LEASE_PREFIX + ".+")) {
       String leaseId = record.relativeKey().substring(LEASE_PREFIX.length());
-      put(record, record.namespace() + leaseId, "lease", ReadEffect.NOT_NEEDED);
+      put(record, record.namespace() + leaseId, "lease", CommandEffect.NONE);
     } else if (matchesUnderSys(record, "token/(id|accessor)/.+")) {
       String detail = record.isToken() ? "token" : "token accessor";
-      put(record, record.mountPath() + record.relativeKey(), detail, ReadEffect.NOT_NEEDED);
+      put(record, record.mountPath() + record.relativeKey(), detail, CommandEffect.NONE);
     } else {
       // A routine record's template is its category. The storage keys of lockouts and cubbyholes
       // contain credentials, so don't show them.
       String category = record.type().pathTemplate();
       boolean isSensitive = Set.of("lockouts", "cubbyholes").contains(category);
       String detail = isSensitive ? category : record.relativeKey();
-      put(record, record.mountPath(), detail, ReadEffect.COMMAND_FAILS);
+      put(record, record.mountPath(), detail, CommandEffect.COMMAND_FAILS);
     }
   }
 
@@ -142,7 +142,7 @@ final class DamageClassifier {
       if (pathCipher.isPresent() && record.storageKey().startsWith(kv.secretsPrefix())) {
         Optional<String> name = pathCipher.get().decryptPath(record.storageKey());
         if (name.isPresent()) {
-          put(record, record.mountPath() + name.get(), "metadata", ReadEffect.ITEM_UNREADABLE);
+          put(record, record.mountPath() + name.get(), "metadata", CommandEffect.ITEM_UNREADABLE);
         }
       }
     }
@@ -161,7 +161,7 @@ final class DamageClassifier {
             if (damagedKeys.contains(key)) {
               ParsedStorageKey record = keyParser.parse(key);
               boolean isCurrent = version == metadata.currentVersion();
-              ReadEffect effect = isCurrent ? ReadEffect.ITEM_UNREADABLE : ReadEffect.NOT_NEEDED;
+              CommandEffect effect = isCurrent ? CommandEffect.ITEM_UNREADABLE : CommandEffect.NONE;
               put(record, record.mountPath() + metadata.name(), "version " + version, effect);
             }
           }
@@ -184,24 +184,24 @@ final class DamageClassifier {
     for (ParsedStorageKey record : records) {
       String role = rolesBySecretIdPrefix.get(record.secretIdPrefix());
       if (role != null) {
-        put(record, role, "secret ID", ReadEffect.ITEM_UNREADABLE);
+        put(record, role, "secret ID", CommandEffect.ITEM_UNREADABLE);
       } else if (record.type().format() == RecordFormat.ROLE_ID && rolesWithoutRoleId.size() == 1) {
         // The storage key of a role ID is a hash, so its role is only known by elimination.
-        put(record, rolesWithoutRoleId.getFirst(), "role ID", ReadEffect.ITEM_UNREADABLE);
+        put(record, rolesWithoutRoleId.getFirst(), "role ID", CommandEffect.ITEM_UNREADABLE);
       }
     }
   }
 
-  private void put(ParsedStorageKey record, String path, String detail, ReadEffect readEffect) {
+  private void put(ParsedStorageKey record, String path, String detail, CommandEffect effect) {
     damagedRecordsByKey.put(
         record.storageKey(),
         new DamagedRecord(
-            record.storageKey(), record.mountPath(), path, detail, riskOf(record), readEffect));
+            record.storageKey(), record.mountPath(), path, detail, riskOf(record), effect));
   }
 
-  private static Risk riskOf(ParsedStorageKey record) {
+  private static ServerRisk riskOf(ParsedStorageKey record) {
     if (matchesUnderSys(record, LEASE_PREFIX + ".+")) {
-      return Risk.LEASE_SEALS_CLUSTER;
+      return ServerRisk.LEASE_SEALS_CLUSTER;
     }
     boolean affectsOnlyItself =
         switch (record.type().format()) {
@@ -222,7 +222,7 @@ final class DamageClassifier {
           case ROUTINE -> matchesUnderSys(record, "token/(id|accessor)/.+");
           default -> record.isTransitArchive();
         };
-    return affectsOnlyItself ? Risk.ITEM_ONLY : Risk.MAY_SEAL_CLUSTER;
+    return affectsOnlyItself ? ServerRisk.ITEM_ONLY : ServerRisk.MAY_SEAL_CLUSTER;
   }
 
   private static boolean matchesUnderSys(ParsedStorageKey record, String pattern) {

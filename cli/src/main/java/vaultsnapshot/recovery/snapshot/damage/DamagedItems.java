@@ -31,7 +31,7 @@ public final class DamagedItems {
 
   public DamagedItems(UnsealedSnapshot firstSnapshot, List<DamagedRecords> damageOfOthers)
       throws IOException {
-    add(firstSnapshot, DamagedRecords.hiddenIn(firstSnapshot));
+    add(firstSnapshot, DamagedRecords.knownIn(firstSnapshot));
     for (DamagedRecords damage : damageOfOthers) {
       add(firstSnapshot, damage);
     }
@@ -43,7 +43,7 @@ public final class DamagedItems {
     }
     StorageKeyParser keyParser = new StorageKeyParser(firstSnapshot);
     for (DamagedRecord record : damage.records()) {
-      if (record.readEffect() == DamagedRecord.ReadEffect.ITEM_UNREADABLE) {
+      if (record.commandEffect() == DamagedRecord.CommandEffect.ITEM_UNREADABLE) {
         String path = record.pathIn(keyParser);
         items.add(new DamagedItem(path, damage.isInCluster()));
         paths.add(path);

@@ -20,11 +20,11 @@ public record DamagedRecord(
     String mountPath,
     String path,
     String detail,
-    Risk risk,
-    ReadEffect readEffect) {
+    ServerRisk risk,
+    CommandEffect commandEffect) {
 
   /** How the damaged record affects a server that starts with it. */
-  public enum Risk {
+  public enum ServerRisk {
     ITEM_ONLY,
     /** A damaged lease seals the cluster, but a restore can drop it without granting access. */
     LEASE_SEALS_CLUSTER,
@@ -33,11 +33,11 @@ public record DamagedRecord(
   }
 
   /** How the damaged record affects a command that compares items. */
-  public enum ReadEffect {
+  public enum CommandEffect {
     /** The items at the record's path can't be compared. */
     ITEM_UNREADABLE,
     /** Comparisons don't need the record: a token, a lease, or an old version of a KV secret. */
-    NOT_NEEDED,
+    NONE,
     /** Unlike the others, the record isn't hidden from commands, so one that reads it fails. */
     COMMAND_FAILS
   }
@@ -51,7 +51,7 @@ public record DamagedRecord(
   }
 
   public boolean isLease() {
-    return risk == Risk.LEASE_SEALS_CLUSTER;
+    return risk == ServerRisk.LEASE_SEALS_CLUSTER;
   }
 
   public String displayName() {

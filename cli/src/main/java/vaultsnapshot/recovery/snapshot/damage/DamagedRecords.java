@@ -45,7 +45,7 @@ public record DamagedRecords(List<DamagedRecord> records, boolean isInCluster) {
 
   /**
    * Saves time by skipping the records that are identical in {@code scanned}, if that is undamaged.
-   * Pass a result of {@link #viewWithoutDamage}: any other snapshot is taken to be undamaged.
+   * Pass a result of {@link #filteredView}: any other snapshot is taken to be undamaged.
    */
   public static DamagedRecords findInSnapshot(UnsealedSnapshot snapshot, UnsealedSnapshot scanned)
       throws IOException {
@@ -69,37 +69,37 @@ public record DamagedRecords(List<DamagedRecord> records, boolean isInCluster) {
 
   private static boolean isIntact(UnsealedSnapshot scanned) {
     // Without the newest encryption key, the check has decrypted nothing.
-    return scanned.hasCompleteKeyring() && hiddenIn(scanned).isEmpty();
+    return scanned.hasCompleteKeyring() && knownIn(scanned).isEmpty();
   }
 
   /**
    * Returns a view of the snapshot that hides the damaged records which commands can do without.
    * The view shares the snapshot's keyring, so closing either closes both.
    */
-  public UnsealedSnapshot viewWithoutDamage(UnsealedSnapshot snapshot) {
+  public UnsealedSnapshot filteredView(UnsealedSnapshot snapshot) {
     if (isEmpty()) {
       return snapshot;
     }
     Set<String> keys =
         records.stream()
-            .filter(record -> record.readEffect() != DamagedRecord.ReadEffect.COMMAND_FAILS)
+            .filter(record -> record.commandEffect() != DamagedRecord.CommandEffect.COMMAND_FAILS)
             .map(DamagedRecord::storageKey)
             .collect(Collectors.toSet());
     return snapshot.withArchive(
         new View(new FilteredArchive(snapshot.archive(), keys::contains), this));
   }
 
-  /** Returns all damage of a result of {@link #viewWithoutDamage}, and none for other snapshots. */
-  public static DamagedRecords hiddenIn(UnsealedSnapshot snapshot) {
+  /** Returns all damage of a result of {@link #filteredView}, and none for other snapshots. */
+  public static DamagedRecords knownIn(UnsealedSnapshot snapshot) {
     return snapshot.archive() instanceof View view
         ? view.damage()
         : new DamagedRecords(List.of(), /* isInCluster= */ false);
   }
 
-  /** Reverses {@link #viewWithoutDamage}, and returns any other snapshot as it is. */
-  public static UnsealedSnapshot viewWithDamage(UnsealedSnapshot snapshot) {
+  /** Reverses {@link #filteredView}, and returns any other snapshot as it is. */
+  public static UnsealedSnapshot unfilteredView(UnsealedSnapshot snapshot) {
     return snapshot.archive() instanceof View view
-        ? snapshot.withArchive(view.filteredArchive().unfilteredArchive())
+        ? snapshot.withArchive(view.filteredArchive().delegate())
         : snapshot;
   }
 
@@ -109,7 +109,7 @@ public record DamagedRecords(List<DamagedRecord> records, boolean isInCluster) {
 
   public List<DamagedRecord> unsealRisks() {
     return records.stream()
-        .filter(record -> record.risk() != DamagedRecord.Risk.ITEM_ONLY)
+        .filter(record -> record.risk() != DamagedRecord.ServerRisk.ITEM_ONLY)
         .toList();
   }
 }

@@ -33,7 +33,7 @@ public final class ConfigFileDeclarations {
   }
 
   /** A snapshot without its conflicting records. The archive is empty if nothing was removed. */
-  public record ConflictRemoval(Optional<RewrittenArchive> archive, RewriteReport report) {}
+  public record Adaptation(Optional<RewrittenArchive> archive, RewriteReport report) {}
 
   /** Returns what the server's configuration file declared when the snapshot was taken. */
   public static ConfigFileDeclarations readFrom(UnsealedSnapshot snapshot) throws IOException {
@@ -86,7 +86,7 @@ public final class ConfigFileDeclarations {
    * @param recoveryKeySource a fresh snapshot of the cluster, if it is to keep its {@link
    *     RecoveryKeys}
    */
-  public ConflictRemoval adaptSnapshot(
+  public Adaptation adaptSnapshot(
       UnsealedSnapshot snapshot, Optional<UnsealedSnapshot> recoveryKeySource) throws IOException {
     EntryEdits edits = new EntryEdits(snapshot);
     RewriteReport report = new RewriteReport();
@@ -95,7 +95,7 @@ public final class ConfigFileDeclarations {
     if (recoveryKeySource.isPresent()) {
       RecoveryKeys.copyFromCluster(recoveryKeySource.get(), snapshot, edits, report);
     }
-    return new ConflictRemoval(
+    return new Adaptation(
         edits.isEmpty()
             ? Optional.empty()
             : Optional.of(new RewrittenArchive(snapshot, /* target= */ snapshot, edits)),

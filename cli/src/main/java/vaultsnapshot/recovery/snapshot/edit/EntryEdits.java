@@ -47,7 +47,7 @@ final class EntryEdits implements RewrittenArchive.EntryWriter {
   EntryEdits(UnsealedSnapshot snapshot, Optional<Keyring> newKeyring) {
     this.newKeyring = newKeyring;
     // Keep damaged records: dropping a damaged policy, for example, would also drop its deny rules.
-    this.snapshot = DamagedRecords.viewWithDamage(snapshot);
+    this.snapshot = DamagedRecords.unfilteredView(snapshot);
   }
 
   void deleteTokens(DroppedTokens tokens) {
@@ -75,7 +75,7 @@ final class EntryEdits implements RewrittenArchive.EntryWriter {
   void putAsStored(String key, Optional<byte[]> value) {
     deleteKeyOrPrefix(key);
     if (value.isPresent()) {
-      replacePrefix(key, out -> RewrittenArchive.writeEntry(out, key, value.get()));
+      replaceKeyOrPrefix(key, out -> RewrittenArchive.writeEntry(out, key, value.get()));
       addedValueSize.put(key, value.get().length);
     }
   }
@@ -85,9 +85,9 @@ final class EntryEdits implements RewrittenArchive.EntryWriter {
   }
 
   /** Replaces a key, or everything under a prefix, with entries that may not fit in memory. */
-  void replacePrefix(String prefix, RewrittenArchive.EntryWriter entries) {
-    deleteKeyOrPrefix(prefix);
-    addedWriters.put(prefix.getBytes(StandardCharsets.UTF_8), entries);
+  void replaceKeyOrPrefix(String keyOrPrefix, RewrittenArchive.EntryWriter entries) {
+    deleteKeyOrPrefix(keyOrPrefix);
+    addedWriters.put(keyOrPrefix.getBytes(StandardCharsets.UTF_8), entries);
   }
 
   /** Adds or replaces an entry, encrypted with the result's keyring. */

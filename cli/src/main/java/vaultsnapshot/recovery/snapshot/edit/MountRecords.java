@@ -27,7 +27,7 @@ final class MountRecords {
   private final Keyring clusterKeyring;
   private final List<String> prefixes;
   private final Set<String> leftOutKeys;
-  private final Map<String, byte[]> valuesToRotate;
+  private final Map<String, byte[]> replacements;
 
   /** Copies the re-encrypted records from a temporary file, by their mount's storage prefix. */
   private final Map<String, RewrittenArchive.EntryWriter> reencrypted = new HashMap<>();
@@ -38,7 +38,7 @@ final class MountRecords {
   /**
    * Reads the records once, to get their hash, and their size, which re-encryption doesn't change.
    *
-   * @param valuesToRotate the encrypted values that replace those of static roles and library
+   * @param replacements the encrypted values that replace those of static roles and library
    *     check-outs, by storage key. They mark the passwords as needing a rotation
    */
   MountRecords(
@@ -46,13 +46,13 @@ final class MountRecords {
       Keyring clusterKeyring,
       List<String> prefixes,
       Set<String> leftOutKeys,
-      Map<String, byte[]> valuesToRotate)
+      Map<String, byte[]> replacements)
       throws IOException {
     this.older = older;
     this.clusterKeyring = clusterKeyring;
     this.prefixes = EntryReader.inArchiveOrder(prefixes);
     this.leftOutKeys = leftOutKeys;
-    this.valuesToRotate = valuesToRotate;
+    this.replacements = replacements;
     RewrittenArchive.CountingOutputStream counter = new RewrittenArchive.CountingOutputStream();
     MessageDigest digest = Sha256.newDigest();
     OutputStream out = new DigestOutputStream(counter, digest);
@@ -94,11 +94,11 @@ final class MountRecords {
     hash = digest.digest();
   }
 
-  private byte[] entryReadableByCluster(EntryReader record) {
+  private byte[] entryReadableByCluster(EntryReader reader) {
     // Don't go by the term: in a copy, or after a rollback, one term has two different keys.
-    return clusterKeyring.canDecrypt(record)
-        ? record.serializedEntry()
-        : clusterKeyring.reencrypt(record, older.keyring());
+    return clusterKeyring.canDecrypt(reader)
+        ? reader.serializedEntry()
+        : clusterKeyring.reencrypt(reader, older.keyring());
   }
 
   void writeTo(String prefix, OutputStream out) throws IOException {
@@ -117,7 +117,7 @@ final class MountRecords {
       throws IOException {
     while (reader.nextWithPrefix(prefix)) {
       if (!leftOutKeys.contains(reader.key())) {
-        byte[] value = valuesToRotate.get(reader.key());
+        byte[] value = replacements.get(reader.key());
         if (value == null) {
           RewrittenArchive.writeEntry(to, serializer.apply(reader));
         } else {

@@ -72,7 +72,7 @@ final class ProductConversion {
 
   /** Converts one storage entry of a mount. Entries must be passed in key order. */
   void convert(MountStorageEntry entry) throws IOException {
-    reportUnsupportedOptions(entry);
+    reportUnsupportedInEntry(entry);
     if (entry.hasTypeAndPrefix("transit", "policy/")) {
       convertTransitKey(entry);
     } else if (entry.hasTypeAndPrefix("system", "policy/")) {
@@ -122,7 +122,7 @@ final class ProductConversion {
         ProductDifferences.MOUNT, Json.objectOrEmpty(mount.json(), "config"), path);
   }
 
-  private void reportUnsupportedOptions(MountStorageEntry entry) throws IOException {
+  private void reportUnsupportedInEntry(MountStorageEntry entry) throws IOException {
     boolean isKv2 = entry.mount().typeLabel().equals(Mount.KV_V2);
     if (isKv2
         && !targetVersion.isOpenBao()

@@ -45,6 +45,6 @@ final class RecoveryKeys {
     byte[] encryptedKey = snapshot.rawCoreEntries().get(SealFingerprint.RECOVERY_KEY_PATH);
     return encryptedKey == null
         ? Optional.empty()
-        : snapshot.sealKeys().decryptTrustedBlob(new SealedBlob(encryptedKey));
+        : snapshot.sealKeys().decryptWithKeyNamedInBlob(new SealedBlob(encryptedKey));
   }
 }

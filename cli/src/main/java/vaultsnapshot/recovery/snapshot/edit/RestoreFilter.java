@@ -164,8 +164,8 @@ record RestoreFilter(
     Map<String, KeptMount> kept = new HashMap<>();
     for (Mount mount : mounts) {
       // A server of the same product can run the source's internal mounts, such as sys/.
-      boolean isPartOfTarget = scope.isSameProduct() && !mount.isUserMountedOrToken();
-      if (isPartOfTarget || canRun(mount)) {
+      boolean isBuiltIntoTarget = scope.isSameProduct() && !mount.isUserMountedOrToken();
+      if (isBuiltIntoTarget || canRun(mount)) {
         kept.put(prefix + mount.storagePrefix(), new KeptMount(scope.path(), mount));
         reportRequirements(mount, scope.path() + mount.path());
       } else {
@@ -186,7 +186,7 @@ record RestoreFilter(
       return;
     }
     boolean isConnectedEngine = !kept.isAuthMethod() && !kept.hasNoExternalDependency();
-    if (purpose == Purpose.COPY && isConnectedEngine) {
+    if (purpose == Purpose.TEST_COPY && isConnectedEngine) {
       report.addManualStep(
           "These secrets engines still connect to the source cluster's databases or other external systems. Change their connection settings before you use them",
           path);

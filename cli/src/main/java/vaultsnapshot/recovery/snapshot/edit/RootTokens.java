@@ -60,7 +60,7 @@ public final class RootTokens {
    * For a test copy: keeps the root tokens that only the target has, and the operator's. A token's
    * record contains the token, so the copy would reveal any token that also works in the source.
    */
-  static KeptTokens keepUnshared(
+  static KeptTokens keepNotInSource(
       UnsealedSnapshot source,
       UnsealedSnapshot target,
       Optional<String> operatorAccessor,

@@ -45,17 +45,18 @@ final class RotatedRecords {
       throws IOException {
     if (typeAndKey.matches("transit/(policy|archive)/[^/]+")) {
       return isKeyRotation(
-          parseNonZero(typeAndKey, clusterContent), parseNonZero(typeAndKey, newerContent));
+          parseWithoutZeroValues(typeAndKey, clusterContent),
+          parseWithoutZeroValues(typeAndKey, newerContent));
     }
     if (typeAndKey.matches("database/(config|static-role)/[^/]+")) {
       return Json.equalsExactly(
-          blankRotatedFields(parseNonZero(typeAndKey, clusterContent)),
-          blankRotatedFields(parseNonZero(typeAndKey, newerContent)));
+          blankRotatedFields(parseWithoutZeroValues(typeAndKey, clusterContent)),
+          blankRotatedFields(parseWithoutZeroValues(typeAndKey, newerContent)));
     }
     return false;
   }
 
-  private static JsonObject parseNonZero(String key, byte[] content) throws IOException {
+  private static JsonObject parseWithoutZeroValues(String key, byte[] content) throws IOException {
     return UpgradeRules.withoutZeroValues(StoredJson.parse(key, content)).getAsJsonObject();
   }
 

@@ -20,15 +20,15 @@ public final class SourceTrustCheck {
    * Fails unless the running cluster can trust the older snapshot's entries under these storage
    * prefixes, and is the same product in the same or a newer version, so that it can read roles.
    */
-  public static void requireTrusted(
+  public static void requireTrustedAndCompatible(
       UnsealedSnapshot current, UnsealedSnapshot older, List<String> recoveredPrefixes)
       throws IOException {
-    requireFromRunningCluster(current, older, recoveredPrefixes);
+    requireTrustedSource(current, older, recoveredPrefixes);
     VersionGuard.between(older, current).requireCompatibleRoles();
   }
 
   /** A snapshot that isn't authentic (proven unaltered) can still be trusted for some records. */
-  static Provenance requireFromRunningCluster(
+  static Provenance requireTrustedSource(
       UnsealedSnapshot current, UnsealedSnapshot older, List<String> recoveredPrefixes)
       throws IOException {
     Provenance provenance = Provenance.of(older, current);

@@ -87,7 +87,7 @@ final class AuthMethodRows {
                 json("config", "$0").withCredentials("credentials"),
                 jsonWithTokenSettings("role/.+", "$0")
                     .withCredentials("role_id")
-                    .withDetector(RecreationDetector.ifFieldChanges("role_id")))),
+                    .withRecreationDetector(RecreationDetector.ifFieldChanges("role_id")))),
         entry("auth/cf", cloudFoundry()),
         entry("auth/pcf", cloudFoundry()),
         entry("auth/oci", List.of(json("config", "$0"), jsonWithTokenSettings("role/.+", "$0"))));
@@ -103,7 +103,7 @@ final class AuthMethodRows {
             .notComparing("secret_id_prefix")
             // Unlike the role ID, hmac_key can't be set through the API, so a new value means a
             // recreated role.
-            .withDetector(RecreationDetector.ifFieldChanges("hmac_key")),
+            .withRecreationDetector(RecreationDetector.ifFieldChanges("hmac_key")),
         // The role's name, which completes the path, is in the record's content.
         row(RecordFormat.ROLE_ID, "role_id/.+", "role/"),
         row(RecordFormat.SECRET_ID, "secret_id(_local)?/[^/]+/[^/]+", "$0"),
@@ -142,7 +142,7 @@ final class AuthMethodRows {
         jsonWithTokenSettings("role/.+", "$0")
             .showing("auth_type bound_iam_principal_arn_list")
             .withCredentials("role_id hmac_key")
-            .withDetector(RecreationDetector.ifFieldChanges("role_id")),
+            .withRecreationDetector(RecreationDetector.ifFieldChanges("role_id")),
         json("config/client", "$0")
             .withCredentialFor("access_key secret_key", "endpoint iam_endpoint sts_endpoint"),
         json("config/(certificate|sts)/.+", "$0"),

@@ -59,7 +59,7 @@ final class EngineRows {
                 json("key/(.+)", "keys/$1")
                     .showing("period digits skew")
                     .withCredentials("key")
-                    .withDetector(RecreationDetector.ifFieldChanges("key"))
+                    .withRecreationDetector(RecreationDetector.ifFieldChanges("key"))
                     .withKeyMaterial())),
         entry("database", database()),
         entry("ldap", ldap()),
@@ -141,7 +141,7 @@ final class EngineRows {
             .showing("version oldest_version deleted_versions destroyed_versions")
             .showing("max_versions cas_required delete_version_after")
             .notComparing("stored_versions")
-            .withDetector(RecreationDetector.ifFieldChanges("created_time")),
+            .withRecreationDetector(RecreationDetector.ifFieldChanges("created_time")),
         row(RecordFormat.KV_VERSION, "[^/]+/versions/.+", "$0"),
         row(RecordFormat.KV_SETTINGS, "[^/]+/config", "config")
             .showing("max_versions cas_required delete_version_after")
@@ -162,7 +162,7 @@ final class EngineRows {
             .withRotatedFields("archive_version archive_min_version")
             .notComparing("backup_info restore_info")
             .ignoringUnsetFieldsIn("keys")
-            .withDetector(RecreationDetector::isTransitKeyRecreated)
+            .withRecreationDetector(RecreationDetector::isTransitKeyRecreated)
             .withKeyMaterial(),
         row(RecordFormat.SECONDARY_RECORD, "archive/(.+)", "keys/$1"),
         row(RecordFormat.SALT_OR_KEY, "import/.*", "$0"),
@@ -183,7 +183,7 @@ final class EngineRows {
         json("revoked/(.+)", "cert/$1")
             .notComparing("issuer_id")
             .withExpiry(ExpiryRule.fromCertificate("certificate_bytes"))
-            .recoveredOnlyByExactPath(),
+            .markedAsRevocation(),
         json("role/(.+)", "roles/$1")
             .showing("allowed_domains_list allow_any_name allow_subdomains allow_localhost")
             .showing("allow_bare_domains allow_glob_domains key_type key_bits issuer")
@@ -225,7 +225,7 @@ final class EngineRows {
             .showing("key_type allowed_users default_user allowed_domains ttl max_ttl"),
         json("config/ca_private_key", "config/ca")
             .withCredentials("key")
-            .withDetector(RecreationDetector.ifFieldChanges("key")),
+            .withRecreationDetector(RecreationDetector.ifFieldChanges("key")),
         row(RecordFormat.SECONDARY_RECORD, "config/ca_public_key", "config/ca"),
         row(RecordFormat.JSON_BY_ID, "config/(issuer/.+)", "$1")
             .showing("name")

@@ -52,7 +52,7 @@ public final class FieldRules {
   private final Set<String> credentialFields = new LinkedHashSet<>();
   private final Set<String> ignoredFields = new LinkedHashSet<>();
   private final Set<String> freeFormMaps = new HashSet<>();
-  private final Set<String> fixedSchemaFields = new HashSet<>();
+  private final Set<String> objectsIgnoringUnsetFields = new HashSet<>();
   private final Set<String> flattenedObjects = new HashSet<>();
   private final JsonObject defaults = new JsonObject();
   private final List<CredentialGroup> credentialGroups = new ArrayList<>();
@@ -137,7 +137,7 @@ public final class FieldRules {
 
   /** Treats unset and missing fields in these objects as equal. They must hold no user's map. */
   FieldRules ignoreUnsetFieldsIn(String fields) {
-    return addFields(fixedSchemaFields, fields);
+    return addFields(objectsIgnoringUnsetFields, fields);
   }
 
   /** Sets the values of missing fields. Go's zero values don't need to be listed. */
@@ -292,7 +292,7 @@ public final class FieldRules {
   }
 
   private boolean isSame(String field, JsonElement one, JsonElement other) {
-    if (fixedSchemaFields.contains(field)) {
+    if (objectsIgnoringUnsetFields.contains(field)) {
       return isSame(UpgradeRules.withoutZeroValues(one), UpgradeRules.withoutZeroValues(other));
     }
     if (visibleFields.contains(field) && isScalarList(one) && isScalarList(other)) {

@@ -444,7 +444,7 @@ public final class Identity {
   }
 
   /** Returns the changes that turn the later state back into this one, by {@code diff}'s rules. */
-  public ItemComparison changesFrom(Identity later) {
+  public ItemComparison changesNeededIn(Identity later) {
     return ItemComparison.backward(toRecordWithoutStorageKey(), later.toRecordWithoutStorageKey());
   }
 

@@ -20,6 +20,6 @@ public record IdentityChange(
     if (before.isEmpty() || current.isEmpty()) {
       return before.isEmpty() && current.isEmpty();
     }
-    return before.get().changesFrom(current.get()).isSame();
+    return before.get().changesNeededIn(current.get()).isSame();
   }
 }

@@ -29,7 +29,7 @@ public final class IdentityStore {
   /** Has each alias under its ID, and under its alias key: its mount accessor and name. */
   private final Map<String, Identity> byAlias = new HashMap<>();
 
-  private final Map<String, List<Identity>> groupsByReferencedId = new HashMap<>();
+  private final Map<String, List<Identity>> groupsByMemberOrParentId = new HashMap<>();
 
   private IdentityStore(Map<String, Identity> byId) {
     this.byId = byId;
@@ -37,10 +37,10 @@ public final class IdentityStore {
       byLowercasePath.put(identity.lowercasePath(), identity);
       identity.aliasIdsAndKeys().forEach(key -> byAlias.put(key, identity));
       for (String id : identity.storedMemberIds()) {
-        groupsByReferencedId.computeIfAbsent(id, _ -> new ArrayList<>()).add(identity);
+        groupsByMemberOrParentId.computeIfAbsent(id, _ -> new ArrayList<>()).add(identity);
       }
       for (String id : identity.parentIds()) {
-        groupsByReferencedId.computeIfAbsent(id, _ -> new ArrayList<>()).add(identity);
+        groupsByMemberOrParentId.computeIfAbsent(id, _ -> new ArrayList<>()).add(identity);
       }
     }
   }
@@ -145,8 +145,8 @@ public final class IdentityStore {
   }
 
   /** Returns an entity's internal groups, or a group's children, which store their parents' IDs. */
-  public List<Identity> groupsReferencing(Identity identity) {
-    return groupsByReferencedId.getOrDefault(identity.id(), List.of()).stream()
+  public List<Identity> groupsWithMemberOrParent(Identity identity) {
+    return groupsByMemberOrParentId.getOrDefault(identity.id(), List.of()).stream()
         .filter(group -> !identity.isEntity() || group.kind() == Identity.Kind.INTERNAL_GROUP)
         .toList();
   }
@@ -159,10 +159,10 @@ public final class IdentityStore {
   public List<Identity> groupsGainedSince(IdentityStore earlier, Identity identity) {
     Set<String> earlierGroupIds =
         earlier.get(identity.id()).stream()
-            .flatMap(old -> earlier.groupsReferencing(old).stream())
+            .flatMap(old -> earlier.groupsWithMemberOrParent(old).stream())
             .map(Identity::id)
             .collect(Collectors.toSet());
-    return groupsReferencing(identity).stream()
+    return groupsWithMemberOrParent(identity).stream()
         .filter(group -> !earlierGroupIds.contains(group.id()))
         .toList();
   }
@@ -172,7 +172,7 @@ public final class IdentityStore {
    * group's parent groups, child groups and, if it is internal, member entities.
    */
   public Set<Identity> directlyRelatedTo(Identity identity) {
-    Set<Identity> related = new LinkedHashSet<>(groupsReferencing(identity));
+    Set<Identity> related = new LinkedHashSet<>(groupsWithMemberOrParent(identity));
     Stream.concat(identity.internalMemberIds().stream(), identity.parentIds().stream())
         .forEach(id -> get(id).ifPresent(related::add));
     return related;
@@ -181,7 +181,8 @@ public final class IdentityStore {
   /** Returns the policies that an entity has by itself and through all of its groups. */
   public Set<PolicyName> policiesOf(Identity entity) {
     Set<PolicyName> policies = PolicyName.setOf(entity.policies());
-    policies.addAll(policiesOfGroups(groupsByReferencedId.getOrDefault(entity.id(), List.of())));
+    policies.addAll(
+        policiesOfGroups(groupsByMemberOrParentId.getOrDefault(entity.id(), List.of())));
     return policies;
   }
 

@@ -193,19 +193,19 @@ public final class ItemTable {
             .showing("signing_algorithm")
             .showingDurations("rotation_period verification_ttl")
             .withRotatedFields("key_ring signing_key next_signing_key next_rotation")
-            .withDetector(RecreationDetector::isOidcKeyRecreated),
+            .withRecreationDetector(RecreationDetector::isOidcKeyRecreated),
         json("oidc_tokens/roles/(.+)", "oidc/role/$1")
             .showing("key")
             .showingDurations("token_ttl")
             .withCredentials("client_id")
-            .withDetector(RecreationDetector.ifFieldChanges("client_id")),
+            .withRecreationDetector(RecreationDetector.ifFieldChanges("client_id")),
         json("oidc_provider/((?:assignment|provider|scope)/.+)", "oidc/$1")
             .showing("scopes_supported entity_ids group_ids"),
         json("oidc_provider/(client/.+)", "oidc/$1")
             .showing("assignments key")
             .showingDurations("id_token_ttl access_token_ttl")
             .withCredentials("client_id client_secret")
-            .withDetector(RecreationDetector.ifFieldChanges("client_id")));
+            .withRecreationDetector(RecreationDetector.ifFieldChanges("client_id")));
   }
 
   public static RecordType recordTypeOf(String mountKind, String relativeKey) {

@@ -10,7 +10,7 @@ import vaultsnapshot.recovery.snapshot.NamespaceReader;
  * @param mountPath the mount's path, including its namespace. For a record outside all mounts, it
  *     is {@code sys/raw/} followed by the namespace's storage prefix
  * @param mountStoragePrefix the mount's storage prefix, or outside all mounts the namespace's
- * @param relativeKey the storage key after {@link #storagePrefix}
+ * @param relativeKey the storage key after {@link #prefixBeforeRelativeKey}
  */
 public record ParsedStorageKey(
     RecordType type,
@@ -20,14 +20,14 @@ public record ParsedStorageKey(
     String relativeKey) {
 
   public String storageKey() {
-    return storagePrefix() + relativeKey;
+    return prefixBeforeRelativeKey() + relativeKey;
   }
 
   /**
    * Returns the mount's storage prefix, except for OpenBao's workflows, which belong to {@code
    * sys/} but are stored outside that mount's prefix.
    */
-  public String storagePrefix() {
+  public String prefixBeforeRelativeKey() {
     return relativeKey.startsWith(NamespaceReader.WORKFLOWS_PREFIX)
             && mountStoragePrefix.endsWith("sys/")
         ? mountStoragePrefix.substring(0, mountStoragePrefix.length() - "sys/".length())
@@ -70,7 +70,7 @@ public record ParsedStorageKey(
   }
 
   public boolean isQuota() {
-    return mountStoragePrefix.endsWith("sys/") && relativeKey.startsWith(Quotas.PREFIX);
+    return mountStoragePrefix.endsWith("sys/") && relativeKey.startsWith(Quotas.RATE_LIMIT_PREFIX);
   }
 
   public boolean isTransitKey() {

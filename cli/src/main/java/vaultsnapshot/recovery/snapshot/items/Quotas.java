@@ -6,10 +6,10 @@ import vaultsnapshot.core.text.Json;
 /** The paths of rate limit quotas, and helpers that read a quota's stored JSON. */
 public final class Quotas {
   /** The prefix of rate limit quotas below {@code sys/}, in the API and in storage. */
-  public static final String PREFIX = "quotas/rate-limit/";
+  public static final String RATE_LIMIT_PREFIX = "quotas/rate-limit/";
 
   /** The start of the path, below {@code sys/}, of every rate limit quota that a pause adds. */
-  public static final String PAUSE_QUOTA_PREFIX = PREFIX + "vault-snapshot-pause";
+  public static final String PAUSE_QUOTA_PREFIX = RATE_LIMIT_PREFIX + "vault-snapshot-pause";
 
   private Quotas() {}
 

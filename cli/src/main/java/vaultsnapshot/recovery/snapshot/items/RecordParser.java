@@ -38,7 +38,7 @@ public final class RecordParser {
     try {
       records = new RecordParser(parsedKey, content).parseItemRecords(takenAt);
     } catch (IOException | RuntimeException unknownFormat) {
-      records = List.of(new RecordParser(parsedKey.withUnknownType(), content).opaqueRecord());
+      records = List.of(new RecordParser(parsedKey.withUnknownType(), content).newOpaqueRecord());
     }
     for (ItemRecord record : records) {
       record.takenAt = takenAt;
@@ -48,21 +48,21 @@ public final class RecordParser {
 
   private List<ItemRecord> parseItemRecords(Instant takenAt) throws IOException {
     return switch (parsedKey.type().format()) {
-      case AUTOPILOT -> List.of(recordByPath(Autopilot.toApiSettings(json())));
+      case AUTOPILOT -> List.of(newRecord(Autopilot.toApiSettings(json())));
       case JSON, SETTINGS, OIDC_KEY, APP_ROLE, SECRET_ID, SECRET_ID_ACCESSOR ->
-          List.of(recordByPath(json()));
-      case KV_V1_SECRET -> List.of(recordByPath(contentHashFields()));
+          List.of(newRecord(json()));
+      case KV_V1_SECRET -> List.of(newRecord(contentHashFields()));
       case SECONDARY_RECORD ->
           List.of(
-              recordByPath(
+              newRecord(
                   parsedKey.isTransitArchive() ? hashIgnoringUnsetFields() : contentHashFields()));
-      case JSON_BY_ID -> List.of(recordByStorageKey(Json.text(json(), "name").orElse(""), json()));
-      case MFA_METHOD -> List.of(recordByPath(mfaMethodFields()));
+      case JSON_BY_ID -> List.of(newRecordStoredById(Json.text(json(), "name").orElse(""), json()));
+      case MFA_METHOD -> List.of(newRecord(mfaMethodFields()));
       case MFA_ENFORCEMENT -> List.of(mfaEnforcement());
       case ROLE_ID -> {
         // The role's own storage key has its name in lowercase.
         String role = Json.text(json(), "name").orElse("").toLowerCase(Locale.ROOT);
-        yield List.of(recordByName(role, contentHashFields()));
+        yield List.of(newRecordWithName(role, contentHashFields()));
       }
       case KV_SETTINGS -> List.of(kvSettings());
       case KV_METADATA -> List.of(kvSecret(takenAt));
@@ -73,7 +73,7 @@ public final class RecordParser {
       case MOUNTS -> mountsAndTunings();
       case AUDIT_DEVICES ->
           tableEntries().stream()
-              .map(entry -> recordByName(pathWithoutTrailingSlash(entry), entry))
+              .map(entry -> newRecordWithName(pathWithoutTrailingSlash(entry), entry))
               .toList();
       case NAMESPACE -> {
         // Keep only the last segment of the stored path, such as b of a/b/.
@@ -83,28 +83,28 @@ public final class RecordParser {
             new ItemRecord(parsedKey, parsedKey.type(), parsedKey.storageKey(), path, json()));
       }
       case KV_VERSION, TUNING, SALT_OR_KEY, SEAL, CORE, UNDECRYPTABLE, ROUTINE, UNKNOWN ->
-          List.of(opaqueRecord());
+          List.of(newOpaqueRecord());
     };
   }
 
-  private ItemRecord recordByPath(JsonObject fields) {
-    return recordByName("", fields);
+  private ItemRecord newRecord(JsonObject fields) {
+    return newRecordWithName("", fields);
   }
 
   /** For an item whose name is in the content. The name completes both its ID and its path. */
-  private ItemRecord recordByName(String name, JsonObject fields) {
+  private ItemRecord newRecordWithName(String name, JsonObject fields) {
     String id = parsedKey.itemId(name);
     return new ItemRecord(parsedKey, parsedKey.type(), id, parsedKey.path() + name, fields);
   }
 
   /** The item's ID is the storage key. A name, if any, replaces the path's last segment. */
-  private ItemRecord recordByStorageKey(String name, JsonObject fields) {
+  private ItemRecord newRecordStoredById(String name, JsonObject fields) {
     String path = parsedKey.path();
     String namedPath = name.isEmpty() ? path : path.substring(0, path.lastIndexOf('/') + 1) + name;
     return new ItemRecord(parsedKey, parsedKey.type(), parsedKey.storageKey(), namedPath, fields);
   }
 
-  private ItemRecord opaqueRecord() {
+  private ItemRecord newOpaqueRecord() {
     String id = "record " + parsedKey.storageKey();
     return new ItemRecord(parsedKey, parsedKey.type(), id, parsedKey.path(), contentHashFields());
   }
@@ -127,7 +127,7 @@ public final class RecordParser {
             "destroyed_versions", metadata.destroyedVersions(),
             "stored_versions", metadata.undestroyedVersions());
     fields.asMap().putAll(metadata.settings().asMap());
-    ItemRecord record = recordByName(metadata.name(), fields);
+    ItemRecord record = newRecordWithName(metadata.name(), fields);
     record.isSoftDeleted = metadata.isDeletedOrGone(takenAt);
     record.changedAt = metadata.changedAt(takenAt);
     return record;
@@ -199,7 +199,7 @@ public final class RecordParser {
             "identity_group_ids", enforcement.texts(MfaEnforcementField.IDENTITY_GROUP_IDS),
             "identity_entity_ids", enforcement.texts(MfaEnforcementField.IDENTITY_ENTITY_IDS));
     fields.addProperty(ItemRecord.CONTENT_HASH_FIELD, Sha256.hex(otherFields.toBytes()));
-    return recordByStorageKey(enforcement.text(MfaEnforcementField.NAME), fields);
+    return newRecordStoredById(enforcement.text(MfaEnforcementField.NAME), fields);
   }
 
   private JsonObject contentHashFields() {

@@ -29,7 +29,7 @@ public final class RecordType {
   private ExpiryRule expiryRule = ExpiryRule.NEVER;
   private boolean holdsKeyMaterial;
   private boolean isRotatedPassword;
-  private boolean recoveredOnlyByExactPath;
+  private boolean markedAsRevocation;
   private boolean callsExternalSystemOnRead;
 
   /** How a record is encoded, and what it contributes to its item. */
@@ -233,7 +233,7 @@ public final class RecordType {
     return this;
   }
 
-  RecordType withDetector(RecreationDetector detector) {
+  RecordType withRecreationDetector(RecreationDetector detector) {
     recreationDetector = detector;
     return this;
   }
@@ -257,8 +257,8 @@ public final class RecordType {
     return this;
   }
 
-  RecordType recoveredOnlyByExactPath() {
-    recoveredOnlyByExactPath = true;
+  RecordType markedAsRevocation() {
+    markedAsRevocation = true;
     return this;
   }
 
@@ -299,8 +299,8 @@ public final class RecordType {
     return isRotatedPassword;
   }
 
-  public boolean isRecoveredOnlyByExactPath() {
-    return recoveredOnlyByExactPath;
+  public boolean isRevocation() {
+    return markedAsRevocation;
   }
 
   public boolean isReadableWithoutExternalCall() {

@@ -48,7 +48,7 @@ public final class StalePasswords {
    * Returns new records for a mount, by storage key: each static role with the mark added, and a
    * check-out without a borrower in place of each LDAP library check-out.
    */
-  public static Map<String, byte[]> buildRecordsToRotate(
+  public static Map<String, byte[]> recordsMarkedForRotation(
       SnapshotMounts mounts, NamespacedMount mount) throws IOException {
     String prefix = mounts.storagePrefixOf(mount);
     UnsealedSnapshot snapshot = mounts.snapshot();

@@ -106,7 +106,7 @@ public final class StorageKeyParser {
    * cluster. Vault doesn't check that: it would accept even an old keyring or salt, and then be
    * unable to read its newer data.
    */
-  public boolean isSafeToCopy(ParsedStorageKey parsedKey) {
+  public boolean isRecoverable(ParsedStorageKey parsedKey) {
     OwningMount owner = mountsByPrefix.get(parsedKey.mountStoragePrefix());
     return owner != null
         && switch (parsedKey.type().format()) {

@@ -303,7 +303,7 @@ public final class StoredItem {
   }
 
   /** Returns whether a later item is the same item, and not one recreated under its name. */
-  public boolean isSameInstanceAs(StoredItem later) {
+  public boolean mayBeSameInstanceAs(StoredItem later) {
     return !ItemComparison.forward(mainRecord.orElseThrow(), later.mainRecord.orElseThrow())
         .isRecreated();
   }

@@ -122,7 +122,7 @@ public final class KvPathCipher {
     byte[] aesKey = hkdfExpand(new byte[0], parentPath, 1);
     byte[] nonce =
         Arrays.copyOf(Sha256.hmac(hkdfExpand(aesKey, parentPath, 2), part), AesGcm.NONCE_BYTES);
-    byte[] ciphertext = AesGcm.encrypt(aesKey, nonce, part, new byte[0]);
+    byte[] ciphertext = AesGcm.encryptWithNonce(aesKey, nonce, part, new byte[0]);
     return KEY_VERSION + ":" + Base64.getEncoder().encodeToString(ciphertext);
   }
 

@@ -306,7 +306,7 @@ public record KvSecretReader(NamespaceReader namespace) {
   }
 
   /** Fails if a lookup missed secrets because of an upgrade to KV v2, or a mistyped path. */
-  public void confirmAbsent(Mount engine, Collection<String> paths) throws IOException {
+  public void requireReallyAbsent(Mount engine, Collection<String> paths) throws IOException {
     requireNotMidUpgrade(requireKvMount(engine.path()));
     requireNoneMistyped(paths);
   }

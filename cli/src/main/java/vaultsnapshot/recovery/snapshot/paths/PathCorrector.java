@@ -132,10 +132,10 @@ record PathCorrector(Map<String, String> mountKinds, String namespace, boolean i
     String mount = mountPathOf(path);
     if (kindOf(mount).equals("system") && path.startsWith(mount + MOUNT_LOOKUP_PREFIX)) {
       // ns/sys/internal/ui/mounts/kv/app means ns/kv/app. A mount's own path gets its slash.
-      String secret =
+      String secretPath =
           mount.replaceFirst("sys/$", "")
               + path.substring(mount.length() + MOUNT_LOOKUP_PREFIX.length());
-      return mountKinds.containsKey(secret + "/") ? secret + "/" : secret;
+      return mountKinds.containsKey(secretPath + "/") ? secretPath + "/" : secretPath;
     }
     return EndpointTable.itemPathOf(kindOf(mount), path.substring(mount.length()))
         .map(mount::concat)

@@ -46,15 +46,16 @@ public final class TokenAcl {
   }
 
   public boolean allows(String capability, String path) {
-    List<PolicyText> bodies = decidingPath(capability, path).map(this::bodiesOf).orElse(List.of());
-    return bodies.stream().noneMatch(PolicyText::hasDeny)
-        && bodies.stream().anyMatch(body -> body.hasCapability(capability));
+    List<PolicyText> ruleBodies =
+        decidingPath(capability, path).map(this::ruleBodiesAt).orElse(List.of());
+    return ruleBodies.stream().noneMatch(PolicyText::hasDeny)
+        && ruleBodies.stream().anyMatch(body -> body.hasCapability(capability));
   }
 
   private Optional<String> decidingPath(String capability, String path) {
     List<String> variants = pathVariantsOf(capability, path);
     Optional<String> exactPath =
-        variants.stream().filter(variant -> !bodiesOf(variant).isEmpty()).findFirst();
+        variants.stream().filter(variant -> !ruleBodiesAt(variant).isEmpty()).findFirst();
     // Among wildcards, Vault first looks for a rule that matches a LIST without its slash.
     return exactPath.or(() ->
         (isOpenBao ? variants : variants.reversed())
@@ -72,7 +73,7 @@ public final class TokenAcl {
         .map(PathRule::path);
   }
 
-  private List<PolicyText> bodiesOf(String path) {
+  private List<PolicyText> ruleBodiesAt(String path) {
     return rules.stream().filter(rule -> rule.path().equals(path)).map(PathRule::body).toList();
   }
 }

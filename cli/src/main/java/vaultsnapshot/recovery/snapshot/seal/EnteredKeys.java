@@ -41,7 +41,7 @@ public final class EnteredKeys implements AutoCloseable {
   }
 
   /** Adds the keys in a line, and zeroes the line. If it has no new key, returns the reason. */
-  public Optional<RejectionReason> tryAddKeysIn(byte[] line) {
+  public Optional<RejectionReason> addKeysOrReject(byte[] line) {
     RejectionReason reason =
         KeyLine.looksEncrypted(line) ? RejectionReason.ENCRYPTED : RejectionReason.NOT_A_KEY;
     int countBefore = keys.size();

@@ -29,7 +29,7 @@ public interface SealCipher {
   }
 
   /** Only transit decrypts both blobs to tell, as they name no key. Other seals return false. */
-  default boolean haveDifferentKeys(SealedBlob blob, SealedBlob other) throws IOException {
+  default boolean provesDifferentKeys(SealedBlob blob, SealedBlob other) throws IOException {
     return false;
   }
 

@@ -19,7 +19,7 @@ public record SealedChecksums(byte[] plainSums, SealedBlob sealedSums) {
   }
 
   public boolean areSealedWithOneOf(SealKeys keys) throws IOException {
-    return matchesPlainSums(keys.decryptUntrustedBlob(sealedSums));
+    return matchesPlainSums(keys.decryptOnlyWithTheseKeys(sealedSums));
   }
 
   private boolean matchesPlainSums(Optional<byte[]> decryptedSums) {

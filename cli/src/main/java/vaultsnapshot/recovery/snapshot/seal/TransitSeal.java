@@ -85,14 +85,14 @@ record TransitSeal(Map<String, String> variables, Consumer<String> onKeyUse) imp
   }
 
   @Override
-  public boolean haveDifferentKeys(SealedBlob blob, SealedBlob other) throws IOException {
+  public boolean provesDifferentKeys(SealedBlob blob, SealedBlob other) throws IOException {
     Settings settings = parseSettings();
     return !decrypt(settings, blob)
         .map(Decrypted::keyName)
         .equals(decrypt(settings, other).map(Decrypted::keyName));
   }
 
-  Optional<String> findAmongKeys(SealedBlob blob) throws IOException {
+  Optional<String> findKeyNameIfSeveral(SealedBlob blob) throws IOException {
     Settings settings = parseSettings();
     return settings.keyNames().size() > 1
         ? decrypt(settings, blob).map(Decrypted::keyName)

@@ -47,8 +47,8 @@ public final class SpareKeyMaker implements AutoCloseable {
     sealedRecoveryKey = new SealedBlob(recoveryKeyEntry);
     Seal seal = snapshot.sealKeys().rootKeySeal();
     if (!snapshot.isAuthentic()
-        || !seal.hasSameTypeAndKeyId(snapshot.sealKeys().checksumsSeal())
-        || !seal.hasSameTypeAndKeyId(Seal.of(seal.type(), sealedRecoveryKey))) {
+        || !seal.hasSameTypeAndKeyName(snapshot.sealKeys().checksumsSeal())
+        || !seal.hasSameTypeAndKeyName(Seal.of(seal.type(), sealedRecoveryKey))) {
       throw new ExplainedException(
           "No spare key can be created, because the snapshot is sealed with two KMS keys instead of one."
               + " If you changed the cluster's KMS key, restart its nodes, take a backup, and"
@@ -57,7 +57,7 @@ public final class SpareKeyMaker implements AutoCloseable {
     recoveryKey =
         snapshot
             .sealKeys()
-            .decryptTrustedBlob(sealedRecoveryKey)
+            .decryptWithKeyNamedInBlob(sealedRecoveryKey)
             .orElseThrow(SealedChecksums::tamperedError);
   }
 

@@ -88,7 +88,7 @@ public final class SpareKeys {
         try {
           if (rootKey.isPresent()) {
             decryptedAny = true;
-            return snapshot.unsealWithRootKey(rootKey.get());
+            return snapshot.unsealWithSpareRootKey(rootKey.get());
           }
         } catch (DamagedArchiveException unsealFailure) {
           // A spare key with another root key is expected to fail, so try the next one.
@@ -121,7 +121,7 @@ public final class SpareKeys {
         .equals(snapshot.sha256OfEntry(SealFingerprint.ROOT_KEY_PATH));
   }
 
-  public boolean anyMatchesRecoveryKeys() {
+  public boolean anyMatchesStoredRecoveryKey() {
     String recoveryKeyHash = snapshot.sha256OfEntry(SealFingerprint.RECOVERY_KEY_PATH);
     return candidates.stream()
         .anyMatch(spareKey -> spareKey.recoveryKeyEntrySha256().equals(recoveryKeyHash));

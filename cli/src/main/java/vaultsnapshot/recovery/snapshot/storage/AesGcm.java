@@ -82,16 +82,17 @@ public final class AesGcm {
   public static byte[] encrypt(byte[] key, byte[] content, byte[] additionalData) {
     byte[] nonce = new byte[NONCE_BYTES];
     RANDOM.nextBytes(nonce);
-    return encrypt(ENCRYPTOR.get(), key, nonce, content, additionalData);
+    return encryptWithCipher(ENCRYPTOR.get(), key, nonce, content, additionalData);
   }
 
   /** Never reuse a key and nonce for different content. */
-  public static byte[] encrypt(byte[] key, byte[] nonce, byte[] content, byte[] additionalData) {
+  public static byte[] encryptWithNonce(
+      byte[] key, byte[] nonce, byte[] content, byte[] additionalData) {
     // A reused cipher would refuse the same key and nonce twice in a row.
-    return encrypt(newCipher(), key, nonce, content, additionalData);
+    return encryptWithCipher(newCipher(), key, nonce, content, additionalData);
   }
 
-  private static byte[] encrypt(
+  private static byte[] encryptWithCipher(
       Cipher cipher, byte[] key, byte[] nonce, byte[] content, byte[] additionalData) {
     try {
       init(cipher, Cipher.ENCRYPT_MODE, key, nonce, additionalData);

@@ -31,27 +31,28 @@ public final class Keyring implements AutoCloseable {
   /** Never empty, so the defaults in its lookups only satisfy the null checker. */
   private final Map<Integer, byte[]> keysByTerm = new HashMap<>();
 
-  private record StoredKeyring(@SerializedName("Keys") List<Key> keys) {}
+  private record StoredKeyring(@SerializedName("Keys") List<StoredKey> keys) {}
 
-  private record Key(@SerializedName("Term") int term, @SerializedName("Value") String value) {
+  private record StoredKey(
+      @SerializedName("Term") int term, @SerializedName("Value") String value) {
     /** Returns only the term, so that logs never contain the encryption key. */
     @Override
     public String toString() {
       return "key " + term;
     }
 
-    byte[] decodeValue(String entryKey) throws ExplainedException {
+    byte[] decodeValue(String storageKey) throws ExplainedException {
       try {
         return Base64.getDecoder().decode(value);
       } catch (IllegalArgumentException notBase64) {
-        throw StoredJson.unknownFormatError(entryKey);
+        throw StoredJson.unknownFormatError(storageKey);
       }
     }
   }
 
   public Keyring(byte[] entry, byte[] rootKey) throws IOException {
-    byte[] json = decrypt(STORAGE_KEY, entry, rootKey);
-    for (Key stored : StoredJson.read(STORAGE_KEY, json, StoredKeyring.class).keys()) {
+    byte[] json = decryptWithKey(STORAGE_KEY, entry, rootKey);
+    for (StoredKey stored : StoredJson.read(STORAGE_KEY, json, StoredKeyring.class).keys()) {
       keysByTerm.put(stored.term(), stored.decodeValue(STORAGE_KEY));
     }
     Arrays.fill(json, (byte) 0);
@@ -66,8 +67,8 @@ public final class Keyring implements AutoCloseable {
   }
 
   /** Parses an entry with a single key, such as {@code core/master}. */
-  public static byte[] parseKeyAndEraseInput(String entryKey, byte[] content) throws IOException {
-    byte[] key = StoredJson.read(entryKey, content, Key.class).decodeValue(entryKey);
+  public static byte[] parseKeyAndEraseInput(String storageKey, byte[] content) throws IOException {
+    byte[] key = StoredJson.read(storageKey, content, StoredKey.class).decodeValue(storageKey);
     Arrays.fill(content, (byte) 0);
     return key;
   }
@@ -95,28 +96,28 @@ public final class Keyring implements AutoCloseable {
     return value.length > HEADER_BYTES && value[0] == 0;
   }
 
-  public byte[] decrypt(String entryKey, byte[] value) throws DamagedArchiveException {
+  public byte[] decrypt(String storageKey, byte[] value) throws DamagedArchiveException {
     byte[] key = encryptionKeyFor(value);
     if (key == null) {
       throw DamagedArchiveException.untrustworthy(
-          entryKey + " isn't encrypted with any key in the cluster's keyring");
+          storageKey + " isn't encrypted with any key in the cluster's keyring");
     }
-    return decrypt(entryKey, value, key);
+    return decryptWithKey(storageKey, value, key);
   }
 
   /** Returns the content of the reader's current entry, or nothing if it doesn't decrypt. */
   public Optional<byte[]> tryDecrypt(EntryReader entry) {
     byte[] value = entry.value();
     byte[] key = encryptionKeyFor(value);
-    return key == null ? Optional.empty() : tryDecrypt(entry.keyBytes(), value, key);
+    return key == null ? Optional.empty() : tryDecryptWithKey(entry.keyBytes(), value, key);
   }
 
   private byte @Nullable [] encryptionKeyFor(byte[] value) {
     return looksEncrypted(value) ? keysByTerm.get(ByteBuffer.wrap(value).getInt()) : null;
   }
 
-  public boolean canDecrypt(String entryKey, byte[] value) {
-    return canDecrypt(entryKey.getBytes(StandardCharsets.UTF_8), ByteBuffer.wrap(value));
+  public boolean canDecrypt(String storageKey, byte[] value) {
+    return canDecrypt(storageKey.getBytes(StandardCharsets.UTF_8), ByteBuffer.wrap(value));
   }
 
   /** Returns whether the reader's current entry decrypts, without copying the entry. */
@@ -124,12 +125,12 @@ public final class Keyring implements AutoCloseable {
     return canDecrypt(entry.keyBytes(), entry.valueView());
   }
 
-  private boolean canDecrypt(byte[] entryKey, ByteBuffer value) {
+  private boolean canDecrypt(byte[] storageKey, ByteBuffer value) {
     byte[] key = value.remaining() > HEADER_BYTES ? keysByTerm.get(value.getInt()) : null;
     if (key == null) {
       return false;
     }
-    byte[] additionalData = value.get() < FORMAT_VERSION ? new byte[0] : entryKey;
+    byte[] additionalData = value.get() < FORMAT_VERSION ? new byte[0] : storageKey;
     return AesGcm.isAuthentic(key, value, additionalData);
   }
 
@@ -141,17 +142,18 @@ public final class Keyring implements AutoCloseable {
   }
 
   /** Encrypts with the newest key, and returns the value to store. */
-  public byte[] encrypt(String entryKey, byte[] content) {
-    return encrypt(entryKey.getBytes(StandardCharsets.UTF_8), content);
+  public byte[] encrypt(String storageKey, byte[] content) {
+    return encrypt(storageKey.getBytes(StandardCharsets.UTF_8), content);
   }
 
-  private byte[] encrypt(byte[] entryKey, byte[] content) {
+  private byte[] encrypt(byte[] storageKey, byte[] content) {
     int newestTerm = Collections.max(keysByTerm.keySet());
-    return encrypt(entryKey, content, newestTerm, keysByTerm.getOrDefault(newestTerm, new byte[0]));
+    return encryptWithKey(
+        storageKey, content, newestTerm, keysByTerm.getOrDefault(newestTerm, new byte[0]));
   }
 
-  static byte[] encrypt(byte[] entryKey, byte[] content, int term, byte[] key) {
-    byte[] nonceAndCiphertext = AesGcm.encrypt(key, content, entryKey);
+  static byte[] encryptWithKey(byte[] storageKey, byte[] content, int term, byte[] key) {
+    byte[] nonceAndCiphertext = AesGcm.encrypt(key, content, storageKey);
     return ByteBuffer.allocate(HEADER_BYTES + nonceAndCiphertext.length)
         .putInt(term)
         .put(FORMAT_VERSION)
@@ -175,16 +177,17 @@ public final class Keyring implements AutoCloseable {
     return entry;
   }
 
-  static byte[] decrypt(String entryKey, byte[] value, byte[] key) throws DamagedArchiveException {
-    return tryDecrypt(entryKey.getBytes(StandardCharsets.UTF_8), value, key)
+  static byte[] decryptWithKey(String storageKey, byte[] value, byte[] key)
+      throws DamagedArchiveException {
+    return tryDecryptWithKey(storageKey.getBytes(StandardCharsets.UTF_8), value, key)
         .orElseThrow(() ->
             DamagedArchiveException.untrustworthy(
-                entryKey
+                storageKey
                     + " failed its integrity check, so it was changed after the cluster wrote it"));
   }
 
-  private static Optional<byte[]> tryDecrypt(byte[] entryKey, byte[] value, byte[] key) {
-    byte[] additionalData = value[Integer.BYTES] < FORMAT_VERSION ? new byte[0] : entryKey;
+  private static Optional<byte[]> tryDecryptWithKey(byte[] storageKey, byte[] value, byte[] key) {
+    byte[] additionalData = value[Integer.BYTES] < FORMAT_VERSION ? new byte[0] : storageKey;
     return AesGcm.decrypt(key, value, HEADER_BYTES, additionalData);
   }
 

@@ -76,7 +76,7 @@ public final class KeysForTestCopy {
    * rotation settings are carried over, because an unknown field could hold a key.
    */
   public byte[] deriveKeyringEntry(byte[] sourceEntry, byte[] sourceRootKey) throws IOException {
-    byte[] content = Keyring.decrypt(Keyring.STORAGE_KEY, sourceEntry, sourceRootKey);
+    byte[] content = Keyring.decryptWithKey(Keyring.STORAGE_KEY, sourceEntry, sourceRootKey);
     byte[] rootKey = derive(sourceRootKey);
     try (Keyring sourceKeyring = new Keyring(sourceEntry, sourceRootKey)) {
       List<JsonObject> keys =
@@ -87,7 +87,7 @@ public final class KeysForTestCopy {
           Json.of("MasterKey", Base64.getEncoder().encodeToString(rootKey), "Keys", keys);
       Json.object(StoredJson.parse(Keyring.STORAGE_KEY, content), "RotationConfig")
           .ifPresent(settings -> keyring.add("RotationConfig", settings));
-      return Keyring.encrypt(
+      return Keyring.encryptWithKey(
           Keyring.STORAGE_KEY.getBytes(UTF_8),
           keyring.toString().getBytes(UTF_8),
           ROOT_TERM,

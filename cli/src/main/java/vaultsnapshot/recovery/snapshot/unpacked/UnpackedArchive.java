@@ -46,7 +46,7 @@ public final class UnpackedArchive {
   private final List<Long> stripeStarts = new ArrayList<>(List.of(0L));
   private final String metaJson;
   private final Instant takenAt;
-  private final long sizeBytes;
+  private final long stateSizeBytes;
   private final long raftIndex;
   private final byte[] sums;
   private final byte[] sealedSums;
@@ -62,9 +62,9 @@ public final class UnpackedArchive {
   public UnpackedArchive(InputStream archive, TempFile stateFile) throws IOException {
     this.stateFile = stateFile;
     try (ArchiveReader reader = ArchiveReader.openHashing(archive)) {
-      sizeBytes = reader.meta().stateSizeBytes();
+      stateSizeBytes = reader.meta().stateSizeBytes();
       raftIndex = reader.meta().index();
-      stateFile.requireSpace(sizeBytes);
+      stateFile.requireSpace(stateSizeBytes);
       unknownContent =
           ArchiveVerifier.unpack(
               reader, stateFile, MAX_KEY_BYTES + MAX_HEADERS_BYTES, this::checkAndIndex);
@@ -88,7 +88,7 @@ public final class UnpackedArchive {
   }
 
   private long startOfStripe(int stripeIndex) {
-    return stripeIndex < stripeStarts.size() ? stripeStarts.get(stripeIndex) : sizeBytes;
+    return stripeIndex < stripeStarts.size() ? stripeStarts.get(stripeIndex) : stateSizeBytes;
   }
 
   /** The snapshot contains every write up to this index, and possibly later writes. */
@@ -96,8 +96,8 @@ public final class UnpackedArchive {
     return raftIndex;
   }
 
-  public long sizeBytes() {
-    return sizeBytes;
+  public long stateSizeBytes() {
+    return stateSizeBytes;
   }
 
   /** Several passes can run at once. {@code onPosition} gets offsets in {@code state.bin}. */
@@ -108,12 +108,12 @@ public final class UnpackedArchive {
   public final class Cursor implements ArchiveCursor {
     private final LongConsumer onPosition;
     private final Runnable onClose;
-    private final EntryCursor cursor = new EntryCursor(stateFile, sizeBytes);
+    private final EntryCursor cursor = new EntryCursor(stateFile, stateSizeBytes);
     private long nextReportOffset;
     private int stripeIndex;
 
     /** The end of the current stripe, or of the file if this pass isn't split. */
-    private long stripeEnd = sizeBytes;
+    private long stripeEnd = stateSizeBytes;
 
     private Cursor(LongConsumer onPosition, Runnable onClose) {
       this.onPosition = onPosition;

@@ -33,7 +33,7 @@ final class EnteredKeyUnsealer implements AutoCloseable {
     this.dialog = dialog;
   }
 
-  UnsealedSnapshot unseal(SealedSnapshot snapshot, KeyRequest.KeysOf keysOf)
+  UnsealedSnapshot unseal(SealedSnapshot snapshot, KeyRequest.KeyOwner keyOwner)
       throws IOException, InterruptedException {
     for (RememberedKeys remembered : List.of(snapshotKeys, clusterKeys)) {
       try {
@@ -47,21 +47,21 @@ final class EnteredKeyUnsealer implements AutoCloseable {
     UnsealedSnapshot opened =
         snapshot.seal().isShamir()
             ? dialog.ask(
-                KeyRequest.unsealKeys(keysOf, snapshot.requiredKeyCount())
+                KeyRequest.unsealKeys(keyOwner, snapshot.requiredKeyCount())
                     .forSnapshot(snapshot.location(), snapshot.takenAt()),
                 snapshot::unseal)
-            : unsealStatic(snapshot, keysOf);
-    (keysOf == KeyRequest.KeysOf.RUNNING_CLUSTER ? clusterKeys : snapshotKeys)
+            : unsealStatic(snapshot, keyOwner);
+    (keyOwner == KeyRequest.KeyOwner.RUNNING_CLUSTER ? clusterKeys : snapshotKeys)
         .replace(opened.enteredKeys());
     return opened;
   }
 
-  private UnsealedSnapshot unsealStatic(SealedSnapshot snapshot, KeyRequest.KeysOf keysOf)
+  private UnsealedSnapshot unsealStatic(SealedSnapshot snapshot, KeyRequest.KeyOwner keyOwner)
       throws IOException, InterruptedException {
     List<byte[]> keys = new ArrayList<>();
     try {
       for (String keyId : snapshot.staticKeyIds()) {
-        keys.add(findOrAskForStaticKey(snapshot, keyId, keysOf));
+        keys.add(findOrAskForStaticKey(snapshot, keyId, keyOwner));
       }
       return snapshot.unseal(keys);
     } finally {
@@ -70,13 +70,14 @@ final class EnteredKeyUnsealer implements AutoCloseable {
   }
 
   /** Prompts for the key unless it was already entered. The caller zeroes the result. */
-  byte[] findOrAskForStaticKey(SealedSnapshot snapshot, String keyId, KeyRequest.KeysOf keysOf)
+  byte[] findOrAskForStaticKey(SealedSnapshot snapshot, String keyId, KeyRequest.KeyOwner keyOwner)
       throws IOException, InterruptedException {
     try {
       return snapshot.selectStaticKey(keyId, staticKeys.get()).clone();
     } catch (WrongKeyException notYetEntered) {
       return dialog.ask(
-          KeyRequest.staticKey(keysOf, keyId).forSnapshot(snapshot.location(), snapshot.takenAt()),
+          KeyRequest.staticKey(keyOwner, keyId)
+              .forSnapshot(snapshot.location(), snapshot.takenAt()),
           enteredKeys -> snapshot.selectStaticKey(keyId, rememberAndGetAll(enteredKeys)).clone());
     }
   }
@@ -97,7 +98,7 @@ final class EnteredKeyUnsealer implements AutoCloseable {
     dialog.show(new UnsealNotice.NeedsOldStaticKey(snapshot.takenAt(), keyId));
     Optional<UnsealedSnapshot> opened =
         dialog.askOrSkip(
-            KeyRequest.staticKey(KeyRequest.KeysOf.SNAPSHOT, keyId),
+            KeyRequest.staticKey(KeyRequest.KeyOwner.SNAPSHOT, keyId),
             enteredKeys -> snapshot.unseal(rememberAndGetAll(enteredKeys)));
     if (opened.isPresent()) {
       snapshotKeys.replace(opened.get().enteredKeys());

@@ -83,11 +83,11 @@ final class SpareKeyUnsealer implements AutoCloseable {
       }
     }
     dialog.show(new UnsealNotice.UsesSpareKey(snapshot.source()));
-    if (!spareKeys.anyMatchesRecoveryKeys()) {
+    if (!spareKeys.anyMatchesStoredRecoveryKey()) {
       dialog.show(new UnsealNotice.RecoveryKeysReplaced(spareKeys.describeCreationTimes()));
     }
     return dialog.ask(
-        KeyRequest.recoveryKeys(KeyRequest.KeysOf.SNAPSHOT, spareKeys.thresholds()),
+        KeyRequest.recoveryKeys(KeyRequest.KeyOwner.SNAPSHOT, spareKeys.thresholds()),
         shares -> {
           UnsealedSnapshot opened = spareKeys.unseal(shares);
           lastRecoveryKeys.replace(shares);

@@ -41,7 +41,7 @@ public record ApiItem(
    * Returns a copy whose comparisons also report fields that can't be recovered. The notes must be
    * derived from the snapshot alone, because they are also used if the mount doesn't exist yet.
    */
-  public ApiItem plusOmissionNotes(LazyContent<List<Note>> notes) {
+  public ApiItem plusOmissions(LazyContent<List<Note>> notes) {
     return new ApiItem(
         name,
         targetPath -> {

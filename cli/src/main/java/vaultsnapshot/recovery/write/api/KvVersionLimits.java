@@ -89,7 +89,7 @@ public record KvVersionLimits(
     return Duration.parse("PT" + text);
   }
 
-  boolean keepsOneVersionBeforeOrAfter() {
+  boolean isOldOrNewLimitOne() {
     return effectiveMaxVersions(currentSettings) == 1 || effectiveMaxVersions(wantedSettings) == 1;
   }
 
@@ -100,14 +100,14 @@ public record KvVersionLimits(
    */
   public boolean likelyLosesCurrentVersion() {
     return engineConfig.isEmpty()
-        ? keepsOneVersionBeforeOrAfter()
+        ? isOldOrNewLimitOne()
         : effectiveMaxVersions(wantedSettings) == 1;
   }
 
   /** Returns false whenever the outcome is uncertain, so use it for promises to the user. */
   public boolean surelyKeepsCurrentVersion(IoSupplier<ServerVersion> readServerVersion)
       throws IOException, InterruptedException {
-    if (keepsOneVersionBeforeOrAfter() || isMaxVersionsUnknown()) {
+    if (isOldOrNewLimitOne() || isMaxVersionsUnknown()) {
       return false;
     }
     long secretLimit = Json.wholeNumber(wantedSettings, "max_versions").orElse(0L);

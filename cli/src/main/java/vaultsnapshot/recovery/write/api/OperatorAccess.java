@@ -51,17 +51,17 @@ public record OperatorAccess(TokenStatus token, Optional<List<String>> groupIds)
     return Policies.lowerCaseNames(token.allPolicies());
   }
 
-  public boolean hasIdentity(String id) {
+  public boolean hasEntityOrGroup(String id) {
     return id.equals(entityId()) || groupIds.orElse(List.of()).contains(id);
   }
 
   /** If the token's groups are unknown, a group counts if it has policies, all on the token. */
-  public boolean mayHaveIdentity(Identity current) {
-    if (groupIds.isPresent() || current.isEntity()) {
-      return hasIdentity(current.id());
+  public boolean mayHaveEntityOrGroup(Identity identity) {
+    if (groupIds.isPresent() || identity.isEntity()) {
+      return hasEntityOrGroup(identity.id());
     }
-    return !current.policies().isEmpty()
-        && Policies.lowerCaseNamesNotIn(current.policies(), token.identityPolicies()).isEmpty();
+    return !identity.policies().isEmpty()
+        && Policies.lowerCaseNamesNotIn(identity.policies(), token.identityPolicies()).isEmpty();
   }
 
   /**

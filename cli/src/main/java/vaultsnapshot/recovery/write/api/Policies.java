@@ -81,7 +81,7 @@ public record Policies(MountClient systemMount, ServerProducts products) {
     return remainingNames;
   }
 
-  public static List<WriteStep> steps(
+  public static List<WriteStep> checkAndWriteSteps(
       String namespace, PlannedChange change, WriteProbe probe, OperatorAccess operator) {
     String name = change.path().text().substring(pathOf(namespace, "").text().length());
     // The new text may widen the policy, that is, grant more. If it is the operator's policy, it
@@ -89,7 +89,7 @@ public record Policies(MountClient systemMount, ServerProducts products) {
     return List.of(
         WriteStep.ofCheck(namespace, List.of(change), probe),
         WriteStep.of(Phase.POLICY_TEXTS, namespace, List.of(change), probe)
-            .withAccessGain(AccessGain.NONE.withWidened(Set.of(name)))
+            .withAccessGain(AccessGain.NONE.plusWidening(Set.of(name)))
             .withLockoutRiskIf(
                 operator.namespace().equals(namespace) && operator.policies().contains(name),
                 /* gainsThatMustWait= */ AccessGain.ofAttaching(Set.of(name))));
@@ -104,11 +104,10 @@ public record Policies(MountClient systemMount, ServerProducts products) {
         JsonObject stored = policy.getValue();
         receiver.accept(
             new ApiItem(name, targetPath -> compareStored(targetPath, stored))
-                .plusOmissionNotes(() ->
+                .plusOmissions(() ->
                     OmissionReason.UNSUPPORTED_FIELDS.noteIfAny(
                         StoredFields.findUnknownFields(KNOWN_FIELDS, stored)))
-                .plusOmissionNotes(
-                    () -> products.lostFieldNotes(ProductDifferences.POLICY, stored)));
+                .plusOmissions(() -> products.lostFieldNotes(ProductDifferences.POLICY, stored)));
       }
     }
   }

@@ -38,13 +38,13 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 public final class RetainedVersion {
   private final MountClient engine;
   private final String name;
-  private final LiveSecret secret;
+  private final LiveSecret secretAtPlan;
   private final long number;
 
-  private RetainedVersion(MountClient engine, String name, LiveSecret secret, long number) {
+  private RetainedVersion(MountClient engine, String name, LiveSecret secretAtPlan, long number) {
     this.engine = engine;
     this.name = name;
-    this.secret = secret;
+    this.secretAtPlan = secretAtPlan;
     this.number = number;
   }
 
@@ -58,19 +58,19 @@ public final class RetainedVersion {
   public static Optional<RetainedVersion> find(
       MountClient engine, String name, Instant time, Optional<Long> version)
       throws IOException, InterruptedException {
-    LiveSecret secret = new LiveSecret(engine, name, engine.readKvConfig());
-    SecretVersions versions = secret.versions();
+    LiveSecret secretAtPlan = new LiveSecret(engine, name, engine.readKvConfig());
+    SecretVersions versions = secretAtPlan.versions();
     Optional<Long> number = version.or(() -> versions.newestAt(time));
     if (number.isEmpty()
         || !versions.existedAt(number.get(), time)
         || versions.isDestroyed(number.get())) {
       return Optional.empty();
     }
-    if (secret.expiresNewVersions()) {
+    if (secretAtPlan.expiresNewVersions()) {
       return Optional.empty(); // Vault would delete the recovered version again.
     }
 
-    RetainedVersion retained = new RetainedVersion(engine, name, secret, number.get());
+    RetainedVersion retained = new RetainedVersion(engine, name, secretAtPlan, number.get());
     // If the token may not read the values, trust the metadata.
     boolean isUseful = IoSupplier.emptyOnPermanentFailure(retained::isWorthRecovering).orElse(true);
     return isUseful ? Optional.of(retained) : Optional.empty();
@@ -80,18 +80,18 @@ public final class RetainedVersion {
   public Note commandsNote() {
     return new RetainedVersionNote(
             Long.toString(number),
-            secret.versions().isDeleted(number),
-            number != secret.versions().currentNumber())
+            secretAtPlan.versions().isDeleted(number),
+            number != secretAtPlan.versions().currentNumber())
         .note();
   }
 
   /** Returns a warning if the secret has been written more than once since this version. */
   public List<Note> laterWriteNotes() {
-    return secret.versions().laterWriteNotes(number);
+    return secretAtPlan.versions().laterWriteNotes(number);
   }
 
   public KvVersion version() {
-    return secret.versions().toKvVersion(number);
+    return secretAtPlan.versions().toKvVersion(number);
   }
 
   public LiveSecretReader secretReader() {
@@ -100,7 +100,7 @@ public final class RetainedVersion {
 
   public Note chosenByDateNotice() {
     return PlanNotice.VERSION_CHOSEN_BY_DATE.note(
-        number, secret.versions().createdTime(number).truncatedTo(ChronoUnit.SECONDS));
+        number, secretAtPlan.versions().createdTime(number).truncatedTo(ChronoUnit.SECONDS));
   }
 
   /**
@@ -108,21 +108,22 @@ public final class RetainedVersion {
    * Returns empty if that isn't possible or safe, so that the value must come from the snapshot.
    */
   public Optional<WritePlan> plan() throws IOException, InterruptedException {
-    return number == secret.versions().currentNumber() ? planUndelete() : planRollback();
+    return number == secretAtPlan.versions().currentNumber() ? planUndelete() : planRollback();
   }
 
   private Optional<WritePlan> planUndelete() throws IOException, InterruptedException {
-    if (!secret.canUndelete()) {
+    if (!secretAtPlan.canUndelete()) {
       return Optional.empty();
     }
-    return Optional.of(planOf(secret.undeleteDifference(), secret::undelete, this::isUndeleted));
+    return Optional.of(
+        planOf(secretAtPlan.undeleteDifference(), secretAtPlan::undelete, this::isUndeleted));
   }
 
   private boolean isUndeleted(SecretVersions latest) throws IOException, InterruptedException {
     // The creation time tells this version from one with the same number in a recreated secret.
     if (latest.currentNumber() != number
         || !latest.isReadable(number)
-        || !latest.hasVersionCreatedAt(number, secret.versions().createdTime(number))) {
+        || !latest.hasVersionCreatedAt(number, secretAtPlan.versions().createdTime(number))) {
       return false;
     }
     // If the token may not read the value, trust the metadata.
@@ -134,7 +135,7 @@ public final class RetainedVersion {
     // Under max_versions=1, a rollback would destroy the current version.
     if (value.isEmpty()
         || mayBeRounded(value.get())
-        || secret.currentLimits().keepsOneVersionBeforeOrAfter()) {
+        || secretAtPlan.currentLimits().isOldOrNewLimitOne()) {
       return Optional.empty();
     }
     Difference difference = rollbackDifference(value.get());
@@ -147,16 +148,16 @@ public final class RetainedVersion {
   }
 
   private Difference rollbackDifference(JsonObject value) throws IOException, InterruptedException {
-    KvVersionLimits limits = secret.currentLimits();
-    List<Note> notes = new ArrayList<>(secret.versions().evictionNotes(limits));
-    notes.add(secret.keepsVersionNote(limits));
+    KvVersionLimits limits = secretAtPlan.currentLimits();
+    List<Note> notes = new ArrayList<>(secretAtPlan.versions().evictionNotes(limits));
+    notes.add(secretAtPlan.keepsVersionNote(limits));
     notes.addAll(laterWriteNotes());
     Difference difference =
         Difference.of(State.DIFFERENT, notes)
-            .withHistoryKept(secret.surelyKeepsCurrentVersion(limits))
-            .withKeptVersion(secret.findKeptVersion(limits));
+            .withHistoryKept(secretAtPlan.surelyKeepsCurrentVersion(limits))
+            .withKeptVersion(secretAtPlan.findKeptVersion(limits));
 
-    JsonObject current = read(secret.versions().currentNumber()).orElseGet(JsonObject::new);
+    JsonObject current = read(secretAtPlan.versions().currentNumber()).orElseGet(JsonObject::new);
     List<FieldDiff> edits =
         FieldDiffs.betweenSecrets(current.asMap(), value.asMap(), JsonElement::equals);
     return difference.plusFieldDiffs(State.DIFFERENT, edits);
@@ -164,7 +165,7 @@ public final class RetainedVersion {
 
   private boolean isRolledBack(SecretVersions latest, Optional<JsonObject> expectedValue)
       throws IOException, InterruptedException {
-    long nextVersion = secret.versions().currentNumber() + 1;
+    long nextVersion = secretAtPlan.versions().currentNumber() + 1;
     return latest.currentNumber() == nextVersion
         && latest.isReadable(nextVersion)
         && read(nextVersion).equals(expectedValue);
@@ -208,16 +209,16 @@ public final class RetainedVersion {
   private WriteProbe.ItemState probe(IoRunnable write, WriteCheck check)
       throws IOException, InterruptedException {
     engine.requireSameMount();
-    KvVersionLimits.requireAsPlanned(engine, secret.currentLimits().engineConfig());
+    KvVersionLimits.requireAsPlanned(engine, secretAtPlan.currentLimits().engineConfig());
     Optional<JsonObject> metadata = engine.read("metadata/" + name);
-    if (metadata.equals(secret.metadata())) {
+    if (metadata.equals(secretAtPlan.metadata())) {
       return new WriteProbe.NeedsWrite(write);
     }
     return check.isDone(new SecretVersions(metadata)) ? WriteProbe.AS_WANTED : WriteProbe.DRIFTED;
   }
 
   private void rollBack(JsonObject value) throws IOException, InterruptedException {
-    JsonObject options = Json.of("cas", secret.versions().currentNumber());
+    JsonObject options = Json.of("cas", secretAtPlan.versions().currentNumber());
     JsonObject body = Json.of("options", options, "data", value);
     engine.api().writeRedacting(engine.path() + "data/" + name, body, value);
   }
@@ -226,10 +227,10 @@ public final class RetainedVersion {
   private boolean isWorthRecovering() throws IOException, InterruptedException {
     Optional<JsonObject> value = read(number);
     if (value.isPresent()) {
-      return !value.equals(read(secret.versions().currentNumber()));
+      return !value.equals(read(secretAtPlan.versions().currentNumber()));
     }
     // Vault hides the data of a soft-deleted version. If a readable version has none, it is lost.
-    return !secret.versions().isReadable(number);
+    return !secretAtPlan.versions().isReadable(number);
   }
 
   private Optional<JsonObject> read(long version) throws IOException, InterruptedException {

@@ -112,9 +112,7 @@ public final class SecretComparer {
     // Raising max_versions from 1 also requires --overwrite, because a revert would set it back
     // to 1 and evict the older versions.
     State state =
-        losesValue || newLimits.keepsOneVersionBeforeOrAfter()
-            ? State.WOULD_OVERWRITE
-            : State.DIFFERENT;
+        losesValue || newLimits.isOldOrNewLimitOne() ? State.WOULD_OVERWRITE : State.DIFFERENT;
     JsonObject currentFields = value.get() instanceof JsonObject object ? object : new JsonObject();
     return Difference.of(state, notes)
         .plusFieldDiffs(

@@ -27,7 +27,7 @@ public final class SystemComparer {
     if (name.startsWith(WorkflowComparer.API_PREFIX)) {
       return new WorkflowComparer(systemMount, products).compare(name, stored);
     }
-    if (name.startsWith(Quotas.PREFIX)) {
+    if (name.startsWith(Quotas.RATE_LIMIT_PREFIX)) {
       return compareQuota(systemMount, name, stored, Quotas.targetPathOf(stored));
     }
     // What remains are password policies and the quota settings. Only HashiCorp Vault has
@@ -55,7 +55,8 @@ public final class SystemComparer {
     return comparer.compare(
         live,
         /* stateIfDifferent= */ State.WOULD_OVERWRITE,
-        body -> RateLimits.writeQuota(systemMount.api(), systemMount.path() + name, body));
+        body ->
+            RateLimits.writeWithQuotaFallback(systemMount.api(), systemMount.path() + name, body));
   }
 
   /** In the API, a quota has one path field instead of three, and durations in seconds. */

@@ -16,9 +16,9 @@ import vaultsnapshot.recovery.write.api.Policies;
 /**
  * A change to one entity or group, which is written through the API.
  *
- * @param atPlan the entity or group as the plan saw it, or empty if it must be created
+ * @param identityAtPlan the entity or group as the plan saw it, or empty if it must be created
  */
-record IdentityEdit(Optional<Identity> atPlan, Identity wanted) {
+record IdentityEdit(Optional<Identity> identityAtPlan, Identity wanted) {
   /** Plans may print these two lists, and their order doesn't count as a difference. */
   static final FieldRules FIELD_RULES =
       FieldRules.forApiJson().markVisibleAndUnordered("policies aliases");
@@ -32,10 +32,10 @@ record IdentityEdit(Optional<Identity> atPlan, Identity wanted) {
    * memberships, because the API can't show everything that depends on an entity.
    */
   static IdentityEdit of(WantedWrite.EntityOrGroup write) {
-    Optional<Identity> atPlan = write.current();
+    Optional<Identity> identityAtPlan = write.current();
     Identity wanted =
-        write.wanted().orElseGet(() -> atPlan.orElseThrow().withoutAliasesAndMemberships());
-    return new IdentityEdit(atPlan, wanted);
+        write.wanted().orElseGet(() -> identityAtPlan.orElseThrow().withoutAliasesAndMemberships());
+    return new IdentityEdit(identityAtPlan, wanted);
   }
 
   String id() {
@@ -43,7 +43,7 @@ record IdentityEdit(Optional<Identity> atPlan, Identity wanted) {
   }
 
   JsonObject fieldsAtPlan() {
-    return atPlan.map(Identity::comparedFields).orElseGet(JsonObject::new);
+    return identityAtPlan.map(Identity::comparedFields).orElseGet(JsonObject::new);
   }
 
   List<String> changedFields() {
@@ -58,7 +58,7 @@ record IdentityEdit(Optional<Identity> atPlan, Identity wanted) {
   }
 
   List<String> policiesAtPlan() {
-    return atPlan.map(Identity::policies).orElse(List.of());
+    return identityAtPlan.map(Identity::policies).orElse(List.of());
   }
 
   Set<String> gainedPolicies() {
@@ -79,18 +79,18 @@ record IdentityEdit(Optional<Identity> atPlan, Identity wanted) {
   }
 
   List<Alias> aliasesAtPlan() {
-    return atPlan.map(Identity::aliases).orElse(List.of());
+    return identityAtPlan.map(Identity::aliases).orElse(List.of());
   }
 
   Set<Membership> gainedMemberships() {
     Set<Membership> gained = Membership.allStoredIn(wanted).collect(Collectors.toSet());
-    atPlan.stream().flatMap(Membership::allStoredIn).forEach(gained::remove);
+    identityAtPlan.stream().flatMap(Membership::allStoredIn).forEach(gained::remove);
     return gained;
   }
 
   Set<Membership> lostMemberships() {
     Set<Membership> lost =
-        atPlan.stream().flatMap(Membership::allStoredIn).collect(Collectors.toSet());
+        identityAtPlan.stream().flatMap(Membership::allStoredIn).collect(Collectors.toSet());
     Membership.allStoredIn(wanted).forEach(lost::remove);
     return lost;
   }

@@ -57,7 +57,7 @@ final class IdentityProbes {
     // operator regains a permission, and so can follow a write to the operator's group.
     JsonObject expectedFields = edit.fieldsAtPlan();
     expectedFields.asMap().putAll(expectedSettings.getOrDefault(edit.id(), Json.of()).asMap());
-    return edit.atPlan().isEmpty() || hasFieldValues(read(edit), fields, expectedFields)
+    return edit.identityAtPlan().isEmpty() || hasFieldValues(read(edit), fields, expectedFields)
         ? WriteProbe.AS_WANTED
         : WriteProbe.DRIFTED;
   }
@@ -107,7 +107,8 @@ final class IdentityProbes {
       throws IOException, InterruptedException {
     Identity live = read(edit);
     JsonObject expectedFields =
-        expectedSettings.computeIfAbsent(edit.id(), _ -> edit.atPlan().orElseThrow().settings());
+        expectedSettings.computeIfAbsent(
+            edit.id(), _ -> edit.identityAtPlan().orElseThrow().settings());
     Set<String> fields = settings.keySet();
     if (hasFieldValues(live, fields, settings)
         || hasFieldValues(live, fields, edit.wanted().settings())) {
@@ -144,7 +145,7 @@ final class IdentityProbes {
         movedFrom.isPresent()
             && holder.isDisabled()
             && !movedFrom.get().wanted().isDisabled()
-            && !movedFrom.get().atPlan().orElseThrow().isDisabled();
+            && !movedFrom.get().identityAtPlan().orElseThrow().isDisabled();
     if (isDisabledSincePlan) {
       return WriteProbe.DRIFTED;
     }

@@ -45,11 +45,11 @@ final class OperatorLockoutRules {
   }
 
   boolean mayAffectOperator(IdentityEdit edit) {
-    return edit.atPlan().filter(access::mayHaveIdentity).isPresent();
+    return edit.identityAtPlan().filter(access::mayHaveEntityOrGroup).isPresent();
   }
 
   boolean isOperatorMembership(Membership membership) {
-    return access.hasIdentity(membership.memberId());
+    return access.hasEntityOrGroup(membership.memberId());
   }
 
   boolean mayLoseAccess() {
@@ -89,7 +89,7 @@ final class OperatorLockoutRules {
    * Returns whether this group must leave the early policy update to another of the operator's
    * groups. If a policy moves between two such groups, its text must be rewritten after one group
    * loses it and before the other gains it, so only one of the two can be written in {@link
-   * Phase#OPERATOR_ATTACH}.
+   * Phase#OPERATOR_POLICY_LISTS}.
    */
   private boolean otherGroupGoesFirst(IdentityEdit edit) {
     for (IdentityEdit other : affectingEdits) {
@@ -123,7 +123,8 @@ final class OperatorLockoutRules {
     return !edit.lostRewrittenPolicies(isRewritten).isEmpty();
   }
 
-  List<OperatorAccessChange> tokenChanges(IdentityEdit edit, Set<String> gained, Set<String> lost) {
+  List<OperatorAccessChange> operatorChanges(
+      IdentityEdit edit, Set<String> gained, Set<String> lost) {
     if (!mayAffectOperator(edit)) {
       return List.of();
     }
@@ -133,7 +134,7 @@ final class OperatorLockoutRules {
     return changes;
   }
 
-  List<OperatorAccessChange> tokenChanges(
+  List<OperatorAccessChange> operatorChanges(
       List<Membership> memberships, OperatorAccessChange.Kind kind) {
     return memberships.stream()
         .filter(this::isOperatorMembership)

@@ -104,7 +104,7 @@ final class ShowCommandTest {
             "exact",
             false,
             "window",
-            JsonMapper.toObject(report.incident())),
+            JsonMapper.toObject(report.incidentWindow())),
         new PlanMacs(new byte[32]),
         SamplePlans.NOW);
     return Files.readString(home.resolve("plan.json"));

@@ -221,7 +221,7 @@ final class DamagedRecordsIT {
           DecryptedSnapshots.ofBoth(source, target, Provenance.of(source, target));
       UnsealedSnapshot kept =
           DamagedRecordsInRestore.find(decrypted, false)
-              .withoutDamagedRecords(decrypted)
+              .viewsForPlanning(decrypted)
               .target()
               .orElseThrow();
 
@@ -410,7 +410,7 @@ final class DamagedRecordsIT {
               DecryptedSnapshots.ofBoth(source, target, Provenance.of(source, target)), false);
 
       damage.requireNoUnsealRisk(_ -> true);
-      assertThat(damage.snapshotScan()).isEmpty();
+      assertThat(damage.sourceScan()).isEmpty();
       assertThat(damage.scanFailure()).isPresent();
     }
   }

@@ -119,20 +119,17 @@ final class FastComparisonTest {
     DamagedRecords inFrom =
         new DamagedRecords(DecryptionScan.of(plainFrom).damagedRecords(), false);
     DamagedRecords inTo = new DamagedRecords(DecryptionScan.of(plainTo).damagedRecords(), false);
-    UnsealedSnapshot checked = inFrom.viewWithoutDamage(from);
+    UnsealedSnapshot checked = inFrom.filteredView(from);
 
     assertThat(DamagedRecords.findInSnapshot(from)).isEqualTo(inFrom);
     assertThat(DamagedRecords.findInSnapshot(to, checked)).isEqualTo(inTo);
     assertThat(DamagedRecords.findInCluster(to, checked))
         .isEqualTo(new DamagedRecords(inTo.records(), true));
     assertThat(
-            SnapshotDiff.betweenWithExpiredKv(
-                checked, inTo.viewWithoutDamage(to), DiffScope.EVERYTHING))
+            SnapshotDiff.betweenWithExpiredKv(checked, inTo.filteredView(to), DiffScope.EVERYTHING))
         .isEqualTo(
             SnapshotDiff.betweenWithExpiredKv(
-                inFrom.viewWithoutDamage(plainFrom),
-                inTo.viewWithoutDamage(plainTo),
-                DiffScope.EVERYTHING));
+                inFrom.filteredView(plainFrom), inTo.filteredView(plainTo), DiffScope.EVERYTHING));
   }
 
   private static void assertSkipsMostRecords(

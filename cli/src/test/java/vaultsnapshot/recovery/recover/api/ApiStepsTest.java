@@ -98,7 +98,7 @@ final class ApiStepsTest {
 
     RecoveryPlan plan = plan("kv/a", false);
 
-    assertThat(plan.writePlan().reviewPlan().changes()).isEmpty();
+    assertThat(plan.writePlan().barePlan().changes()).isEmpty();
     assertThat(plan.refusesForLackOfOverwrite()).isTrue();
     run(plan("kv/a", true));
     assertThat(live).containsEntry("kv/a", "old");
@@ -213,7 +213,7 @@ final class ApiStepsTest {
   }
 
   private RunResult run(RecoveryPlan plan) throws IOException, InterruptedException {
-    return new PlanRunner(plan.writePlan(), vault.poller(), progress::add).run(PauseWriter.NONE);
+    return new PlanRunner(plan.writePlan(), vault.timer(), progress::add).run(PauseWriter.NONE);
   }
 
   /** The names of some items say what goes wrong. */

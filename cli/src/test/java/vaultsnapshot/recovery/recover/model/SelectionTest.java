@@ -31,14 +31,14 @@ final class SelectionTest {
   })
   void onlyASlashMakesAFolder(String item, boolean isWanted) {
     assertThat(selection.selects(item)).isEqualTo(isWanted);
-    assertThat(new PathMatches().markSeenAndIsSelected(selection, item)).isEqualTo(isWanted);
+    assertThat(new PathMatches().trySelect(selection, item)).isEqualTo(isWanted);
   }
 
   @Test
   void mistypedExclusionAndMissingSlashAreFound() {
     PathMatches matches = new PathMatches();
     for (String item : List.of("pki/config/urls", "kv/app/wbe", "kv/db/below")) {
-      if (matches.markSeenAndIsSelected(selection, item)) {
+      if (matches.trySelect(selection, item)) {
         matches.markFound(selection, item);
       }
     }

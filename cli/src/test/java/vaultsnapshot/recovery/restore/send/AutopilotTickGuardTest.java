@@ -17,7 +17,7 @@ import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.AutopilotWatch;
 import vaultsnapshot.recovery.cluster.NetworkSpeed;
-import vaultsnapshot.recovery.cluster.Poller;
+import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.support.Seed;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 
@@ -25,7 +25,7 @@ import vaultsnapshot.support.fakes.SimulatedCluster;
 final class AutopilotTickGuardTest {
   @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1);
 
-  private final Poller poller = new Poller(cluster.poller().clock(), cluster::skip);
+  private final PollTimer timer = new PollTimer(cluster.timer().clock(), cluster::skip);
   private final Instant start = now();
   private final AtomicInteger warnings = new AtomicInteger();
   private NetworkSpeed network = NetworkSpeed.LOCAL;
@@ -60,7 +60,7 @@ final class AutopilotTickGuardTest {
 
       cluster.skip(Duration.ofMillis(random.nextInt(60_000)));
       Duration limit = Duration.ofMillis(random.nextInt(700));
-      assertThat(millisOf(() -> guard.awaitSafeMomentIfWithin(limit)))
+      assertThat(millisOf(() -> guard.awaitMomentToSendAtOnce(limit)))
           .isLessThanOrEqualTo(limit.toMillis());
       if (limit.toMillis() >= 450) {
         assertThat(millisFromTickToStop(tick)).isBetween(50L, 1_700L);
@@ -100,7 +100,7 @@ final class AutopilotTickGuardTest {
 
   private AutopilotTickGuard observe() throws IOException, InterruptedException {
     return AutopilotTickGuard.observe(
-        cluster.session(), cluster.target(), network, warnings::incrementAndGet, poller);
+        cluster.session(), cluster.target(), network, warnings::incrementAndGet, timer);
   }
 
   private long millisFromTickToStop(Instant tick) {
@@ -114,6 +114,6 @@ final class AutopilotTickGuardTest {
   }
 
   private Instant now() {
-    return poller.clock().instant();
+    return timer.clock().instant();
   }
 }

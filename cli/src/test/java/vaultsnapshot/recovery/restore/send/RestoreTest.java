@@ -39,9 +39,9 @@ final class RestoreTest {
   void archiveThatEndsEarlyChangesNothing() throws Exception {
     restore =
         new Restore(
-            cluster.session(), cluster.target(), NetworkSpeed.LOCAL, _ -> {}, cluster.poller());
+            cluster.session(), cluster.target(), NetworkSpeed.LOCAL, _ -> {}, cluster.timer());
     assertThatThrownBy(() ->
-            restore.apply(
+            restore.sendAndWait(
                 () -> new ByteArrayInputStream(new byte[5]), SNAPSHOT.length, false, () -> {}))
         .hasMessageContaining("too early");
     assertThat(restore.effect()).isEqualTo(RestoreEffect.UNCHANGED);
@@ -52,7 +52,7 @@ final class RestoreTest {
   @ValueSource(booleans = {true, false})
   void vaultThatWasKilledMayHaveDeadlocked(boolean isVault) {
     if (isVault) {
-      cluster.becomeVault(cluster.poller().clock().instant(), Duration.ofSeconds(2));
+      cluster.becomeVault(cluster.timer().clock().instant(), Duration.ofSeconds(2));
     }
     cluster.onRestore(() -> {
       cluster.stop(0);
@@ -128,7 +128,7 @@ final class RestoreTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void newLeaderShowsAtOnceWhetherTheDataIsBack(boolean replicated) {
-    Instant start = cluster.poller().clock().instant();
+    Instant start = cluster.timer().clock().instant();
     cluster.onRestore(() -> {
       cluster.stop(0);
       cluster.after(
@@ -146,8 +146,8 @@ final class RestoreTest {
     assertThat(restore.effect())
         .isEqualTo(replicated ? RestoreEffect.APPLIED : RestoreEffect.UNCHANGED);
     assertThat(failure == null).isEqualTo(replicated);
-    assertThat(restore.session().node().address()).isEqualTo(cluster.address(2));
-    assertThat(cluster.poller().clock().instant()).isBefore(start.plusSeconds(15));
+    assertThat(restore.activeNodeSession().node().address()).isEqualTo(cluster.address(2));
+    assertThat(cluster.timer().clock().instant()).isBefore(start.plusSeconds(15));
   }
 
   @ParameterizedTest
@@ -167,9 +167,9 @@ final class RestoreTest {
     });
     restore =
         new Restore(
-            cluster.session(), cluster.target(), NetworkSpeed.LOCAL, stages::add, cluster.poller());
+            cluster.session(), cluster.target(), NetworkSpeed.LOCAL, stages::add, cluster.timer());
 
-    restore.apply(() -> new ByteArrayInputStream(SNAPSHOT), SNAPSHOT.length, false, () -> {});
+    restore.sendAndWait(() -> new ByteArrayInputStream(SNAPSHOT), SNAPSHOT.length, false, () -> {});
 
     assertThat(stages.contains(RestoreStage.STILL_APPLYING)).isEqualTo(reported);
     assertThat(restore.effect()).isEqualTo(RestoreEffect.APPLIED);
@@ -270,13 +270,13 @@ final class RestoreTest {
 
   private void run() throws IOException, InterruptedException {
     apply();
-    restore.confirmIfSealed();
+    restore.requireRestoredIfNodeSealed();
   }
 
   private void apply() throws IOException, InterruptedException {
     restore =
         new Restore(
-            cluster.session(), cluster.target(), NetworkSpeed.LOCAL, _ -> {}, cluster.poller());
-    restore.apply(() -> new ByteArrayInputStream(SNAPSHOT), SNAPSHOT.length, false, () -> {});
+            cluster.session(), cluster.target(), NetworkSpeed.LOCAL, _ -> {}, cluster.timer());
+    restore.sendAndWait(() -> new ByteArrayInputStream(SNAPSHOT), SNAPSHOT.length, false, () -> {});
   }
 }

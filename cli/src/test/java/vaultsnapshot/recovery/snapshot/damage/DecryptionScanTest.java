@@ -58,7 +58,7 @@ final class DecryptionScanTest {
   void sharedRecordsCanSealTheCluster(String key) throws IOException {
     assertThat(damaged(CraftedSnapshot.ofVault().withPlain(key, GARBAGE)))
         .extracting(DamagedRecord::risk)
-        .containsExactly(DamagedRecord.Risk.MAY_SEAL_CLUSTER);
+        .containsExactly(DamagedRecord.ServerRisk.MAY_SEAL_CLUSTER);
   }
 
   @ParameterizedTest
@@ -94,7 +94,7 @@ final class DecryptionScanTest {
     DamagedRecords first = DamagedRecords.findInSnapshot(damaged);
 
     assertThat(first.records()).hasSize(2);
-    assertThat(DamagedRecords.findInSnapshot(damaged, first.viewWithoutDamage(damaged)))
+    assertThat(DamagedRecords.findInSnapshot(damaged, first.filteredView(damaged)))
         .isEqualTo(first);
   }
 

@@ -45,7 +45,7 @@ final class RestoreFilterTest {
 
   @Test
   void copyCantChangeTheOriginalsDatabaseByItself() throws IOException {
-    filter(BUILT_IN_ENGINE, Purpose.COPY, BUILT_IN_PLUGINS);
+    filter(BUILT_IN_ENGINE, Purpose.TEST_COPY, BUILT_IN_PLUGINS);
     assertThat(removed()).containsExactly(LEASE, STATIC_ROLE);
     assertThat(report.skipped().toString()).contains("database/creds/", "database/static-roles/");
     assertThat(report.manualSteps()).singleElement().asString().endsWith(": database/");

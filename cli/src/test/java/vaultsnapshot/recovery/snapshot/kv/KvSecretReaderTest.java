@@ -260,7 +260,7 @@ final class KvSecretReaderTest {
       assertThat(DecryptionScan.of(snapshot).otherKeyringCount()).isPositive();
       assertThat(DecryptionScan.of(snapshot).decryptedCount()).isGreaterThan(100);
       // Restoring it also reads the engines of the namespaces.
-      Rewrites.prepare(snapshot, OpenableSnapshots.openBao(), SnapshotRewriter.Purpose.COPY);
+      Rewrites.prepare(snapshot, OpenableSnapshots.openBao(), SnapshotRewriter.Purpose.TEST_COPY);
     }
   }
 

@@ -21,7 +21,7 @@ import vaultsnapshot.support.snapshots.Rewrites;
 final class ProvenanceTest {
   private final UnsealedSnapshot production = OpenableSnapshots.openBao();
   private final UnsealedSnapshot beforeCopy = OpenableSnapshots.incident("before");
-  private final UnsealedSnapshot staging = Rewrites.open(production, beforeCopy, Purpose.COPY);
+  private final UnsealedSnapshot staging = Rewrites.open(production, beforeCopy, Purpose.TEST_COPY);
 
   ProvenanceTest() throws IOException {}
 

@@ -40,14 +40,14 @@ final class SnapshotOriginTest {
   })
   void sameAwsKeyDiffersOnlyInItsRegion(String type, String keyId, boolean same) {
     Seal key = sealWithKey("awskms", "arn:aws:kms:eu-central-1:111122223333:key/mrk-1234");
-    assertThat(key.hasSameTypeAndKeyId(sealWithKey(type, keyId))).isEqualTo(same);
+    assertThat(key.hasSameTypeAndKeyName(sealWithKey(type, keyId))).isEqualTo(same);
   }
 
   @Test
   void anotherVersionOfAGoogleKeyIsTheSameKey() {
     assertThat(
             sealWithKey("gcpckms", "keys/vault/cryptoKeyVersions/1")
-                .hasSameTypeAndKeyId(sealWithKey("gcpckms", "keys/vault/cryptoKeyVersions/2")))
+                .hasSameTypeAndKeyName(sealWithKey("gcpckms", "keys/vault/cryptoKeyVersions/2")))
         .isTrue();
   }
 

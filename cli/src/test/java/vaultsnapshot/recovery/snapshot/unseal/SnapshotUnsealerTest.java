@@ -56,7 +56,7 @@ final class SnapshotUnsealerTest {
 
     assertThat(user.requests)
         .usingRecursiveFieldByFieldElementComparatorIgnoringFields("subject")
-        .containsExactly(KeyRequest.unsealKeys(KeyRequest.KeysOf.RUNNING_CLUSTER, 3));
+        .containsExactly(KeyRequest.unsealKeys(KeyRequest.KeyOwner.RUNNING_CLUSTER, 3));
     assertThat(user.notices).isEmpty();
   }
 
@@ -111,7 +111,7 @@ final class SnapshotUnsealerTest {
   private UnsealedSnapshot withShamirSeal(UnsealedSnapshot cluster) throws Exception {
     byte[] moved =
         Rewrites.archive(cluster, OpenableSnapshots.openBao(), SnapshotRewriter.Purpose.MOVE);
-    return unsealer.unseal(sealed(moved), KeyRequest.KeysOf.RUNNING_CLUSTER);
+    return unsealer.unseal(sealed(moved), KeyRequest.KeyOwner.RUNNING_CLUSTER);
   }
 
   /** Returns the cluster after its static seal got another key with another ID. */

@@ -28,7 +28,7 @@ import vaultsnapshot.recovery.apply.TokenPolicies;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.apply.WriteProbe;
 import vaultsnapshot.recovery.apply.WriteStep;
-import vaultsnapshot.recovery.cluster.Poller;
+import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.pause.PauseWriter;
@@ -123,11 +123,11 @@ final class IdentityOrderTest {
       WritePlan plan =
           new WritePlan(steps(), PauseContent.NOTHING, List.of(), List.of(), 0, () -> {})
               .avoidingLockout(this);
-      if (plan.reviewPlan().isBlocked()) {
+      if (plan.barePlan().isBlocked()) {
         return false;
       }
-      Poller poller = new Poller(() -> now, time -> now = now.plus(time));
-      RunResult result = new PlanRunner(plan, poller, _ -> {}).run(PauseWriter.NONE);
+      PollTimer timer = new PollTimer(() -> now, time -> now = now.plus(time));
+      RunResult result = new PlanRunner(plan, timer, _ -> {}).run(PauseWriter.NONE);
       boolean isComplete = result.status() == RunResult.Status.COMPLETE;
       Set<String> wanted = before.access();
       wanted.removeIf(
@@ -153,7 +153,8 @@ final class IdentityOrderTest {
                     ? new WriteProbe.NeedsWrite(
                         () -> send(policy, () -> live.rewritten.remove(policy)))
                     : WriteProbe.AS_WANTED;
-        steps.addAll(Policies.steps("", change(Policies.pathOf("", policy)), probe, operator));
+        steps.addAll(
+            Policies.checkAndWriteSteps("", change(Policies.pathOf("", policy)), probe, operator));
       }
       IdentityStore current =
           IdentityStore.of(damaged.holders.keySet().stream().map(damaged::identity).toList());
@@ -218,7 +219,7 @@ final class IdentityOrderTest {
 
     /** The incident can have taken any of the operator's rights. */
     @Override
-    public List<WriteStep> markDeferredSteps(List<WriteStep> steps) {
+    public List<WriteStep> markAwaitingPermission(List<WriteStep> steps) {
       boolean hasAllRights = random.nextBoolean();
       Map<FullPath, Boolean> denied = new HashMap<>();
       List<WriteStep> marked = new ArrayList<>();
@@ -227,8 +228,9 @@ final class IdentityOrderTest {
             step.changes().stream()
                 .anyMatch(
                     change -> denied.computeIfAbsent(change.path(), _ -> random.nextInt(3) == 0));
-        marked.add(isDenied && !hasAllRights ? step.asDeferred() : step);
-        isRemovalDenied |= marked.getLast().isDeferred() && step.phase() == Phase.REVOKE_ACCESS;
+        marked.add(isDenied && !hasAllRights ? step.asAwaitingPermission() : step);
+        isRemovalDenied |=
+            marked.getLast().awaitsPermission() && step.phase() == Phase.REVOKE_ACCESS;
       }
       return marked;
     }
@@ -238,7 +240,7 @@ final class IdentityOrderTest {
       Map<String, Set<String>> policies = new HashMap<>();
       Map<String, Set<String>> parents = new HashMap<>();
       damaged.holders.forEach((id, holder) -> {
-        if (operator.hasIdentity(id)) {
+        if (operator.hasEntityOrGroup(id)) {
           policies.put(id, holder.policies);
           parents.put(id, holder.parents);
         }

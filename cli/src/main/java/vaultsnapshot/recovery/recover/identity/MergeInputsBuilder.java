@@ -21,52 +21,52 @@ import vaultsnapshot.recovery.write.api.LiveMounts;
  * Builds the three states that {@link IdentityMerge} expects, for one namespace. They have only
  * what that merge looks at: entities, groups, and the auth methods that their aliases refer to.
  */
-final class IdentityStatesBuilder {
+final class MergeInputsBuilder {
   private final SnapshotMounts oldMounts;
-  private final MountState identityMount;
-  private final IdentityStore oldIdentities;
+  private final MountState mountState;
+  private final IdentityStore originals;
 
   private final Map<String, MountState> oldAuthMethodsByUuid = new HashMap<>();
 
   /** The snapshot's auth methods that this run recovers, or that the cluster may still have. */
-  private final Map<String, MountState> currentAuthMethodsByUuid = new HashMap<>();
+  private final Map<String, MountState> usableAuthMethodsByUuid = new HashMap<>();
 
-  IdentityStatesBuilder(
+  MergeInputsBuilder(
       SnapshotMounts oldMounts,
-      MountState identityMount,
-      IdentityStore oldIdentities,
+      MountState mountState,
+      IdentityStore originals,
       LiveMounts liveMounts,
       Set<String> recoveredMountUuids)
       throws IOException, InterruptedException {
     this.oldMounts = oldMounts;
-    this.identityMount = identityMount;
-    this.oldIdentities = oldIdentities;
+    this.mountState = mountState;
+    this.originals = originals;
 
-    String namespace = identityMount.mount().namespace();
+    String namespace = mountState.mount().namespace();
     for (NamespacedMount method : oldMounts.all()) {
       if (method.tableEntry().isAuthMethod() && method.namespace().equals(namespace)) {
         MountState state =
             new MountState(method, oldMounts.storagePrefixOf(method), /* isNewAndEmpty= */ false);
         oldAuthMethodsByUuid.put(method.uuid(), state);
         if (recoveredMountUuids.contains(method.uuid()) || liveMounts.mayHaveAuthMethod(method)) {
-          currentAuthMethodsByUuid.put(method.uuid(), state);
+          usableAuthMethodsByUuid.put(method.uuid(), state);
         }
       }
     }
   }
 
   /** Treats everything that differs from the snapshot as part of the incident. */
-  MergeInputs toThreeStates(IdentityStore currentIdentities, IdentityMergeOptions options) {
+  MergeInputs build(IdentityStore currentIdentities, IdentityMergeOptions options) {
     // Original IDs are kept by a pause, which writes to storage and so can write every field.
     UnaryOperator<Identity> writableParts =
         options.keepsOriginalIds() ? UnaryOperator.identity() : Identity::withOnlyApiWritableFields;
-    ClusterState current = stateOf(currentAuthMethodsByUuid, currentIdentities.map(writableParts));
-    ClusterState before = stateOf(oldAuthMethodsByUuid, oldIdentities.map(writableParts));
+    ClusterState current = stateOf(usableAuthMethodsByUuid, currentIdentities.map(writableParts));
+    ClusterState before = stateOf(oldAuthMethodsByUuid, originals.map(writableParts));
     return new MergeInputs(before, current, current);
   }
 
   private ClusterState stateOf(Map<String, MountState> methods, IdentityStore identities) {
-    NamespacedMount mount = identityMount.mount();
+    NamespacedMount mount = mountState.mount();
     Map<String, FullPath> namespaces =
         Map.of(
             oldMounts.namespaceReaderOf(mount).storagePrefix(),
@@ -75,9 +75,9 @@ final class IdentityStatesBuilder {
         methods,
         namespaces,
         /* items= */ Map.of(),
-        /* customFormatItems= */ Map.of(),
+        /* settingsAndSystemItems= */ Map.of(),
         /* secrets= */ Map.of(),
-        Map.of(identityMount.storagePrefix(), identities),
+        Map.of(mountState.storagePrefix(), identities),
         /* quotaTargets= */ Map.of());
   }
 }

@@ -8,13 +8,13 @@ import vaultsnapshot.recovery.history.SnapshotFolder.ListingEntry;
  * Compares a history's tier folders with the rest of it, because they may hold another cluster's
  * snapshots. Sends no request, so that they can't stop or slow a run that doesn't need them.
  */
-public final class ReferenceSnapshots {
+public final class TierComparison {
   private final List<ListingEntry> listing;
   private final Timeline timeline;
   private final FileClassifier classifier;
   private final Optional<TierClusterMismatch> mismatch;
 
-  ReferenceSnapshots(
+  TierComparison(
       List<ListingEntry> listing,
       Timeline timeline,
       FileClassifier classifier,

@@ -7,4 +7,4 @@ import java.net.URI;
  *
  * @param sealStatus the status of an unsealed node at that address, which identifies its cluster
  */
-public record ServingAddress(URI address, SealStatus sealStatus) {}
+public record DataAddress(URI address, SealStatus sealStatus) {}

@@ -13,7 +13,7 @@ import java.nio.file.StandardOpenOption;
  * prompts on a terminal, the text since the last prompt is repeated on that terminal, so that they
  * can see what they are answering.
  */
-public final class RedirectedOutput extends FilterOutputStream {
+public final class PromptRepeater extends FilterOutputStream {
   /** On only for commands that may change the cluster. Others can print gigabytes, or secrets. */
   private static volatile boolean isRecording;
 
@@ -21,7 +21,7 @@ public final class RedirectedOutput extends FilterOutputStream {
   private final int descriptor;
 
   /** The descriptor is 1 for standard output, and 2 for standard error. */
-  public RedirectedOutput(OutputStream out, int descriptor) {
+  public PromptRepeater(OutputStream out, int descriptor) {
     super(out);
     this.descriptor = descriptor;
   }
@@ -47,8 +47,8 @@ public final class RedirectedOutput extends FilterOutputStream {
   public static void repeatPromptIfRedirected(OutputStream stream) throws InterruptedException {
     if (stream instanceof SafeOutput safeOutput) {
       repeatPromptIfRedirected(safeOutput.unfiltered());
-    } else if (stream instanceof RedirectedOutput redirectedOutput) {
-      redirectedOutput.repeatOnTerminal();
+    } else if (stream instanceof PromptRepeater repeater) {
+      repeater.repeatOnTerminal();
     }
   }
 

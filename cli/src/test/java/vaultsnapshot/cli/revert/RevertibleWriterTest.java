@@ -21,7 +21,7 @@ import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.pause.RunRecorder;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.PlanReport.Operation;
-import vaultsnapshot.cli.revert.RevertRecorder.Writes;
+import vaultsnapshot.cli.revert.RevertibleWriter.Writes;
 import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.IoSupplier;
@@ -29,7 +29,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.support.plans.SamplePlans;
 
 /** Which files a run has in each phase. */
-final class RevertRecorderTest {
+final class RevertibleWriterTest {
   private static final String SECRET = "secret/db";
   private static final String USER = "auth/userpass/users/ann";
 
@@ -39,7 +39,7 @@ final class RevertRecorderTest {
 
   @Test
   void instructionsAreSavedBeforeTheFirstWrite() throws Exception {
-    assertThat(backupOf(SECRET, "").backUpFirst(false)).isTrue();
+    assertThat(backupOf(SECRET, "").prepareAndShouldProceed(false)).isTrue();
 
     assertThat(files())
         .containsExactlyInAnyOrder("before.snap", "paths", "planned.json", "revert.txt");
@@ -48,8 +48,8 @@ final class RevertRecorderTest {
 
   @Test
   void endedRunIsRevertedBetweenTwoSnapshots() throws Exception {
-    RevertRecorder recorder = backupOf(SECRET, "");
-    recorder.backUpFirst(false);
+    RevertibleWriter recorder = backupOf(SECRET, "");
+    recorder.prepareAndShouldProceed(false);
 
     recorder.end(written(SECRET, true));
 
@@ -61,8 +61,8 @@ final class RevertRecorderTest {
 
   @Test
   void instructionsAreUpdatedAfterCtrlC() throws Exception {
-    RevertRecorder recorder = backupOf(SECRET, "");
-    recorder.backUpFirst(false);
+    RevertibleWriter recorder = backupOf(SECRET, "");
+    recorder.prepareAndShouldProceed(false);
 
     Thread.currentThread().interrupt();
     recorder.end(written(SECRET, false));
@@ -75,7 +75,7 @@ final class RevertRecorderTest {
   void failedBackupLeavesNoSnapshotAndCanBeDeclined() throws Exception {
     downloadBreaks = true;
 
-    assertThat(backupOf(SECRET, "n\n").backUpFirst(true)).isFalse();
+    assertThat(backupOf(SECRET, "n\n").prepareAndShouldProceed(true)).isFalse();
 
     assertThat(files()).isEmpty();
     assertThat(screen.toString(UTF_8)).contains("this run can't be reverted");
@@ -83,8 +83,8 @@ final class RevertRecorderTest {
 
   @Test
   void failedSecondSnapshotIsDeletedAndTheFirstStays() throws Exception {
-    RevertRecorder recorder = backupOf(SECRET, "");
-    recorder.backUpFirst(false);
+    RevertibleWriter recorder = backupOf(SECRET, "");
+    recorder.prepareAndShouldProceed(false);
     downloadBreaks = true;
 
     recorder.end(written(SECRET, true));
@@ -96,8 +96,8 @@ final class RevertRecorderTest {
 
   @Test
   void runThatSentNothingLeavesNothing() throws Exception {
-    RevertRecorder recorder = backupOf(SECRET, "");
-    recorder.backUpFirst(false);
+    RevertibleWriter recorder = backupOf(SECRET, "");
+    recorder.prepareAndShouldProceed(false);
 
     recorder.end(new Writes(Set.of(), Set.of(), false, true));
 
@@ -106,8 +106,8 @@ final class RevertRecorderTest {
 
   @Test
   void refusedWriteKeepsTheFirstSnapshot() throws Exception {
-    RevertRecorder recorder = backupOf(SECRET, "");
-    recorder.backUpFirst(false);
+    RevertibleWriter recorder = backupOf(SECRET, "");
+    recorder.prepareAndShouldProceed(false);
 
     recorder.end(new Writes(Set.of(), Set.of(), true, true));
 
@@ -116,8 +116,8 @@ final class RevertRecorderTest {
 
   @Test
   void stoppedPauseKeepsItsOwnBackupAndTakesNoSnapshot() throws Exception {
-    RevertRecorder recorder = backupOf(USER, "");
-    recorder.backUpFirst(false);
+    RevertibleWriter recorder = backupOf(USER, "");
+    recorder.prepareAndShouldProceed(false);
     assertThat(files()).isEmpty();
 
     assertThat(
@@ -135,7 +135,7 @@ final class RevertRecorderTest {
     return new Writes(paths, paths, true, hasEnded);
   }
 
-  private RevertRecorder backupOf(String path, String answers) {
+  private RevertibleWriter backupOf(String path, String answers) {
     CommandContext context =
         new CommandContext(
             Map.of("XDG_STATE_HOME", state.toString()),
@@ -148,7 +148,7 @@ final class RevertRecorderTest {
         SamplePlans.report(Operation.RECOVER, SamplePlans.plan(SamplePlans.rotated(path)))
             .withBackupDecision(Optional.of(PlanReport.BackupDecision.WILL_BE_TAKEN));
     RunRecorder recorder = new RunRecorder(context, Operation.RECOVER, false);
-    return new RevertRecorder(
+    return new RevertibleWriter(
         context, new RunFiles(context, this::download), report, Optional.empty(), recorder, true);
   }
 

@@ -16,20 +16,20 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * @param idChanges the references to other items' IDs that the write adds or removes
  * @param movedMountHash a hash of the contents of the mount that is renamed to make room
  */
-record PlannedWrite(
+record RoutedWrite(
     WantedWrite wanted,
     Difference difference,
     PauseContent pauseContent,
     IdChanges idChanges,
     Optional<MountHash> movedMountHash) {
 
-  PlannedWrite(
+  RoutedWrite(
       WantedWrite wanted, Difference difference, PauseContent pauseContent, IdChanges idChanges) {
     this(wanted, difference, pauseContent, idChanges, Optional.empty());
   }
 
-  static PlannedWrite throughApi(WantedWrite wanted, Difference difference) {
-    return new PlannedWrite(wanted, difference, PauseContent.NOTHING, IdChanges.NONE);
+  static RoutedWrite throughApi(WantedWrite wanted, Difference difference) {
+    return new RoutedWrite(wanted, difference, PauseContent.NOTHING, IdChanges.NONE);
   }
 
   FullPath path() {

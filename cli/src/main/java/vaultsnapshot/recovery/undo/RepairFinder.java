@@ -26,7 +26,7 @@ import vaultsnapshot.vault.LogicalApi;
  *
  * @param inputs only the changed and related items: before the incident, after it, and now
  */
-record FollowUpFinder(
+record RepairFinder(
     SnapshotMounts mountsBefore,
     MergeInputs inputs,
     ClusterWithSnapshot cluster,
@@ -58,18 +58,18 @@ record FollowUpFinder(
    * If the incident extends to the present ({@code endsNow}), all selected items are checked,
    * because one that an interrupted undo has already recreated no longer shows up as changed.
    */
-  MergeResult findFollowUps(boolean endsNow) throws IOException, InterruptedException {
+  MergeResult findRepairs(boolean endsNow) throws IOException, InterruptedException {
     RepairRequests requests =
         new RepairRequests(
             mountsBefore,
             new LiveMounts(LogicalApi.of(cluster.session(), /* namespace= */ "")),
             Optional.of(cluster.mounts()),
-            (mount, item) -> mayNeedFollowUp(mount, item, endsNow),
+            (mount, item) -> mayNeedRepair(mount, item, endsNow),
             role -> hasStalePassword(role, endsNow));
     return new MergeResult(List.copyOf(requests.find(mountsBefore.all())), List.of());
   }
 
-  private boolean mayNeedFollowUp(NamespacedMount mount, ItemRef item, boolean endsNow) {
+  private boolean mayNeedRepair(NamespacedMount mount, ItemRef item, boolean endsNow) {
     if (endsNow) {
       // Any mount may have been deleted, and already recovered by an interrupted undo.
       return selection.selectsItemOrMount(mount.path(), item);

@@ -23,12 +23,12 @@ import vaultsnapshot.recovery.recover.model.RequestedPath;
  * makes a PATH of every unknown word, so the command could write what nobody asked for. {@link
  * PathArgumentCheck} throws the errors built here. An {@code index} counts all typed words.
  */
-record PathHeuristics(RawCommandLine line, CommandContext context) {
+record NonPathDetector(RawCommandLine line, CommandContext context) {
   private static final byte[] GZIP_MAGIC = {0x1f, (byte) 0x8b};
   private static final String EXCLUDE_OPTION = "--exclude";
   private static final String SNAPSHOT_OPTION = "--snapshot";
 
-  RequestedPath pathAt(int index) {
+  RequestedPath relativePathAt(int index) {
     return RequestedPath.of(new VaultPathConverter().convert(line.word(index)));
   }
 
@@ -36,14 +36,14 @@ record PathHeuristics(RawCommandLine line, CommandContext context) {
    * Fails for {@code secret/app/ --exclude secret/app/a secret/app/b}, which would recover {@code
    * b}. As a PATH, that word adds nothing, so it was meant as another exclusion.
    */
-  void requireOnePathPerExclude(List<RequestedPath> listedPaths) throws InvalidInputException {
+  void requireOnePathPerExclude(List<RequestedPath> pathsFromFile) throws InvalidInputException {
     List<Integer> pathIndexes = line.positionalIndexes();
     for (int firstIndex : pathIndexes) {
       if (!line.isOptionOrValue(firstIndex - 1, EXCLUDE_OPTION)) {
         continue;
       }
       int end = firstIndex;
-      while (pathIndexes.contains(end) && isCoveredByOtherPath(end, listedPaths)) {
+      while (pathIndexes.contains(end) && isCoveredByOtherPath(end, pathsFromFile)) {
         end++;
       }
       if (end > firstIndex) {
@@ -56,12 +56,12 @@ record PathHeuristics(RawCommandLine line, CommandContext context) {
     }
   }
 
-  private boolean isCoveredByOtherPath(int index, List<RequestedPath> listedPaths) {
-    RequestedPath path = pathAt(index);
+  private boolean isCoveredByOtherPath(int index, List<RequestedPath> pathsFromFile) {
+    RequestedPath path = relativePathAt(index);
     // An entry that only moves a mount back to its place (onlyPlace) selects none of its items.
-    return listedPaths.stream().anyMatch(other -> !other.onlyPlace() && other.contains(path))
+    return pathsFromFile.stream().anyMatch(other -> !other.onlyPlace() && other.contains(path))
         || line.positionalIndexes().stream()
-            .anyMatch(other -> other != index && pathAt(other).contains(path));
+            .anyMatch(other -> other != index && relativePathAt(other).contains(path));
   }
 
   private RawCommandLine lineWithExcludes(int firstIndex, int end) {
@@ -96,7 +96,7 @@ record PathHeuristics(RawCommandLine line, CommandContext context) {
   /** Returns whether a word is a mistake unless a snapshot or the cluster has such a path. */
   boolean isSuspicious(int index) {
     String word = line.word(index);
-    return !pathAt(index).path().contains("/")
+    return !relativePathAt(index).path().contains("/")
         // Text from a web page has typographic dashes, and no-break spaces that don't split words.
         || word.matches("(?s)[\\p{Z}\\p{Pd}\\u2212].*|.*\\p{Z}--\\w.*")
         || UnquotedTimes.isZone(word)
@@ -104,7 +104,7 @@ record PathHeuristics(RawCommandLine line, CommandContext context) {
   }
 
   private static boolean isTime(String word) {
-    return TimeConverter.parseTimeOrDayEnd(word).isPresent()
+    return TimeConverter.parseDateTimeOrDayEnd(word).isPresent()
         || TimeConverter.isTimeOfDay(word)
         || TimeConverter.parseAge(word).isPresent();
   }

@@ -9,8 +9,8 @@ import vaultsnapshot.core.tasks.Sleeper;
 import vaultsnapshot.core.vault.http.VaultException;
 
 /** A clock and a sleeper to poll with. Tests substitute both, so that they don't have to wait. */
-public record Poller(InstantSource clock, Sleeper sleeper) {
-  public static final Poller REAL_TIME = new Poller(InstantSource.system(), Thread::sleep);
+public record PollTimer(InstantSource clock, Sleeper sleeper) {
+  public static final PollTimer REAL_TIME = new PollTimer(InstantSource.system(), Thread::sleep);
 
   private static final Duration INTERVAL = Duration.ofMillis(200);
 

@@ -27,7 +27,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * {@code [o]lder} choice. The older snapshot can lack such an item, or have it with a password that
  * was rotated since, so its plan must warn about them.
  */
-final class ItemsOfSkippedPlans {
+final class SkippedPlanWarnings {
   private record Source(String location, Instant takenAt) {}
 
   private final Map<FullPath, Source> newestSourceByItem = new TreeMap<>();

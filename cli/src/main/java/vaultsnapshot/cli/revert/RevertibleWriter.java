@@ -34,11 +34,11 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * <p>The instructions are saved before the first write, because the process or its terminal may not
  * survive. No failure here changes the run's result.
  *
- * <p>A recorder serves one plan. Call {@link #backUpFirst}, and then pass the writes to {@link
- * #runWrites}. If the plan has a pause, the first call does nothing, and the pause calls {@link
- * #trySaveWithPauseBackup} instead.
+ * <p>A recorder serves one plan. Call {@link #prepareAndShouldProceed}, and then pass the writes to
+ * {@link #runWrites}. If the plan has a pause, the first call does nothing, and the pause calls
+ * {@link #trySaveWithPauseBackup} instead.
  */
-public final class RevertRecorder {
+public final class RevertibleWriter {
   private static final String SAVED_BEFORE_WRITES_CAVEAT =
       "This was saved before the first write. The run may have applied only part of its plan.";
 
@@ -50,7 +50,7 @@ public final class RevertRecorder {
   private final RunFiles files;
 
   /** False only with {@code --no-backup}, and true even if the plan needs no backup. */
-  private final boolean mayWriteFiles;
+  private final boolean maySaveInstructions;
 
   private final Instant startedAt;
   private Backup firstBackup = new Backup.None();
@@ -89,38 +89,38 @@ public final class RevertRecorder {
     }
   }
 
-  public RevertRecorder(
+  public RevertibleWriter(
       CommandContext context,
       ClusterConnection cluster,
       PlanReport report,
       Optional<SnapshotMounts> sourceMounts,
       RunRecorder runRecorder,
-      boolean mayWriteFiles) {
+      boolean maySaveInstructions) {
     this(
         context,
         new RunFiles(
             context,
-            (file, activity) -> LiveSnapshots.download(context, cluster.logIn(), file, activity)),
+            (file, activity) -> LiveSnapshots.takeInto(context, cluster.logIn(), file, activity)),
         report,
         sourceMounts,
         runRecorder,
-        mayWriteFiles);
+        maySaveInstructions);
   }
 
-  RevertRecorder(
+  RevertibleWriter(
       CommandContext context,
       RunFiles files,
       PlanReport report,
       Optional<SnapshotMounts> sourceMounts,
       RunRecorder runRecorder,
-      boolean mayWriteFiles) {
+      boolean maySaveInstructions) {
     this.context = context;
     this.files = files;
     this.report = report;
     this.selection = new RevertSelection(context.namespace(), report.plan().changes());
     this.instructionBuilder = new RevertInstructionBuilder(report, sourceMounts);
     this.runRecorder = runRecorder;
-    this.mayWriteFiles = mayWriteFiles;
+    this.maySaveInstructions = maySaveInstructions;
     this.startedAt = context.clock().instant().truncatedTo(ChronoUnit.MILLIS);
   }
 
@@ -140,7 +140,7 @@ public final class RevertRecorder {
    * @param mayAsk whether a person approved the plan on a terminal. A script has no answer for a
    *     further question
    */
-  public boolean backUpFirst(boolean mayAsk) throws IOException, InterruptedException {
+  public boolean prepareAndShouldProceed(boolean mayAsk) throws IOException, InterruptedException {
     if (hasPause()) {
       return true;
     }
@@ -203,10 +203,10 @@ public final class RevertRecorder {
       if (canUndo) {
         savePaths(selection);
       }
-      boolean isSaved = save(instructions, List.of(SAVED_BEFORE_WRITES_CAVEAT));
+      boolean isSaved = trySaveInstructions(instructions, List.of(SAVED_BEFORE_WRITES_CAVEAT));
       // A script gets the instructions themselves at the end, and a person only this pointer.
-      boolean isScript = context.outputMode().shows(TextKind.REVERT_ADVICE);
-      if (isSaved && !isScript) {
+      boolean showsAdviceAtEnd = context.outputMode().shows(TextKind.REVERT_ADVICE);
+      if (isSaved && !showsAdviceAtEnd) {
         showFilePath();
       }
       return isSaved;
@@ -251,7 +251,7 @@ public final class RevertRecorder {
   }
 
   private void endWithCommands(RevertInstructions instructions, Writes writes) {
-    boolean isSaved = save(instructions, /* caveats= */ List.of());
+    boolean isSaved = trySaveInstructions(instructions, /* caveats= */ List.of());
 
     // If all went well, a person who knows the file doesn't need its text on the screen too.
     // ESSENTIAL is always printed, and REVERT_ADVICE only for scripts.
@@ -296,7 +296,7 @@ public final class RevertRecorder {
 
   /** Takes the second snapshot, and returns the {@code undo}, if it is needed and possible. */
   private Optional<RevertStep> prepareUndoStep(RevertSelection written, boolean completedNormally) {
-    if (snapshotBeforeRun().isEmpty() || !written.replacesData()) {
+    if (snapshotBeforeRun().isEmpty() || !written.mayLoseData()) {
       return Optional.empty();
     }
     try {
@@ -341,8 +341,8 @@ public final class RevertRecorder {
   }
 
   /** Returns whether revert.txt was written. Otherwise, the terminal gets all of its commands. */
-  private boolean save(RevertInstructions instructions, List<String> caveats) {
-    if (!mayWriteFiles) {
+  private boolean trySaveInstructions(RevertInstructions instructions, List<String> caveats) {
+    if (!maySaveInstructions) {
       return false;
     }
     List<String> paragraphs = new ArrayList<>(List.of(fileHeader()));
