@@ -128,7 +128,7 @@ public record PlanExecution(
   }
 
   /**
-   * The check is a request, so {@code recover} skips it if the token allows only a limited number.
+   * The check is a request, so {@code recover} skips it if the token's uses may be limited.
    * A paused cluster rejects its next request anyway, only with a less clear error.
    */
   private boolean shouldCheckForPause() throws IOException, InterruptedException {
@@ -374,7 +374,7 @@ public record PlanExecution(
         && (options.hasJsonOption() || !context().layouts().areMerged());
   }
 
-  /** Ends a run that isn't a dry run, whether it was applied, cancelled or has failed. */
+  /** Ends a run, whether it was applied, was cancelled, failed or had an outdated saved plan. */
   public RunResult recordAndPrint(PlanReport report, RunResult result) {
     runRecorder.finish(result);
     Layout.StreamLayouts layouts = context().layouts();

@@ -184,7 +184,7 @@ public final class StackSelection {
   }
 
   /**
-   * Only {@code --cluster} may choose where a command uploads. VAULT_ADDR may be staging, whose
+   * Uploads use the stack's bucket only with {@code --cluster}. VAULT_ADDR may be staging, whose
    * data must not become production's newest snapshot just because of a samconfig.toml.
    */
   Map<String, String> withStackVariablesIfClusterOption(Map<String, String> variables) {

@@ -142,7 +142,7 @@ public record Suggester(
     if (needsSourceCluster(flags)) {
       return NEEDS_SOURCE_CLUSTER_ADVICE;
     }
-    // Of these flags, only --overwrite can be combined with --to.
+    // Of these flags, only --overwrite is suggested together with --to.
     if (commandHasOtherTarget() && !Stream.of(flags).allMatch(Flag.OVERWRITE::equals)) {
       return "you need %sinstead of --to, which writes to the original path."
           .formatted(formatFlags(flags));
