@@ -78,6 +78,7 @@ public enum Phase {
    * in their namespace. Such steps are only safe if all earlier access changes have succeeded.
    */
   boolean canBeBlocked() {
+    // Deferred checks and data writes aren't blocked, as in the phases that they come from.
     return switch (this) {
       case PAUSE,
           PRECHECK,

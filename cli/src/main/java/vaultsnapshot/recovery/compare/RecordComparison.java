@@ -89,6 +89,7 @@ public final class RecordComparison {
   }
 
   private static Write planRecreation(StoredItem oldItem) {
+    // Also write the records that still exist, because the server can tidy them away at any time.
     Map<String, byte[]> records = new TreeMap<>(oldItem.contentsByKey());
     if (oldItem.isSettings()) {
       List<FieldDiff> diffs = FieldDiffs.between(oldItem.fieldRules(), Json.of(), oldItem.fields());
