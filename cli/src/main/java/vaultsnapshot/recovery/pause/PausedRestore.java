@@ -199,7 +199,7 @@ public final class PausedRestore {
     return pinnedSession;
   }
 
-  /** Waits for the scheduled start while clients can still work. Returns the server's time. */
+  /** Waits for the start while clients can still work. Returns a timer on the server's clock. */
   private PollTimer awaitStart(VaultSession pinnedSession)
       throws IOException, InterruptedException {
     recheckCluster(pinnedSession);

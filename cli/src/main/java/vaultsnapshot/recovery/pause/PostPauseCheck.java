@@ -52,7 +52,7 @@ public record PostPauseCheck(
       refreshPolicyOnStandbys(LogicalApi.of(session, policy.mount().namespace()), policy)
           .ifPresent(expected::add);
     }
-    // Finishing an item unlocks its user, and must precede MountRepair, which tunes each mount.
+    // Finishing an item unlocks its user, which must happen before the mounts are tuned below.
     // Tuning can make an OpenBao standby reload everything, and keep any lockouts that it finds.
     for (PauseItem item : plan.items()) {
       problems.put(

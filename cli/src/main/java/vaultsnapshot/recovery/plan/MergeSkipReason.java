@@ -20,7 +20,7 @@ public enum MergeSkipReason implements Note.Code {
   CREATED_AGAIN(Kind.CONFLICT),
   /** The incident created another item with the same name, and that one was edited afterwards. */
   SUCCESSOR_EDITED(Kind.CONFLICT),
-  /** The incident replaced an engine, and the new one has later writes. The details are paths. */
+  /** The incident replaced an engine. The details are the paths written later in the new one. */
   NEW_MOUNT_EDITED(Kind.CONFLICT),
   /** Like {@link #NEW_MOUNT_EDITED} for two KV engines, whose secrets can be combined. */
   NEW_KV_MOUNT_EDITED(Kind.CONFLICT),

@@ -3,7 +3,7 @@ package vaultsnapshot.recovery.plan;
 /**
  * Gives names to a note's positional values, if there are many or one is a boolean. Each {@code of}
  * throws {@link Note.InvalidArgument} for a note from an edited plan file, so call it only to show
- * a note.
+ * a note. A {@code keyId} is a seal's key ID, such as a KMS ARN, or its type if it has no ID.
  */
 public final class NoteValues {
   private NoteValues() {}
@@ -11,7 +11,6 @@ public final class NoteValues {
   /**
    * The values of {@link SnapshotWarning#OTHER_SEAL_KEY}.
    *
-   * @param keyId the seal's key ID, such as a KMS ARN, or its type if it has no ID
    * @param referenceSnapshot the snapshot that has the other key
    * @param isOrderKnown whether both snapshots are in S3, which shows that the reference snapshot
    *     is the earlier one

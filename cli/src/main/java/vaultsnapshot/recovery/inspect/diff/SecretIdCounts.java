@@ -40,7 +40,7 @@ final class SecretIdCounts {
     return first.readItemRecords(deletedKey).getFirst().isSecretIdSurelyValidAt(latestTime);
   }
 
-  /** Roles sort before secret IDs, so {@link #addChangedRole} has already been called. */
+  /** Roles sort before secret IDs, so {@link #addChangedRole} has already seen a changed role. */
   void countUnlessRoutine(ParsedStorageKey parsedKey, boolean wasDestroyed) {
     String idPrefix = parsedKey.secretIdPrefix();
     boolean hasRoleChanged = idPrefixesOfChangedRoles.contains(idPrefix);
@@ -66,7 +66,7 @@ final class SecretIdCounts {
     return unchangedRoleFolders;
   }
 
-  /** Counts all of an added or deleted role's secret IDs, but another role's destroyed ones. */
+  /** Counts all secret IDs of an added or deleted role, and otherwise only the destroyed ones. */
   Optional<Long> countFor(DifferingItem role) {
     Map<String, Long> counts = role.kind() == Kind.CHANGED ? destroyedCounts : addedOrDeletedCounts;
     return role.mainRecords()
