@@ -19,9 +19,9 @@ import vaultsnapshot.recovery.snapshot.storage.Keyring;
  * With a plain hash instead of a MAC, a reader of the file could guess weak passwords.
  *
  * <p>Saved files depend on every string that goes into a key (a <em>label</em>) or a MAC (a
- * <em>mark</em>), so never change one. Each new format adds a mark to the MAC of the changes that
- * it affects, so that nobody can remove its fields and pass a file off as an older one. {@link
- * LegacyPlanRules} computes the MACs of the older formats, which docs/dev/formats.md lists.
+ * <em>mark</em>), so never change one. A new format adds a mark to the MAC of the exclusions or of
+ * the changes that it affects, so that nobody can remove its fields and pass a file off as an older
+ * one. {@link LegacyPlanRules} computes the older formats' MACs, which docs/dev/formats.md lists.
  */
 public final class PlanMacs {
   private final Function<String, byte[]> deriveKey;

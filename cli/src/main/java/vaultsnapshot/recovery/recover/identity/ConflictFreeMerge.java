@@ -101,9 +101,9 @@ record ConflictFreeMerge(
         Stream.concat(refusedPaths.stream(), request.selection().exclusions().stream())
             .map(FullPath::new)
             .collect(Collectors.toCollection(HashSet::new));
-    // Names can contain slashes. An UndoSelection's paths and exclusions also match as prefixes, so
-    // excluding the group /dev would exclude a selected group /dev/eu. Only its listed and dropped
-    // paths match exactly, so the selection and such exclusions are passed as those.
+    // Names can contain slashes. An UndoSelection's subtrees and exclusions also match as prefixes,
+    // so excluding the group /dev would exclude a selected group /dev/eu. Only its listed and
+    // dropped paths match exactly, so the selection and such exclusions are passed as those.
     Set<FullPath> selectedAndParents =
         selectedPaths.stream()
             .flatMap(path -> path.selfAndParents().stream())

@@ -138,7 +138,7 @@ public final class PausePlanner {
     }
   }
 
-  /** Runs last, and only if the run may pause. Skips mounts that are gone from their namespace. */
+  /** Runs only if the run may pause. Skips mounts that are gone from their namespace. */
   public void planApiItemsNeedingPause(Map<RequestedPath, NamespacedMount> paths)
       throws IOException, InterruptedException {
     Map<RequestedPath, NamespacedMount> stillMountedPaths = new LinkedHashMap<>();

@@ -79,7 +79,6 @@ final class AccessDescriber {
       return List.of("can't be compared, because this namespace has its own unseal keys");
     }
     if (change.kind() == Change.Kind.ADDED) {
-      // Certificate revocations are the only records that recover selects only by exact path.
       boolean isRevocation = item.parsedKey().type().isRevocation();
       return List.of(isRevocation ? "will no longer be revoked" : "will be removed");
     }

@@ -211,6 +211,7 @@ public final class ItemRecord {
                 .orElse(true));
   }
 
+  /** Applies only to an AppRole's secret ID. */
   public boolean wasIssuedBefore(Instant time) {
     return Json.text(fields, "creation_time").map(Instant::parse).filter(time::isAfter).isPresent();
   }

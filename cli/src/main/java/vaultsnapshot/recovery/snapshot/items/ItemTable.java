@@ -42,7 +42,7 @@ public final class ItemTable {
   /** The kind of {@code sys/} in Vault, which has one more built-in policy than in OpenBao. */
   static final String VAULT_SYSTEM_KIND = "system of Vault";
 
-  // No mount lists the next three rows. StorageKeyParser and RecordParser assign them directly.
+  // No mount lists the next three rows. UNKNOWN is the fallback, and parsers assign the others.
   public static final RecordType UNKNOWN = row(RecordFormat.UNKNOWN, ".*", "$0");
   static final RecordType UNDECRYPTABLE = row(RecordFormat.UNDECRYPTABLE, ".*", "/");
   public static final RecordType TUNING =
