@@ -47,7 +47,7 @@ final class KvVersionsBeforeWindow {
     return versions;
   }
 
-  /** Omits secrets in a moved mount, because their paths change. */
+  /** Omits writes that may destroy versions, and secrets in a moved mount, whose paths change. */
   private static Map<String, PlannedChange> candidatesByStorageKey(Incident incident, Plan plan) {
     Map<String, PlannedChange> changesByPath =
         plan.changes().stream()

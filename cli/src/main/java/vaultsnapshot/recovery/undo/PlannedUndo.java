@@ -148,7 +148,7 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
     return selection;
   }
 
-  /** Returns the KV versions written after the FROM snapshot, but before the user's start time. */
+  /** Returns the KV versions current at the user's start time, but newer than the FROM snapshot. */
   public List<KeptKvVersion> kvVersionsBeforeWindow() {
     return kvVersionsBeforeWindow;
   }

@@ -46,7 +46,7 @@ public final class UndoPathCheck {
 
     Set<FullPath> changedPaths = findChangedPaths(toCheck, incident);
     if (incident.undoMode().revertsEarlierRun()) {
-      // That run listed its items in --paths, so other options may name them even if unchanged.
+      // Here --paths lists that run's items, so other options may name them even if unchanged.
       changedPaths.addAll(requested.listedPaths());
     }
     Set<FullPath> knownPrefixes = withAncestors(changedPaths.stream());

@@ -125,7 +125,7 @@ public record RepairRequests(
   }
 
   /**
-   * Finds the issuers that had a CRL in the snapshot, and now exists without one. This queries the
+   * Finds the issuers that had a CRL in the snapshot, and now exist without one. This queries the
    * API, because {@code recover} may have no fresh snapshot of the cluster.
    */
   private List<WantedWrite.Repair> findCrlRebuilds(
