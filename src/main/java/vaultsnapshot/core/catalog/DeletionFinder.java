@@ -28,7 +28,7 @@ public record DeletionFinder(SnapshotCatalog catalog) {
     return findEarlyDeletions(object -> object.storedAt().isAfter(time), listing, () -> retention);
   }
 
-  /** Returns S3 keys, oldest first. Reads {@code retention} only if there is such a deletion. */
+  /** Returns S3 keys, oldest first. Reads {@code retention} only if any deletion is that new. */
   public List<String> findEarlyDeletionsMadeAfter(
       Instant time, SnapshotListing listing, IoSupplier<RetentionDays> retention)
       throws IOException, InterruptedException {

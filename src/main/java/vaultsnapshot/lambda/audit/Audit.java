@@ -180,7 +180,7 @@ public final class Audit {
                     .formatted(storageClass)));
   }
 
-  /** The lookup tests each snapshot's KMS key while it reads metadata for the prefix check. */
+  /** The lookup tests recent snapshots' KMS keys while it reads metadata for the prefix check. */
   private void checkPrefixAndKmsKeys(List<TrackedSnapshot> snapshots) throws InterruptedException {
     String prefix = catalog.keyPrefix();
     SharedPrefixCheck check = new SharedPrefixCheck(catalog);
