@@ -17,13 +17,13 @@ final class RestoreMethodTest {
           source,              target seal, new cluster, old cluster, may use KMS, method
           SAME_CLUSTER,        awskms,      false,       UNKNOWN,     true,        SAME_SEAL
           SAME_CLUSTER,        static,      false,       UNKNOWN,     false,       REWRITTEN
-          SAME_CLUSTER,        awskms,      false,       COPY,        false,       REWRITTEN
+          SAME_CLUSTER,        awskms,      false,       TEST_COPY,   false,       REWRITTEN
           SAME_ID_OTHER_NODES, awskms,      false,       UNKNOWN,     true,        REWRITTEN
           OTHER_CLUSTER,       awskms,      false,       MOVE,        true,        REWRITTEN
           OTHER_CLUSTER,       awskms,      false,       MOVE,        false,       SAME_SEAL
-          OTHER_CLUSTER,       awskms,      false,       COPY,        false,       REWRITTEN
+          OTHER_CLUSTER,       awskms,      false,       TEST_COPY,   false,       REWRITTEN
           OTHER_CLUSTER,       static,      true,        UNKNOWN,     true,        SAME_SEAL
-          OTHER_CLUSTER,       static,      true,        COPY,        true,        REWRITTEN
+          OTHER_CLUSTER,       static,      true,        TEST_COPY,   true,        REWRITTEN
           """)
   void methodDependsOnSourceSealAndAnswer(
       ClusterComparison.SourceRelation source,
