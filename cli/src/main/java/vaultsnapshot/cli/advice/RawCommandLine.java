@@ -33,6 +33,10 @@ public record RawCommandLine(CommandSpec command, List<String> words) {
     return names.subList(1, names.size());
   }
 
+  public static String helpAdvice(CommandSpec command) {
+    return "For help, run: " + command.qualifiedName() + " --help";
+  }
+
   public String word(int index) {
     return words.get(index);
   }

@@ -12,6 +12,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
+import vaultsnapshot.cli.advice.RawCommandLine;
 import vaultsnapshot.cli.selection.TimeConverter;
 
 /**
@@ -44,7 +45,7 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
   }
 
   public String advice() {
-    String help = "For help, run: " + command().qualifiedName() + " --help";
+    String help = RawCommandLine.helpAdvice(command());
     return commandNames().isEmpty() || command().parent() == null
         ? help
         : "Expected a command: " + String.join(", ", commandNames()) + "\n" + help;

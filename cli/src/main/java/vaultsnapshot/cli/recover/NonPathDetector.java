@@ -49,7 +49,7 @@ record NonPathDetector(RawCommandLine line, CommandContext context) {
       if (end > firstIndex) {
         throw lineWithExcludes(firstIndex, end)
             .errorWithSuggestion(
-                "%s would be recovered, because --exclude takes only one path. Repeat --exclude for each path."
+                "%s would be recovered, because --exclude takes only one path. Repeat --exclude for each path. If you do want to recover it, put it before --exclude."
                     .formatted(line.describeWord(firstIndex)),
                 context);
       }
@@ -176,11 +176,14 @@ record NonPathDetector(RawCommandLine line, CommandContext context) {
     }
     String labelAdvice =
         lacksSnapshotOption ? " If it is a snapshot's label, put --snapshot before it." : "";
+    String similarPathsAdvice =
+        isObviouslyNotPath(index) ? "" : " To see similar paths, pass it as the only path.";
     // The line without the word may be broader than intended, so it is only offered as a dry run.
     return new InvalidInputException(
         leadIn
             + ", but neither the snapshot nor the cluster has it. If it is a mount, end it with a slash."
             + labelAdvice
+            + similarPathsAdvice
             + line.withoutWord(index)
                 .asDryRun()
                 .suggestionText("To see the plan without it, run:", context));

@@ -45,7 +45,7 @@ public record EndTimeResolver(RawCommandLine line, CommandContext context) {
       // A valid bare time only fails if it is in the future.
       String advice =
           timeToday.isEmpty()
-              ? ""
+              ? "\n" + RawCommandLine.helpAdvice(line.command())
               : line.withoutWord(toIndex)
                   .suggestionText("To include all changes until now, omit TO:", context);
       throw new InvalidInputException(

@@ -122,6 +122,23 @@ final class MistypedLineTest {
     assertThat(run("undo 2027-01-02T09:30Z 09:65").assertExitCode(2).err()).doesNotContain("omit");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"undo", "diff"})
+  void invalidEndTimeNamesTheHelp(String command) {
+    assertThat(run(command + " 2027-01-02T09:30Z 25:00").assertExitCode(2).err().lines())
+        .contains("For help, run: vault-snapshot " + command + " --help");
+  }
+
+  /** Only a path on the command line gets its old password, even if a broader one covers it. */
+  @Test
+  void refusalAfterAnExclusionSaysWhereAPathBelongs() {
+    String recover = "recover a/ --overwrite --old-credentials ";
+
+    assertThat(run(recover + "--exclude a/x a/y").assertExitCode(2).err())
+        .contains("put it before --exclude");
+    assertThat(run(recover + "a/y --exclude a/x").err()).contains("VAULT_ADDR");
+  }
+
   @Test
   void lineWithASecretIsNotRepeated() {
     String secretId = "0b5c2a3e-7f14-4c0d-9a61-3d2e8f7b1c90";

@@ -99,6 +99,16 @@ final class StrayArgumentsIT {
   }
 
   @ParameterizedTest
+  @CsvSource({"approle, auth/approle/", "Secret, secret/"})
+  void refusedPathAloneShowsSimilarOnes(String typed, String similar) {
+    assertThat(recover("--overwrite --snapshot FILE secret/app/ " + typed).assertExitCode(2).err())
+        .contains("pass it as the only path");
+
+    assertThat(recover("--snapshot FILE " + typed).assertExitCode(3).output()).contains(similar);
+    assertThat(cluster.readSecrets()).containsExactly("current");
+  }
+
+  @ParameterizedTest
   @ValueSource(
       strings = {
         "--snapshot 2026-11-22 13:30",
