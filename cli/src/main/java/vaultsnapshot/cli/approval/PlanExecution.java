@@ -128,8 +128,8 @@ public record PlanExecution(
   }
 
   /**
-   * The check is a request, so {@code recover} skips it if the token's uses may be limited.
-   * A paused cluster rejects its next request anyway, only with a less clear error.
+   * The check is a request, so {@code recover} skips it if the token's uses may be limited. A
+   * paused cluster rejects its next request anyway, only with a less clear error.
    */
   private boolean shouldCheckForPause() throws IOException, InterruptedException {
     return runRecorder.operation() == PlanReport.Operation.UNDO

@@ -8,8 +8,8 @@ import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
 /**
  * Maps API endpoints to the items that they use, such as transit's {@code encrypt/app} to {@code
- * keys/app}. A mount kind is {@code KV v1}, {@code KV v2}, another engine's type, or
- * {@code auth/} and a type.
+ * keys/app}. A mount kind is {@code KV v1}, {@code KV v2}, another engine's type, or {@code auth/}
+ * and a type.
  */
 final class EndpointTable {
   private static final List<Row> ROWS =
