@@ -49,7 +49,7 @@ record NonPathDetector(RawCommandLine line, CommandContext context) {
       if (end > firstIndex) {
         throw lineWithExcludes(firstIndex, end)
             .errorWithSuggestion(
-                "%s would be recovered, because --exclude takes only one path. Repeat --exclude for each path. If you do want to recover it, put it before --exclude."
+                "%s would be recovered, because --exclude takes only one path. Repeat --exclude for each path. To recover this path, put it before --exclude."
                     .formatted(line.describeWord(firstIndex)),
                 context);
       }
@@ -177,7 +177,7 @@ record NonPathDetector(RawCommandLine line, CommandContext context) {
     String labelAdvice =
         lacksSnapshotOption ? " If it is a snapshot's label, put --snapshot before it." : "";
     String similarPathsAdvice =
-        isObviouslyNotPath(index) ? "" : " To see similar paths, pass it as the only path.";
+        isObviouslyNotPath(index) ? "" : " To list similar paths, run recover with only this path.";
     // The line without the word may be broader than intended, so it is only offered as a dry run.
     return new InvalidInputException(
         leadIn

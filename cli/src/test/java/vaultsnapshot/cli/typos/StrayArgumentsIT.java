@@ -102,7 +102,7 @@ final class StrayArgumentsIT {
   @CsvSource({"approle, auth/approle/", "Secret, secret/"})
   void refusedPathAloneShowsSimilarOnes(String typed, String similar) {
     assertThat(recover("--overwrite --snapshot FILE secret/app/ " + typed).assertExitCode(2).err())
-        .contains("pass it as the only path");
+        .contains("run recover with only this path");
 
     assertThat(recover("--snapshot FILE " + typed).assertExitCode(3).output()).contains(similar);
     assertThat(cluster.readSecrets()).containsExactly("current");
