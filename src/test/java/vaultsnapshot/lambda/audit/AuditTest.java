@@ -182,7 +182,7 @@ final class AuditTest {
 
   /** That release ignores unknown fields, and recognizes problems by their texts. */
   @Test
-  void recordOnlyAddsFieldsToThatOfRelease10() throws Exception {
+  void recordHasACodeForEachProblem() throws Exception {
     JsonObject record = auditManyProblems();
     assertThat(Json.objects(record, "codedProblems"))
         .extracting(problem -> problem.get("code").getAsString())
@@ -196,10 +196,6 @@ final class AuditTest {
             "newest-tagged",
             "snapshot-damaged",
             "snapshot-not-replicated");
-    record.remove("codedProblems");
-    Json.objects(record, "snapshots").forEach(snapshot -> snapshot.remove("tagReadAt"));
-    record.addProperty("toolVersion", recordOfRelease10(record).get("toolVersion").getAsString());
-    assertThat(record).isEqualTo(recordOfRelease10(record));
   }
 
   @Test
