@@ -38,9 +38,9 @@ final class BackupStackTest {
 
   @Test
   void backupIsOverdueAfterMaxAgeAndTheTimeout() {
-    assertThat(stack("CREATE_COMPLETE", Map.of()).maxSnapshotAge()).hasMinutes(3 * 60 + 15);
-    assertThat(stack("CREATE_COMPLETE", Map.of("TimeoutMinutes", "30")).maxSnapshotAge())
-        .hasMinutes(3 * 60 + 30);
+    Map<String, String> parameters = Map.of("MaxAgeHours", "3", "TimeoutMinutes", "30");
+
+    assertThat(stack("CREATE_COMPLETE", parameters).maxSnapshotAge()).hasMinutes(3 * 60 + 30);
   }
 
   private static BackupStack stack(String state, Map<String, String> parameters) {

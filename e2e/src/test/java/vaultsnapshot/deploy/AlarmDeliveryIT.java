@@ -72,7 +72,7 @@ final class AlarmDeliveryIT {
   }
 
   private void answerForTooOldAlarm(String operation, MockResponse answer) {
-    String alarm = STACK.physicalId("TooOldAlarm");
+    String alarm = STACK.physicalId("ClusterTooOldAlarm");
     cli.guard
         .proxy()
         .fault(

@@ -91,7 +91,7 @@ final class GuardedCommands implements AutoCloseable {
     guard.proxy().fault(times, GuardedCommands::isInvocation, _ -> answer);
   }
 
-  /** Presents the bucket that {@link StandInStack#withLog} calls AuditFunction as a function. */
+  /** Presents the bucket that {@link StandInStack} calls AuditFunction as a function. */
   void showAuditFunction() {
     replaceInResponses("DescribeStackResources", "AWS::S3::Bucket", "AWS::Lambda::Function");
   }

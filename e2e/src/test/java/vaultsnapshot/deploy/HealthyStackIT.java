@@ -149,7 +149,7 @@ final class HealthyStackIT {
   void alarmWithoutActionsIsOnlyANote() {
     toChange()
         .cloudWatch
-        .disableAlarmActions(request -> request.alarmNames(STACK.physicalId("TooOldAlarm")));
+        .disableAlarmActions(request -> request.alarmNames(STACK.physicalId("ClusterTooOldAlarm")));
 
     assertThat(check(0)).contains("note: TooOldAlarm sends no alerts");
   }
@@ -165,7 +165,7 @@ final class HealthyStackIT {
 
   @Test
   void alarmWithoutAnActionIsUnhealthy() {
-    toChange().putAlarm("TooOldAlarm", List.of());
+    toChange().putAlarm("ClusterTooOldAlarm", List.of());
 
     assertThat(cli.run("status").assertExitCode(1).out()).contains("TooOldAlarm has no action");
   }

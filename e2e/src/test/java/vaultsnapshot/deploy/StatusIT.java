@@ -62,7 +62,7 @@ final class StatusIT {
     Instant now = Instant.now();
     StandInStack stack = new StandInStack(parameters);
     stack.addSnapshot(now.minus(Duration.ofMinutes(23)));
-    stack.addMetric("AuditProblems", Map.of(now.minus(Duration.ofHours(9)), 0L));
+    stack.addAudit(now.minus(Duration.ofHours(9)));
     return stack;
   }
 
@@ -75,7 +75,7 @@ final class StatusIT {
   void newStackIsOnlyANoteUntilItsFirstBackupIsOverdue() {
     try (StandInStack stack = new StandInStack(Map.of())) {
       String check = "check --cluster " + stack.name;
-      stack.fire("TooOldAlarm");
+      stack.fire("ClusterTooOldAlarm");
       stack.fire("FailedEventsAlarm");
       assertThat(cli.run("status").assertExitCode(1).out())
           .contains("There is no backup yet. Run: vault-snapshot backup --cluster " + stack.name);
@@ -97,8 +97,8 @@ final class StatusIT {
 
   @Test
   void errorOfAFailedInvocationIsShown() {
-    try (StandInStack stack = StandInStack.withLog(Map.of())) {
-      stack.fire("TooOldAlarm");
+    try (StandInStack stack = new StandInStack(Map.of())) {
+      stack.fire("ClusterTooOldAlarm");
       assertThat(cli.run("status").assertExitCode(1).out()).contains("because the stack is new");
 
       String error = failBackup(stack);
@@ -145,14 +145,14 @@ final class StatusIT {
 
   @Test
   void eachFunctionShowsItsOwnErrorSinceItsLastSuccess() {
-    try (StandInStack stack = StandInStack.withLog(Map.of())) {
+    try (StandInStack stack = new StandInStack(Map.of())) {
       String audit = stack.physicalId("AuditFunction");
       stack.addLog(StandInStack.FUNCTION, Instant.now(), List.of(errorLine("solved")));
       // S3's times are whole seconds.
       Instant nextSecond = Instant.now().plusSeconds(1);
       Waiting.until("the next second", HOUR, () -> Instant.now().isAfter(nextSecond));
       stack.addSnapshot(now);
-      stack.addMetric("AuditProblems", Map.of(now.minus(HOUR), 0L));
+      stack.addAudit(now.minus(HOUR));
       stack.addLog(audit, now.plus(HOUR), List.of(errorLine("second")));
       stack.addLog(audit, Instant.now(), List.of(errorLine("first")));
 
@@ -174,7 +174,7 @@ final class StatusIT {
 
   @Test
   void searchContinuesAfterManyEmptyPages() {
-    try (StandInStack _ = StandInStack.withLog(Map.of())) {
+    try (StandInStack _ = new StandInStack(Map.of())) {
       AtomicInteger pages = new AtomicInteger();
       answerLogSearches(() ->
           pages.incrementAndGet() <= 40
@@ -190,7 +190,7 @@ final class StatusIT {
 
   @Test
   void endlessSearchStopsAtItsDeadline() {
-    try (StandInStack _ = StandInStack.withLog(Map.of())) {
+    try (StandInStack _ = new StandInStack(Map.of())) {
       answerLogSearches(
           () -> Json.of("events", List.of(errorEvent("sealed")), "nextToken", "more"));
 
@@ -235,9 +235,9 @@ final class StatusIT {
 
   @Test
   void unreadableLogIsOnlyANote() {
-    try (StandInStack stack = StandInStack.withLog(Map.of());
+    try (StandInStack stack = new StandInStack(Map.of());
         GuardedCommands denied = commands(Policies.allBut("logs:FilterLogEvents"))) {
-      stack.fire("TooOldAlarm");
+      stack.fire("ClusterTooOldAlarm");
       stack.fire("FailedEventsAlarm");
 
       assertThat(denied.run("check --cluster " + stack.name).assertExitCode(0).out())
@@ -249,8 +249,8 @@ final class StatusIT {
 
   @Test
   void printedCommandsRecreateADeletedLogGroup() throws Exception {
-    try (StandInStack stack = StandInStack.withLog(Map.of())) {
-      stack.fire("TooOldAlarm");
+    try (StandInStack stack = new StandInStack(Map.of())) {
+      stack.fire("ClusterTooOldAlarm");
       stack.deleteLogGroup();
 
       Matcher commands =
@@ -305,10 +305,21 @@ final class StatusIT {
   @Test
   void problemsOfTheAuditDontFailTheCheck() {
     try (StandInStack stack = healthy(Map.of())) {
-      stack.addMetric("AuditProblems", Map.of(now.minus(HOUR), 2L));
+      stack.addAudit(now.minus(HOUR), "first", "second");
 
       assertThat(cli.run("check --cluster " + stack.name).assertExitCode(0).out())
           .contains("2 problems");
+    }
+  }
+
+  @Test
+  void metricDoesNotReplaceTheAuditsRecord() {
+    try (StandInStack stack = new StandInStack(Map.of())) {
+      stack.addSnapshot(now);
+      stack.addMetric("AuditProblems", Map.of(now.minus(HOUR), 0L));
+
+      assertThat(cli.run("status").assertExitCode(1).out())
+          .contains("No backup audit has finished yet");
     }
   }
 
@@ -337,7 +348,7 @@ final class StatusIT {
 
   @Test
   void lostPermissionIsNamedIfItIsTheNewestFailure() {
-    try (StandInStack stack = StandInStack.withLog(Map.of());
+    try (StandInStack stack = new StandInStack(Map.of());
         GuardedCommands denied = commands(Policies.allBut("cloudwatch:GetMetricData"))) {
       stack.addFailedInvocation("SnapshotFunctionBackup", now.minus(Duration.ofHours(6)));
       stack.addSnapshot(now.minus(Duration.ofHours(5)));
@@ -396,7 +407,7 @@ final class StatusIT {
   @Test
   void statusNeedsExactlyThePagesPermissions() throws Exception {
     try (StandInStack stack =
-        StandInStack.withLog(
+        new StandInStack(
             Map.of("ReplicaBucketArn", "arn:aws:s3:::replica", "AlarmEmail", "a@example.com"))) {
       stack.addSnapshot(now.minus(Duration.ofMinutes(23)));
       stack.fire("FailedEventsAlarm");

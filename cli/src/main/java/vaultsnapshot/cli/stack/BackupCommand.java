@@ -41,6 +41,7 @@ public final class BackupCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     String label = options.requireValidLabel();
     BackupStack stack = findStack();
+    stack.requireSupported();
     context.printStderr(
         "Backing up %s with the stack %s in %s."
             .formatted(stack.clusterName(), stack.name(), stack.aws().region()));

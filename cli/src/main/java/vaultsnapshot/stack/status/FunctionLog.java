@@ -80,10 +80,7 @@ final class FunctionLog {
   }
 
   private Optional<LoggedError> search() throws ExplainedException {
-    String group = stack.readResourceIds("AWS::Logs::LogGroup").get("Logs");
-    if (group == null) {
-      return Optional.empty();
-    }
+    String group = stack.readResourceId("AWS::Logs::LogGroup", "Logs");
     String function =
         kind == Kind.BACKUP ? stack.backupFunctionName() : stack.readAuditFunctionName();
     try {

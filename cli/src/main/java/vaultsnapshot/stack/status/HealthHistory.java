@@ -32,7 +32,7 @@ public record HealthHistory(String cluster, String maxAgeHours, List<Day> days, 
 
   public static HealthHistory read(BackupStack stack, LocalDate firstDay, Instant now)
       throws ExplainedException {
-    stack.requireUsable();
+    stack.requireSupported();
     ClusterMetrics metrics = ClusterMetrics.of(stack);
     Instant start = startOf(firstDay);
     LocalDate tomorrow = LocalDate.ofInstant(now, ZoneOffset.UTC).plusDays(1);

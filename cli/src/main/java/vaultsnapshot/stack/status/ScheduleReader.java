@@ -29,7 +29,7 @@ record ScheduleReader(BackupStack stack) {
   static final String RULE_RESOURCE_TYPE = "AWS::Events::Rule";
   static final String BACKUP_RULE_ID = "SnapshotFunctionBackup";
 
-  /** By logical ID. A stack with an old template may lack one of these rules. */
+  /** By logical ID. */
   private static final Map<String, String> AUDIT_RULE_TITLES =
       new TreeMap<>(
           Map.of(
@@ -44,12 +44,9 @@ record ScheduleReader(BackupStack stack) {
             ? readBackupRuleHealth(stack.readResourceId(RULE_RESOURCE_TYPE, BACKUP_RULE_ID))
             : StatusColumn.ofLabel("your own"); // An external scheduler starts the backups.
     List<HealthProblem> problems = new ArrayList<>(backup.problems());
-    Map<String, String> ruleNamesById = stack.readResourceIds(RULE_RESOURCE_TYPE);
     for (Map.Entry<String, String> auditRule : AUDIT_RULE_TITLES.entrySet()) {
-      String name = ruleNamesById.get(auditRule.getKey());
-      if (name != null) {
-        problems.addAll(readRuleHealth(auditRule.getValue(), name, Severity.WARNING).problems());
-      }
+      String name = stack.readResourceId(RULE_RESOURCE_TYPE, auditRule.getKey());
+      problems.addAll(readRuleHealth(auditRule.getValue(), name, Severity.WARNING).problems());
     }
     return new StatusColumn(backup.label(), Optional.empty(), problems, backup.findings());
   }

@@ -37,7 +37,7 @@ public record StatusReader(
   }
 
   private BackupStatus readOrThrow() throws ExplainedException, InterruptedException {
-    stack.requireUsable();
+    stack.requireSupported();
     StorageSettings storage =
         new StorageSettings(stack.bucket(), stack.clusterName(), usesPathStyle);
     try (S3Client s3 = stack.aws().newS3Client(storage)) {
