@@ -41,7 +41,7 @@ public final class AuditHandler implements RequestStreamHandler {
   public AuditHandler() {
     NativeCrypto.install();
     RetentionDays.addProblemIfUnset(environment);
-    s3 = FunctionS3.client(settings, AwsEndpoints.overrideSdkIfBlank(environment));
+    s3 = FunctionS3.client(settings, AwsEndpoints.overrideSdkIfBlank("s3", environment, Optional.empty()));
     SamLocal.addEnvJsonHint(environment);
   }
 

@@ -1,5 +1,7 @@
 package vaultsnapshot.lambda;
 
+import java.util.Optional;
+import java.net.URI;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import vaultsnapshot.core.aws.AwsEndpoints;
@@ -11,9 +13,9 @@ import vaultsnapshot.core.s3.S3Clients;
 final class FunctionS3 {
   private FunctionS3() {}
 
-  static S3Client client(StorageSettings settings, AwsEndpoints endpoints) {
+  static S3Client client(StorageSettings settings, Optional<URI> endpoint) {
     S3ClientBuilder builder = S3Clients.builder(settings, AwsHttpClients.builder());
-    endpoints.s3().ifPresent(builder::endpointOverride);
+    endpoint.ifPresent(builder::endpointOverride);
     return builder.build();
   }
 }

@@ -1,5 +1,6 @@
 package vaultsnapshot.lambda;
 
+import java.net.URI;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static vaultsnapshot.core.telemetry.LogField.field;
 
@@ -47,16 +48,17 @@ public final class SnapshotHandler implements RequestStreamHandler {
       environment.textOrAddProblem(
           "CREDENTIALS_SECRET",
           "the ARN of the Secrets Manager secret with the function's Vault credentials");
-  private final AwsEndpoints endpoints = AwsEndpoints.overrideSdkIfBlank(environment);
+  private final Optional<URI> s3Endpoint = AwsEndpoints.overrideSdkIfBlank("s3", environment, Optional.empty());
+  private final Optional<URI> secretsEndpoint = AwsEndpoints.overrideSdkIfBlank("secrets_manager", environment, Optional.empty());
   private final PartBuffers buffers = PartBuffers.sizedForHeap();
 
   // Loading the AWS SDK takes most of a cold start. Another thread does it, while this one loads
   // the crypto provider and reads the event.
   private final CompletableFuture<S3Client> s3 =
-      CompletableFuture.supplyAsync(() -> FunctionS3.client(settings.storage(), endpoints));
+      CompletableFuture.supplyAsync(() -> FunctionS3.client(settings.storage(), s3Endpoint));
   private final CompletableFuture<SecretStore> secretStore =
       s3.thenApply(_ ->
-          new SecretStore(SecretStore.newClient(secretId, endpoints.secretsManager()), secretId));
+          new SecretStore(SecretStore.newClient(secretId, secretsEndpoint), secretId));
 
   /** Lambda calls this once per process. */
   public SnapshotHandler() {

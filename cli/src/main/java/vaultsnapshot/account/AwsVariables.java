@@ -1,5 +1,7 @@
 package vaultsnapshot.account;
 
+import vaultsnapshot.core.errors.InputProblems;
+import vaultsnapshot.core.config.Environment;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -21,9 +23,8 @@ final class AwsVariables {
     return nonBlank(variables.get(name));
   }
 
-  boolean hasBlankWithPrefix(String prefix) {
-    return variables.keySet().stream()
-        .anyMatch(name -> name.startsWith(prefix) && get(name).isEmpty());
+  Environment toEnvironment() {
+    return new Environment(variables, new InputProblems());
   }
 
   /** As in the SDK, a setting's system property overrides its environment variable. */

@@ -1,5 +1,11 @@
 package vaultsnapshot.account;
 
+import software.amazon.awssdk.core.exception.SdkClientException;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.aws.AwsEndpoints;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -20,13 +26,17 @@ record ClientSettings(
     String region,
     Optional<TlsTrustManagersProvider> trustManagers,
     Optional<ClockCheck> clockCheck) {
+  /** The services whose name in variables and the config file isn't that of their SDK package. */
+  private static final Map<String, String> SERVICE_NAMES_BY_PACKAGE =
+      Map.of("secretsmanager", "secrets_manager", "ssooidc", "sso_oidc");
+
   ClientSettings inRegion(String otherRegion) {
     return new ClientSettings(variables, files, profile, otherRegion, trustManagers, clockCheck);
   }
 
   <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C buildClient(
       B builder, Apache5HttpClient.Builder httpClient, AwsCredentialsProvider credentials) {
-    new EmptyEndpointWorkaround(variables, files, profile).applyTo(builder);
+    overrideEndpointIfBlank(builder);
     trustManagers.ifPresent(httpClient::tlsTrustManagersProvider);
     // The SDK reads the endpoints, and the FIPS and dual-stack settings, from this profile.
     ClientOverrideConfiguration existing = builder.overrideConfiguration();
@@ -45,6 +55,30 @@ record ClientSettings(
         .credentialsProvider(credentials)
         .httpClientBuilder(httpClient)
         .build();
+  }
+
+  private void overrideEndpointIfBlank(AwsClientBuilder<?, ?> builder) {
+    String sdkPackage = builder.getClass().getPackageName().replaceFirst(".*\\.", "");
+    String service = SERVICE_NAMES_BY_PACKAGE.getOrDefault(sdkPackage, sdkPackage);
+    Environment environment = variables.toEnvironment();
+    Optional<URI> endpoint =
+        AwsEndpoints.overrideSdkIfBlank(service, environment, files.endpointUrl(profile, service));
+    if (userIgnoresEndpoints()) {
+      return;
+    }
+    List<String> problems = environment.problems().messages();
+    if (!problems.isEmpty()) {
+      throw SdkClientException.create(problems.getFirst() + ".");
+    }
+    endpoint.ifPresent(builder::endpointOverride);
+  }
+
+  private boolean userIgnoresEndpoints() {
+    return variables
+        .get("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS")
+        .or(() -> files.setting(profile, "ignore_configured_endpoint_urls"))
+        .map(Boolean::parseBoolean)
+        .orElse(false);
   }
 
   private Optional<Integer> maxAttempts() {

@@ -80,6 +80,13 @@ record ProfileFiles(ProfileFile mergedFile, ProfileFile credentialsFile) {
         .filter(value -> !value.isBlank());
   }
 
+  Optional<String> endpointUrl(String profile, String service) {
+    return setting(profile, "services")
+        .flatMap(name -> mergedFile.getSection("services", name))
+        .flatMap(section -> section.property(service + ".endpoint_url"))
+        .or(() -> setting(profile, "endpoint_url"));
+  }
+
   /** Omits the files' content, which includes secret keys. */
   @Override
   public String toString() {

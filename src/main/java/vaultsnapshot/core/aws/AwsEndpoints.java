@@ -2,52 +2,52 @@ package vaultsnapshot.core.aws;
 
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.core.config.Environment;
 
 /**
- * The custom endpoints of S3 and Secrets Manager from the {@code AWS_ENDPOINT_URL} variables, for
- * when the SDK can't read these variables itself.
+ * Treats an empty {@code AWS_ENDPOINT_URL} variable as unset, as the AWS CLI does. The SDK parses
+ * the empty value as a URL, and can only ignore all configured endpoints at once, so this class
+ * resolves the non-empty ones itself.
  *
  * <p>template.yaml declares the variables without a value, because {@code sam local invoke} drops
- * undeclared variables. SAM then passes the unused variables as empty strings, which the SDK tries
- * to use as URLs.
+ * undeclared variables. SAM then passes the unused variables as empty strings.
  */
-public record AwsEndpoints(Optional<URI> s3, Optional<URI> secretsManager) {
-  private static final String DEFAULT_URL_VARIABLE = "AWS_ENDPOINT_URL";
-  private static final String S3_URL_VARIABLE = "AWS_ENDPOINT_URL_S3";
-  private static final String SECRETS_MANAGER_URL_VARIABLE = "AWS_ENDPOINT_URL_SECRETS_MANAGER";
+public final class AwsEndpoints {
+  private static final String URL_VARIABLE = "AWS_ENDPOINT_URL";
+
+  private AwsEndpoints() {}
 
   /**
-   * Reads the endpoint variables in place of the SDK, if one of them is set to an empty string. In
-   * that case, this method tells the SDK to ignore all configured endpoints, and returns the
-   * endpoints for the caller to apply. Otherwise, it returns no endpoints, and the SDK reads the
-   * variables itself.
+   * If one of the variables is empty, tells the SDK to ignore all configured endpoints, and returns
+   * a service's endpoint for the caller to apply. Otherwise, the SDK reads the variables itself.
+   *
+   * @param service the service's name in the AWS config file, such as {@code secrets_manager}
+   * @param profileUrl the service's endpoint in the AWS profile, which the variables override
    */
-  public static AwsEndpoints overrideSdkIfBlank(Environment environment) {
-    if (Stream.of(DEFAULT_URL_VARIABLE, S3_URL_VARIABLE, SECRETS_MANAGER_URL_VARIABLE)
-        .noneMatch(name ->
-            environment.variables().containsKey(name) && environment.text(name).isEmpty())) {
-      return new AwsEndpoints(Optional.empty(), Optional.empty());
+  public static Optional<URI> overrideSdkIfBlank(
+      String service, Environment environment, Optional<String> profileUrl) {
+    if (environment.variables().keySet().stream()
+        .noneMatch(name -> name.startsWith(URL_VARIABLE) && environment.text(name).isEmpty())) {
+      return Optional.empty();
     }
     System.setProperty("aws.ignoreConfiguredEndpointUrls", "true");
-    return read(environment);
-  }
 
-  public static AwsEndpoints read(Environment environment) {
-    Optional<URI> defaultEndpoint = readEndpoint(environment, DEFAULT_URL_VARIABLE);
-    return new AwsEndpoints(
-        readEndpoint(environment, S3_URL_VARIABLE).or(() -> defaultEndpoint),
-        readEndpoint(environment, SECRETS_MANAGER_URL_VARIABLE).or(() -> defaultEndpoint));
-  }
-
-  private static Optional<URI> readEndpoint(Environment environment, String name) {
-    Optional<String> text = environment.text(name);
+    Optional<String> variable =
+        Stream.of(URL_VARIABLE + "_" + service.toUpperCase(Locale.ROOT), URL_VARIABLE)
+            .filter(name -> environment.text(name).isPresent())
+            .findFirst();
+    Optional<String> text = variable.flatMap(environment::text).or(() -> profileUrl);
     Optional<URI> address = text.flatMap(AwsEndpoints::parse);
     if (text.isPresent() && address.isEmpty()) {
       // Don't quote the value, because it could contain a password.
-      environment.problems().add(name, "isn't a valid URL. Use one such as https://localhost:4566");
+      environment
+          .problems()
+          .add(
+              variable.orElse("endpoint_url in the AWS profile"),
+              "isn't a valid URL. Use one such as https://localhost:4566");
     }
     return address;
   }

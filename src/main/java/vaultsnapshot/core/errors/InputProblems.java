@@ -1,5 +1,7 @@
 package vaultsnapshot.core.errors;
 
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -10,7 +12,7 @@ import java.util.stream.Collectors;
 public final class InputProblems {
   private static final int MAX_SHOWN = 10;
 
-  private final List<String> messages = new ArrayList<>();
+  private final Set<String> messages = new LinkedHashSet<>();
   private final Map<String, String> displayNames;
 
   public InputProblems() {
@@ -58,7 +60,7 @@ public final class InputProblems {
   /** Throws all problems, in a message that begins with {@code heading} and a colon. */
   public void throwIfAny(String heading) throws InvalidInputException {
     if (!messages.isEmpty()) {
-      throw new InvalidInputException(heading, messages);
+      throw new InvalidInputException(heading, messages());
     }
   }
 }

@@ -1,5 +1,6 @@
 package vaultsnapshot.core.config;
 
+import org.junit.jupiter.api.AfterEach;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.URI;
@@ -38,10 +39,10 @@ final class SamLocalTest {
   void emptyEndpointIsNoAddress() {
     Optional<URI> a = Optional.of(URI.create("http://127.0.0.1:1"));
     Optional<URI> b = Optional.of(URI.create("http://127.0.0.1:2"));
-    assertThat(endpoints("", "")).isEqualTo(new AwsEndpoints(Optional.empty(), Optional.empty()));
-    assertThat(endpoints(a.get().toString(), "")).isEqualTo(new AwsEndpoints(a, a));
-    assertThat(endpoints("", b.get().toString())).isEqualTo(new AwsEndpoints(b, Optional.empty()));
-    assertThat(endpoints(a.get().toString(), b.get().toString())).isEqualTo(new AwsEndpoints(b, a));
+    assertThat(s3Endpoint("", "")).isEmpty();
+    assertThat(s3Endpoint(a.get().toString(), "")).isEqualTo(a);
+    assertThat(s3Endpoint("", b.get().toString())).isEqualTo(b);
+    assertThat(s3Endpoint(a.get().toString(), b.get().toString())).isEqualTo(b);
     assertThat(problems.messages()).isEmpty();
   }
 
@@ -49,15 +50,22 @@ final class SamLocalTest {
   @ParameterizedTest
   @ValueSource(strings = {"localhost:4566", "http://", "http://a b", "4566"})
   void wrongEndpointIsRefused(String text) {
-    endpoints(text, "");
+    s3Endpoint(text, "");
+    s3Endpoint(text, "");
     assertThat(problems.messages())
         .singleElement()
         .asString()
         .startsWith("AWS_ENDPOINT_URL isn't a valid URL");
   }
 
-  private AwsEndpoints endpoints(String all, String s3) {
-    return AwsEndpoints.read(
-        new Environment(Map.of("AWS_ENDPOINT_URL", all, "AWS_ENDPOINT_URL_S3", s3), problems));
+  private Optional<URI> s3Endpoint(String all, String s3) {
+    Map<String, String> variables =
+        Map.of("AWS_ENDPOINT_URL", all, "AWS_ENDPOINT_URL_S3", s3, "AWS_ENDPOINT_URL_SECRETS_MANAGER", "");
+    return AwsEndpoints.overrideSdkIfBlank("s3", new Environment(variables, problems), Optional.empty());
+  }
+
+  @AfterEach
+  void letTheSdkReadEndpointsAgain() {
+    System.clearProperty("aws.ignoreConfiguredEndpointUrls");
   }
 }
