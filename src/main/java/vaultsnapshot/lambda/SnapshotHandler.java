@@ -1,5 +1,6 @@
 package vaultsnapshot.lambda;
 
+import vaultsnapshot.core.catalog.ObjectMetadata.TakenBy;
 import java.net.URI;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static vaultsnapshot.core.telemetry.LogField.field;
@@ -101,6 +102,7 @@ public final class SnapshotHandler implements RequestStreamHandler {
 
   private BackupServices dependencies(InvocationContext invocation) {
     return new BackupServices(
+TakenBy.ofFunction(settings),
         settings,
         deadline -> secretStore.join().read(deadline),
         new SnapshotCatalog(

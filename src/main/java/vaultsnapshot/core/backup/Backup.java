@@ -1,5 +1,6 @@
 package vaultsnapshot.core.backup;
 
+import vaultsnapshot.core.catalog.ObjectMetadata.TakenBy;
 import static vaultsnapshot.core.telemetry.LogField.field;
 
 import java.io.IOException;
@@ -133,7 +134,7 @@ public final class Backup {
         log.info("Old snapshots tagged, so that they expire", field("count", taggedCount));
       }
     } catch (BucketException failure) {
-      if (services.isInCli() && failure.status() == 403) {
+      if (services.takenBy() == TakenBy.CLI && failure.status() == 403) {
         warnings.warnCliTaggingDenied(failure);
       } else {
         warnings.warnTaggingFailed(failure);

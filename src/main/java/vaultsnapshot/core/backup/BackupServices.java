@@ -1,5 +1,6 @@
 package vaultsnapshot.core.backup;
 
+import vaultsnapshot.core.catalog.ObjectMetadata.TakenBy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,6 +29,7 @@ import vaultsnapshot.core.vault.login.VaultToken;
  * @param temporaryDirectory where the snapshot is downloaded to if {@code STAGING} is {@code tmp}
  */
 public record BackupServices(
+    TakenBy takenBy,
     Settings settings,
     SecretSource secretSource,
     SnapshotCatalog catalog,
@@ -39,11 +41,6 @@ public record BackupServices(
     Path temporaryDirectory) {
   /** Short enough to report a persistent 429 within the setup check's time limit. */
   private static final Duration MAX_RATE_LIMIT_WAIT = Duration.ofSeconds(30);
-
-  /** Returns whether the CLI runs the backup. The function reads its secret from AWS instead. */
-  boolean isInCli() {
-    return secretSource instanceof SecretSource.FromEnvironment;
-  }
 
   /** The caller closes the client. */
   public VaultClient connect(ClusterSecret secret, Instant deadline) {
@@ -59,7 +56,7 @@ public record BackupServices(
       throws VaultException, InterruptedException {
     // A token needs no login, but login() also rejects a response-wrapping token.
     VaultSession session = vault.login(node, login);
-    return login instanceof Login.Token(Secret token) && !isInCli()
+    return login instanceof Login.Token(Secret token) && takenBy != TakenBy.CLI
         ? new VaultSession(vault, node, new VaultToken(token, VaultToken.Kind.STORED))
         : session;
   }

@@ -207,17 +207,10 @@ final class Transfer {
             download.takenAt(),
             previousSnapshot,
             retentionDays,
-            takenBy());
+            context.services().takenBy());
     return context
         .catalog()
         .startUpload(context.snapshotName(), metadata, context.services().buffers());
-  }
-
-  private TakenBy takenBy() {
-    if (context.services().isInCli()) {
-      return TakenBy.CLI;
-    }
-    return context.services().settings().isSamLocal() ? TakenBy.LOCAL : TakenBy.FUNCTION;
   }
 
   /** S3 rejects the commit unless the upload has the verified snapshot's size and CRC32C. */

@@ -1,5 +1,6 @@
 package vaultsnapshot.core.catalog;
 
+import vaultsnapshot.core.config.Settings;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
@@ -39,7 +40,11 @@ public final class ObjectMetadata {
     FUNCTION,
     CLI,
     /** The function under {@code sam local invoke}. */
-    LOCAL
+    LOCAL;
+
+    public static TakenBy ofFunction(Settings settings) {
+      return settings.isSamLocal() ? LOCAL : FUNCTION;
+    }
   }
 
   private ObjectMetadata() {}

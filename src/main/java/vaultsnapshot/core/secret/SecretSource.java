@@ -8,15 +8,4 @@ import vaultsnapshot.core.errors.ExplainedException;
 public interface SecretSource {
   /** Throws if the Secrets Manager secret can't be fetched, or its content is invalid. */
   ClusterSecret read(Instant deadline) throws ExplainedException;
-
-  /**
-   * Provides the token and connection settings that the CLI has read from its environment
-   * variables. Every other source reads Secrets Manager.
-   */
-  record FromEnvironment(ClusterSecret secret) implements SecretSource {
-    @Override
-    public ClusterSecret read(Instant deadline) {
-      return secret;
-    }
-  }
 }

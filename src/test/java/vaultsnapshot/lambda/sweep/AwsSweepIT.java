@@ -1,5 +1,6 @@
 package vaultsnapshot.lambda.sweep;
 
+import vaultsnapshot.core.catalog.ObjectMetadata.TakenBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.lambda.sweep.BadResponse.DENIED;
@@ -303,6 +304,7 @@ final class AwsSweepIT {
             "prod");
     BackupServices services =
         new BackupServices(
+TakenBy.FUNCTION,
             Settings.read(new Environment(variables, new InputProblems())),
             new SecretStore(secrets, secretId),
             bucket.catalog(throughProxy),

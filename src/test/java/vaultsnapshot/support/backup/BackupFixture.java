@@ -1,5 +1,7 @@
 package vaultsnapshot.support.backup;
 
+import java.util.function.Function;
+import vaultsnapshot.core.catalog.ObjectMetadata.TakenBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static vaultsnapshot.support.fakes.LoopbackServer.text;
 
@@ -163,12 +165,11 @@ public final class BackupFixture implements AutoCloseable {
     return new Backup(services()).run(request, deadline, deadline.plusSeconds(20));
   }
 
-  /** Runs a backup as the CLI does, which is given its Vault credentials. */
+  /** Runs a backup as the CLI does. */
   public Receipt runInCli(BackupRequest request)
       throws IOException, BackupException, InterruptedException {
     Instant deadline = Instant.now().plus(timeLimit);
-    SecretSource given = new SecretSource.FromEnvironment(secretStore().read(deadline));
-    return new Backup(dependencies(given)).run(request, deadline, deadline.plusSeconds(20));
+    return new Backup(dependencies(_ -> TakenBy.CLI)).run(request, deadline, deadline.plusSeconds(20));
   }
 
   /** Runs a backup that must fail. */
@@ -223,17 +224,18 @@ public final class BackupFixture implements AutoCloseable {
 
   /** Returns what the function needs for a backup. */
   public BackupServices services() throws IOException {
-    return dependencies(secretStore());
+    return dependencies(TakenBy::ofFunction);
   }
 
-  private BackupServices dependencies(SecretSource source) throws IOException {
+  private BackupServices dependencies(Function<Settings, TakenBy> takenBy) throws IOException {
     InputProblems problems = new InputProblems();
     Settings read = Settings.read(new Environment(variables, problems));
     problems.throwIfAny("settings");
     InstantSource clock = InstantSource.system();
     return new BackupServices(
+        takenBy.apply(read),
         read,
-        source,
+        secretStore(),
         bucket.catalog(),
         buffers,
         Log.to(new PrintStream(output, true, StandardCharsets.UTF_8), clock),

@@ -1,5 +1,6 @@
 package vaultsnapshot.cli.backups;
 
+import vaultsnapshot.core.catalog.ObjectMetadata.TakenBy;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.time.Instant;
@@ -62,8 +63,9 @@ public final class ManualBackup {
           isQuiet ? new PrintStream(OutputStream.nullOutputStream()) : progress.logStream();
       BackupServices services =
           new BackupServices(
+TakenBy.CLI,
               settings,
-              new SecretSource.FromEnvironment(secret),
+              /* secretSource= */ _ -> secret,
               new SnapshotCatalog(new Bucket(s3, settings.storage(), deadline)),
               PartBuffers.sizedForHeap(),
               logMode == LogMode.JSON_LOG
