@@ -1,5 +1,6 @@
 package vaultsnapshot;
 
+import java.lang.reflect.Field;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -209,13 +210,14 @@ final class ArchitectureTest {
     Set<String> ownToken =
         Set.of("LOGIN", "RENEW", "REVOKE", "LOOK_UP_TOKEN", "LOOK_UP_WRAPPING", "CAPABILITIES");
 
-    assertThat(CLASSES.get(VaultOperation.class).getFieldAccessesToSelf())
-        .filteredOn(use -> Set.of("core", "lambda").contains(folder(layer(use.getOriginOwner()))))
-        .filteredOn(use -> !use.getOriginOwner().isEquivalentTo(VaultOperation.class))
-        .filteredOn(use -> !reads.contains(use.getName()) && !ownToken.contains(use.getName()))
-        .extracting(use -> use.getOriginOwner().getSimpleName() + " " + use.getName())
-        // It only explains why the CLI's request failed.
-        .containsExactly("VaultErrorHints JOIN");
+    assertThat(VaultOperation.class.getFields())
+        .extracting(Field::getName)
+        .containsExactlyInAnyOrderElementsOf(
+            Stream.concat(reads.stream(), ownToken.stream()).toList());
+    assertThat(CLASSES.get(VaultOperation.class).getCodeUnitAccessesToSelf())
+        .filteredOn(use -> Set.of("of", "<init>").contains(use.getName()))
+        .extracting(use -> use.getOriginOwner().getSimpleName())
+        .containsOnly("VaultOperation", "CliOperations");
   }
 
   /** The layers alone would allow a cycle through a subpackage. */

@@ -105,7 +105,7 @@ public record LogicalApi(
   private JsonObject readHealth() throws VaultException, InterruptedException {
     // Ignore the HTTP status. It only reports the node's state, such as 474 for a standby that has
     // missed a heartbeat, and the body has the version in either case.
-    return send(VaultRequest.of(VaultOperation.READ_VERSION))
+    return send(VaultRequest.of(CliOperations.READ_VERSION))
         .json()
         .filter(json -> json.has("initialized"))
         .orElseThrow(() -> VaultOperation.HEALTH.missingContentError(node, "health status"));
@@ -148,12 +148,12 @@ public record LogicalApi(
 
   /** Returns the response whatever its status. */
   public VaultResponse readResponse(String path) throws VaultException, InterruptedException {
-    return send(request(VaultOperation.READ_SECRET, path, ""));
+    return send(request(CliOperations.READ_SECRET, path, ""));
   }
 
   /** Tests that the backend of a secrets engine or auth method works, by requesting its help. */
   public void requireMountResponds(String mount) throws VaultException, InterruptedException {
-    VaultResponse response = send(request(VaultOperation.READ_SECRET, mount, "?help=1"));
+    VaultResponse response = send(request(CliOperations.READ_SECRET, mount, "?help=1"));
     if (response.status() != 200) {
       throw response.toException("");
     }
@@ -194,7 +194,7 @@ public record LogicalApi(
 
   private Optional<JsonObject> readData(String path, String query)
       throws VaultException, InterruptedException {
-    VaultResponse response = send(request(VaultOperation.READ_SECRET, path, query));
+    VaultResponse response = send(request(CliOperations.READ_SECRET, path, query));
     return response.isNotFound()
         ? Optional.empty()
         : Optional.of(requireSuccess(response).requireData());
@@ -215,7 +215,7 @@ public record LogicalApi(
     List<Secret> secrets = new ArrayList<>();
     collectSecrets(secretPart, secrets);
     VaultRequest request =
-        request(VaultOperation.WRITE_SECRET, path, "")
+        request(CliOperations.WRITE_SECRET, path, "")
             .withBody(body, secrets.toArray(Secret[]::new));
     VaultResponse response = sendTrackedWrite(request);
     return response.json().flatMap(json -> Json.object(json, "data")).orElseGet(JsonObject::new);
@@ -223,7 +223,7 @@ public record LogicalApi(
 
   /** Deletes a path. Vault also reports success if the path doesn't exist. */
   public void delete(String path) throws VaultException, InterruptedException {
-    sendTrackedWrite(request(VaultOperation.DELETE, path, ""));
+    sendTrackedWrite(request(CliOperations.DELETE, path, ""));
   }
 
   /** Reports the outcome to this thread's {@link WriteTracker}, if its task has one. */

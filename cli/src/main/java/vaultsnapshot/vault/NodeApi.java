@@ -72,7 +72,7 @@ public record NodeApi(RequestSender sender) {
   /** Initializes a new server, so that a single key unseals it. */
   public InitialKeys initialize(URI node) throws VaultException, InterruptedException {
     JsonObject body = Json.of("secret_shares", 1, "secret_threshold", 1);
-    VaultRequest request = VaultRequest.of(VaultOperation.INITIALIZE).withBody(body);
+    VaultRequest request = VaultRequest.of(CliOperations.INITIALIZE).withBody(body);
     JsonObject keys = sender.sendForJson(node, request);
     return new InitialKeys(
         new Secret(keys.getAsJsonArray("keys_base64").get(0).getAsString()),
@@ -86,7 +86,7 @@ public record NodeApi(RequestSender sender) {
 
   public void unseal(URI node, Secret key) throws VaultException, InterruptedException {
     JsonObject body = Json.of("key", key.value());
-    sender.send(node, VaultRequest.of(VaultOperation.UNSEAL).withBody(body, key)).requireSuccess();
+    sender.send(node, VaultRequest.of(CliOperations.UNSEAL).withBody(body, key)).requireSuccess();
   }
 
   /**
@@ -107,7 +107,7 @@ public record NodeApi(RequestSender sender) {
                 settings.clientCertificate().flatMap(client -> toPem(client.chain())),
             "leader_client_key", key.map(Secret::value));
     Secret[] secrets = key.stream().toArray(Secret[]::new);
-    sender.sendChange(newNode, VaultRequest.of(VaultOperation.JOIN).withBody(body, secrets));
+    sender.sendChange(newNode, VaultRequest.of(CliOperations.JOIN).withBody(body, secrets));
   }
 
   private static Optional<String> toPem(List<X509Certificate> certificates) {
@@ -119,6 +119,6 @@ public record NodeApi(RequestSender sender) {
    * Unless the exception is an {@link UnclearChangeException}, a failure has changed nothing.
    */
   public void bootstrap(URI node) throws IOException, InterruptedException {
-    sender.sendChange(node, VaultRequest.of(VaultOperation.BOOTSTRAP).withBody(Json.of()));
+    sender.sendChange(node, VaultRequest.of(CliOperations.BOOTSTRAP).withBody(Json.of()));
   }
 }

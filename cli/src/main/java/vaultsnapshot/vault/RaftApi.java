@@ -42,10 +42,10 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
 
   /** Returns all members of the cluster, including those that are down. */
   public List<RaftPeer> listPeers() throws VaultException, InterruptedException {
-    VaultRequest request = request(VaultOperation.RAFT_CONFIGURATION);
+    VaultRequest request = request(CliOperations.RAFT_CONFIGURATION);
     return RaftPeer.parseAll(sender.sendForJson(node, request))
         .orElseThrow(
-            () -> VaultOperation.RAFT_CONFIGURATION.missingContentError(node, "list of servers"));
+            () -> CliOperations.RAFT_CONFIGURATION.missingContentError(node, "list of servers"));
   }
 
   /**
@@ -54,7 +54,7 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
    */
   public void removePeer(String nodeId) throws IOException, InterruptedException {
     JsonObject body = Json.of("server_id", nodeId);
-    sender.sendChange(node, request(VaultOperation.REMOVE_PEER).withBody(body));
+    sender.sendChange(node, request(CliOperations.REMOVE_PEER).withBody(body));
   }
 
   /**
@@ -89,7 +89,7 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
 
   private void upload(InputStream snapshot, long sizeBytes, boolean force, boolean wroteMarker)
       throws IOException, InterruptedException {
-    VaultRequest request = request(force ? VaultOperation.FORCE_RESTORE : VaultOperation.RESTORE);
+    VaultRequest request = request(force ? CliOperations.FORCE_RESTORE : CliOperations.RESTORE);
     RestoreBody body = new RestoreBody(snapshot, sizeBytes);
     UploadResponseReader reader = new UploadResponseReader();
     try {
@@ -133,12 +133,12 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
    */
   public void writeMarker(String value) throws VaultException, InterruptedException {
     sender
-        .send(node, request(VaultOperation.WRITE_MARKER).withBody(Json.of(MARKER_FIELD, value)))
+        .send(node, request(CliOperations.WRITE_MARKER).withBody(Json.of(MARKER_FIELD, value)))
         .requireSuccess();
   }
 
   public boolean hasMarker(String value) throws VaultException, InterruptedException {
-    VaultResponse response = sender.send(node, request(VaultOperation.READ_MARKER));
+    VaultResponse response = sender.send(node, request(CliOperations.READ_MARKER));
     // A 403 also means that the marker is gone: the restored snapshot doesn't contain the token.
     if (response.isNotFound() || (response.status() == 403 && response.hasVaultErrors())) {
       return false;

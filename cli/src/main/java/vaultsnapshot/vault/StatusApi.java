@@ -27,7 +27,7 @@ public record StatusApi(VaultSession session) {
    */
   public Optional<Map<String, String>> listInFlightRequests()
       throws VaultException, InterruptedException {
-    VaultResponse response = session.send(VaultOperation.RUNNING_REQUESTS);
+    VaultResponse response = session.send(CliOperations.RUNNING_REQUESTS);
     if (isRefused(response)) {
       return Optional.empty();
     }
@@ -48,7 +48,7 @@ public record StatusApi(VaultSession session) {
 
   /** Returns the node's {@code sys/metrics}, or empty if this token may not see them. */
   public Optional<JsonObject> readMetrics() throws VaultException, InterruptedException {
-    VaultResponse response = session.send(VaultOperation.METRICS);
+    VaultResponse response = session.send(CliOperations.METRICS);
     return isRefused(response) ? Optional.empty() : response.requireSuccess().json();
   }
 

@@ -58,7 +58,7 @@ final class RaftRestoreTest {
     assertThatThrownBy(() -> restore(settings, SIZE_BYTES, true))
         .is(PERMANENT)
         .hasMessageContainingAll(
-            VaultOperation.FORCE_RESTORE.errorPrefix(node.address()),
+            CliOperations.FORCE_RESTORE.errorPrefix(node.address()),
             "\"sys/storage/raft/snapshot-force\"");
   }
 

@@ -33,7 +33,7 @@ public enum SampleResponse {
     if (this == OUTDATED) {
       WriteTracker.recordCasConflict();
     }
-    VaultRequest request = VaultRequest.of(VaultOperation.DELETE, "/v1/kv/a");
+    VaultRequest request = VaultRequest.of(CliOperations.DELETE, "/v1/kv/a");
     VaultException failure =
         new VaultResponse(request, URI.create("http://127.0.0.1"), status, Duration.ZERO, "", body)
             .toException();

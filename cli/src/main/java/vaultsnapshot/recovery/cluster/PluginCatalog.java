@@ -1,5 +1,6 @@
 package vaultsnapshot.recovery.cluster;
 
+import vaultsnapshot.vault.CliOperations;
 import com.google.gson.JsonObject;
 import java.util.Optional;
 import java.util.Set;
@@ -21,7 +22,7 @@ public final class PluginCatalog implements Plugin.Catalog {
   private final Optional<JsonObject> catalog;
 
   public PluginCatalog(VaultSession cluster) throws VaultException, InterruptedException {
-    catalog = new StatusApi(cluster).readUnlessRefused(VaultOperation.PLUGINS);
+    catalog = new StatusApi(cluster).readUnlessRefused(CliOperations.PLUGINS);
   }
 
   public boolean isReadable() {

@@ -90,12 +90,12 @@ public final class VaultErrorHints {
         return hint.text();
       }
     }
-    if (operation == VaultOperation.JOIN && (status == 400 || status == 500)) {
-      return "The new node didn't join. Check its log. The new node must be able to reach the leader, and must have an empty data directory. If a private CA signed the leader's certificate, set VAULT_CACERT for this command";
+    if (operation.failureAdvice().isPresent() && (status == 400 || status == 500)) {
+      return operation.failureAdvice().get();
     }
     // A 403 or 404 from sys/health means that the request reached Vault at a wrong path, because
     // that endpoint exists on every server and needs no token.
-    if (operation == VaultOperation.HEALTH && (status == 403 || status == 404)) {
+    if (operation.equals(VaultOperation.HEALTH) && (status == 403 || status == 404)) {
       return "Vault received the request at the wrong path. Check that the path in VAULT_ADDR doesn't end with /v1. If a gateway serves Vault under a path prefix, such as /vault, the gateway must strip that prefix";
     }
     return switch (status) {

@@ -1,96 +1,107 @@
 package vaultsnapshot.core.vault.http;
 
+import java.util.Optional;
+import java.util.Set;
+import java.util.List;
 import java.net.URI;
 import java.time.Duration;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.errors.ConnectionHelp;
 
-/** The requests to Vault, each with its path and the capabilities that the token needs. */
-public enum VaultOperation {
-  HEALTH("health", "sys/health", "read"),
-  READ_VERSION("product", "sys/health", "read"),
-  SEAL_STATUS("seal status", "sys/seal-status", "read"),
-  INITIALIZE("initialization", "sys/init", "update"),
-  LEADER("leader status", "sys/leader", "read"),
+/**
+ * A kind of request to Vault. The constants are all that the function sends, and the CLI declares
+ * its other requests itself.
+ *
+ * @param endpoint the path without {@code /v1/}, as in a policy
+ * @param capabilities what the token needs on that path, which also determines the HTTP method
+ * @param failureAdvice advice for status 400 or 500, if Vault's error doesn't name the cause
+ */
+public record VaultOperation(
+    String label,
+    String endpoint,
+    List<String> capabilities,
+    Set<Trait> traits,
+    Optional<String> failureAdvice) {
+
+  /** What sets a request apart from those that any node can serve within the idle timeout. */
+  public enum Trait {
+    /** It concerns the node that receives it, so it must not be retried on another. */
+    NODE_SPECIFIC,
+    /** It has a short timeout, because the search for the active node waits for every node. */
+    DISCOVERY,
+    /** A joining node waits for the leader's challenge before it responds. */
+    AWAITS_LEADER,
+    TRANSFERS_SNAPSHOT,
+    /** A recovery can send thousands of these requests. */
+    DATA
+  }
+
+  public static final VaultOperation HEALTH =
+      of("health", "sys/health", "read").with(Trait.NODE_SPECIFIC, Trait.DISCOVERY);
+  public static final VaultOperation SEAL_STATUS =
+      of("seal status", "sys/seal-status", "read").with(Trait.NODE_SPECIFIC, Trait.DISCOVERY);
+  public static final VaultOperation LEADER =
+      of("leader status", "sys/leader", "read").with(Trait.NODE_SPECIFIC, Trait.DISCOVERY);
+
   /** Tests whether a standby reaches the leader. */
-  FORWARDING("forwarding to the leader", "sys/storage/raft/configuration", "read"),
-  LOGIN("login", "auth", "update"),
-  CAPABILITIES("capabilities", "sys/capabilities-self", "update"),
-  SNAPSHOT("snapshot", "sys/storage/raft/snapshot", "read"),
-  LOOK_UP_WRAPPING("token check", "sys/wrapping/lookup", "update"),
-  LOOK_UP_TOKEN("token status", "auth/token/lookup-self", "read"),
-  RENEW("token renewal", "auth/token/renew-self", "update"),
-  REVOKE("token revocation", "auth/token/revoke-self", "update"),
-  RAFT_CONFIGURATION("raft configuration", "sys/storage/raft/configuration", "read"),
-  JOIN("raft join", "sys/storage/raft/join", "update"),
-  REMOVE_PEER("remove peer", "sys/storage/raft/remove-peer", "update"),
-  RESTORE("restore", "sys/storage/raft/snapshot", "update"),
-  FORCE_RESTORE("force restore", "sys/storage/raft/snapshot-force", "update"),
-  BOOTSTRAP("raft bootstrap", "sys/storage/raft/bootstrap", "update"),
-  READ_SECRET("reading data", "", "read"), // These three take any path, not only a secret's.
-  WRITE_SECRET("writing data", "", "update"),
-  DELETE("deleting", "", "delete"),
-  WRITE_MARKER("marking the current data", "cubbyhole/vault-snapshot", "create", "update"),
-  READ_MARKER("checking for restored data", "cubbyhole/vault-snapshot", "read"),
-  WEB_PAGE("web page", "", "read"), // The response doesn't have to be JSON.
-  MOUNTS("secrets engines and auth methods", "sys/internal/ui/mounts", "read"),
-  POLICIES("policies", "sys/policy", "read"),
-  NAMESPACES("namespaces", "sys/namespaces?list=true", "list"),
-  NODES("nodes", "sys/ha-status", "read"),
-  PLUGINS("plugins", "sys/plugins/catalog", "read"),
-  RUNNING_REQUESTS("in-flight requests", "sys/in-flight-req", "read"),
-  METRICS("metrics", "sys/metrics", "read"),
-  TRANSIT_SEAL("transit seal", "", "update"),
-  UNSEAL("unseal", "sys/unseal", "update");
+  public static final VaultOperation FORWARDING =
+      of("forwarding to the leader", "sys/storage/raft/configuration", "read").with(Trait.DISCOVERY);
 
-  private final String label;
-  private final String path;
-  private final String joinedCapabilities;
+  public static final VaultOperation LOGIN = of("login", "auth", "update");
+  public static final VaultOperation CAPABILITIES = of("capabilities", "sys/capabilities-self", "update");
+  public static final VaultOperation SNAPSHOT =
+      of("snapshot", "sys/storage/raft/snapshot", "read").with(Trait.TRANSFERS_SNAPSHOT);
+  public static final VaultOperation LOOK_UP_WRAPPING = of("token check", "sys/wrapping/lookup", "update");
+  public static final VaultOperation LOOK_UP_TOKEN = of("token status", "auth/token/lookup-self", "read");
+  public static final VaultOperation RENEW = of("token renewal", "auth/token/renew-self", "update");
+  public static final VaultOperation REVOKE = of("token revocation", "auth/token/revoke-self", "update");
 
-  VaultOperation(String label, String path, String... capabilities) {
-    this.label = label;
-    this.path = path;
-    this.joinedCapabilities = String.join("\", \"", capabilities);
+  /** The response doesn't have to be JSON. */
+  public static final VaultOperation WEB_PAGE = of("web page", "", "read");
+
+  public static VaultOperation of(String label, String endpoint, String... capabilities) {
+    return new VaultOperation(label, endpoint, List.of(capabilities), Set.of(), Optional.empty());
+  }
+
+  public VaultOperation with(Trait... newTraits) {
+    return new VaultOperation(label, endpoint, capabilities, Set.of(newTraits), failureAdvice);
+  }
+
+  public VaultOperation withFailureAdvice(String advice) {
+    return new VaultOperation(label, endpoint, capabilities, traits, Optional.of(advice));
   }
 
   String path() {
-    return "/v1/" + path;
+    return "/v1/" + endpoint;
   }
 
   String method() {
-    if (this == DELETE) {
+    if (capabilities.contains("delete")) {
       return "DELETE";
     }
-    return joinedCapabilities.contains("update") ? "POST" : "GET";
+    return capabilities.contains("update") ? "POST" : "GET";
   }
 
   boolean transfersSnapshot() {
-    return this == SNAPSHOT || this == RESTORE || this == FORCE_RESTORE;
+    return traits.contains(Trait.TRANSFERS_SNAPSHOT);
   }
 
-  /** Such a request concerns the node that receives it, so it must not be retried on another. */
   boolean isNodeSpecific() {
-    return switch (this) {
-      case HEALTH, SEAL_STATUS, LEADER, RUNNING_REQUESTS, METRICS -> true;
-      case INITIALIZE, UNSEAL, JOIN, BOOTSTRAP -> true;
-      default -> false;
-    };
+    return traits.contains(Trait.NODE_SPECIFIC);
   }
 
-  /** A recovery can send thousands of these requests. */
   boolean isDataRequest() {
-    return this == READ_SECRET || this == WRITE_SECRET || this == DELETE;
+    return traits.contains(Trait.DATA);
   }
 
   /** Returns the maximum wait for the response headers. */
   Duration timeout(VaultSettings settings) {
-    return switch (this) {
-      // Use a short timeout, because the search for the active node waits for every node.
-      case HEALTH, SEAL_STATUS, LEADER, FORWARDING -> Duration.ofSeconds(10);
-      // A joining node waits for the leader's challenge before it responds.
-      case JOIN, BOOTSTRAP -> Duration.ofMinutes(2);
-      default -> transfersSnapshot() ? settings.timeouts().firstByte() : settings.timeouts().idle();
-    };
+    if (traits.contains(Trait.DISCOVERY)) {
+      return Duration.ofSeconds(10);
+    } else if (traits.contains(Trait.AWAITS_LEADER)) {
+      return Duration.ofMinutes(2);
+    }
+    return transfersSnapshot() ? settings.timeouts().firstByte() : settings.timeouts().idle();
   }
 
   /** Returns a text such as "https://vault:8200 (login): ". */
@@ -100,7 +111,7 @@ public enum VaultOperation {
 
   /** Returns the Vault policy rule, in HCL, that allows this operation. */
   String requiredRule() {
-    return "path \"" + path + "\" { capabilities = [\"" + joinedCapabilities + "\"] }";
+    return "path \"%s\" { capabilities = [\"%s\"] }".formatted(endpoint, String.join("\", \"", capabilities));
   }
 
   VaultException notFromVaultError(URI address, String description, boolean sawVaultBefore) {

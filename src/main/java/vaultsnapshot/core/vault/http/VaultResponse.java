@@ -44,7 +44,7 @@ public record VaultResponse(
         status / 100 == 2 && !body.isBlank() && !body.stripLeading().startsWith("{");
     boolean isRejection = GATEWAY_STATUSES.contains(status) && !hasVaultErrors() && !isNotFound();
     VaultOperation operation = request.operation();
-    if ((isWebPage || isRejection) && operation != VaultOperation.WEB_PAGE) {
+    if ((isWebPage || isRejection) && !operation.equals(VaultOperation.WEB_PAGE)) {
       String description = (isWebPage ? "a web page" : "status " + status) + sentBySuffix;
       throw operation.notFromVaultError(address, description, sawVaultBefore).setStatus(status);
     }

@@ -26,7 +26,7 @@ final class ConnectionErrorMapperTest {
   void closedConnectionSuggestsAClientCertificateOnlyIfTheServerAskedForOne(
       ConnectionProgress progress) {
     String message =
-        explain(VaultOperation.JOIN, new SocketException("Connection reset"), progress)
+        explain(VaultOperation.SNAPSHOT, new SocketException("Connection reset"), progress)
             .getMessage();
 
     assertThat(message.contains("client_cert"))

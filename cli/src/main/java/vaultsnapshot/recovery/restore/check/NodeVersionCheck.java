@@ -1,5 +1,6 @@
 package vaultsnapshot.recovery.restore.check;
 
+import vaultsnapshot.vault.CliOperations;
 import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +37,7 @@ public final class NodeVersionCheck {
   private static List<JsonObject> readNodes(VaultSession session) throws InterruptedException {
     try {
       return Json.objects(
-          new StatusApi(session).readUnlessRefused(VaultOperation.NODES).orElseGet(JsonObject::new),
+          new StatusApi(session).readUnlessRefused(CliOperations.NODES).orElseGet(JsonObject::new),
           "nodes");
     } catch (VaultException nodesUnreadable) {
       // A restore must not fail for the sake of a warning.

@@ -1,5 +1,6 @@
 package vaultsnapshot.recovery.snapshot.seal;
 
+import vaultsnapshot.vault.CliOperations;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.charset.StandardCharsets;
@@ -121,7 +122,7 @@ record TransitSeal(Map<String, String> variables, Consumer<String> onKeyUse) imp
   private static VaultResponse send(Settings settings, String path, String field, Secret value)
       throws IOException {
     VaultRequest request =
-        VaultRequest.of(VaultOperation.TRANSIT_SEAL, "/v1/" + settings.mountPath() + "/" + path)
+        VaultRequest.of(CliOperations.TRANSIT_SEAL, "/v1/" + settings.mountPath() + "/" + path)
             .withToken(settings.token())
             .withBody(Json.of(field, value.value()), value);
     try (VaultClient server = new VaultClient(settings.server(), Instant.now().plus(TIMEOUT))) {
