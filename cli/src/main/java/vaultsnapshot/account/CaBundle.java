@@ -19,7 +19,7 @@ import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.secret.Pem;
 import vaultsnapshot.core.text.TerminalText;
-import vaultsnapshot.core.text.TextDecoder;
+import vaultsnapshot.files.TextFile;
 import vaultsnapshot.core.vault.http.TlsSockets;
 
 /** The additional CAs that AWS clients trust, such as that of a company's TLS proxy. */
@@ -54,7 +54,7 @@ public final class CaBundle {
             : TerminalText.escapeLine("ca_bundle in the AWS profile '" + profile + "'");
     try {
       InputProblems problems = new InputProblems();
-      String pem = TextDecoder.decode(Files.readAllBytes(variables.expandTilde(fileName.get())));
+      String pem = TextFile.decode(Files.readAllBytes(variables.expandTilde(fileName.get())));
       List<X509Certificate> cas = Pem.parseCaBundle(origin, pem, problems).certificates();
       problems.throwIfAny("Configuration error");
       TrustManager[] managers = trustManagersWithJvmCas(cas);
@@ -62,6 +62,8 @@ public final class CaBundle {
     } catch (InvalidInputException invalidInput) {
       // This is an IOException too, but already has its own message.
       throw invalidInput;
+    } catch (TextFile.EncodingException wrongEncoding) {
+      throw new InvalidInputException("Configuration error", origin + " " + wrongEncoding.getMessage());
     } catch (IOException | GeneralSecurityException unreadable) {
       throw new InvalidInputException(
           "Configuration error",

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import software.amazon.awssdk.profiles.ProfileFile;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.TerminalText;
-import vaultsnapshot.core.text.TextDecoder;
+import vaultsnapshot.files.TextFile;
 
 /**
  * The user's AWS config and credentials files. A missing or inaccessible file counts as empty. The
@@ -34,8 +34,11 @@ record ProfileFiles(ProfileFile mergedFile, ProfileFile credentialsFile) {
   private static ProfileFile read(Path file, ProfileFile.Type type) throws InvalidInputException {
     try {
       boolean isReadable = Files.isRegularFile(file) && Files.isReadable(file);
-      String text = isReadable ? TextDecoder.decode(Files.readAllBytes(file)) : "";
+      String text = isReadable ? TextFile.decode(Files.readAllBytes(file)) : "";
       return ProfileFile.builder().type(type).content(toSdkSyntax(text)).build();
+    } catch (TextFile.EncodingException wrongEncoding) {
+      throw new InvalidInputException(
+          "Configuration error", TerminalText.escapeLine(file + " " + wrongEncoding.getMessage()));
     } catch (IOException | IllegalArgumentException | IllegalStateException failure) {
       throw new InvalidInputException(
           "Configuration error",

@@ -25,7 +25,7 @@ import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.secret.ClusterSecret;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.text.TextDecoder;
+import vaultsnapshot.files.TextFile;
 
 /**
  * Reads the environment variables that the {@code vault} and {@code bao} CLIs use, such as {@code
@@ -225,7 +225,13 @@ public final class VaultVariables {
   private static Optional<String> readPemFile(
       Environment environment, String variable, String file) {
     try {
-      return Optional.of(TextDecoder.decode(Files.readAllBytes(Path.of(file))));
+      return Optional.of(TextFile.decode(Files.readAllBytes(Path.of(file))));
+    } catch (TextFile.EncodingException wrongEncoding) {
+      // A directory of certificates can also hold binary files, such as .DS_Store.
+      if (!variable.equals("VAULT_CAPATH")) {
+        environment.problems().add(variable, wrongEncoding.getMessage());
+      }
+      return Optional.empty();
     } catch (IOException | InvalidPathException unreadable) {
       // Never quote VAULT_CLIENT_KEY, which may hold the key itself in any encoding.
       String problem =

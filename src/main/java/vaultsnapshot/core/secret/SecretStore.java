@@ -16,7 +16,6 @@ import vaultsnapshot.core.errors.AwsErrorResponse;
 import vaultsnapshot.core.errors.AwsSettingsError;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InputProblems;
-import vaultsnapshot.core.text.TextDecoder;
 
 /** Reads a cluster's secret from Secrets Manager, by its name or ARN. */
 public record SecretStore(SecretsManagerClient client, String secretId) implements SecretSource {
@@ -78,8 +77,8 @@ public record SecretStore(SecretsManagerClient client, String secretId) implemen
   /** Returns the secret's value as text, even if it was stored as binary. */
   public static String secretText(GetSecretValueResponse response) {
     return Optional.ofNullable(response.secretString())
-        .map(TextDecoder::fixEncoding)
-        .orElseGet(() -> TextDecoder.decode(response.secretBinary().asByteArray()));
+        .map(SecretEncoding::fixEncoding)
+        .orElseGet(() -> SecretEncoding.decode(response.secretBinary().asByteArray()));
   }
 
   private ExplainedException readError(String reason, Exception cause) {

@@ -4,7 +4,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.InputProblems;
-import vaultsnapshot.core.text.TextDecoder;
 import vaultsnapshot.support.fuzz.FuzzTarget;
 import vaultsnapshot.support.fuzz.KnownSecret;
 import vaultsnapshot.support.fuzz.Property;
@@ -41,7 +40,7 @@ public final class SecretFuzz {
     }
     InputProblems problems = new InputProblems();
     ClusterSecret secret =
-        ClusterSecret.parse(TextDecoder.fixEncoding(KnownSecret.text(input)), key -> key, problems);
+        ClusterSecret.parse(SecretEncoding.fixEncoding(KnownSecret.text(input)), key -> key, problems);
     if (problems.messages().isEmpty()) {
       check(secret.login());
     }

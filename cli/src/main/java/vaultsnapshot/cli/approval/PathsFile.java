@@ -20,7 +20,7 @@ import vaultsnapshot.cli.revert.RevertSelection;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.TerminalText;
-import vaultsnapshot.core.text.TextDecoder;
+import vaultsnapshot.files.TextFile;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 
@@ -87,7 +87,7 @@ public final class PathsFile {
             "%s is larger than %d MiB. Split it, or list parent paths instead of single items"
                 .formatted(file, MAX_BYTES >> 20));
       }
-      String text = TextDecoder.decode(bytes);
+      String text = TextFile.decode(bytes);
       List<RequestedPath> listedPaths = parse(text);
       Set<String> revertPaths = revertPathsIn(text);
       return new PathFileContent(
@@ -97,6 +97,8 @@ public final class PathsFile {
           linesOf(text).stream().filter(PathsFile::isAddedItemLine).count());
     } catch (InvalidInputException invalid) {
       throw invalid;
+    } catch (TextFile.EncodingException wrongEncoding) {
+      throw new InvalidInputException("--paths", file + " " + wrongEncoding.getMessage());
     } catch (IOException unreadable) {
       throw new InvalidInputException(
           "--paths", "the file %s doesn't exist or can't be read".formatted(file));

@@ -16,7 +16,7 @@ import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.TerminalText;
-import vaultsnapshot.core.text.TextDecoder;
+import vaultsnapshot.files.TextFile;
 
 /** Finds and caches the token that {@code vault login} or {@code bao login} has stored. */
 public final class TokenFinder {
@@ -129,9 +129,11 @@ public final class TokenFinder {
     return builder.start();
   }
 
-  private static String readOrEmpty(Path file) {
+  private static String readOrEmpty(Path file) throws InvalidInputException {
     try (InputStream in = Files.newInputStream(file)) {
-      return TextDecoder.decode(in.readNBytes(MAX_BYTES));
+      return TextFile.decode(in.readNBytes(MAX_BYTES));
+    } catch (TextFile.EncodingException wrongEncoding) {
+      throw new InvalidInputException("Configuration error", file + " " + wrongEncoding.getMessage());
     } catch (IOException unreadableFile) {
       return "";
     }

@@ -19,7 +19,7 @@ import vaultsnapshot.cli.cluster.StateDirectory;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.TerminalText;
-import vaultsnapshot.core.text.TextDecoder;
+import vaultsnapshot.files.TextFile;
 import vaultsnapshot.recovery.merge.UndoSelection;
 
 /**
@@ -114,7 +114,7 @@ public final class EarlierRuns {
       return Optional.empty();
     }
     try (InputStream in = Files.newInputStream(file)) {
-      String text = TextDecoder.decode(in.readNBytes(MAX_FILE_BYTES));
+      String text = TextFile.decode(in.readNBytes(MAX_FILE_BYTES));
       Instant startedAt = Instant.parse(valueOf(RevertInstructions.STARTED_LABEL, text).orElse(""));
       Matcher command = REVERT_COMMAND_PATTERN.matcher(text);
       String reminder =

@@ -13,7 +13,7 @@ import vaultsnapshot.core.catalog.SpareKeyStore;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.tasks.IoSupplier;
-import vaultsnapshot.core.text.TextDecoder;
+import vaultsnapshot.files.TextFile;
 import vaultsnapshot.recovery.history.HistoryLocation;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.unseal.SpareKeySource;
@@ -38,9 +38,11 @@ record SpareKeySearch(CommandContext context, Optional<SpareKey> givenKey)
   private static SpareKey read(Path file) throws InvalidInputException {
     try (InputStream in = Files.newInputStream(file)) {
       return SpareKey.fromJson(
-          file.toString(), TextDecoder.decode(in.readNBytes(SpareKey.MAX_BYTES)));
+          file.toString(), TextFile.decode(in.readNBytes(SpareKey.MAX_BYTES)));
     } catch (ExplainedException invalid) {
       throw new InvalidInputException("--spare-key", invalid.getMessage());
+    } catch (TextFile.EncodingException wrongEncoding) {
+      throw new InvalidInputException("--spare-key", file + " " + wrongEncoding.getMessage());
     } catch (IOException unreadable) {
       // Don't repeat the file name, because a user may have passed an actual key to this option.
       throw new InvalidInputException(

@@ -32,7 +32,7 @@ import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.JsonMapper;
-import vaultsnapshot.core.text.TextDecoder;
+import vaultsnapshot.files.TextFile;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.RunResult;
@@ -237,8 +237,10 @@ public record PlanFile(
           "%s is larger than %d MiB. Save several smaller plans, each for some of the paths"
               .formatted(file, MAX_BYTES >> 20));
     }
-    String text = TextDecoder.decode(bytes);
-    if (!TextDecoder.isValid(bytes)) {
+    String text;
+    try {
+      text = TextFile.decodeStrictly(bytes);
+    } catch (IOException wrongEncoding) {
       throw invalidFileError(
           errorPrefix,
           "%s is not UTF-8 text. Copy the original file, or create a new plan with --out"

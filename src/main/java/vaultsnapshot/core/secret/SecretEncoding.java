@@ -1,4 +1,4 @@
-package vaultsnapshot.core.text;
+package vaultsnapshot.core.secret;
 
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
@@ -9,35 +9,29 @@ import java.util.Arrays;
 import java.util.regex.Pattern;
 
 /**
- * Decodes text in the encodings that editors and Windows shells use. The text must begin with a
- * byte order mark or an ASCII character.
+ * Decodes a secret that was stored from a file, in the encodings that editors and Windows shells
+ * use. The text must begin with a byte order mark or an ASCII character.
  */
-public final class TextDecoder {
+final class SecretEncoding {
   private static final char BYTE_ORDER_MARK = '\uFEFF';
 
   /** Matches text whose UTF-8 or UTF-16 byte order mark was wrongly decoded as Windows-1252. */
   private static final Pattern MISREAD_BOM =
       Pattern.compile("(\u00EF\u00BB\u00BF|\u00FF\u00FE|\u00FE\u00FF).*", Pattern.DOTALL);
 
-  private TextDecoder() {}
+  private SecretEncoding() {}
 
   /** Decodes UTF-8 or UTF-16, and removes the byte order mark. */
-  public static String decode(byte[] bytes) {
+  static String decode(byte[] bytes) {
     String text = new String(bytes, detectCharset(bytes));
     return text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text;
-  }
-
-  /** Checks for valid UTF-8 or UTF-16 by re-encoding, because valid text can contain U+FFFD. */
-  public static boolean isValid(byte[] bytes) {
-    Charset charset = detectCharset(bytes);
-    return Arrays.equals(new String(bytes, charset).getBytes(charset), bytes);
   }
 
   /**
    * Repairs text that the AWS CLI read from a file. The AWS CLI keeps byte order marks, and on
    * Windows it decodes every file as Windows-1252.
    */
-  public static String fixEncoding(String text) {
+  static String fixEncoding(String text) {
     boolean isMisread = MISREAD_BOM.matcher(text).matches();
     return decode(text.getBytes(isMisread ? Charset.forName("windows-1252") : UTF_8));
   }
