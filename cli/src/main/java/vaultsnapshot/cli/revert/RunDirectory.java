@@ -1,5 +1,7 @@
 package vaultsnapshot.cli.revert;
 
+import vaultsnapshot.files.AtomicFile;
+import vaultsnapshot.files.DiskSync;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -14,7 +16,6 @@ import java.util.stream.Stream;
 import vaultsnapshot.cli.cluster.SafetyBackup;
 import vaultsnapshot.cli.cluster.StateDirectory;
 import vaultsnapshot.core.catalog.SnapshotName;
-import vaultsnapshot.recovery.restore.DiskSync;
 
 /** The private directory with one run's snapshots, its lists of paths, and how to revert it. */
 record RunDirectory(Path path) {
@@ -59,17 +60,8 @@ record RunDirectory(Path path) {
     return path.resolve(INSTRUCTIONS_FILE_NAME);
   }
 
-  /** Replaces a file atomically, so that a full disk or a power loss leaves its earlier content. */
   void write(Path file, String text) throws IOException {
-    Path temporary = Files.createTempFile(path, ".", ".tmp");
-    try {
-      Files.write(temporary, (text + "\n").getBytes(StandardCharsets.UTF_8));
-      DiskSync.syncFile(temporary);
-      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-      DiskSync.trySyncDirectory(path);
-    } finally {
-      Files.deleteIfExists(temporary);
-    }
+    AtomicFile.writePrivate(file, text + "\n");
   }
 
   /**

@@ -1,5 +1,6 @@
 package vaultsnapshot.recovery.pause;
 
+import vaultsnapshot.files.DiskSync;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.Channels;
@@ -32,7 +33,6 @@ import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.cluster.ServerClock;
-import vaultsnapshot.recovery.restore.DiskSync;
 import vaultsnapshot.recovery.restore.send.AutopilotTickGuard;
 import vaultsnapshot.recovery.restore.send.Restore;
 import vaultsnapshot.recovery.restore.send.RestoreEffect;

@@ -1,5 +1,6 @@
 package vaultsnapshot.cli.plan.saved;
 
+import vaultsnapshot.files.AtomicFile;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,17 +13,9 @@ import vaultsnapshot.core.errors.Failures;
 public final class JsonFile {
   private JsonFile() {}
 
-  /** Replaces the file atomically, so that a full disk can't leave half a document. */
   public static void write(Path file, JsonObject document) throws ExplainedException {
     try {
-      Path tempFile =
-          Files.createTempFile(file.toAbsolutePath().resolveSibling(""), ".plan-", ".tmp");
-      try {
-        Files.writeString(tempFile, PlanJson.format(document));
-        Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE);
-      } finally {
-        Files.deleteIfExists(tempFile);
-      }
+      AtomicFile.writePrivate(file, PlanJson.format(document));
     } catch (IOException failure) {
       throw new ExplainedException(
           "Can't write %s: %s".formatted(file, Failures.message(failure)), failure);

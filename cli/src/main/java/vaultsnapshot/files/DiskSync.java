@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.restore;
+package vaultsnapshot.files;
 
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
