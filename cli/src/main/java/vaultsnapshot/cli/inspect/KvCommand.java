@@ -1,5 +1,6 @@
 package vaultsnapshot.cli.inspect;
 
+import vaultsnapshot.cli.terminal.TerminalProbe;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
@@ -234,7 +235,7 @@ public record KvCommand(CommandContext context) {
     String value = text(secret.data().get(name)) + "\n";
     // A terminal would interpret control characters, but programs need the exact value.
     String printed =
-        SafeOutput.isStdoutTerminal() ? TerminalText.escapeKeepingLineBreaks(value) : value;
+        TerminalProbe.isTerminal(TerminalProbe.STDOUT) ? TerminalText.escapeKeepingLineBreaks(value) : value;
     context.out().writeBytes(printed.getBytes(StandardCharsets.UTF_8));
   }
 

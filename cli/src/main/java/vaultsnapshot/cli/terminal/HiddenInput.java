@@ -34,11 +34,6 @@ public final class HiddenInput {
 
   private HiddenInput() {}
 
-  /** Returns whether standard input is a terminal, wherever the output goes. */
-  public static boolean isStdinTerminal() throws IOException, InterruptedException {
-    return runShell("stty -g >/dev/null");
-  }
-
   public static <T> T runWithEchoOff(IoSupplier<T> supplier)
       throws IOException, InterruptedException {
     boolean interrupted = false;
@@ -57,7 +52,7 @@ public final class HiddenInput {
 
   private static <T> T runWithResumeHandler(IoSupplier<T> supplier)
       throws IOException, InterruptedException {
-    Process resumeHandler = shellBuilder(HIDE_ON_RESUME_SCRIPT).start();
+    Process resumeHandler = TerminalProbe.shell(HIDE_ON_RESUME_SCRIPT).start();
     try {
       resumeHandler.getInputStream().readNBytes(1); // Waits until the script is ready.
       return supplier.get();
@@ -75,18 +70,7 @@ public final class HiddenInput {
     runShell(DISCARD_INPUT_COMMAND);
   }
 
-  private static boolean runShell(String script) throws IOException, InterruptedException {
-    return shellBuilder(script).redirectInput(ProcessBuilder.Redirect.INHERIT).start().waitFor()
-        == 0;
-  }
-
-  /** The shell ignores Ctrl-C, so that the script always restores the terminal's settings. */
-  private static ProcessBuilder shellBuilder(String script) {
-    ProcessBuilder builder =
-        new ProcessBuilder("sh", "-c", "trap '' INT; " + script)
-            .redirectError(ProcessBuilder.Redirect.DISCARD);
-    // Don't pass tokens or AWS credentials to child processes.
-    builder.environment().keySet().retainAll(Set.of("PATH"));
-    return builder;
+  private static void runShell(String script) throws IOException, InterruptedException {
+    TerminalProbe.shell(script).redirectInput(ProcessBuilder.Redirect.INHERIT).start().waitFor();
   }
 }

@@ -109,19 +109,12 @@ public record Layout(int width, TerminalSize terminal) {
     public static StreamLayouts ofTerminal(Map<String, String> variables) {
       boolean isPlain =
           !variables.getOrDefault("NO_COLOR", "").isEmpty() || "dumb".equals(variables.get("TERM"));
-      // The output is the size, and the exit code says whether standard error is a terminal.
-      ProcessBuilder terminalProbe =
-          new ProcessBuilder("sh", "-c", "stty size 2>/dev/null; test -t 2")
-              .redirectInput(ProcessBuilder.Redirect.INHERIT)
-              .redirectError(ProcessBuilder.Redirect.INHERIT);
-      // Don't pass tokens or AWS credentials to child processes.
-      terminalProbe.environment().keySet().retainAll(Set.of("PATH"));
       try {
-        Process shell = terminalProbe.start();
+        Process shell = TerminalProbe.shell("stty size").redirectInput(ProcessBuilder.Redirect.INHERIT).start();
         TerminalSize size =
             TerminalSize.parse(new String(shell.getInputStream().readAllBytes(), UTF_8));
         Layout layout = new Layout(isPlain ? 0 : size.columns(), size);
-        boolean errorsOnTerminal = shell.onExit().join().exitValue() == 0;
+        boolean errorsOnTerminal = TerminalProbe.isTerminal(TerminalProbe.STDERR);
         return new StreamLayouts(
             layout, errorsOnTerminal ? layout : Layout.PLAIN, errorsOnTerminal);
       } catch (IOException noShell) {

@@ -44,7 +44,7 @@ public final class PromptRepeater extends FilterOutputStream {
   }
 
   /** Repeats the question that was just printed, and the text before it, on the terminal. */
-  public static void repeatPromptIfRedirected(OutputStream stream) throws InterruptedException {
+  public static void repeatPromptIfRedirected(OutputStream stream) {
     if (stream instanceof SafeOutput safeOutput) {
       repeatPromptIfRedirected(safeOutput.unfiltered());
     } else if (stream instanceof PromptRepeater repeater) {
@@ -52,14 +52,9 @@ public final class PromptRepeater extends FilterOutputStream {
     }
   }
 
-  private void repeatOnTerminal() throws InterruptedException {
-    // Ask a shell whether input is a terminal while this stream isn't. Java only knows whether
-    // standard input and standard output are both terminals.
-    ProcessBuilder terminalProbe =
-        new ProcessBuilder("sh", "-c", "test -t 0 && ! test -t " + descriptor).inheritIO();
-    terminalProbe.environment().clear();
+  private void repeatOnTerminal() {
     try {
-      if (terminalProbe.start().waitFor() == 0) {
+      if (TerminalProbe.isTerminal(TerminalProbe.STDIN) && !TerminalProbe.isTerminal(descriptor)) {
         Files.write(
             Path.of("/dev/tty"), bytesSinceLastQuestion.toByteArray(), StandardOpenOption.WRITE);
       }

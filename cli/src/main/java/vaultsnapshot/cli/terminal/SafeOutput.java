@@ -24,14 +24,6 @@ public final class SafeOutput extends PrintStream {
     this.redactor = redactor;
   }
 
-  /** Asks a shell, because Java detects a terminal only if standard input is a terminal too. */
-  public static boolean isStdoutTerminal() throws IOException, InterruptedException {
-    ProcessBuilder terminalProbe =
-        new ProcessBuilder("sh", "-c", "test -t 1").redirectOutput(ProcessBuilder.Redirect.INHERIT);
-    terminalProbe.environment().clear();
-    return terminalProbe.start().waitFor() == 0;
-  }
-
   OutputStream unfiltered() {
     return out;
   }
