@@ -1,5 +1,6 @@
 package vaultsnapshot.core.secret;
 
+import vaultsnapshot.core.text.EditDistance;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -50,7 +51,7 @@ final class SecretKeyNames {
   static Stream<String> knownKeysSimilarTo(String key) {
     String normalizedKey = normalize(key);
     return KNOWN_KEYS.stream()
-        .filter(knownKey -> isWithinEditDistance(MAX_EDITS, normalizedKey, normalize(knownKey)));
+        .filter(knownKey -> EditDistance.between(normalizedKey, normalize(knownKey)) <= MAX_EDITS);
   }
 
   static boolean isSafeToLog(String key) {
@@ -58,18 +59,5 @@ final class SecretKeyNames {
         && (isCommentKey(key)
             || HARMLESS_WORDS.matcher(normalize(key)).matches()
             || knownKeysSimilarTo(key).findAny().isPresent());
-  }
-
-  private static boolean isWithinEditDistance(int maxEdits, String first, String second) {
-    if (Math.abs(first.length() - second.length()) > maxEdits) { // Also if maxEdits is negative.
-      return false;
-    } else if (first.isEmpty() || second.isEmpty()) {
-      return true;
-    } else if (first.charAt(0) == second.charAt(0)) {
-      return isWithinEditDistance(maxEdits, first.substring(1), second.substring(1));
-    }
-    return isWithinEditDistance(maxEdits - 1, first.substring(1), second.substring(1))
-        || isWithinEditDistance(maxEdits - 1, first.substring(1), second)
-        || isWithinEditDistance(maxEdits - 1, first, second.substring(1));
   }
 }

@@ -1,5 +1,6 @@
 package vaultsnapshot.cli.help;
 
+import vaultsnapshot.core.text.EditDistance;
 import java.net.URI;
 import java.util.Comparator;
 import java.util.List;
@@ -148,36 +149,14 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
             ? Optional.of(ourName)
             : names.stream()
                 .filter(name -> isSimilar(typed, name))
-                .min(Comparator.comparingInt(name -> editDistance(typed, name)));
+                .min(Comparator.comparingInt(name -> EditDistance.between(typed, name)));
     return intendedName.map(name -> " Did you mean " + name + "?").orElse("");
   }
 
   private static boolean isSimilar(String typed, String name) {
     int letterCount = typed.replace("-", "").length();
-    return editDistance(typed, name) <= (letterCount > 5 ? 2 : 1)
+    return EditDistance.between(typed, name) <= (letterCount > 5 ? 2 : 1)
         || (letterCount >= 3 && name.startsWith(typed));
-  }
-
-  /** Counts the letters that are added, missing, replaced, or swapped with their neighbor. */
-  private static int editDistance(String typed, String name) {
-    int[][] table = new int[typed.length() + 1][name.length() + 1];
-    for (int i = 0; i <= typed.length(); i++) {
-      for (int j = 0; j <= name.length(); j++) {
-        if (i == 0 || j == 0) {
-          table[i][j] = i + j;
-          continue;
-        }
-        int replaced = table[i - 1][j - 1] + (typed.charAt(i - 1) == name.charAt(j - 1) ? 0 : 1);
-        table[i][j] = Math.min(replaced, Math.min(table[i - 1][j], table[i][j - 1]) + 1);
-        if (i > 1
-            && j > 1
-            && typed.charAt(i - 1) == name.charAt(j - 2)
-            && typed.charAt(i - 2) == name.charAt(j - 1)) {
-          table[i][j] = Math.min(table[i][j], table[i - 2][j - 2] + 1);
-        }
-      }
-    }
-    return table[typed.length()][name.length()];
   }
 
   /** Leaves out the invalid value, because it could be a secret, unless it is a time of day. */

@@ -1,5 +1,6 @@
 package vaultsnapshot.recovery.recover;
 
+import vaultsnapshot.core.text.EditDistance;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -16,7 +17,10 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 public final class NearestNames {
   private static final int MAX_SHOWN = 8;
 
-  private final Set<String> typedPairs;
+  /** The time to compare two names grows with the product of their lengths. */
+  private static final int MAX_COMPARED_LENGTH = 100;
+
+  private final String typed;
   private final TreeSet<ScoredName> nearest =
       new TreeSet<>(
           Comparator.comparingDouble(ScoredName::similarity)
@@ -27,7 +31,7 @@ public final class NearestNames {
   private record ScoredName(String name, double similarity) {}
 
   NearestNames(String typedName) {
-    this.typedPairs = letterPairsIn(typedName);
+    this.typed = comparedPartOf(typedName);
   }
 
   /** Returns the most similar name. There must be at least one. */
@@ -43,22 +47,19 @@ public final class NearestNames {
     return nearestNames.asNote();
   }
 
-  /** Similarity is the share of adjacent letter pairs that a name shares with the typed one. */
+  /** Similarity is the share of letters that need no edit, so a missing parent path costs little. */
   void add(String name) {
-    Set<String> pairs = letterPairsIn(name);
-    long common = pairs.stream().filter(typedPairs::contains).count();
-    nearest.add(new ScoredName(name, (double) common / (pairs.size() + typedPairs.size())));
+    String other = comparedPartOf(name);
+    int common = Math.max(typed.length(), other.length()) - EditDistance.between(typed, other);
+    nearest.add(new ScoredName(name, common / (typed.length() + other.length() + 1.0)));
     if (nearest.size() > MAX_SHOWN) {
       nearest.pollLast();
     }
     addedCount++;
   }
 
-  private static Set<String> letterPairsIn(String name) {
-    String text = " " + name.toLowerCase(Locale.ROOT) + " ";
-    return IntStream.range(0, text.length() - 1)
-        .mapToObj(start -> text.substring(start, start + 2))
-        .collect(Collectors.toSet());
+  private static String comparedPartOf(String name) {
+    return name.substring(Math.max(0, name.length() - MAX_COMPARED_LENGTH)).toLowerCase(Locale.ROOT);
   }
 
   boolean isEmpty() {

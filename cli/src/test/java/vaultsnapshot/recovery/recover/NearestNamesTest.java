@@ -1,0 +1,25 @@
+package vaultsnapshot.recovery.recover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class NearestNamesTest {
+  private static final List<String> NAMES =
+      List.of("kv/api", "kv/app/smtp", "kv/billing/stripe", "kv/team/prod/postgres", "kv/web/env");
+
+  @ParameterizedTest
+  @CsvSource({
+    "kv/biling/stripe, kv/billing/stripe",
+    "kv/app/stmp, kv/app/smtp",
+    "KV/WEB/ENV, kv/web/env",
+    "kv/stripe, kv/billing/stripe",
+    "kv/postgres, kv/team/prod/postgres",
+    "kv/data/web/env, kv/web/env"
+  })
+  void mistypedPathIsNearestToTheOneThatWasMeant(String typed, String meant) {
+    assertThat(NearestNames.nearest(typed, NAMES)).isEqualTo(meant);
+  }
+}
