@@ -1,5 +1,6 @@
 package vaultsnapshot.recovery.snapshot.kv;
 
+import vaultsnapshot.recovery.snapshot.storage.Hkdf;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -32,10 +33,10 @@ public final class KvPathCipher {
   /** The version of the key that encrypts secret names. The engine never rotates that key. */
   private static final String KEY_VERSION = "1";
 
-  private final KvMount mount;
+  private static final int KEY_BYTES = 32;
 
-  /** The result of HKDF's extract step, which is the same for all names. */
-  private final byte[] hkdfKey;
+  private final KvMount mount;
+  private final byte[] namesKey;
 
   private record NameKeys(Map<String, Key> keys) {}
 
@@ -47,7 +48,7 @@ public final class KvPathCipher {
 
   private KvPathCipher(KvMount mount, byte[] key) {
     this.mount = mount;
-    this.hkdfKey = Sha256.hmac(new byte[32], key); // Without a salt, HKDF uses 32 zero bytes.
+    this.namesKey = key;
   }
 
   /** Returns nothing if the engine's key for names is missing or has an unknown format. */
@@ -109,8 +110,9 @@ public final class KvPathCipher {
     String text = new String(number.toByteArray(), StandardCharsets.US_ASCII);
     try {
       byte[] ciphertext = Base64.getDecoder().decode(text.substring(text.indexOf(':') + 1));
+      byte[] aesKey = deriveKeys(parentPath, KEY_BYTES);
       // The message starts at offset 0, and has no additional authenticated data.
-      return AesGcm.decrypt(hkdfExpand(new byte[0], parentPath, 1), ciphertext, 0, new byte[0])
+      return AesGcm.decrypt(aesKey, ciphertext, 0, new byte[0])
           .map(part -> new String(part, StandardCharsets.UTF_8));
     } catch (IllegalArgumentException notBase64) {
       return Optional.empty();
@@ -119,19 +121,16 @@ public final class KvPathCipher {
 
   private String encrypt(String parentPath, byte[] part) {
     // HKDF's first block is the AES key. The second is the key that derives the nonce.
-    byte[] aesKey = hkdfExpand(new byte[0], parentPath, 1);
-    byte[] nonce =
-        Arrays.copyOf(Sha256.hmac(hkdfExpand(aesKey, parentPath, 2), part), AesGcm.NONCE_BYTES);
+    byte[] keys = deriveKeys(parentPath, 2 * KEY_BYTES);
+    byte[] aesKey = Arrays.copyOf(keys, KEY_BYTES);
+    byte[] nonceKey = Arrays.copyOfRange(keys, KEY_BYTES, keys.length);
+    byte[] nonce = Arrays.copyOf(Sha256.hmac(nonceKey, part), AesGcm.NONCE_BYTES);
     byte[] ciphertext = AesGcm.encryptWithNonce(aesKey, nonce, part, new byte[0]);
     return KEY_VERSION + ":" + Base64.getEncoder().encodeToString(ciphertext);
   }
 
-  /** Returns one block of HKDF-SHA256's expand step (RFC 5869). The parent path is its info. */
-  private byte[] hkdfExpand(byte[] previousBlock, String parentPath, int blockNumber) {
-    byte[] info = (parentPath + (char) blockNumber).getBytes(StandardCharsets.UTF_8);
-    byte[] message = Arrays.copyOf(previousBlock, previousBlock.length + info.length);
-    System.arraycopy(info, 0, message, previousBlock.length, info.length);
-    return Sha256.hmac(hkdfKey, message);
+  private byte[] deriveKeys(String parentPath, int length) {
+    return Hkdf.derive(namesKey, /* salt= */ new byte[0], /* info= */ parentPath, length);
   }
 
   private static String encodeBase62(String text) {

@@ -1,5 +1,6 @@
 package vaultsnapshot.recovery.snapshot.spare;
 
+import vaultsnapshot.recovery.snapshot.storage.Hkdf;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -15,6 +16,7 @@ import vaultsnapshot.recovery.snapshot.storage.AesGcm;
 /** Encrypts and decrypts the root key in a {@link SpareKey}. */
 final class SpareKeyCipher {
   private static final int SALT_BYTES = 32;
+  private static final int KEY_BYTES = 32;
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private SpareKeyCipher() {}
@@ -61,15 +63,10 @@ final class SpareKeyCipher {
 
   /**
    * Derives a 32-byte key with HKDF-SHA256 (RFC 5869). The recovery key isn't used directly,
-   * because Vault itself uses it as an AES key during a migration to a Shamir seal. The byte 1
-   * after the label is the counter of HKDF's first and only block.
+   * because Vault itself uses it as an AES key during a migration to a Shamir seal.
    */
   private static byte[] deriveWrappingKey(SpareKey spareKey, byte[] recoveryKey) {
-    byte[] pseudorandomKey = Sha256.hmac(Base64.getDecoder().decode(spareKey.salt()), recoveryKey);
-    byte[] key =
-        Sha256.hmac(
-            pseudorandomKey, (SpareKey.FORMAT_LABEL + "\1").getBytes(StandardCharsets.US_ASCII));
-    Arrays.fill(pseudorandomKey, (byte) 0);
-    return key;
+    byte[] salt = Base64.getDecoder().decode(spareKey.salt());
+    return Hkdf.derive(recoveryKey, salt, SpareKey.FORMAT_LABEL, KEY_BYTES);
   }
 }

@@ -25,7 +25,7 @@ import vaultsnapshot.core.text.Json;
  * it must never change.
  */
 public final class KeysForTestCopy {
-  private static final byte[] HKDF_INFO = "vault-snapshot copy".getBytes(UTF_8);
+  private static final String HKDF_INFO = "vault-snapshot copy";
   private static final int KEY_BYTES = 32;
 
   /** The term that the server gives its root key, which isn't in the keyring's numbering. */
@@ -40,16 +40,7 @@ public final class KeysForTestCopy {
 
   /** Returns the key that replaces one of the source's. The caller zeroes it. */
   public byte[] derive(byte[] sourceKey) {
-    try {
-      return KDF.getInstance("HKDF-SHA256")
-          .deriveData(
-              HKDFParameterSpec.ofExtract()
-                  .addSalt(salt)
-                  .addIKM(sourceKey)
-                  .thenExpand(HKDF_INFO, KEY_BYTES));
-    } catch (GeneralSecurityException impossible) {
-      throw new IllegalStateException("Java 25 has HKDF", impossible);
-    }
+    return Hkdf.derive(sourceKey, salt, HKDF_INFO, KEY_BYTES);
   }
 
   /**
