@@ -14,8 +14,7 @@ import zlib
 
 from . import console, java_runtime
 
-# Java refuses to start with two collectors, and a file of options, such as -XX:VMOptionsFile, may have selected one.
-SERIAL_GC = ["-XX:+UseSerialGC", "-XX:-UseG1GC", "-XX:-UseParallelGC", "-XX:-UseZGC", "-XX:-UseShenandoahGC"]
+JAVA_OPTIONS = pathlib.Path(__file__).resolve().parents[2] / "cli/src/main/assembly/java-options"
 
 
 def create(cache: pathlib.Path, java: list[str], jar: str, classes: str, cwd: pathlib.Path | None = None) -> None:
@@ -23,9 +22,10 @@ def create(cache: pathlib.Path, java: list[str], jar: str, classes: str, cwd: pa
     with tempfile.TemporaryDirectory(dir=cache.parent) as name:
         work = pathlib.Path(name)
         (work / "classes").write_text(classes)
-        # Java uses the cache only with the same garbage collector.
-        java_runtime.call([*java, *SERIAL_GC, "-Xshare:dump", "-cp", jar, f"-XX:SharedClassListFile={work}/classes",
-                           f"-XX:SharedArchiveFile={work}/cache"], cwd=cwd, stdin=subprocess.DEVNULL)
+        # Java uses the cache only with the same garbage collector. The options turn off the log, which explains a failure.
+        java_runtime.call([*java, f"@{JAVA_OPTIONS}", "-Xlog:all=warning", "-Xshare:dump", "-cp", jar,
+                           f"-XX:SharedClassListFile={work}/classes", f"-XX:SharedArchiveFile={work}/cache"],
+                          cwd=cwd, stdin=subprocess.DEVNULL)
         with (work / "cache").open("rb") as written:
             os.fsync(written.fileno())
         (work / "cache").replace(cache)

@@ -44,11 +44,10 @@ class LauncherTest(LauncherTestCase):
 
     def test_launchers_pass_the_same_options(self) -> None:
         self.use_java('printf "%s\\n" "$@"')
-        clone, archive = ({word for word in self.call(launcher).stdout.splitlines() if word.startswith("-X")}
+        clone, archive = ([pathlib.Path(word[1:]).read_text() for word in self.call(launcher).stdout.splitlines() if word.startswith("@")]
                           for launcher in self.launchers)
-        # These depend on the machine, and on the start-up cache.
-        self.assertEqual([], [option for option in clone ^ archive if "Shared" not in option and "Tiered" not in option])
-        self.assertIn("-XX:-UsePerfData", clone)
+        self.assertEqual(clone, archive)
+        self.assertIn("-XX:-UsePerfData", clone[0])
 
     def test_java_that_cannot_run_is_exit_code_3(self) -> None:
         # As for a Java that needs glibc, on Alpine.
@@ -61,6 +60,12 @@ class LauncherTest(LauncherTestCase):
     def test_missing_jar_is_exit_code_3(self) -> None:
         self.archive.with_name("vault-snapshot.jar").unlink()
         self.assertIn("can't read", self.assert_failed(self.call(self.archive)))
+
+    def test_missing_options_are_exit_code_3(self) -> None:
+        for launcher, options in ((self.clone, "cli/src/main/assembly/java-options"), (self.archive, "java-options")):
+            with self.subTest(launcher):
+                (launcher.parent / options).unlink()
+                self.assertIn("java-options", self.assert_failed(self.call(launcher)))
 
     def test_unreadable_jar_is_exit_code_3(self) -> None:
         self.require_other_user()

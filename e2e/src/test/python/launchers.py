@@ -20,6 +20,12 @@ from local import jdk  # noqa: E402
 STRANGER = min(set(range(54321, 55000)) - {entry.pw_uid for entry in pwd.getpwall()})
 
 
+def copy_archive_launcher(folder: pathlib.Path) -> pathlib.Path:
+    for name, mode in (("java-options", 0o644), ("vault-snapshot", 0o755)):
+        shutil.copyfile(ROOT / "cli/src/main/assembly" / name, folder / name).chmod(mode)
+    return folder / "vault-snapshot"
+
+
 class LauncherTestCase(unittest.TestCase):
     """Gives each test an empty directory, and both launchers."""
 
@@ -37,8 +43,8 @@ class LauncherTestCase(unittest.TestCase):
 
     def _create_clone(self) -> pathlib.Path:
         clone = self.directory("clone")
-        for name in ("vault-snapshot", "mvnw", "pom.xml", "cli/pom.xml", "parent/pom.xml"):
-            (clone / name).parent.mkdir(exist_ok=True)
+        for name in ("vault-snapshot", "mvnw", "pom.xml", "cli/pom.xml", "parent/pom.xml", "cli/src/main/assembly/java-options"):
+            (clone / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy2(ROOT / name, clone / name)
         shutil.copytree(ROOT / "tools", clone / "tools")
         subprocess.run(["chmod", "-R", "a+rX", clone], check=True)
@@ -50,7 +56,7 @@ class LauncherTestCase(unittest.TestCase):
         archive = self.directory("archive")
         shutil.copyfile(self.jar, archive / "vault-snapshot.jar")
         (archive / "runtime").symlink_to(self.variables["JAVA_HOME"])
-        return self.script("archive/vault-snapshot", (ROOT / "cli/src/main/assembly/vault-snapshot").read_text())
+        return copy_archive_launcher(archive)
 
     def require_other_user(self) -> None:
         if os.geteuid() != 0:

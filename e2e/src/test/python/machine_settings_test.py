@@ -12,6 +12,8 @@ import sys
 import tempfile
 import unittest
 
+from launchers import copy_archive_launcher
+
 ROOT = pathlib.Path(__file__).resolve().parents[4]
 sys.path.insert(0, str(ROOT / "tools"))
 
@@ -19,7 +21,6 @@ from local import INSTALL_FOLDER, jdk  # noqa: E402
 
 VARIABLES = ("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
 SNAPSHOTS = ROOT / "src/test/resources/openable"
-ARCHIVE_LAUNCHER = ROOT / "cli/src/main/assembly/vault-snapshot"
 COMPANY_OPTIONS = (
     "-verbose:gc",
     "-XX:StartFlightRecording",
@@ -73,7 +74,7 @@ class MachineSettingsTest(unittest.TestCase):
             self.write(home / "bin" / name, java).chmod(0o755)
         clone = self.copy_project()
         self.write(clone / "target/vault-snapshot-lambda-1-cli.jar", "")
-        archive = shutil.copy(ARCHIVE_LAUNCHER, self.write(self.folder / "vault-snapshot.jar", "").parent)
+        archive = copy_archive_launcher(self.write(self.folder / "vault-snapshot.jar", "").parent)
         for seed in range(20):
             chance = random.Random(seed)
             typed = {name: chance.choices(REMOVED + KEPT, k=chance.randrange(6)) for name in VARIABLES}
@@ -151,7 +152,7 @@ class MachineSettingsTest(unittest.TestCase):
         """Returns the launcher of a stand-in for an archive for Linux."""
         (self.folder / "vault-snapshot.jar").symlink_to(max((ROOT / "target").glob("*-cli.jar"), key=os.path.getmtime))
         (self.folder / "runtime").symlink_to(jdk.find_jdk())
-        return pathlib.Path(shutil.copy(ARCHIVE_LAUNCHER, self.folder))
+        return copy_archive_launcher(self.folder)
 
     def copy_project(self) -> pathlib.Path:
         """Copies all files but the Java code, and the service lists that name its classes."""

@@ -13,6 +13,8 @@ import unittest
 import zipfile
 from unittest import mock
 
+from launchers import copy_archive_launcher
+
 sys.dont_write_bytecode = True
 ROOT = pathlib.Path(__file__).resolve().parents[4]
 SAMCONFIG = ROOT / "src/test/resources/samconfig.toml"
@@ -110,7 +112,7 @@ class ScriptsTest(unittest.TestCase):
         jar = max((ROOT / "target").glob("*-cli.jar"))
         folder = self.folder / "größe"
         folder.mkdir()
-        shutil.copy(ROOT / "cli/src/main/assembly/vault-snapshot", folder)
+        copy_archive_launcher(folder)
         (folder / "vault-snapshot.jar").symlink_to(jar)
         snapshot = folder / "märz.snap"
         shutil.copy(ROOT / "src/test/resources/openable/snapshot.snap", snapshot)
@@ -120,9 +122,9 @@ class ScriptsTest(unittest.TestCase):
                 self.assertIn("märz.snap", run(script, "verify", snapshot, env=environment).stdout)
 
     def test_crashes_write_no_memory_to_disk(self):
-        jdk_home = self.fake_jdk("""echo 'openjdk version "25.0.1"' "$@"; ulimit -c""")
+        jdk_home = self.fake_jdk("""echo 'openjdk version "25.0.1"' $(cat "${1#@}"); ulimit -c""")
         (self.folder / "vault-snapshot.jar").touch()
-        for script in (ROOT / "vault-snapshot", shutil.copy(ROOT / "cli/src/main/assembly/vault-snapshot", self.folder)):
+        for script in (ROOT / "vault-snapshot", copy_archive_launcher(self.folder)):
             with self.subTest(script):
                 started = run("sh", "-c", 'ulimit -Sc "$(ulimit -Hc)"; "$0" list', script,
                               env={**os.environ, "JAVA_HOME": str(jdk_home)})
@@ -302,7 +304,7 @@ class ReleaseTest(unittest.TestCase):
         home = self.folder / "old"
         write_script(home / "bin/java", """echo 'openjdk version "21.0.5"'""")
         launcher = self.folder / "vault-snapshot"
-        shutil.copy(ROOT / "cli/src/main/assembly/vault-snapshot", launcher)
+        copy_archive_launcher(self.folder)
         (self.folder / "vault-snapshot.jar").touch()
         environment = {"PATH": f"{home}/bin:{os.environ['PATH']}", "JAVA_HOME": str(home)}
         result = subprocess.run([launcher, "list"], capture_output=True, text=True, env=environment)

@@ -13,6 +13,8 @@ import time
 import unittest
 from unittest import mock
 
+from launchers import copy_archive_launcher
+
 ROOT = pathlib.Path(__file__).resolve().parents[4]
 sys.path.insert(0, str(ROOT / "tools"))
 
@@ -103,7 +105,7 @@ class StartupTest(unittest.TestCase):
     def archive_launcher(self) -> str:
         (self.folder / "runtime/lib").mkdir(parents=True)
         (self.folder / "runtime/bin").symlink_to(self.java.parent)
-        return str(shutil.copy(ROOT / "cli/src/main/assembly/vault-snapshot", self.folder))
+        return str(copy_archive_launcher(self.folder))
 
     def provide(self, failure: BaseException | None = None) -> list[str]:
         with mock.patch.object(sample_runs, "loaded_classes", return_value="vaultsnapshot/cli/Main", side_effect=failure):

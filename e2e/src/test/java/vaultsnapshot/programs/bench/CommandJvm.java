@@ -11,27 +11,17 @@ import vaultsnapshot.support.servers.InstalledTools;
 
 /** Starts the command as the archives for Linux do. */
 final class CommandJvm {
-  private static final Path LAUNCHER = Repository.file("cli/src/main/assembly/vault-snapshot");
-
-  /** The launcher's options for memory and for the compiler. */
-  private static final Pattern OPTION = Pattern.compile("-Xmn\\w+|-XX:(\\+UseSerialGC|\\w+=\\d+)");
+  private static final Path OPTIONS = Repository.file("cli/src/main/assembly/java-options");
 
   private CommandJvm() {}
 
   /** Returns the beginning of a shell's command, to which the arguments are added. */
-  static String command() throws IOException {
+  static String command() {
     return command(InstalledTools.commandLineJar());
   }
 
-  static String command(Path jar) throws IOException {
-    return "'%s/bin/java' %s -jar '%s'"
-        .formatted(
-            System.getProperty("java.home"),
-            OPTION
-                .matcher(Files.readString(LAUNCHER))
-                .results()
-                .map(MatchResult::group)
-                .collect(Collectors.joining(" ")),
-            jar.toAbsolutePath());
+  static String command(Path jar) {
+    return "'%s/bin/java' '@%s' -XX:TieredStopAtLevel=1 -jar '%s'"
+        .formatted(System.getProperty("java.home"), OPTIONS.toAbsolutePath(), jar.toAbsolutePath());
   }
 }
