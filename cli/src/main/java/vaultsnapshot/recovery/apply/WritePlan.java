@@ -22,88 +22,76 @@ public final class WritePlan {
   /** The pseudo item path under which a plan lists problems with the operator's own token. */
   public static final FullPath OPERATOR_TOKEN_PATH = new FullPath("auth/token/lookup-self");
 
-  private final List<WriteStep> plannerSteps; // In their original order and phases.
   private final List<WriteStep> orderedSteps;
   private final PauseContent pauseContent;
   private final IoRunnable ping;
   private final Plan barePlan;
 
-  /**
-   * Creates a plan, and sorts its steps by phase.
-   *
-   * @param pauseContent the storage records that the step in {@link Phase#PAUSE} writes
-   * @param ping a request that fails if the Vault node that gets the writes doesn't respond at all
-   */
-  public WritePlan(
-      List<WriteStep> plannerSteps,
-      PauseContent pauseContent,
-      List<Skip> skips,
-      List<Note> notices,
-      int unchangedCount,
-      IoRunnable ping) {
-    this(
-        WriteOrder.sort(plannerSteps, TokenPolicies.UNKNOWN),
-        pauseContent,
-        ping,
-        Plan.of(changesOf(plannerSteps), skips, notices, unchangedCount)
-            .plusNotices(lockoutNotices(plannerSteps)),
-        plannerSteps);
-  }
-
   private WritePlan(
-      List<WriteStep> orderedSteps,
-      PauseContent pauseContent,
-      IoRunnable ping,
-      Plan barePlan,
-      List<WriteStep> plannerSteps) {
+      List<WriteStep> orderedSteps, PauseContent pauseContent, IoRunnable ping, Plan barePlan) {
     this.orderedSteps = orderedSteps;
     this.pauseContent = pauseContent;
     this.ping = ping;
     this.barePlan = barePlan;
-    this.plannerSteps = plannerSteps;
   }
 
   /**
-   * Returns this plan with its steps in an order that the operator's token can finish. If the token
-   * is certain to be locked out in any case, the returned plan has a blocker that prevents applying
-   * it. The cluster is only queried if a step changes that token's permissions.
+   * Returns a plan with its steps in an order that the operator's token can finish. If the token is
+   * certain to be locked out in any case, the plan has a blocker that prevents applying it. The
+   * cluster is only queried if a step changes that token's permissions.
+   *
+   * @param pauseContent the storage records that the step in {@link Phase#PAUSE} writes
+   * @param ping a request that fails if the Vault node that gets the writes doesn't respond at all
    */
-  public WritePlan avoidingLockout(OperatorRights rights) throws IOException, InterruptedException {
-    boolean mayGainAccess = plannerSteps.stream().anyMatch(WriteStep::mayGiveOperatorAccess);
+  public static WritePlan of(
+      List<WriteStep> steps,
+      PauseContent pauseContent,
+      List<Skip> skips,
+      List<Note> notices,
+      int unchangedCount,
+      IoRunnable ping,
+      OperatorRights rights)
+      throws IOException, InterruptedException {
+    boolean mayGainAccess = steps.stream().anyMatch(WriteStep::mayGiveOperatorAccess);
     boolean mayLoseAccess =
-        plannerSteps.stream()
+        steps.stream()
             .flatMap(step -> step.operatorChanges().stream())
             .anyMatch(change -> !change.isGain());
-    if (!mayGainAccess && !mayLoseAccess) {
-      return this;
-    }
     TokenPolicies policies = mayLoseAccess ? rights.readPolicySources() : TokenPolicies.UNKNOWN;
     // Moving a denied step to a later phase only helps if another step may grant the permission.
-    // WriteOrder.sort also changes phases, so start again from the planner's steps.
     List<WriteStep> orderedSteps =
-        WriteOrder.sort(
-            mayGainAccess ? rights.markAwaitingPermission(plannerSteps) : plannerSteps, policies);
-    List<Skip> skips = new ArrayList<>(barePlan.skipped());
-    Optional<WriteStep> lockoutStep = policies.findLockoutStep(orderedSteps);
-    if (lockoutStep.isPresent()) {
-      skips.add(
-          new Skip(
-              OPERATOR_TOKEN_PATH,
-              Skip.Category.BLOCKER,
-              List.of(
-                  ItemProblem.TOKEN_LOCKED_OUT.noteAbout(lockoutStep.get().paths()),
-                  ItemProblem.NEEDS_OTHER_TOKEN.note())));
+        WriteOrder.sort(mayGainAccess ? rights.markAwaitingPermission(steps) : steps, policies);
+
+    List<Skip> allSkips = new ArrayList<>(skips);
+    policies.findLockoutStep(orderedSteps).map(WritePlan::lockoutBlocker).ifPresent(allSkips::add);
+    // Ordering can split steps, so the plan describes the given ones.
+    Plan plan =
+        Plan.of(changesOf(steps), allSkips, notices, unchangedCount)
+            .plusNotices(lockoutNotices(steps));
+    return new WritePlan(orderedSteps, pauseContent, ping, plan);
+  }
+
+  /** Returns a plan that writes only data, which can't lock the operator out. Sends no request. */
+  public static WritePlan ofData(
+      List<WriteStep> steps,
+      List<Skip> skips,
+      List<Note> notices,
+      int unchangedCount,
+      IoRunnable ping) {
+    if (steps.stream().anyMatch(step -> step.phase() != Phase.DATA)) {
+      throw new IllegalArgumentException("Only steps that write data need no check for a lockout");
     }
-    return new WritePlan(
-        orderedSteps,
-        pauseContent,
-        ping,
-        new Plan(
-            barePlan.changes(),
-            Skip.sortAndMerge(skips),
-            barePlan.notices(),
-            barePlan.unchangedCount()),
-        plannerSteps);
+    Plan plan = Plan.of(changesOf(steps), skips, notices, unchangedCount);
+    return new WritePlan(List.copyOf(steps), PauseContent.NOTHING, ping, plan);
+  }
+
+  private static Skip lockoutBlocker(WriteStep step) {
+    return new Skip(
+        OPERATOR_TOKEN_PATH,
+        Skip.Category.BLOCKER,
+        List.of(
+            ItemProblem.TOKEN_LOCKED_OUT.noteAbout(step.paths()),
+            ItemProblem.NEEDS_OTHER_TOKEN.note()));
   }
 
   /** A change that several steps share is listed once. */

@@ -100,15 +100,16 @@ record WritePlanBuilder(
 
     List<Note> notices = notices(extraNotices, pause);
     WritePlan plan =
-        new WritePlan(
+        WritePlan.of(
             steps,
             pause,
             skipped,
             notices,
             draft.unchangedCount(),
-            request.api()::requireReachable);
+            request.api()::requireReachable,
+new LiveOperatorRights(request.api(), oldMounts));
     requireStepForEachWrite(plan);
-    return plan.avoidingLockout(new LiveOperatorRights(request.api(), oldMounts));
+    return plan;
   }
 
   /** Returns API writes to replace the pause, if its items are all roles that the API can write. */

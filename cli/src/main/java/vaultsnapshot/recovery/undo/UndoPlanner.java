@@ -158,15 +158,13 @@ record UndoPlanner(
     skips.addAll(findDanglingReferences(writes, references));
 
     IoSupplier<LogicalApi> activeNode = cluster.lazyActiveNodeApi();
-    WritePlan plan =
-        new WritePlan(
+    return WritePlan.of(
             buildSteps(routes, apiPlanner, activeNode),
             pause,
             skips,
             PlanNotice.notesForWholeMounts(pause.mounts()),
             /* unchangedCount= */ 0,
-            /* ping= */ () -> activeNode.get().requireReachable());
-    return plan.avoidingLockout(
+            /* ping= */ () -> activeNode.get().requireReachable(),
         new LiveOperatorRights(LogicalApi.of(cluster.session(), ""), older));
   }
 

@@ -1,5 +1,7 @@
 package vaultsnapshot.recovery.apply;
 
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static vaultsnapshot.recovery.apply.Phase.DATA;
@@ -109,8 +111,13 @@ final class PlanRunnerTest {
             };
   }
 
+  private WritePlan plan(OperatorRights rights, WriteStep... steps) {
+    return assertDoesNotThrow(() ->
+        WritePlan.of(List.of(steps), PauseContent.NOTHING, List.of(), List.of(), 0, ping, rights));
+  }
+
   private WritePlan plan(WriteStep... steps) {
-    return new WritePlan(List.of(steps), PauseContent.NOTHING, List.of(), List.of(), 0, ping);
+    return plan(new UnknownOperator(), steps);
   }
 
   private PlanRunner runner(WriteStep... steps) {
@@ -510,6 +517,18 @@ final class PlanRunnerTest {
     assertThat(sent).containsExactly("admin", "admins");
   }
 
+  private record UnknownOperator() implements OperatorRights {
+    @Override
+    public List<WriteStep> markAwaitingPermission(List<WriteStep> steps) {
+      return steps;
+    }
+
+    @Override
+    public TokenPolicies readPolicySources() {
+      return TokenPolicies.UNKNOWN;
+    }
+  }
+
   /** An operator whose entity has these policies, and who may not write data yet. */
   private record Ann(Set<String> policies) implements OperatorRights {
     @Override
@@ -526,26 +545,25 @@ final class PlanRunnerTest {
   }
 
   @Test
-  void planThatWouldLockTheOperatorOutHalfwayIsBlocked() throws Exception {
-    WritePlan plan =
-        plan(
+  void planThatWouldLockTheOperatorOutHalfwayIsBlocked() {
+    WriteStep[] steps = {
             step(REVOKE_ACCESS, "ann")
                 .withLockoutRiskIf(true, ADMIN_RIGHTS)
                 .withOperatorChanges(
                     List.of(
                         new OperatorAccessChange(
                             "ann", OperatorAccessChange.Kind.LOSES_POLICY, "admin"))),
-            step(POLICY_TEXTS, "admin").withAccessGain(ADMIN_RIGHTS));
+            step(POLICY_TEXTS, "admin").withAccessGain(ADMIN_RIGHTS)};
 
-    assertThat(plan.avoidingLockout(new Ann(Set.of("admin"))).barePlan().isBlocked()).isTrue();
-    assertThat(plan.avoidingLockout(new Ann(Set.of("admin", "ops"))).barePlan().isBlocked())
+    assertThat(plan(new Ann(Set.of("admin")), steps).barePlan().isBlocked()).isTrue();
+    assertThat(plan(new Ann(Set.of("admin", "ops")), steps).barePlan().isBlocked())
         .isFalse();
   }
 
   @Test
-  void deniedWriteWaitsForThePolicyThatTheOperatorRegains() throws Exception {
+  void deniedWriteWaitsForThePolicyThatTheOperatorRegains() {
     WritePlan plan =
-        plan(
+        plan(new Ann(Set.of()),
             step(DATA, "kv/a"),
             step(Phase.OPERATOR_POLICY_LISTS, "ann")
                 .withOperatorChanges(
@@ -553,8 +571,16 @@ final class PlanRunnerTest {
                         new OperatorAccessChange(
                             "ann", OperatorAccessChange.Kind.GAINS_POLICY, "admin"))));
 
-    assertThat(plan.avoidingLockout(new Ann(Set.of())).orderedSteps())
+    assertThat(plan.orderedSteps())
         .extracting(WriteStep::phase)
         .containsExactly(Phase.OPERATOR_POLICY_LISTS, Phase.DEFERRED_DATA_LATE);
+  }
+
+  @Test
+  void planOfDataCannotChangeAccess() {
+    List<WriteStep> steps = List.of(step(DATA, "kv/a"), step(REVOKE_ACCESS, "ann"));
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> WritePlan.ofData(steps, List.of(), List.of(), 0, ping));
   }
 }

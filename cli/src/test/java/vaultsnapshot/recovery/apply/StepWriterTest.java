@@ -156,7 +156,7 @@ final class StepWriterTest {
     List<WriteStep> steps = List.of(new WriteStep(Phase.DATA, "", CHANGES, body));
     PlanRunner runner =
         new PlanRunner(
-            new WritePlan(steps, PauseContent.NOTHING, List.of(), List.of(), 0, () -> {}),
+            WritePlan.ofData(steps,  List.of(), List.of(), 0, () -> {}),
             new PollTimer(() -> now, time -> now = now.plus(time)),
             _ -> {});
     runner.run(PauseWriter.NONE);

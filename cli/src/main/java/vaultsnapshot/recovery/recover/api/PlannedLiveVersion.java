@@ -48,9 +48,9 @@ public final class PlannedLiveVersion implements PlannedRun<PlannedLiveVersion> 
     this.request = request;
     this.secret = secret;
     this.writePlan =
-        new WritePlan(
+        WritePlan.ofData(
             steps,
-            PauseContent.NOTHING,
+            
             skips,
             List.of(),
             unchangedCount,

@@ -196,9 +196,9 @@ public final class RetainedVersion {
     WriteStep step =
         WriteStep.of(
             Phase.DATA, engine.api().namespace(), List.of(change), () -> probe(write, check));
-    return new WritePlan(
+    return WritePlan.ofData(
         List.of(step),
-        PauseContent.NOTHING,
+        
         /* skips= */ List.of(),
         List.of(chosenByDateNotice()),
         /* unchangedCount= */ 0,

@@ -198,9 +198,9 @@ final class ApiStepsTest {
             _ -> false,
             (_, action) -> readItems(selection, action)));
     return new RecoveryPlan(
-        new WritePlan(
+        WritePlan.ofData(
             steps.build(draft, changes, () -> OperatorAccess.NOT_AT_RISK),
-            PauseContent.NOTHING,
+            
             List.of(),
             List.of(),
             0,

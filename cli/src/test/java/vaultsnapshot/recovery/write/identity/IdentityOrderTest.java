@@ -121,8 +121,7 @@ final class IdentityOrderTest {
     /** Returns false if the plan was refused. */
     boolean play() throws IOException, InterruptedException {
       WritePlan plan =
-          new WritePlan(steps(), PauseContent.NOTHING, List.of(), List.of(), 0, () -> {})
-              .avoidingLockout(this);
+          WritePlan.of(steps(), PauseContent.NOTHING, List.of(), List.of(), 0, () -> {}, this);
       if (plan.barePlan().isBlocked()) {
         return false;
       }
