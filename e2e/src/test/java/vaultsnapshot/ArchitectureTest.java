@@ -1,6 +1,5 @@
 package vaultsnapshot;
 
-import java.lang.reflect.Field;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,6 +10,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -93,7 +93,7 @@ final class ArchitectureTest {
           "recovery.recover",
           "recovery.recover.api",
           "recovery.recover.identity",
-          "recovery.recover.pause",
+          "recovery.recover.records",
           "recovery.recover.model",
           "recovery.write",
           "recovery.write.roles",

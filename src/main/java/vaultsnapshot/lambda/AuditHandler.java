@@ -41,7 +41,9 @@ public final class AuditHandler implements RequestStreamHandler {
   public AuditHandler() {
     NativeCrypto.install();
     RetentionDays.addProblemIfUnset(environment);
-    s3 = FunctionS3.client(settings, AwsEndpoints.overrideSdkIfBlank("s3", environment, Optional.empty()));
+    s3 =
+        FunctionS3.client(
+            settings, AwsEndpoints.overrideSdkIfBlank("s3", environment, Optional.empty()));
     SamLocal.addEnvJsonHint(environment);
   }
 

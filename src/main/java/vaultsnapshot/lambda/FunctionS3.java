@@ -1,10 +1,9 @@
 package vaultsnapshot.lambda;
 
-import java.util.Optional;
 import java.net.URI;
+import java.util.Optional;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
-import vaultsnapshot.core.aws.AwsEndpoints;
 import vaultsnapshot.core.aws.AwsHttpClients;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.s3.S3Clients;

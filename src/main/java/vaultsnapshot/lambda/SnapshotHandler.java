@@ -1,7 +1,5 @@
 package vaultsnapshot.lambda;
 
-import vaultsnapshot.core.catalog.ObjectMetadata.TakenBy;
-import java.net.URI;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static vaultsnapshot.core.telemetry.LogField.field;
 
@@ -10,6 +8,7 @@ import com.amazonaws.services.lambda.runtime.RequestStreamHandler;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -22,6 +21,7 @@ import vaultsnapshot.core.backup.Backup;
 import vaultsnapshot.core.backup.BackupException;
 import vaultsnapshot.core.backup.BackupServices;
 import vaultsnapshot.core.backup.ProgressListener;
+import vaultsnapshot.core.catalog.ObjectMetadata.TakenBy;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.catalog.SizeDrop;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
@@ -49,8 +49,10 @@ public final class SnapshotHandler implements RequestStreamHandler {
       environment.textOrAddProblem(
           "CREDENTIALS_SECRET",
           "the ARN of the Secrets Manager secret with the function's Vault credentials");
-  private final Optional<URI> s3Endpoint = AwsEndpoints.overrideSdkIfBlank("s3", environment, Optional.empty());
-  private final Optional<URI> secretsEndpoint = AwsEndpoints.overrideSdkIfBlank("secrets_manager", environment, Optional.empty());
+  private final Optional<URI> s3Endpoint =
+      AwsEndpoints.overrideSdkIfBlank("s3", environment, Optional.empty());
+  private final Optional<URI> secretsEndpoint =
+      AwsEndpoints.overrideSdkIfBlank("secrets_manager", environment, Optional.empty());
   private final PartBuffers buffers = PartBuffers.sizedForHeap();
 
   // Loading the AWS SDK takes most of a cold start. Another thread does it, while this one loads
@@ -58,8 +60,8 @@ public final class SnapshotHandler implements RequestStreamHandler {
   private final CompletableFuture<S3Client> s3 =
       CompletableFuture.supplyAsync(() -> FunctionS3.client(settings.storage(), s3Endpoint));
   private final CompletableFuture<SecretStore> secretStore =
-      s3.thenApply(_ ->
-          new SecretStore(SecretStore.newClient(secretId, secretsEndpoint), secretId));
+      s3.thenApply(
+          _ -> new SecretStore(SecretStore.newClient(secretId, secretsEndpoint), secretId));
 
   /** Lambda calls this once per process. */
   public SnapshotHandler() {
@@ -102,7 +104,7 @@ public final class SnapshotHandler implements RequestStreamHandler {
 
   private BackupServices dependencies(InvocationContext invocation) {
     return new BackupServices(
-TakenBy.ofFunction(settings),
+        TakenBy.ofFunction(settings),
         settings,
         deadline -> secretStore.join().read(deadline),
         new SnapshotCatalog(

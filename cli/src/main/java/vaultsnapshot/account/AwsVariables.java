@@ -1,7 +1,5 @@
 package vaultsnapshot.account;
 
-import vaultsnapshot.core.errors.InputProblems;
-import vaultsnapshot.core.config.Environment;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -10,6 +8,8 @@ import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
 import software.amazon.awssdk.utils.SystemSetting;
+import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.errors.InputProblems;
 
 /** The AWS environment variables. An empty variable counts as unset. */
 final class AwsVariables {

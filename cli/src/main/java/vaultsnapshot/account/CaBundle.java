@@ -19,8 +19,8 @@ import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.secret.Pem;
 import vaultsnapshot.core.text.TerminalText;
-import vaultsnapshot.files.TextFile;
 import vaultsnapshot.core.vault.http.TlsSockets;
+import vaultsnapshot.files.TextFile;
 
 /** The additional CAs that AWS clients trust, such as that of a company's TLS proxy. */
 public final class CaBundle {
@@ -63,7 +63,8 @@ public final class CaBundle {
       // This is an IOException too, but already has its own message.
       throw invalidInput;
     } catch (TextFile.EncodingException wrongEncoding) {
-      throw new InvalidInputException("Configuration error", origin + " " + wrongEncoding.getMessage());
+      throw new InvalidInputException(
+          "Configuration error", origin + " " + wrongEncoding.getMessage());
     } catch (IOException | GeneralSecurityException unreadable) {
       throw new InvalidInputException(
           "Configuration error",

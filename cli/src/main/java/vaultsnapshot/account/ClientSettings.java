@@ -1,8 +1,5 @@
 package vaultsnapshot.account;
 
-import software.amazon.awssdk.core.exception.SdkClientException;
-import vaultsnapshot.core.config.Environment;
-import vaultsnapshot.core.aws.AwsEndpoints;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -13,10 +10,13 @@ import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
 import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.core.client.config.ClientOverrideConfiguration;
+import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.http.TlsTrustManagersProvider;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
+import vaultsnapshot.core.aws.AwsEndpoints;
 import vaultsnapshot.core.aws.AwsHttpClients;
+import vaultsnapshot.core.config.Environment;
 
 /** The profile settings for every AWS client, including those that fetch credentials. */
 record ClientSettings(

@@ -9,7 +9,9 @@ import vaultsnapshot.core.vault.http.VaultOperation;
 
 final class CliOperationsTest {
   @ParameterizedTest
-  @CsvSource(delimiter = '|', value = {
+  @CsvSource(
+      delimiter = '|',
+      value = {
         "RESTORE|500|read tcp 10.0.0.1: i/o timeout|Increase http_read_timeout",
         "RESTORE|500|failed to read request body|Increase http_read_timeout",
         "RESTORE|403|no|\"sys/storage/raft/snapshot\" { capabilities = [\"update\"]",
@@ -20,7 +22,8 @@ final class CliOperationsTest {
         "WRITE_SECRET|500|JSON object exceeds allowed entry count|max_json_object_entry_count",
         "WRITE_SECRET|500|key type not supported|Check the node",
         "JOIN|500|no|must be able to reach the leader",
-        "BOOTSTRAP|500|cannot write to readonly storage|disable_standby_reads = true"})
+        "BOOTSTRAP|500|cannot write to readonly storage|disable_standby_reads = true"
+      })
   void errorGetsHint(String name, int status, String errors, String hint) throws Exception {
     VaultOperation operation = (VaultOperation) CliOperations.class.getField(name).get(null);
 

@@ -3,7 +3,6 @@ package vaultsnapshot.vault;
 import java.net.URI;
 import java.time.Duration;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.core.vault.http.VaultOperation;
 import vaultsnapshot.core.vault.http.VaultRequest;
 import vaultsnapshot.core.vault.http.VaultResponse;
 

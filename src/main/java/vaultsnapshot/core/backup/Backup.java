@@ -1,6 +1,5 @@
 package vaultsnapshot.core.backup;
 
-import vaultsnapshot.core.catalog.ObjectMetadata.TakenBy;
 import static vaultsnapshot.core.telemetry.LogField.field;
 
 import java.io.IOException;
@@ -9,6 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.catalog.ObjectMetadata.TakenBy;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.catalog.RetentionTagger;
 import vaultsnapshot.core.catalog.SnapshotCatalog;

@@ -1,10 +1,10 @@
 package vaultsnapshot.core.backup;
 
-import vaultsnapshot.core.catalog.ObjectMetadata.TakenBy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import vaultsnapshot.core.catalog.ObjectMetadata.TakenBy;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.config.Settings;

@@ -10,7 +10,6 @@ import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
 import vaultsnapshot.core.catalog.ObjectMetadata;
-import vaultsnapshot.core.catalog.ObjectMetadata.TakenBy;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.s3.SnapshotUpload;

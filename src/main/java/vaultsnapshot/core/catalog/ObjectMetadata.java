@@ -1,6 +1,5 @@
 package vaultsnapshot.core.catalog;
 
-import vaultsnapshot.core.config.Settings;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
@@ -9,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.aws.NativeCrypto;
 import vaultsnapshot.core.config.RetentionDays;
+import vaultsnapshot.core.config.Settings;
 import vaultsnapshot.core.config.Version;
 import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.text.JsonMapper;

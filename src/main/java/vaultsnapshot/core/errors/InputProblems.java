@@ -1,11 +1,10 @@
 package vaultsnapshot.core.errors;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
-import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Collects problems in the input, so that one message can report all of them. */

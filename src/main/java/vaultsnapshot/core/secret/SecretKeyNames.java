@@ -1,10 +1,10 @@
 package vaultsnapshot.core.secret;
 
-import vaultsnapshot.core.text.EditDistance;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import vaultsnapshot.core.text.EditDistance;
 
 /** Recognizes the JSON keys of the Secrets Manager secret, and decides which are safe to log. */
 final class SecretKeyNames {

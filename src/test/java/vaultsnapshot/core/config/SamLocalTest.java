@@ -1,11 +1,11 @@
 package vaultsnapshot.core.config;
 
-import org.junit.jupiter.api.AfterEach;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.URI;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -60,8 +60,15 @@ final class SamLocalTest {
 
   private Optional<URI> s3Endpoint(String all, String s3) {
     Map<String, String> variables =
-        Map.of("AWS_ENDPOINT_URL", all, "AWS_ENDPOINT_URL_S3", s3, "AWS_ENDPOINT_URL_SECRETS_MANAGER", "");
-    return AwsEndpoints.overrideSdkIfBlank("s3", new Environment(variables, problems), Optional.empty());
+        Map.of(
+            "AWS_ENDPOINT_URL",
+            all,
+            "AWS_ENDPOINT_URL_S3",
+            s3,
+            "AWS_ENDPOINT_URL_SECRETS_MANAGER",
+            "");
+    return AwsEndpoints.overrideSdkIfBlank(
+        "s3", new Environment(variables, problems), Optional.empty());
   }
 
   @AfterEach

@@ -40,7 +40,8 @@ public final class SecretFuzz {
     }
     InputProblems problems = new InputProblems();
     ClusterSecret secret =
-        ClusterSecret.parse(SecretEncoding.fixEncoding(KnownSecret.text(input)), key -> key, problems);
+        ClusterSecret.parse(
+            SecretEncoding.fixEncoding(KnownSecret.text(input)), key -> key, problems);
     if (problems.messages().isEmpty()) {
       check(secret.login());
     }

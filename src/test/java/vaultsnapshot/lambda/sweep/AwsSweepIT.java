@@ -1,6 +1,5 @@
 package vaultsnapshot.lambda.sweep;
 
-import vaultsnapshot.core.catalog.ObjectMetadata.TakenBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.lambda.sweep.BadResponse.DENIED;
@@ -55,6 +54,7 @@ import vaultsnapshot.core.backup.Backup;
 import vaultsnapshot.core.backup.BackupException;
 import vaultsnapshot.core.backup.BackupServices;
 import vaultsnapshot.core.backup.ProgressListener;
+import vaultsnapshot.core.catalog.ObjectMetadata.TakenBy;
 import vaultsnapshot.core.catalog.RetentionTagger;
 import vaultsnapshot.core.catalog.SpareKey;
 import vaultsnapshot.core.catalog.SpareKeyStore;
@@ -304,7 +304,7 @@ final class AwsSweepIT {
             "prod");
     BackupServices services =
         new BackupServices(
-TakenBy.FUNCTION,
+            TakenBy.FUNCTION,
             Settings.read(new Environment(variables, new InputProblems())),
             new SecretStore(secrets, secretId),
             bucket.catalog(throughProxy),

@@ -1,7 +1,5 @@
 package vaultsnapshot.support.backup;
 
-import java.util.function.Function;
-import vaultsnapshot.core.catalog.ObjectMetadata.TakenBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static vaultsnapshot.support.fakes.LoopbackServer.text;
 
@@ -20,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import mockwebserver3.MockWebServer;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
@@ -28,13 +27,13 @@ import vaultsnapshot.core.backup.Backup;
 import vaultsnapshot.core.backup.BackupException;
 import vaultsnapshot.core.backup.BackupServices;
 import vaultsnapshot.core.backup.ProgressListener;
+import vaultsnapshot.core.catalog.ObjectMetadata.TakenBy;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Settings;
 import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.event.BackupRequest;
 import vaultsnapshot.core.s3.PartBuffers;
-import vaultsnapshot.core.secret.SecretSource;
 import vaultsnapshot.core.secret.SecretStore;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.lambda.check.SetupCheck;
@@ -169,7 +168,8 @@ public final class BackupFixture implements AutoCloseable {
   public Receipt runInCli(BackupRequest request)
       throws IOException, BackupException, InterruptedException {
     Instant deadline = Instant.now().plus(timeLimit);
-    return new Backup(dependencies(_ -> TakenBy.CLI)).run(request, deadline, deadline.plusSeconds(20));
+    return new Backup(dependencies(_ -> TakenBy.CLI))
+        .run(request, deadline, deadline.plusSeconds(20));
   }
 
   /** Runs a backup that must fail. */

@@ -1,6 +1,5 @@
 package vaultsnapshot.cli.backups;
 
-import vaultsnapshot.core.catalog.ObjectMetadata.TakenBy;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.time.Instant;
@@ -14,6 +13,7 @@ import vaultsnapshot.cli.selection.BucketConnection;
 import vaultsnapshot.core.backup.Backup;
 import vaultsnapshot.core.backup.BackupException;
 import vaultsnapshot.core.backup.BackupServices;
+import vaultsnapshot.core.catalog.ObjectMetadata.TakenBy;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.config.Environment;
@@ -23,7 +23,6 @@ import vaultsnapshot.core.event.BackupRequest;
 import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.s3.PartBuffers;
 import vaultsnapshot.core.secret.ClusterSecret;
-import vaultsnapshot.core.secret.SecretSource;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.vault.VaultVariables;
 
@@ -63,7 +62,7 @@ public final class ManualBackup {
           isQuiet ? new PrintStream(OutputStream.nullOutputStream()) : progress.logStream();
       BackupServices services =
           new BackupServices(
-TakenBy.CLI,
+              TakenBy.CLI,
               settings,
               /* secretSource= */ _ -> secret,
               new SnapshotCatalog(new Bucket(s3, settings.storage(), deadline)),

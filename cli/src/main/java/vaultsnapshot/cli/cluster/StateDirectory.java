@@ -1,6 +1,5 @@
 package vaultsnapshot.cli.cluster;
 
-import vaultsnapshot.files.DiskSync;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -14,6 +13,7 @@ import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.text.TerminalText;
+import vaultsnapshot.files.DiskSync;
 
 /** Chooses and creates the directory for the files that the CLI keeps between runs. */
 public final class StateDirectory {

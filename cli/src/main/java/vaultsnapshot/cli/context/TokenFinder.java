@@ -133,7 +133,8 @@ public final class TokenFinder {
     try (InputStream in = Files.newInputStream(file)) {
       return TextFile.decode(in.readNBytes(MAX_BYTES));
     } catch (TextFile.EncodingException wrongEncoding) {
-      throw new InvalidInputException("Configuration error", file + " " + wrongEncoding.getMessage());
+      throw new InvalidInputException(
+          "Configuration error", file + " " + wrongEncoding.getMessage());
     } catch (IOException unreadableFile) {
       return "";
     }

@@ -1,6 +1,5 @@
 package vaultsnapshot.cli.help;
 
-import vaultsnapshot.core.text.EditDistance;
 import java.net.URI;
 import java.util.Comparator;
 import java.util.List;
@@ -15,6 +14,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 import vaultsnapshot.cli.advice.RawCommandLine;
 import vaultsnapshot.cli.selection.TimeConverter;
+import vaultsnapshot.core.text.EditDistance;
 
 /**
  * Says which command-line argument is wrong, and what was probably meant. Any argument could be a

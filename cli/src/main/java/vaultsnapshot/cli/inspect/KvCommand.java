@@ -1,6 +1,5 @@
 package vaultsnapshot.cli.inspect;
 
-import vaultsnapshot.cli.terminal.TerminalProbe;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
@@ -22,7 +21,7 @@ import vaultsnapshot.cli.context.Traits;
 import vaultsnapshot.cli.context.VaultPathConverter;
 import vaultsnapshot.cli.options.SnapshotReadOptions;
 import vaultsnapshot.cli.selection.UnpackedSnapshot;
-import vaultsnapshot.cli.terminal.SafeOutput;
+import vaultsnapshot.cli.terminal.TerminalProbe;
 import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.TerminalText;
@@ -235,7 +234,9 @@ public record KvCommand(CommandContext context) {
     String value = text(secret.data().get(name)) + "\n";
     // A terminal would interpret control characters, but programs need the exact value.
     String printed =
-        TerminalProbe.isTerminal(TerminalProbe.STDOUT) ? TerminalText.escapeKeepingLineBreaks(value) : value;
+        TerminalProbe.isTerminal(TerminalProbe.STDOUT)
+            ? TerminalText.escapeKeepingLineBreaks(value)
+            : value;
     context.out().writeBytes(printed.getBytes(StandardCharsets.UTF_8));
   }
 

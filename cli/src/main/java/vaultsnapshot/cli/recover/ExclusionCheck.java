@@ -10,7 +10,7 @@ import vaultsnapshot.cli.plan.suggest.RecoverArguments;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.recover.MovedExclusions;
 import vaultsnapshot.recovery.recover.PlannedRecover;
-import vaultsnapshot.recovery.recover.RecoveryPlan;
+import vaultsnapshot.recovery.recover.RecoverDetails;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 
 /**
@@ -40,8 +40,8 @@ final class ExclusionCheck {
   /** Forgets the exclusions that this plan has found in a moved mount, and fails if any is left. */
   void resolveOrFail(PlannedRecover plan) throws InvalidInputException {
     // Planning replaces an exclusion in a moved mount with its path in the snapshot.
-    unresolvedPaths.retainAll(plan.request().selection().exclusions());
-    RecoveryPlan details = plan.recoveryPlan();
+    unresolvedPaths.retainAll(plan.typedRequest().selection().exclusions());
+    RecoverDetails details = plan.details();
     // If this snapshot lacks all paths, the mount may have moved before it. An older one can tell.
     boolean lacksAllPaths = details.absentPaths().containsAll(details.selectedPaths());
     if (!unresolvedPaths.isEmpty() && !lacksAllPaths) {

@@ -12,7 +12,7 @@ import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.recovery.recover.PlannedRecover;
-import vaultsnapshot.recovery.recover.RecoveryPlan;
+import vaultsnapshot.recovery.recover.RecoverDetails;
 import vaultsnapshot.recovery.recover.SearchContext;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.search.PlanComparer;
@@ -22,7 +22,7 @@ import vaultsnapshot.recovery.trust.TrustCheck;
 
 /**
  * Keeps a planned run with its decrypted snapshot, how that was selected, and its trust checks. The
- * run's {@code plan()} is what users review, and its {@code recoveryPlan()} guides the search.
+ * run's {@code plan()} is what users review, and its {@code details()} guides the search.
  */
 record PlanFromSnapshot(
     SnapshotWithFile source,
@@ -67,9 +67,9 @@ record PlanFromSnapshot(
    */
   boolean canSuggestUndo() {
     Plan plan = plannedRun.plan();
-    RecoveryPlan details = plannedRun.recoveryPlan();
+    RecoverDetails details = plannedRun.details();
     if (details.selectedPaths().stream().anyMatch(RequestedPath::hasOtherTarget)
-        || plannedRun.request().kvChoice().hasChosenFields()
+        || plannedRun.typedRequest().kvChoice().hasChosenFields()
         || plan.notices().stream().anyMatch(notice -> notice.is(SnapshotWarning.OTHER_CLUSTER))) {
       return false;
     }
@@ -86,7 +86,7 @@ record PlanFromSnapshot(
 
   /** Fails if the user chose only the missing fields, and the plan would now overwrite any. */
   void requireFieldsStillMissing() throws ExplainedException {
-    if (!plannedRun.request().kvChoice().wantsAllMissingFields()) {
+    if (!plannedRun.typedRequest().kvChoice().wantsAllMissingFields()) {
       return;
     }
     List<String> overwritten =

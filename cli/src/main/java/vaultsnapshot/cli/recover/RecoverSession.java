@@ -73,7 +73,7 @@ record RecoverSession(
     List<RequestedPath> absentPaths() {
       Set<FullPath> unresolvedPaths =
           result.unresolved().stream().map(Skip::path).collect(Collectors.toSet());
-      return plannedRun.recoveryPlan().absentPaths().stream()
+      return plannedRun.details().absentPaths().stream()
           .filter(path -> unresolvedPaths.contains(new FullPath(path.path())))
           .toList();
     }
@@ -154,8 +154,7 @@ record RecoverSession(
             new RecoverProgress(context(), source.file(), /* showsCount= */ false));
     PlannedRecover plannedRun =
         PlannedRecover.planFor(inputs, request, DroppedPaths.NOTHING, List.of());
-    return plannedRun.recoveryPlan().absentPaths().isEmpty()
-        && !plannedRun.hasUnrecoverablePrefix();
+    return plannedRun.details().absentPaths().isEmpty() && !plannedRun.hasUnrecoverablePrefix();
   }
 
   Review reviewAndApply(
@@ -214,7 +213,7 @@ record RecoverSession(
 
   String textOf(Note notice, PlanFromSnapshot plan) {
     PlannedRecover plannedRun = plan.plannedRun();
-    RecoverArguments arguments = RecoverArguments.of(plannedRun.request());
+    RecoverArguments arguments = RecoverArguments.of(plannedRun.typedRequest());
     Suggester suggester =
         suggesterFor(
             SuggestedRecover.of(arguments, plan.location(), plannedRun.droppedPaths().all()));
@@ -251,7 +250,7 @@ record RecoverSession(
       throws IOException, InterruptedException {
     PlannedRecover plannedRun = originalRun;
     if (execution.mayAsk(Question.ASSUME_OVERWRITE)
-        && plannedRun.recoveryPlan().refusesForLackOfOverwrite()) {
+        && plannedRun.details().refusesForLackOfOverwrite()) {
       PlannedRecover overwriting =
           plannedRun.replanWithOption(
               RecoverOption.OVERWRITE_NAMED, PlanNotice.OVERWRITE_ASSUMED.note());
@@ -281,7 +280,7 @@ record RecoverSession(
 
   private boolean askToKeepIds(PlannedRecover plannedRun) throws IOException, InterruptedException {
     List<String> paths =
-        plannedRun.recoveryPlan().pathsGettingNewIds().stream()
+        plannedRun.details().pathsGettingNewIds().stream()
             .map(path -> TerminalText.shellQuote(path.relativeTo(context().namespace())))
             .toList();
     return context()

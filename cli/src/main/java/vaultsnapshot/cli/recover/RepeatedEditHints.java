@@ -55,7 +55,10 @@ record RepeatedEditHints(
         return between(
             plan,
             session.makePlan(
-                plannedRun.request(), plannedRun.droppedPaths(), snapshot, plan.searchContext()));
+                plannedRun.typedRequest(),
+                plannedRun.droppedPaths(),
+                snapshot,
+                plan.searchContext()));
       }
     } catch (ExplainedException unreadable) {
       // The plan is still valid without this advice.

@@ -54,11 +54,11 @@ record ReviewableRecover(Inputs inputs, PlannedRecover planned) implements Revie
     Plan plan = inputs.warnings().addTo(plan());
     List<Note> notices =
         inputs.skippedPlanWarnings().noticesFor(plan(), location, inputs.takenAt());
-    Set<String> exclusions = planned.request().selection().exclusions();
+    Set<String> exclusions = planned.typedRequest().selection().exclusions();
 
     CommandRenderer commands = inputs.connection().commandRenderer();
     // Unlike the user's request, this one spells the paths as the snapshot does.
-    RecoverArguments arguments = RecoverArguments.of(planned.recoveryPlan().request());
+    RecoverArguments arguments = RecoverArguments.of(planned.details().normalizedRequest());
     SuggestedRecover command =
         SuggestedRecover.of(arguments, location, planned.droppedPaths().all());
     return new PlanReport(
@@ -81,7 +81,7 @@ record ReviewableRecover(Inputs inputs, PlannedRecover planned) implements Revie
 
   @Override
   public JsonObject argumentsJson() {
-    return JsonMapper.toObject(RecoverArguments.of(planned.request()));
+    return JsonMapper.toObject(RecoverArguments.of(planned.typedRequest()));
   }
 
   @Override
@@ -89,8 +89,8 @@ record ReviewableRecover(Inputs inputs, PlannedRecover planned) implements Revie
       throws IOException, InterruptedException {
     // Items that normally use the API need a "yes", and those that normally use a pause need the
     // host name (--confirm). That holds even if this run writes them the other way.
-    boolean needsYes = planned.recoveryPlan().hasApiWritableItems() || planned.isOverwriteAssumed();
-    if (planned.recoveryPlan().assignsItemsToPause()) {
+    boolean needsYes = planned.details().hasApiWritableItems() || planned.isOverwriteAssumed();
+    if (planned.details().assignsItemsToPause()) {
       return new Confirmations(needsYes, Optional.of(planned.readTargetCluster()));
     }
     // A plan with neither has only follow-up steps, as after an interrupted pause. It needs a
@@ -115,7 +115,7 @@ record ReviewableRecover(Inputs inputs, PlannedRecover planned) implements Revie
   @Override
   public ReviewableRun replanWithExclusion(FullPath path) throws IOException, InterruptedException {
     RecoverArguments.requireExclusionUnderPaths(
-        planned.request().selection().paths(), RequestedPath.of(path.text()));
+        planned.typedRequest().selection().paths(), RequestedPath.of(path.text()));
     return new ReviewableRecover(inputs, planned.replanWithExclusion(path));
   }
 }

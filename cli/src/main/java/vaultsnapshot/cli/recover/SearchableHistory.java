@@ -56,13 +56,13 @@ final class SearchableHistory implements AutoCloseable {
   }
 
   /** Lists the snapshots older than the plan's, unless a search has already exhausted them. */
-  Optional<OlderSnapshots> findOlder(PlanInReview current)
+  Optional<OlderSnapshots> findOlder(WalkPosition current)
       throws IOException, InterruptedException {
     return current.hasNoOlderPlan() ? Optional.empty() : findOlder(current.plan().location());
   }
 
   /** Returns {@link #NO_SNAPSHOT} if none is left to search. */
-  int readNextOlderNumber(PlanInReview current) throws IOException, InterruptedException {
+  int readNextOlderNumber(WalkPosition current) throws IOException, InterruptedException {
     return findOlder(current).map(SearchableHistory::startNumberOf).orElse(NO_SNAPSHOT);
   }
 
@@ -82,7 +82,7 @@ final class SearchableHistory implements AutoCloseable {
         : Optional.empty();
   }
 
-  Optional<Choice> searchOlderChoice(PlanInReview current)
+  Optional<Choice> searchOlderChoice(WalkPosition current)
       throws IOException, InterruptedException {
     return offersSearchOlder()
         ? new SearchOlderChoice(context, getOrOpen(), findOlder(current)).choice()

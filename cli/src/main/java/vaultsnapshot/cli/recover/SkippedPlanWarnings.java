@@ -57,7 +57,7 @@ final class SkippedPlanWarnings {
 
   private static Set<FullPath> itemsWithSameValue(PlanFromSnapshot skipped, PlanFromSnapshot next)
       throws IOException, InterruptedException {
-    List<RequestedPath> paths = next.plannedRun().recoveryPlan().selectedPaths();
+    List<RequestedPath> paths = next.plannedRun().details().selectedPaths();
     Set<FullPath> targets =
         paths.stream().map(path -> new FullPath(path.target())).collect(Collectors.toSet());
     Set<FullPath> sameItems = pathsRecreatedBy(next.plannedRun().plan());

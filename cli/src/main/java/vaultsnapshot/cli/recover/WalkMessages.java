@@ -72,7 +72,7 @@ final class WalkMessages {
    * Returns whether the first snapshot's plan has so little to say that the search question can
    * replace it, as in "This already matches the newest snapshot. Search 40 older ones?"
    */
-  boolean canOmitPlan(Search search, PlanInReview current, RecoveryRequest request) {
+  boolean canOmitPlan(Search search, WalkPosition current, RecoveryRequest request) {
     PlanFromSnapshot plan = current.plan();
     if (!context.outputMode().isCompact() || !plan.searchContext().isFirstSnapshot()) {
       return false;
@@ -90,7 +90,7 @@ final class WalkMessages {
   }
 
   /** Returns the search question that replaces a plan, and drops that plan's pending header. */
-  String questionInsteadOfPlan(Search search, PlanInReview current)
+  String questionInsteadOfPlan(Search search, WalkPosition current)
       throws IOException, InterruptedException {
     context.outputState().drainHeaderLines();
     Instant takenAt = current.planWithResult().report().snapshots().getFirst().takenAt();
@@ -169,7 +169,7 @@ final class WalkMessages {
   }
 
   /** Prints a remark. For an empty plan, this also finishes the run with its result. */
-  void print(Remark remark, PlanInReview current, RecoveryRequest request)
+  void print(Remark remark, WalkPosition current, RecoveryRequest request)
       throws IOException, InterruptedException {
     switch (remark.kind()) {
       case EXPLAIN_ABSENT -> {
@@ -211,9 +211,9 @@ final class WalkMessages {
     }
   }
 
-  private void suggestPreviousVersion(PlanInReview current, RecoveryRequest request)
+  private void suggestPreviousVersion(WalkPosition current, RecoveryRequest request)
       throws IOException, InterruptedException {
-    if (current.secret().isPresent() && current.plan().plannedRun().request().isForOneItem()) {
+    if (current.secret().isPresent() && current.plan().plannedRun().typedRequest().isForOneItem()) {
       NothingToRecoverAdvice.suggestPreviousVersion(session, current.secret().get(), request);
     }
   }
@@ -243,7 +243,7 @@ final class WalkMessages {
       return Optional.empty();
     }
     List<FullPath> paths =
-        plan.plannedRun().recoveryPlan().selectedPaths().stream()
+        plan.plannedRun().details().selectedPaths().stream()
             .map(path -> new FullPath(path.path()))
             .toList();
     return Optional.of(session.commandRenderer().diffSinceLine(paths));

@@ -1,21 +1,19 @@
 package vaultsnapshot.cli.revert;
 
-import vaultsnapshot.files.AtomicFile;
-import vaultsnapshot.files.DiskSync;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.cluster.SafetyBackup;
 import vaultsnapshot.cli.cluster.StateDirectory;
 import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.files.AtomicFile;
+import vaultsnapshot.files.DiskSync;
 
 /** The private directory with one run's snapshots, its lists of paths, and how to revert it. */
 record RunDirectory(Path path) {

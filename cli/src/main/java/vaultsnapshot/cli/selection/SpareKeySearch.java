@@ -37,8 +37,7 @@ record SpareKeySearch(CommandContext context, Optional<SpareKey> givenKey)
 
   private static SpareKey read(Path file) throws InvalidInputException {
     try (InputStream in = Files.newInputStream(file)) {
-      return SpareKey.fromJson(
-          file.toString(), TextFile.decode(in.readNBytes(SpareKey.MAX_BYTES)));
+      return SpareKey.fromJson(file.toString(), TextFile.decode(in.readNBytes(SpareKey.MAX_BYTES)));
     } catch (ExplainedException invalid) {
       throw new InvalidInputException("--spare-key", invalid.getMessage());
     } catch (TextFile.EncodingException wrongEncoding) {

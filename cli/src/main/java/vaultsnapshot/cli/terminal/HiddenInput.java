@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.terminal;
 
 import java.io.IOException;
-import java.util.Set;
 import vaultsnapshot.core.tasks.IoSupplier;
 
 /**

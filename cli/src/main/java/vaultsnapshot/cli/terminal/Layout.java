@@ -7,7 +7,6 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -110,7 +109,8 @@ public record Layout(int width, TerminalSize terminal) {
       boolean isPlain =
           !variables.getOrDefault("NO_COLOR", "").isEmpty() || "dumb".equals(variables.get("TERM"));
       try {
-        Process shell = TerminalProbe.shell("stty size").redirectInput(ProcessBuilder.Redirect.INHERIT).start();
+        Process shell =
+            TerminalProbe.shell("stty size").redirectInput(ProcessBuilder.Redirect.INHERIT).start();
         TerminalSize size =
             TerminalSize.parse(new String(shell.getInputStream().readAllBytes(), UTF_8));
         Layout layout = new Layout(isPlain ? 0 : size.columns(), size);

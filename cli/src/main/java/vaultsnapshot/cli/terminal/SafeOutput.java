@@ -1,6 +1,5 @@
 package vaultsnapshot.cli.terminal;
 
-import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.recovery.pause.PauseContent;

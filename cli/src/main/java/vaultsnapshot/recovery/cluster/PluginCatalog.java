@@ -1,6 +1,5 @@
 package vaultsnapshot.recovery.cluster;
 
-import vaultsnapshot.vault.CliOperations;
 import com.google.gson.JsonObject;
 import java.util.Optional;
 import java.util.Set;
@@ -9,8 +8,8 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.core.vault.http.VaultOperation;
 import vaultsnapshot.recovery.snapshot.edit.Plugin;
+import vaultsnapshot.vault.CliOperations;
 import vaultsnapshot.vault.StatusApi;
 
 /** The plugins of a cluster, built in or registered. */

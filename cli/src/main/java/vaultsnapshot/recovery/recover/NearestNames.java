@@ -1,14 +1,11 @@
 package vaultsnapshot.recovery.recover;
 
-import vaultsnapshot.core.text.EditDistance;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import vaultsnapshot.core.text.EditDistance;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
@@ -47,7 +44,9 @@ public final class NearestNames {
     return nearestNames.asNote();
   }
 
-  /** Similarity is the share of letters that need no edit, so a missing parent path costs little. */
+  /**
+   * Similarity is the share of letters that need no edit, so a missing parent path costs little.
+   */
   void add(String name) {
     String other = comparedPartOf(name);
     int common = Math.max(typed.length(), other.length()) - EditDistance.between(typed, other);
@@ -59,7 +58,8 @@ public final class NearestNames {
   }
 
   private static String comparedPartOf(String name) {
-    return name.substring(Math.max(0, name.length() - MAX_COMPARED_LENGTH)).toLowerCase(Locale.ROOT);
+    return name.substring(Math.max(0, name.length() - MAX_COMPARED_LENGTH))
+        .toLowerCase(Locale.ROOT);
   }
 
   boolean isEmpty() {

@@ -36,14 +36,14 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * A plan of {@code recover} for one snapshot. Planning changes nothing.
  *
  * <p>{@link #plan} is what the user reviews, with all notices. {@link #writePlan} has the writes,
- * and {@link #recoveryPlan} what the search through older snapshots needs to know.
+ * and {@link #details} what the search through older snapshots needs to know.
  */
 public final class PlannedRecover implements PlannedRun<PlannedRecover> {
   private final Inputs inputs;
   private final RecoveryRequest request;
   private final DroppedPaths droppedPaths;
   private final List<Note> callerNotices;
-  private final RecoveryPlan recoveryPlan;
+  private final RecoverDetails details;
   private final List<Note> accessWarnings;
   private final UnsealedSnapshot sourceSnapshot;
   private Optional<PausePlan> pause = Optional.empty();
@@ -72,14 +72,14 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
       DroppedPaths dropped,
       List<Note> callerNotices,
       UnsealedSnapshot source,
-      RecoveryPlan recoveryPlan,
+      RecoverDetails details,
       List<Note> accessWarnings) {
     this.inputs = inputs;
     this.request = request;
     this.droppedPaths = dropped;
     this.callerNotices = callerNotices;
     this.sourceSnapshot = source;
-    this.recoveryPlan = recoveryPlan;
+    this.details = details;
     this.accessWarnings = accessWarnings;
   }
 
@@ -99,7 +99,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
       UnsealedSnapshot view = findViewWithoutDamage(inputs).orElseThrow(() -> damage);
       return compare(inputs, request, dropped, callerNotices, view);
     }
-    if (!first.recoveryPlan.needsPause()) {
+    if (!first.details.needsPause()) {
       return first;
     }
     Optional<UnsealedSnapshot> view = findViewWithoutDamage(inputs);
@@ -127,25 +127,26 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
       RecoverPlanner planner =
           new RecoverPlanner(
               request, dropped, source, inputs.clusterReader(), inputs.listener().onComparing());
-      RecoveryPlan recoveryPlan = planner.plan(inputs.searchContext());
-      Plan barePlan = recoveryPlan.writePlan().barePlan();
+      RecoverDetails details = planner.plan(inputs.searchContext());
+      Plan barePlan = details.writePlan().barePlan();
       List<Note> accessWarnings =
           new ArrayList<>(MissingPolicies.findWarnings(barePlan, source, request.api()));
       // This check needs the cluster's snapshot, but must not be the reason to take one.
-      if (recoveryPlan.needsPause() && inputs.clusterReader().hasSnapshot()) {
+      if (details.needsPause() && inputs.clusterReader().hasSnapshot()) {
         accessWarnings.addAll(
             LostRestrictingEntities.findWarnings(
                 barePlan, new SnapshotMounts(source), inputs.clusterReader().get().mounts()));
       }
 
       return new PlannedRecover(
-          inputs, request, dropped, callerNotices, source, recoveryPlan, accessWarnings);
+          inputs, request, dropped, callerNotices, source, details, accessWarnings);
     } finally {
       inputs.listener().onCompared();
     }
   }
 
-  public RecoveryRequest request() {
+  /** Only this form of the request may go into a MAC's key. */
+  public RecoveryRequest typedRequest() {
     return request;
   }
 
@@ -171,11 +172,11 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
   }
 
   public Set<FullPath> pathsToRecover() {
-    return recoveryPlan.pathsToRecover(request);
+    return details.pathsToRecover(request);
   }
 
-  public RecoveryPlan recoveryPlan() {
-    return recoveryPlan;
+  public RecoverDetails details() {
+    return details;
   }
 
   public PlannedRecover replanWithOption(RecoverOption option, Note... extraNotices)
@@ -189,13 +190,13 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
     boolean cannotKeepIds =
         callerNotices.stream().anyMatch(notice -> notice.is(SnapshotWarning.OTHER_CLUSTER))
             || request.selection().paths().stream().anyMatch(RequestedPath::hasOtherTarget);
-    boolean mayPauseAlready = recoveryPlan.needsPause() || request.hasOption(RecoverOption.EXACT);
-    return !cannotKeepIds && !mayPauseAlready && !recoveryPlan.pathsGettingNewIds().isEmpty();
+    boolean mayPauseAlready = details.needsPause() || request.hasOption(RecoverOption.EXACT);
+    return !cannotKeepIds && !mayPauseAlready && !details.pathsGettingNewIds().isEmpty();
   }
 
   @Override
   public WritePlan writePlan() {
-    return recoveryPlan.writePlan();
+    return details.writePlan();
   }
 
   @Override
@@ -209,7 +210,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
 
   @Override
   public Optional<PausePlan> preparePause() throws IOException, InterruptedException {
-    if (pause.isEmpty() && recoveryPlan.needsPause() && !writePlan().barePlan().isBlocked()) {
+    if (pause.isEmpty() && details.needsPause() && !writePlan().barePlan().isBlocked()) {
       ClusterWithSnapshot cluster = inputs.clusterReader().get();
       pause = Optional.of(PausePlan.prepare(cluster, sourceSnapshot, writePlan().pauseContent()));
     }
@@ -228,7 +229,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
 
   @Override
   public ComparedPaths comparedPaths() {
-    return recoveryPlan.comparedPaths();
+    return details.comparedPaths();
   }
 
   @Override

@@ -38,7 +38,7 @@ public final class RequestedSecret {
   /** Returns nothing unless the plan is for one path that may be a KV secret. Sends no request. */
   public static Optional<RequestedSecret> findIn(PlannedRecover run) throws IOException {
     // This request has its paths spelled as in the snapshot.
-    RecoveryRequest request = run.recoveryPlan().request();
+    RecoveryRequest request = run.details().normalizedRequest();
     if (!request.isForOneItem()) {
       return Optional.empty();
     }

@@ -32,8 +32,8 @@ import vaultsnapshot.recovery.recover.model.Decision;
 import vaultsnapshot.recovery.recover.model.PlanDraft;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest.RecoverOption;
-import vaultsnapshot.recovery.recover.pause.PausePlanner;
-import vaultsnapshot.recovery.recover.pause.PoliciesInPause;
+import vaultsnapshot.recovery.recover.records.PausePlanner;
+import vaultsnapshot.recovery.recover.records.PoliciesInPause;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
@@ -107,7 +107,7 @@ record WritePlanBuilder(
             notices,
             draft.unchangedCount(),
             request.api()::requireReachable,
-new LiveOperatorRights(request.api(), oldMounts));
+            new LiveOperatorRights(request.api(), oldMounts));
     requireStepForEachWrite(plan);
     return plan;
   }

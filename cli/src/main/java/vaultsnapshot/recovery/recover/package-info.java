@@ -8,7 +8,7 @@
  *       api} those that Vault's API writes, and {@code identity} the entities and groups. All three
  *       record their decisions in the types of the subpackage {@code model}.
  *   <li>{@code ReferenceCheck} refuses what would break a working reference. The result is a {@code
- *       RecoveryPlan}.
+ *       RecoverDetails}.
  *   <li>After the user has agreed, {@code recovery.apply} runs the plan's steps.
  * </ol>
  */

@@ -31,10 +31,10 @@ public record PlanComparer(PlannedRecover older) {
       return true;
     }
     try {
-      if (older.request().kvChoice().hasChosenFields()) {
-        return chosenFieldsDiffer(older.request(), newer);
+      if (older.typedRequest().kvChoice().hasChosenFields()) {
+        return chosenFieldsDiffer(older.typedRequest(), newer);
       }
-      if (newer.request().kvChoice().wantsAllMissingFields()) {
+      if (newer.typedRequest().kvChoice().wantsAllMissingFields()) {
         // The user wants only the fields that a KV secret lacks now, so only those count. The older
         // plan is for the whole secret, because each snapshot can have other fields.
         return writtenValuesDiffer(newer) && missingFieldsDiffer(newer);
@@ -54,7 +54,7 @@ public record PlanComparer(PlannedRecover older) {
    */
   private boolean missingFieldsDiffer(PlannedRecover newer)
       throws IOException, InterruptedException {
-    Optional<RecoveryRequest> narrowed = narrowToMissingFields(older.request());
+    Optional<RecoveryRequest> narrowed = narrowToMissingFields(older.typedRequest());
     return narrowed.isPresent() && chosenFieldsDiffer(narrowed.get(), newer);
   }
 
@@ -76,7 +76,8 @@ public record PlanComparer(PlannedRecover older) {
   /** Compares the fields that {@code request} takes from the older snapshot to the newer plan's. */
   private boolean chosenFieldsDiffer(RecoveryRequest request, PlannedRecover newer)
       throws IOException, InterruptedException {
-    return !Json.equalsExactly(chosenFields(older, request), chosenFields(newer, newer.request()));
+    return !Json.equalsExactly(
+        chosenFields(older, request), chosenFields(newer, newer.typedRequest()));
   }
 
   private static JsonObject chosenFields(PlannedRecover run, RecoveryRequest request)
@@ -98,7 +99,7 @@ public record PlanComparer(PlannedRecover older) {
             .collect(Collectors.toSet());
     return SnapshotEdits.between(older, newer).changes().stream()
         .filter(change -> affectsWrites(change, plannedPaths, keptPaths))
-        .anyMatch(change -> !older.request().selection().excludes(change.path()));
+        .anyMatch(change -> !older.typedRequest().selection().excludes(change.path()));
   }
 
   private static boolean affectsWrites(

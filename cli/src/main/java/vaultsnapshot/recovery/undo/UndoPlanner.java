@@ -159,12 +159,12 @@ record UndoPlanner(
 
     IoSupplier<LogicalApi> activeNode = cluster.lazyActiveNodeApi();
     return WritePlan.of(
-            buildSteps(routes, apiPlanner, activeNode),
-            pause,
-            skips,
-            PlanNotice.notesForWholeMounts(pause.mounts()),
-            /* unchangedCount= */ 0,
-            /* ping= */ () -> activeNode.get().requireReachable(),
+        buildSteps(routes, apiPlanner, activeNode),
+        pause,
+        skips,
+        PlanNotice.notesForWholeMounts(pause.mounts()),
+        /* unchangedCount= */ 0,
+        /* ping= */ () -> activeNode.get().requireReachable(),
         new LiveOperatorRights(LogicalApi.of(cluster.session(), ""), older));
   }
 

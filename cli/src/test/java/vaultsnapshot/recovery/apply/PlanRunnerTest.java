@@ -1,9 +1,9 @@
 package vaultsnapshot.recovery.apply;
 
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static vaultsnapshot.recovery.apply.Phase.DATA;
 import static vaultsnapshot.recovery.apply.Phase.ENABLE_LOGINS;
 import static vaultsnapshot.recovery.apply.Phase.IDENTITIES;
@@ -547,23 +547,24 @@ final class PlanRunnerTest {
   @Test
   void planThatWouldLockTheOperatorOutHalfwayIsBlocked() {
     WriteStep[] steps = {
-            step(REVOKE_ACCESS, "ann")
-                .withLockoutRiskIf(true, ADMIN_RIGHTS)
-                .withOperatorChanges(
-                    List.of(
-                        new OperatorAccessChange(
-                            "ann", OperatorAccessChange.Kind.LOSES_POLICY, "admin"))),
-            step(POLICY_TEXTS, "admin").withAccessGain(ADMIN_RIGHTS)};
+      step(REVOKE_ACCESS, "ann")
+          .withLockoutRiskIf(true, ADMIN_RIGHTS)
+          .withOperatorChanges(
+              List.of(
+                  new OperatorAccessChange(
+                      "ann", OperatorAccessChange.Kind.LOSES_POLICY, "admin"))),
+      step(POLICY_TEXTS, "admin").withAccessGain(ADMIN_RIGHTS)
+    };
 
     assertThat(plan(new Ann(Set.of("admin")), steps).barePlan().isBlocked()).isTrue();
-    assertThat(plan(new Ann(Set.of("admin", "ops")), steps).barePlan().isBlocked())
-        .isFalse();
+    assertThat(plan(new Ann(Set.of("admin", "ops")), steps).barePlan().isBlocked()).isFalse();
   }
 
   @Test
   void deniedWriteWaitsForThePolicyThatTheOperatorRegains() {
     WritePlan plan =
-        plan(new Ann(Set.of()),
+        plan(
+            new Ann(Set.of()),
             step(DATA, "kv/a"),
             step(Phase.OPERATOR_POLICY_LISTS, "ann")
                 .withOperatorChanges(

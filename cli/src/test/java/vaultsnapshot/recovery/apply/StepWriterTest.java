@@ -14,7 +14,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.compare.Difference;
-import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.pause.PauseWriter;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.OmissionReason;
@@ -156,7 +155,7 @@ final class StepWriterTest {
     List<WriteStep> steps = List.of(new WriteStep(Phase.DATA, "", CHANGES, body));
     PlanRunner runner =
         new PlanRunner(
-            WritePlan.ofData(steps,  List.of(), List.of(), 0, () -> {}),
+            WritePlan.ofData(steps, List.of(), List.of(), 0, () -> {}),
             new PollTimer(() -> now, time -> now = now.plus(time)),
             _ -> {});
     runner.run(PauseWriter.NONE);

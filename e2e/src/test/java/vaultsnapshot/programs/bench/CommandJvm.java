@@ -1,11 +1,6 @@
 package vaultsnapshot.programs.bench;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.servers.InstalledTools;
 

@@ -161,7 +161,8 @@ public record ConnectionErrorMapper(
    */
   private boolean isHangingLogin(IOException failure) {
     return progress == ConnectionProgress.RESPONDED
-        && (operation.equals(VaultOperation.LOGIN) || operation.equals(VaultOperation.LOOK_UP_WRAPPING))
+        && (operation.equals(VaultOperation.LOGIN)
+            || operation.equals(VaultOperation.LOOK_UP_WRAPPING))
         && !(failure instanceof ConnectTimeoutException)
         && (failure instanceof SocketTimeoutException || failure instanceof DeadlineCall.TimedOut);
   }

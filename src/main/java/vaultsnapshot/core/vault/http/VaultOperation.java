@@ -1,10 +1,10 @@
 package vaultsnapshot.core.vault.http;
 
-import java.util.Optional;
-import java.util.Set;
-import java.util.List;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.errors.ConnectionHelp;
 
@@ -45,16 +45,21 @@ public record VaultOperation(
 
   /** Tests whether a standby reaches the leader. */
   public static final VaultOperation FORWARDING =
-      of("forwarding to the leader", "sys/storage/raft/configuration", "read").with(Trait.DISCOVERY);
+      of("forwarding to the leader", "sys/storage/raft/configuration", "read")
+          .with(Trait.DISCOVERY);
 
   public static final VaultOperation LOGIN = of("login", "auth", "update");
-  public static final VaultOperation CAPABILITIES = of("capabilities", "sys/capabilities-self", "update");
+  public static final VaultOperation CAPABILITIES =
+      of("capabilities", "sys/capabilities-self", "update");
   public static final VaultOperation SNAPSHOT =
       of("snapshot", "sys/storage/raft/snapshot", "read").with(Trait.TRANSFERS_SNAPSHOT);
-  public static final VaultOperation LOOK_UP_WRAPPING = of("token check", "sys/wrapping/lookup", "update");
-  public static final VaultOperation LOOK_UP_TOKEN = of("token status", "auth/token/lookup-self", "read");
+  public static final VaultOperation LOOK_UP_WRAPPING =
+      of("token check", "sys/wrapping/lookup", "update");
+  public static final VaultOperation LOOK_UP_TOKEN =
+      of("token status", "auth/token/lookup-self", "read");
   public static final VaultOperation RENEW = of("token renewal", "auth/token/renew-self", "update");
-  public static final VaultOperation REVOKE = of("token revocation", "auth/token/revoke-self", "update");
+  public static final VaultOperation REVOKE =
+      of("token revocation", "auth/token/revoke-self", "update");
 
   /** The response doesn't have to be JSON. */
   public static final VaultOperation WEB_PAGE = of("web page", "", "read");
@@ -111,7 +116,8 @@ public record VaultOperation(
 
   /** Returns the Vault policy rule, in HCL, that allows this operation. */
   String requiredRule() {
-    return "path \"%s\" { capabilities = [\"%s\"] }".formatted(endpoint, String.join("\", \"", capabilities));
+    return "path \"%s\" { capabilities = [\"%s\"] }"
+        .formatted(endpoint, String.join("\", \"", capabilities));
   }
 
   VaultException notFromVaultError(URI address, String description, boolean sawVaultBefore) {

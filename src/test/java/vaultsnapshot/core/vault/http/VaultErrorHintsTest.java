@@ -12,10 +12,7 @@ final class VaultErrorHintsTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
-      value = {
-        "SNAPSHOT|500|no|Check the node",
-        "HEALTH|504|no|network.md"
-      })
+      value = {"SNAPSHOT|500|no|Check the node", "HEALTH|504|no|network.md"})
   void errorGetsHint(String operation, int status, String errors, String hint) throws Exception {
     assertThat(VaultErrorHints.adviceFor(named(operation), status, errors)).contains(hint);
   }

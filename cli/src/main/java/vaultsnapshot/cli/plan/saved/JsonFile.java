@@ -1,13 +1,11 @@
 package vaultsnapshot.cli.plan.saved;
 
-import vaultsnapshot.files.AtomicFile;
 import com.google.gson.JsonObject;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.files.AtomicFile;
 
 /** Writes a plan or a result to a file that only its owner can read. */
 public final class JsonFile {

@@ -12,7 +12,6 @@ import vaultsnapshot.recovery.apply.WriteProbe;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.DifferenceAndWrite;
-import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.plan.ComparedPaths;
 import vaultsnapshot.recovery.plan.DroppedPaths;
@@ -48,13 +47,7 @@ public final class PlannedLiveVersion implements PlannedRun<PlannedLiveVersion> 
     this.request = request;
     this.secret = secret;
     this.writePlan =
-        WritePlan.ofData(
-            steps,
-            
-            skips,
-            List.of(),
-            unchangedCount,
-            request.api()::requireReachable);
+        WritePlan.ofData(steps, skips, List.of(), unchangedCount, request.api()::requireReachable);
   }
 
   /** Compares the request's live version with the secret's current value, and changes nothing. */

@@ -1,15 +1,14 @@
 package vaultsnapshot.recovery.restore.check;
 
-import vaultsnapshot.vault.CliOperations;
 import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.core.vault.http.VaultOperation;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.vault.CliOperations;
 import vaultsnapshot.vault.StatusApi;
 
 /** Detects a rolling upgrade, which the restarts after a restore could complete unintentionally. */

@@ -1,6 +1,5 @@
 package vaultsnapshot.recovery.snapshot.kv;
 
-import vaultsnapshot.recovery.snapshot.storage.Hkdf;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +13,7 @@ import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.storage.AesGcm;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
+import vaultsnapshot.recovery.snapshot.storage.Hkdf;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**

@@ -1,6 +1,5 @@
 package vaultsnapshot.recovery.snapshot.seal;
 
-import vaultsnapshot.vault.CliOperations;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.charset.StandardCharsets;
@@ -21,9 +20,9 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.core.vault.http.VaultOperation;
 import vaultsnapshot.core.vault.http.VaultRequest;
 import vaultsnapshot.core.vault.http.VaultResponse;
+import vaultsnapshot.vault.CliOperations;
 import vaultsnapshot.vault.VaultVariables;
 
 /**

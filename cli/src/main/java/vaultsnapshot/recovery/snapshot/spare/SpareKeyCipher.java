@@ -1,7 +1,5 @@
 package vaultsnapshot.recovery.snapshot.spare;
 
-import vaultsnapshot.recovery.snapshot.storage.Hkdf;
-import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -12,6 +10,7 @@ import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.catalog.SpareKey;
 import vaultsnapshot.recovery.snapshot.seal.SealedBlob;
 import vaultsnapshot.recovery.snapshot.storage.AesGcm;
+import vaultsnapshot.recovery.snapshot.storage.Hkdf;
 
 /** Encrypts and decrypts the root key in a {@link SpareKey}. */
 final class SpareKeyCipher {

@@ -4,15 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import javax.crypto.KDF;
-import javax.crypto.spec.HKDFParameterSpec;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
 

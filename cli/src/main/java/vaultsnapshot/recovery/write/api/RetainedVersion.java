@@ -19,7 +19,6 @@ import vaultsnapshot.recovery.apply.WriteProbe;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
-import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FieldDiffs;
 import vaultsnapshot.recovery.plan.Note;
@@ -198,7 +197,7 @@ public final class RetainedVersion {
             Phase.DATA, engine.api().namespace(), List.of(change), () -> probe(write, check));
     return WritePlan.ofData(
         List.of(step),
-        
+
         /* skips= */ List.of(),
         List.of(chosenByDateNotice()),
         /* unchangedCount= */ 0,

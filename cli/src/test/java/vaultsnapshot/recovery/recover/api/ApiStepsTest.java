@@ -26,13 +26,12 @@ import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.compare.DifferenceAndWrite;
-import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.pause.PauseWriter;
 import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.recovery.recover.RecoveryPlan;
+import vaultsnapshot.recovery.recover.RecoverDetails;
 import vaultsnapshot.recovery.recover.model.Decision.Action;
 import vaultsnapshot.recovery.recover.model.KvChoice;
 import vaultsnapshot.recovery.recover.model.PlanDraft;
@@ -58,7 +57,7 @@ final class ApiStepsTest {
     snapshot.putAll(Map.of("kv/a/1", "old", "kv/a/2", "old", "kv/a/3", "old", "kv/b", "old"));
     live.putAll(Map.of("kv/a/1", "old", "kv/a/2", "new"));
 
-    RecoveryPlan plan = plan("kv/a/", false);
+    RecoverDetails plan = plan("kv/a/", false);
 
     assertThat(paths(plan, Action.ADD)).containsExactly("kv/a/3");
     assertThat(paths(plan, Action.KEEP_CURRENT)).containsExactly("kv/a/2");
@@ -74,7 +73,7 @@ final class ApiStepsTest {
     IntStream.range(0, 300).forEach(i -> snapshot.put("kv/" + i, "old"));
     IntStream.range(0, 300).forEach(i -> live.put("kv/" + i, "new"));
 
-    RecoveryPlan plan = plan("kv/", true);
+    RecoverDetails plan = plan("kv/", true);
 
     assertThat(paths(plan, Action.REPLACE)).hasSize(300);
     assertThat(run(plan).writtenPaths()).hasSize(300);
@@ -96,7 +95,7 @@ final class ApiStepsTest {
     snapshot.put("kv/a", "old");
     live.put("kv/a", "new");
 
-    RecoveryPlan plan = plan("kv/a", false);
+    RecoverDetails plan = plan("kv/a", false);
 
     assertThat(plan.writePlan().barePlan().changes()).isEmpty();
     assertThat(plan.refusesForLackOfOverwrite()).isTrue();
@@ -110,7 +109,7 @@ final class ApiStepsTest {
       snapshot.put("kv/" + name, name);
     }
 
-    RecoveryPlan plan = plan("kv/", false);
+    RecoverDetails plan = plan("kv/", false);
     RunResult result = run(plan);
 
     assertThat(paths(plan, Action.REFUSE)).containsExactly("kv/unreadable");
@@ -129,7 +128,7 @@ final class ApiStepsTest {
   void onlyThePlanIsWritten() throws Exception {
     snapshot.putAll(Map.of("kv/a", "old", "kv/b", "old", "kv/same", "old"));
     live.putAll(Map.of("kv/a", "new", "kv/same", "old"));
-    RecoveryPlan plan = plan("kv/", true);
+    RecoverDetails plan = plan("kv/", true);
     live.putAll(Map.of("kv/a", "newer", "kv/b", "newer", "kv/same", "newer"));
 
     RunResult result = run(plan);
@@ -143,7 +142,7 @@ final class ApiStepsTest {
   void outageEndsTheRecoveryAndTheWritesThatItCutsOffAreNamed() throws Exception {
     snapshot.put("kv/hanging", "old");
     IntStream.range(0, 1_000).forEach(i -> snapshot.put("kv/outage" + i, "old"));
-    RecoveryPlan plan = plan("kv/", false);
+    RecoverDetails plan = plan("kv/", false);
     vault.seal(0);
 
     RunResult result = run(plan);
@@ -156,14 +155,14 @@ final class ApiStepsTest {
   @Test
   void interruptionSaysHowMuchWasWritten() throws Exception {
     snapshot.put("kv/hanging", "old");
-    RecoveryPlan plan = plan("kv/", false);
+    RecoverDetails plan = plan("kv/", false);
     Thread.currentThread().interrupt();
     assertThatThrownBy(() -> run(plan))
         .isInstanceOf(InterruptedException.class)
         .hasMessageContaining("0 of 1");
   }
 
-  private RecoveryPlan plan(String path, boolean overwrite, String... excluded)
+  private RecoverDetails plan(String path, boolean overwrite, String... excluded)
       throws IOException, InterruptedException {
     Selection selection = new Selection(List.of(RequestedPath.of(path)), List.of(excluded));
     RecoveryRequest request =
@@ -197,10 +196,9 @@ final class ApiStepsTest {
             changes.keySet(),
             _ -> false,
             (_, action) -> readItems(selection, action)));
-    return new RecoveryPlan(
+    return new RecoverDetails(
         WritePlan.ofData(
             steps.build(draft, changes, () -> OperatorAccess.NOT_AT_RISK),
-            
             List.of(),
             List.of(),
             0,
@@ -212,7 +210,7 @@ final class ApiStepsTest {
         _ -> true);
   }
 
-  private RunResult run(RecoveryPlan plan) throws IOException, InterruptedException {
+  private RunResult run(RecoverDetails plan) throws IOException, InterruptedException {
     return new PlanRunner(plan.writePlan(), vault.timer(), progress::add).run(PauseWriter.NONE);
   }
 
@@ -263,7 +261,7 @@ final class ApiStepsTest {
     }
   }
 
-  private static List<String> paths(RecoveryPlan plan, Action action) {
+  private static List<String> paths(RecoverDetails plan, Action action) {
     return plan.draft().decisions().entrySet().stream()
         .filter(each -> each.getValue().action() == action)
         .map(Map.Entry::getKey)

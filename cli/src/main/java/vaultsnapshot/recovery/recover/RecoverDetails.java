@@ -24,23 +24,23 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * What the recover command will do with one snapshot. The {@code writePlan} is what gets shown and
  * applied, and the {@code draft} has the decisions from which it was built.
  *
- * @param request the user's request, with its paths spelled as in the snapshot, and without the
- *     exclusions that match nothing in the snapshot
+ * @param normalizedRequest the user's request, with its paths spelled as in the snapshot, and
+ *     without the exclusions that match nothing in the snapshot
  * @param absentPaths the requested paths that the snapshot doesn't have
  * @param unchangedPaths the paths on the command line at which the cluster already matches the
  *     snapshot. It is empty if only one path was requested
  * @param comparedPaths tells which paths were compared: only those match if the plan lacks them
  */
-public record RecoveryPlan(
+public record RecoverDetails(
     WritePlan writePlan,
     PlanDraft draft,
-    RecoveryRequest request,
+    RecoveryRequest normalizedRequest,
     List<RequestedPath> absentPaths,
     List<RequestedPath> unchangedPaths,
     ComparedPaths comparedPaths) {
 
   public List<RequestedPath> selectedPaths() {
-    return request.selection().paths();
+    return normalizedRequest.selection().paths();
   }
 
   /**

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.recover.pause;
+package vaultsnapshot.recovery.recover.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.recover.pause;
+package vaultsnapshot.recovery.recover.records;
 
 import java.io.IOException;
 import java.util.List;

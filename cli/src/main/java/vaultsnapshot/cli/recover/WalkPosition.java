@@ -15,7 +15,7 @@ import vaultsnapshot.recovery.recover.RequestedSecret;
  * @param timeHints hints that date the change to be reverted, if a search has narrowed that down
  * @param hasNoOlderPlan whether {@code [o]lder} has searched all older snapshots in vain
  */
-record PlanInReview(
+record WalkPosition(
     PlanFromSnapshot plan,
     Optional<RequestedSecret> secret,
     List<Hint> timeHints,
@@ -35,8 +35,8 @@ record PlanInReview(
 
   record Ended(PlanWithResult planWithResult) implements Stage {}
 
-  static PlanInReview of(PlanFromSnapshot plan) {
-    return new PlanInReview(
+  static WalkPosition of(PlanFromSnapshot plan) {
+    return new WalkPosition(
         plan,
         Optional.empty(),
         List.of(),
@@ -53,28 +53,28 @@ record PlanInReview(
     };
   }
 
-  PlanInReview withStage(Stage newStage) {
-    return new PlanInReview(plan, secret, timeHints, repeatedEditHints, hasNoOlderPlan, newStage);
+  WalkPosition withStage(Stage newStage) {
+    return new WalkPosition(plan, secret, timeHints, repeatedEditHints, hasNoOlderPlan, newStage);
   }
 
   /** Replaces the plan with another from the same snapshot. */
-  PlanInReview withPlan(PlanFromSnapshot newPlan) {
-    return new PlanInReview(newPlan, secret, timeHints, repeatedEditHints, hasNoOlderPlan, stage);
+  WalkPosition withPlan(PlanFromSnapshot newPlan) {
+    return new WalkPosition(newPlan, secret, timeHints, repeatedEditHints, hasNoOlderPlan, stage);
   }
 
-  PlanInReview withSecret(Optional<RequestedSecret> newSecret) {
-    return new PlanInReview(plan, newSecret, timeHints, repeatedEditHints, hasNoOlderPlan, stage);
+  WalkPosition withSecret(Optional<RequestedSecret> newSecret) {
+    return new WalkPosition(plan, newSecret, timeHints, repeatedEditHints, hasNoOlderPlan, stage);
   }
 
-  PlanInReview withTimeHints(List<Hint> hints) {
-    return new PlanInReview(plan, secret, hints, repeatedEditHints, hasNoOlderPlan, stage);
+  WalkPosition withTimeHints(List<Hint> hints) {
+    return new WalkPosition(plan, secret, hints, repeatedEditHints, hasNoOlderPlan, stage);
   }
 
-  PlanInReview withRepeatedEditHints(RepeatedEditHints hints) {
-    return new PlanInReview(plan, secret, timeHints, hints, hasNoOlderPlan, stage);
+  WalkPosition withRepeatedEditHints(RepeatedEditHints hints) {
+    return new WalkPosition(plan, secret, timeHints, hints, hasNoOlderPlan, stage);
   }
 
-  PlanInReview withNoOlderPlan() {
-    return new PlanInReview(plan, secret, timeHints, repeatedEditHints, true, stage);
+  WalkPosition withNoOlderPlan() {
+    return new WalkPosition(plan, secret, timeHints, repeatedEditHints, true, stage);
   }
 }
