@@ -239,6 +239,48 @@ final class ReleasedPlansIT {
     }
   }
 
+  /**
+   * The plans in {@code 0.16} have a cluster of their own. For both commands, one needs a pause and
+   * one writes only a role. Two write a PKI role to another path than the snapshot's, and don't
+   * count that as an access change. One also lists the paths that resemble a mistyped one.
+   */
+  @Nested
+  final class SavedByVersion16 {
+    @AutoClose private static OperatedCluster cluster;
+    private static ClusterKeys clusterKeys;
+    private static BaoApi root;
+
+    @BeforeAll
+    static void startTheCluster() throws IOException {
+      clusterKeys = readKeys("0.16/keys", "s.");
+      cluster = new OperatedCluster(LocalCluster.builder().product(Product.OPENBAO).start());
+      forceRestore(cluster, "0.16/after.snap", clusterKeys);
+      root = cluster.admin().withToken(clusterKeys.rootToken());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+      "recover-pause, --confirm=127.0.0.1, 0, auth/userpass/users/deleted, token_policies, app",
+      "undo-pause, --confirm=127.0.0.1, 0, auth/userpass/users/deleted, token_policies, app",
+      "recover-roles, --confirm=127.0.0.1, 0, auth/approle/role/edited, token_policies, app",
+      "undo-roles, --confirm=127.0.0.1, 0, auth/approle/role/edited, token_policies, app",
+      "recover-moved-pki-role, --yes, 0, pki-old/roles/web, allow_subdomains, true",
+      "recover-pki-copy, --yes, 0, certs-copy/roles/web, allow_subdomains, true",
+      "recover-mistyped, --yes, 3, sys/policies/acl/app, policy, kv/*"
+    })
+    void planWritesAllItsChanges(
+        String name, String option, int exitCode, String path, String field, String value)
+        throws IOException {
+      cluster.restore(FIXTURES.resolve("0.16/after.snap").toString(), root);
+      JsonObject plan = read("0.16/" + name);
+
+      JsonPlan result = apply(cluster, clusterKeys, plan, option, exitCode);
+
+      assertThat(result.written()).hasSameElementsAs(new JsonPlan(plan).changes().keySet());
+      assertThat(root.get(path).data().get(field).toString()).contains(value);
+    }
+  }
+
   @Nested
   final class Applied {
     @Test
