@@ -29,7 +29,7 @@ import vaultsnapshot.support.servers.vault.Product;
 
 /**
  * Checks that after each successful apply, the stack is what the configuration says. The steps
- * change one stack, which version 0.6 of the module has deployed. tools/try-module runs this.
+ * change one stack. tools/try-module runs this.
  */
 public final class TryModuleChanges {
   private static final String ARCHIVE = "vault-snapshot-" + Version.NUMBER;
@@ -62,7 +62,6 @@ public final class TryModuleChanges {
   private final SoftAssertions softly;
   private final CloudFormationClient stacks;
   private final Map<String, String> parameters = new LinkedHashMap<>();
-  private String source = "previous";
 
   private TryModuleChanges(
       LocalAws aws, LocalCluster vault, TerraformProject project, SoftAssertions softly) {
@@ -82,8 +81,8 @@ public final class TryModuleChanges {
         AutoCloseableSoftAssertions softly = new AutoCloseableSoftAssertions()) {
       project.type("tar -xzf '%s'".formatted(Path.of(arguments[0]).toAbsolutePath()));
       TryModuleChanges steps = new TryModuleChanges(aws, vault, project, softly);
-      steps.deployWithPreviousModule();
-      steps.upgradeReplacesNothing();
+      steps.deploy();
+      steps.documentedStepsReplaceNothing();
       steps.emptiedParameterApplies();
       steps.failedUpdateIsRepeated();
       steps.failedUploadIsRepeated();
@@ -93,15 +92,7 @@ public final class TryModuleChanges {
     }
   }
 
-  private void deployWithPreviousModule() throws IOException, InterruptedException {
-    project.type(
-        """
-        mkdir previous
-        cp -R '%s/e2e/src/test/resources/terraform-module-0.6' previous/terraform
-        cp %2$s/function.zip previous
-        grep -v '^ *#' %2$s/template.yaml > previous/template.yaml
-        """
-            .formatted(Repository.ROOT, ARCHIVE));
+  private void deploy() throws IOException, InterruptedException {
     set("ClusterName", "production");
     set("VaultAddr", vault.vaultAddress());
     set("AlarmEmail", "you@example.com");
@@ -114,13 +105,12 @@ public final class TryModuleChanges {
     project.type("terraform init; terraform apply");
   }
 
-  private void upgradeReplacesNothing() throws IOException, InterruptedException {
-    source = ARCHIVE;
-    write();
+  private void documentedStepsReplaceNothing() throws IOException, InterruptedException {
+    set("MaxAgeHours", "4");
     String commands =
         Page.read("docs/reference/terraform.md").section("Unknown outputs").commands();
 
-    String output = project.type("terraform init\n" + commands);
+    String output = project.type(commands);
 
     softly
         .assertThat(output)
@@ -267,7 +257,7 @@ public final class TryModuleChanges {
         parameters.entrySet().stream()
             .map(entry -> "%s = \"%s\"".formatted(entry.getKey(), entry.getValue()))
             .collect(Collectors.joining("\n"));
-    project.write("main.tf", CONFIGURATION.formatted(source, lines));
+    project.write("main.tf", CONFIGURATION.formatted(ARCHIVE, lines));
   }
 
   private String deployed(String name) {

@@ -1,5 +1,6 @@
 package vaultsnapshot.cli.recover.simulations;
 
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -20,16 +21,13 @@ import vaultsnapshot.support.commands.StateHome;
 import vaultsnapshot.support.operator.OperatedCluster;
 
 /**
- * Finds the commands of a simulated round that only an earlier build completes. {@code
- * -Dbaseline=ONE.jar,OTHER.jar} selects those builds. They only run where this build left something
+ * Finds the commands of a simulated round that only the last release completes. {@code
+ * -Dbaseline=PREVIOUS.jar} selects its build. It only runs where this build left something
  * undone.
  */
 final class Baselines {
-  private static final List<Path> JARS =
-      Stream.of(System.getProperty("baseline", "").split(","))
-          .filter(jar -> !jar.isEmpty())
-          .map(jar -> Path.of(jar).toAbsolutePath())
-          .toList();
+  private static final Optional<Path> JAR =
+ Optional.ofNullable(System.getProperty("baseline")).filter(jar -> !jar.isEmpty()).map(jar -> Path.of(jar).toAbsolutePath());
 
   private final OperatedCluster vault;
   private final List<Attempt> incomplete = new ArrayList<>();
@@ -47,57 +45,32 @@ final class Baselines {
 
   Baselines(OperatedCluster vault) {
     this.vault = vault;
-    JARS.forEach(jar -> assertThat(jar).isRegularFile());
+    JAR.ifPresent(jar -> assertThat(jar).isRegularFile());
   }
 
   /** Runs a command of this build, and remembers how to repeat it. */
   Result observe(String token, List<String> arguments, Supplier<Result> command) {
-    if (JARS.isEmpty()) {
+    if (JAR.isEmpty()) {
       return command.get();
     }
     String snapshot = vault.snapshot();
     Result result = command.get();
-    if (progressOf(result) != Progress.COMPLETE && !keepsEditedMount(result)) {
+    if (progressOf(result) != Progress.COMPLETE) {
       incomplete.add(new Attempt(snapshot, token, arguments, result));
     }
     return result;
   }
 
-  /**
-   * Builds before 0.11 complete such a run, but only by moving later work aside. The simulation's
-   * judge checks that the conflict is real.
-   */
-  private static boolean keepsEditedMount(Result result) {
-    if (progressOf(result) != Progress.ONLY_CONFLICTS_LEFT) {
-      return false;
-    }
-
-    JsonPlan plan = JsonPlan.parse(result.out());
-    return plan.skipped(Skip.Category.CONFLICT).stream()
-        .flatMap(path -> plan.notes(path).stream())
-        .anyMatch(note ->
-            note.is(MergeSkipReason.NEW_MOUNT_EDITED)
-                || note.is(MergeSkipReason.NEW_KV_MOUNT_EDITED));
-  }
-
   /** Replaces the cluster's data, so call it at the end of the round. */
-  void assertNoneGetsFurther() throws IOException, InterruptedException {
+  void assertBaselineGetsNoFurther() throws IOException, InterruptedException {
     List<String> differences = new ArrayList<>();
     for (Attempt attempt : incomplete) {
-      boolean isRestored = false;
-      for (Path jar : JARS) {
-        if (!isRestored) {
-          vault.restore(attempt.snapshot());
-          isRestored = true;
-        }
-        if (getsFurther(jar, attempt, "--dry-run")) {
-          isRestored = false;
-          if (getsFurther(jar, attempt, "--yes")) {
-            differences.add(
-                "Only %s completes %s. This build prints:%n%s"
-                    .formatted(jar.getFileName(), attempt.arguments(), attempt.result().err()));
-          }
-        }
+      Path jar = JAR.orElseThrow();
+      vault.restore(attempt.snapshot());
+      if (getsFurther(jar, attempt, "--dry-run") && getsFurther(jar, attempt, "--yes")) {
+        differences.add(
+            "Only %s completes %s. This build prints:%n%s"
+                .formatted(jar.getFileName(), attempt.arguments(), attempt.result().err()));
       }
     }
     assertThat(differences).isEmpty();

@@ -47,8 +47,8 @@ final class RecoverSimulationIT {
   }
 
   @AfterEach
-  void compareWithEarlierBuilds() throws IOException, InterruptedException {
-    baselines.assertNoneGetsFurther();
+  void compareWithLastRelease() throws IOException, InterruptedException {
+    baselines.assertBaselineGetsNoFurther();
   }
 
   static LongStream seeds() {

@@ -81,8 +81,8 @@ final class UndoSimulationIT {
   }
 
   @AfterEach
-  void compareWithEarlierBuilds() throws IOException, InterruptedException {
-    baselines.assertNoneGetsFurther();
+  void compareWithLastRelease() throws IOException, InterruptedException {
+    baselines.assertBaselineGetsNoFurther();
   }
 
   static LongStream seeds() {
