@@ -279,6 +279,17 @@ final class ReleasedPlansIT {
       assertThat(result.written()).hasSameElementsAs(new JsonPlan(plan).changes().keySet());
       assertThat(root.get(path).data().get(field).toString()).contains(value);
     }
+
+    @Test
+    void otherSuggestionsForAMistypedPathOutdateNoPlan() throws IOException {
+      cluster.restore(FIXTURES.resolve("0.16/after.snap").toString(), root);
+      JsonObject plan = read("0.16/recover-mistyped");
+      JsonObject absent = Json.objects(plan, "skipped").getLast();
+      absent.getAsJsonArray("paths").remove(0);
+
+      assertThat(apply(cluster, clusterKeys, plan, "--yes", 3).written())
+          .containsExactly("sys/policies/acl/app");
+    }
   }
 
   @Nested
