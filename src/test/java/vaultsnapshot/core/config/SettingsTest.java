@@ -1,5 +1,6 @@
 package vaultsnapshot.core.config;
 
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -81,7 +82,8 @@ final class SettingsTest {
 
   @Test
   void messageWithManyProblemsIsShort() {
-    VaultAddressParser.read(environment(Map.of("VAULT_ADDR", "a,".repeat(300))));
+    String addresses = String.join(",", IntStream.range(0, 300).mapToObj("node%d"::formatted).toList());
+    VaultAddressParser.read(environment(Map.of("VAULT_ADDR", addresses)));
     assertThat(problems.messages()).hasSize(300);
     assertThatThrownBy(() -> problems.throwIfAny("settings"))
         .hasMessageContaining("and 290 more")

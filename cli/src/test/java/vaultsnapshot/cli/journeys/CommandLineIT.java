@@ -493,14 +493,14 @@ final class CommandLineIT {
   }
 
   @Test
-  void packedObjectGetsCommandsThatUnpackIt() {
+  void packedObjectGetsItsFormatAndRemedy() {
     String own = bucketWith(OF_PROD);
     String address = "s3://" + own + "/raft.snap.bz2";
     s3().putObject(
             request -> request.bucket(own).key("raft.snap.bz2"), RequestBody.fromString("BZh9"));
 
     assertThat(withoutClusterName(own).run("verify", address).err())
-        .containsSubsequence("aws s3 cp " + address + " packed.snap", "bzip2 -d < packed.snap");
+        .containsSubsequence(address, "It is a bzip2 file", "bzip2 -d");
   }
 
   @Test

@@ -20,7 +20,6 @@ import software.amazon.awssdk.services.cloudformation.model.Stack;
 import software.amazon.awssdk.services.lambda.LambdaClient;
 import vaultsnapshot.core.config.Version;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.manual.Page;
 import vaultsnapshot.support.servers.aws.LocalAws;
 import vaultsnapshot.support.servers.function.LambdaHost;

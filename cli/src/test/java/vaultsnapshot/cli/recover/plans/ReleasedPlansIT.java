@@ -1,5 +1,6 @@
 package vaultsnapshot.cli.recover.plans;
 
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.support.JsonText.json;
 
@@ -94,13 +95,10 @@ final class ReleasedPlansIT {
     }
     Path file = Files.writeString(vault.file("plan.json"), plan.toString());
     TestCommandLine cli = vault.withToken(keys.rootToken());
-    int exitCode =
-        cli.run(
-            keys.unsealKeys(),
-            plan.get("command").getAsString(),
-            "--plan=" + file,
-            "--json",
-            option);
+    List<String> arguments =
+        new ArrayList<>(List.of(plan.get("command").getAsString(), "--plan=" + file, "--json"));
+    arguments.addAll(List.of(option.split(" ")));
+    int exitCode = cli.run(keys.unsealKeys(), arguments.toArray(String[]::new));
     assertThat(exitCode).as(cli.err()).isEqualTo(expectedExitCode);
     return JsonPlan.parse(cli.out());
   }
@@ -260,7 +258,7 @@ final class ReleasedPlansIT {
 
     @ParameterizedTest
     @CsvSource({
-      "recover-pause, --confirm=127.0.0.1, 0, auth/userpass/users/deleted, token_policies, app",
+      "recover-pause, --confirm=127.0.0.1 --yes, 0, auth/userpass/users/deleted, token_policies, app",
       "undo-pause, --confirm=127.0.0.1, 0, auth/userpass/users/deleted, token_policies, app",
       "recover-roles, --confirm=127.0.0.1, 0, auth/approle/role/edited, token_policies, app",
       "undo-roles, --confirm=127.0.0.1, 0, auth/approle/role/edited, token_policies, app",

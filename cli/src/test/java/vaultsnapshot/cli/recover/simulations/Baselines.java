@@ -1,6 +1,5 @@
 package vaultsnapshot.cli.recover.simulations;
 
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -10,10 +9,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.JsonPlan;
@@ -22,12 +20,13 @@ import vaultsnapshot.support.operator.OperatedCluster;
 
 /**
  * Finds the commands of a simulated round that only the last release completes. {@code
- * -Dbaseline=PREVIOUS.jar} selects its build. It only runs where this build left something
- * undone.
+ * -Dbaseline=PREVIOUS.jar} selects its build. It only runs where this build left something undone.
  */
 final class Baselines {
   private static final Optional<Path> JAR =
- Optional.ofNullable(System.getProperty("baseline")).filter(jar -> !jar.isEmpty()).map(jar -> Path.of(jar).toAbsolutePath());
+      Optional.ofNullable(System.getProperty("baseline"))
+          .filter(jar -> !jar.isEmpty())
+          .map(jar -> Path.of(jar).toAbsolutePath());
 
   private final OperatedCluster vault;
   private final List<Attempt> incomplete = new ArrayList<>();
