@@ -12,8 +12,9 @@ import mockwebserver3.MockResponse;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.sns.SnsClient;
-import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.LoopbackServer;
 import vaultsnapshot.support.iam.Policies;
@@ -22,15 +23,6 @@ import vaultsnapshot.support.servers.aws.LocalAws;
 /** What status and check say if a healthy cluster's alarms wouldn't reach anybody. */
 final class AlarmDeliveryIT {
   private static final String EMAIL = "ops@example.com";
-
-  /** The policy of status before it read the mute rules, the history and the subscription. */
-  private static final String EARLIER_POLICY =
-      """
-      {"Statement": [{"Effect": "Allow", "Resource": "*", "Action": [
-        "cloudformation:ListStacks", "cloudformation:DescribeStacks", "cloudformation:DescribeStackResources",
-        "events:DescribeRule", "events:ListTargetsByRule", "cloudwatch:DescribeAlarms", "cloudwatch:GetMetricData",
-        "s3:ListBucket", "s3:GetObject", "kms:Decrypt", "lambda:InvokeFunction"]}]}
-      """;
 
   @AutoClose
   private static final StandInStack STACK = StatusIT.healthy(Map.of("AlarmEmail", EMAIL));
@@ -140,13 +132,16 @@ final class AlarmDeliveryIT {
 
   /** LocalStack has no mute rules. */
   @Test
-  void muteRuleIsUnhealthy() {
+  void muteRuleIsUnhealthyAndFailsTheCheck() {
+    confirm(cli, true);
     String rule = "arn:aws:cloudwatch:eu-central-1:123456789012:alarm-mute-rule:quiet";
     answerForTooOldAlarm(
         "ListAlarmMuteRules",
         CloudWatchAnswer.of(
             Map.of("AlarmMuteRuleSummaries", List.of(Map.of("AlarmMuteRuleArn", rule)))));
-    assertThat(run("status", 1)).contains(rule + " suppresses alerts from TooOldAlarm.");
+    String message = rule + " suppresses alerts from TooOldAlarm.";
+    assertThat(run("status", 1)).contains(message);
+    assertThat(run("check", 1)).containsOnlyOnce(message);
   }
 
   @Test
@@ -163,22 +158,27 @@ final class AlarmDeliveryIT {
   }
 
   @Test
-  void earlierPolicyGetsOnlyNotes() {
-    String[] missing = {
-      "cloudwatch:ListAlarmMuteRules",
-      "cloudwatch:DescribeAlarmHistory",
-      "sns:ListSubscriptionsByTopic"
-    };
-    try (GuardedCommands limited = StatusIT.commands(Policies.ofDocument(EARLIER_POLICY))) {
-      Result status = limited.run("status --cluster " + STACK.name);
-      assertThat(status.exitCode()).isZero();
-      assertThat(status.err()).contains(missing);
-      assertThat(limited.run("status --json --cluster " + STACK.name).out())
-          .contains("\"healthy\": true")
-          .contains(missing);
-      String check = limited.run("check --cluster " + STACK.name).assertExitCode(0).out();
-      assertThat(missing).allSatisfy(action -> assertThat(check).containsOnlyOnce(action));
-      assertThat(check).doesNotContain("No problems found");
+  void endpointWithoutMuteRulesIsHealthy() {
+    answerForTooOldAlarm(
+        "ListAlarmMuteRules", CloudWatchAnswer.error(400, "UnknownOperationException"));
+    assertThat(run("status", 0)).doesNotContain("ListAlarmMuteRules", "  unknown");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "cloudwatch:ListAlarmMuteRules",
+        "cloudwatch:DescribeAlarmHistory",
+        "sns:ListSubscriptionsByTopic"
+      })
+  void deniedLookupIsUnknown(String action) {
+    try (GuardedCommands limited = StatusIT.commands(Policies.allBut(action))) {
+      confirm(limited, true);
+      assertThat(limited.run("status --cluster " + STACK.name).assertExitCode(1).out())
+          .contains("  unknown", action);
+      assertThat(limited.run("check --cluster " + STACK.name).assertExitCode(0).out())
+          .containsOnlyOnce(action)
+          .doesNotContain("No problems found");
     }
   }
 

@@ -96,6 +96,11 @@ final class GuardedCommands implements AutoCloseable {
     replaceInResponses("DescribeStackResources", "AWS::S3::Bucket", "AWS::Lambda::Function");
   }
 
+  /** Presents all stacks as if their template had no alarms. */
+  void hideAlarms() {
+    replaceInResponses("DescribeStackResources", "AWS::CloudWatch::Alarm", "Custom::Other");
+  }
+
   /** Presents all stacks in a state that LocalStack doesn't reach. */
   void showStackState(String state) {
     replaceInResponses("DescribeStacks", "CREATE_COMPLETE", state);

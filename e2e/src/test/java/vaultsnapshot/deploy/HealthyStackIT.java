@@ -146,28 +146,51 @@ final class HealthyStackIT {
   }
 
   @Test
-  void alarmWithoutActionsIsOnlyANote() {
+  void alarmWithDisabledActionsFailsTheCheck() {
     toChange()
         .cloudWatch
         .disableAlarmActions(request -> request.alarmNames(STACK.physicalId("ClusterTooOldAlarm")));
 
-    assertThat(check(0)).contains("note: TooOldAlarm sends no alerts");
+    assertThat(check(1)).containsPattern("failed +alarms +TooOldAlarm sends no alerts");
   }
 
   @Test
-  void deletedAlarmIsOnlyANote() {
+  void deletedAlarmFailsTheCheck() {
     toChange()
         .cloudWatch
         .deleteAlarms(request -> request.alarmNames(STACK.physicalId("FailedEventsAlarm")));
 
-    assertThat(check(0)).contains("note: FailedEventsAlarm was deleted");
+    assertThat(check(1)).containsOnlyOnce("FailedEventsAlarm was deleted");
   }
 
   @Test
-  void alarmWithoutAnActionIsUnhealthy() {
+  void checkFailsIfAllAlarmsAreDeleted() {
+    toChange()
+        .cloudWatch
+        .deleteAlarms(request ->
+            request.alarmNames(
+                STACK.physicalId("ClusterTooOldAlarm"), STACK.physicalId("FailedEventsAlarm")));
+
+    assertThat(check(1)).contains("TooOldAlarm was deleted", "FailedEventsAlarm was deleted");
+  }
+
+  @Test
+  void checkFailsIfTheTemplateHasNoAlarms() {
+    try (GuardedCommands user = new GuardedCommands(Policies.allBut())) {
+      user.answerInvocations(FakeVault.json(200, StatusIT.PASSED));
+      user.hideAlarms();
+
+      assertThat(user.run("check --cluster " + STACK.name).assertExitCode(1).out())
+          .contains("The stack has no alarms");
+    }
+  }
+
+  @Test
+  void alarmWithoutAnActionIsUnhealthyAndFailsTheCheck() {
     toChange().putAlarm("ClusterTooOldAlarm", List.of());
 
     assertThat(cli.run("status").assertExitCode(1).out()).contains("TooOldAlarm has no action");
+    assertThat(check(1)).contains("TooOldAlarm has no action");
   }
 
   @Test

@@ -45,7 +45,7 @@ import vaultsnapshot.support.shell.AwsCli;
 /** What status and check say about stacks whose age, metrics and permissions the tests choose. */
 final class StatusIT {
   private static final Duration HOUR = Duration.ofHours(1);
-  private static final String PASSED =
+  static final String PASSED =
       "{\"passed\": true, \"checks\": [{\"check\": \"login\", \"result\": \"passed\"}]}";
 
   private final Instant now = Instant.now();
@@ -156,8 +156,7 @@ final class StatusIT {
       stack.addLog(audit, now.plus(HOUR), List.of(errorLine("second")));
       stack.addLog(audit, Instant.now(), List.of(errorLine("first")));
 
-      cli.run("status").assertExitCode(0);
-      assertThat(cli.guard.used()).doesNotContain("logs:FilterLogEvents");
+      assertThat(cli.run("status").assertExitCode(0).err()).isEmpty();
 
       cli.later = Duration.ofDays(2);
       assertThat(cli.run("status").assertExitCode(1).out())
@@ -169,6 +168,23 @@ final class StatusIT {
       stack.addLog(StandInStack.FUNCTION, Instant.now(), List.of(errorLine("sealed")));
       assertThat(Json.text(loggedError("lastBackup"), "message")).contains("sealed");
       assertThat(Json.text(loggedError("lastAudit"), "message")).contains("second");
+    }
+  }
+
+  @Test
+  void backupThatHasJustFailedIsANote() {
+    try (StandInStack stack = healthy(Map.of());
+        GuardedCommands denied = commands(Policies.allBut("logs:FilterLogEvents"))) {
+      stack.addLog(StandInStack.FUNCTION, Instant.now(), List.of(errorLine("Vault is sealed.")));
+
+      assertThat(cli.run("status").assertExitCode(0).err())
+          .contains("Note for " + stack.name, "Lambda may still retry", "Vault is sealed.");
+      assertThat(cli.run("check --cluster " + stack.name).assertExitCode(0).out())
+          .containsOnlyOnce("Vault is sealed.");
+      assertThat(denied.run("status").assertExitCode(0).err()).isEmpty();
+
+      stack.fire("FailedEventsAlarm");
+      assertThat(cli.run("status").assertExitCode(1).output()).containsOnlyOnce("Vault is sealed.");
     }
   }
 

@@ -19,6 +19,7 @@ import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.check.AlarmPublishCheck;
 import vaultsnapshot.stack.check.AlarmTopicCheck;
+import vaultsnapshot.stack.check.StackCheck.Result;
 import vaultsnapshot.stack.check.StackCheck.StackFinding;
 import vaultsnapshot.stack.status.HealthProblem.Severity;
 
@@ -41,21 +42,24 @@ record AlarmReader(
         .forEach((logicalId, name) ->
             namesByTitle.put(logicalId.replace("ClusterTooOldAlarm", "TooOldAlarm"), name));
     if (namesByTitle.isEmpty()) {
-      throw new ExplainedException("The stack has no alarms. Deploy it again.");
+      StackFinding noAlarms =
+          cantAlert("The stack has no alarms. Deploy it again, with those of template.yaml.");
+      return new StatusColumn(
+          "deleted", /* time= */ Optional.empty(), List.of(), List.of(noAlarms));
     }
     Map<String, MetricAlarm> alarms = readAlarms(namesByTitle.values());
     MetricAlarm failedEvents = alarms.get(namesByTitle.getOrDefault("FailedEventsAlarm", ""));
     boolean hasFailedRun = failedEvents != null && failedEvents.stateValue() == StateValue.ALARM;
     List<String> labels = new ArrayList<>();
     List<HealthProblem> problems = new ArrayList<>();
+    List<StackFinding> findings = new ArrayList<>();
     for (Map.Entry<String, String> resource : namesByTitle.entrySet()) {
       String title = resource.getKey();
       MetricAlarm alarm = alarms.get(resource.getValue());
       if (alarm == null) {
         labels.add(title + " deleted");
-        problems.add(
-            new HealthProblem(
-                Severity.WARNING,
+        findings.add(
+            cantAlert(
                 "%s was deleted, so it can't alert you. Create the alarm %s again, as in template.yaml."
                     .formatted(title, resource.getValue())));
         continue;
@@ -68,16 +72,14 @@ record AlarmReader(
       }
       if (alarm.alarmActions().isEmpty() && !title.equals(ALARM_WITHOUT_ACTION)) {
         labels.add(title + " muted");
-        problems.add(
-            new HealthProblem(
-                Severity.WARNING,
+        findings.add(
+            cantAlert(
                 "%s has no action, so it alerts no one. Add the stack's SNS topic to the alarm %s again."
                     .formatted(title, alarm.alarmName())));
       } else if (Boolean.FALSE.equals(alarm.actionsEnabled())) {
         labels.add(title + " muted");
-        problems.add(
-            new HealthProblem(
-                Severity.WARNING,
+        findings.add(
+            cantAlert(
                 "%s sends no alerts, because its actions are disabled. Run: aws cloudwatch enable-alarm-actions %s --alarm-names %s"
                     .formatted(
                         title,
@@ -85,8 +87,8 @@ record AlarmReader(
                         TerminalText.shellQuote(alarm.alarmName()))));
       }
     }
-    List<StackFinding> findings = checkDelivery(namesByTitle);
-    for (StackFinding finding : findings) {
+    for (StackFinding finding : checkDelivery(namesByTitle)) {
+      findings.add(finding);
       switch (finding.result()) {
         case FAILED -> labels.add("no mail");
         case WARNING -> labels.add(StatusColumn.UNKNOWN);
@@ -97,13 +99,24 @@ record AlarmReader(
     return new StatusColumn(label, /* time= */ Optional.empty(), problems, findings);
   }
 
+  private static StackFinding cantAlert(String text) {
+    return new StackFinding(Result.FAILED, "alarms", text);
+  }
+
   private List<StackFinding> checkDelivery(Map<String, String> namesByTitle) {
     List<StackFinding> findings =
         new ArrayList<>(new MuteRuleCheck(stack.aws()).check(namesByTitle));
     findings.addAll(new AlarmPublishCheck(stack).check());
     findings.addAll(
         new AlarmTopicCheck(stack).checkSubscription(/* checksUnsubscribeLink= */ false));
-    return findings;
+    // These checks return a note only if a permission is missing. It is then unknown whether alerts
+    // reach anybody, which a column reports as a finding's WARNING.
+    return findings.stream()
+        .map(finding ->
+            finding.result() == Result.NOTE
+                ? new StackFinding(Result.WARNING, finding.check(), finding.text())
+                : finding)
+        .toList();
   }
 
   private Map<String, MetricAlarm> readAlarms(Collection<String> names) throws ExplainedException {

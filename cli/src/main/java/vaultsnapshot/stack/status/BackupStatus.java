@@ -9,7 +9,7 @@ import vaultsnapshot.stack.StackVersion;
 /**
  * The current health of a cluster's backups, in the columns that {@code status} shows.
  *
- * @param stackNotes advice on the CloudFormation stack itself, which doesn't affect the health
+ * @param stackNotes advice that belongs to no column, and doesn't affect the health
  */
 public record BackupStatus(
     String cluster,
@@ -58,8 +58,8 @@ public record BackupStatus(
         stackNotes);
   }
 
-  /** Leaves out the alarm delivery findings, which {@code check} also reports itself. */
-  public BackupStatus withoutDeliveryFindings() {
+  /** Leaves out the findings on the alarms that {@code check} lists among its own. */
+  public BackupStatus withoutFindingsOfCheck() {
     return new BackupStatus(
         cluster,
         stack,
@@ -70,7 +70,7 @@ public record BackupStatus(
         lastAudit,
         replication,
         restoreTest,
-        alarms.withoutDeliveryFindings(),
+        alarms.withoutFindingsOfCheck(),
         stackNotes);
   }
 

@@ -16,10 +16,7 @@ import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.check.StackCheck.Result;
 import vaultsnapshot.stack.check.StackCheck.StackFinding;
 
-/**
- * Finds one function's newest error in the stack's log group. The log is searched at most once, and
- * only when a problem calls for it, so a healthy stack costs no request.
- */
+/** Finds one function's newest error in the stack's log group. The log is searched at most once. */
 final class FunctionLog {
   enum Kind {
     BACKUP,

@@ -85,7 +85,7 @@ public record StatusColumn(
     return problems;
   }
 
-  /** Returns advice, and the checks that were skipped for lack of a permission. */
+  /** Returns advice, and why the log couldn't be searched. */
   List<String> notes() {
     return findings.stream()
         .filter(finding -> finding.result() == Result.NOTE || finding.result() == Result.NOT_TRIED)
@@ -93,9 +93,16 @@ public record StatusColumn(
         .toList();
   }
 
-  StatusColumn withoutDeliveryFindings() {
+  public List<StackFinding> failedFindings() {
+    return findings.stream().filter(finding -> finding.result() == Result.FAILED).toList();
+  }
+
+  StatusColumn withoutFindingsOfCheck() {
     List<StackFinding> others =
-        findings.stream().filter(finding -> !StackCheck.isAlarmDeliveryFinding(finding)).toList();
+        findings.stream()
+            .filter(finding -> finding.result() != Result.FAILED)
+            .filter(finding -> !StackCheck.isAlarmDeliveryFinding(finding))
+            .toList();
     return new StatusColumn(label, time, directProblems, others, error);
   }
 }

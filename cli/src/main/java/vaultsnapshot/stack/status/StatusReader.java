@@ -2,6 +2,7 @@ package vaultsnapshot.stack.status;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -53,19 +54,39 @@ public record StatusReader(
       StatusColumn alarms =
           StatusColumn.readOrUnknown(
               new AlarmReader(stack, lastBackup, backupLog, auditLog, now)::read);
+      // Attach the error now, so that a search for the note below doesn't add it to the column too.
+      lastBackup = backupLog.attachErrorTo(lastBackup);
+      List<String> notes =
+          Stream.of(
+                  recentFailureNote(lastBackup, backupLog),
+                  stack.rollbackAdvice(),
+                  sharedMetricsNote())
+              .flatMap(Optional::stream)
+              .toList();
       return new BackupStatus(
           stack.clusterName(),
           stack.name(),
           stack.aws().region(),
           reader.readStackVersion(),
-          backupLog.attachErrorTo(lastBackup),
+          lastBackup,
           StatusColumn.readOrUnknown(new ScheduleReader(stack)::read),
           auditLog.attachErrorTo(lastAudit),
           StatusColumn.readOrUnknown(reader::readReplicationHealth),
           StatusColumn.readOrUnknown(this::readRestoreTestHealth),
           alarms,
-          Stream.concat(stack.rollbackAdvice().stream(), sharedMetricsNote().stream()).toList());
+          notes);
     }
+  }
+
+  /** Reports a failed backup that no problem shows yet, because Lambda may still retry it. */
+  private static Optional<String> recentFailureNote(StatusColumn lastBackup, FunctionLog log) {
+    if (!lastBackup.label().equals(StatusColumn.OK) || lastBackup.error().isPresent()) {
+      return Optional.empty();
+    }
+    return log.findError()
+        .map(error ->
+            "The backup function failed at %s, after the last backup. Lambda may still retry a scheduled backup. The error was: %s"
+                .formatted(error.time().truncatedTo(ChronoUnit.SECONDS), error.message()));
   }
 
   /** This is only a note, because a migration runs two such stacks for a while. */
