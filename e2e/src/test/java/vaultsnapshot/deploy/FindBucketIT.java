@@ -220,6 +220,21 @@ final class FindBucketIT {
     assertThat(cli.run("check").err()).contains("Checking the stack " + SECOND.name);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"check", "backup"})
+  void variableOverridesTheDefaultEnvironment(String command) throws IOException {
+    configure(FIRST.name, SECOND.name);
+    editSamConfig(FIRST.name + ".deploy", "default.deploy");
+    cli.variables.put("CLUSTER_NAME", SECOND.name);
+    cli.answerInvocations(FakeVault.json(200, "{}"));
+
+    assertThat(cli.run(command).err())
+        .contains("the stack " + SECOND.name)
+        .doesNotContain(FIRST.name);
+    assertThat(cli.run(command + " --config-env default").err())
+        .contains("the stack " + FIRST.name, "CLUSTER_NAME names a different cluster");
+  }
+
   @Test
   void checkNeverReplacesAConfiguredStackThatIsGone() throws IOException {
     cli.samConfig =

@@ -42,7 +42,8 @@ final class StackOptions {
 
   /**
    * Returns the stack of {@code --cluster} or {@code --stack-name}, or else the one that {@code sam
-   * deploy} would use. If samconfig.toml is missing or an unused example, it searches the Region.
+   * deploy} would use, unless CLUSTER_NAME names another cluster. If samconfig.toml is missing or
+   * an unused example, it searches the Region.
    */
   ChosenStack find(CommandContext context) throws IOException {
     Optional<String> cluster = context.stackSelection().clusterOption();
@@ -84,6 +85,10 @@ final class StackOptions {
     BackupStack stack = BackupStack.require(aws, name.get());
     Optional<String> clusterVariable = context.environment().text("CLUSTER_NAME");
     if (clusterVariable.isPresent() && !clusterVariable.get().equals(stack.clusterName())) {
+      if (sam.configEnvName.isEmpty()) {
+        // The command backup follows the variable, and check must test the same stack.
+        return findByClusterVariable(context);
+      }
       context.warn(
           "Warning: Using the cluster %s from your SAM configuration, although CLUSTER_NAME names a different cluster. If you meant the other cluster, run the command with --cluster %s"
               .formatted(stack.clusterName(), TerminalText.shellQuote(clusterVariable.get())));
