@@ -28,6 +28,9 @@ final class RestoreResultTexts {
   private static final String NEW_SPARE_KEY_STEP =
       "Create a new spare key after this cluster's first backup, so that you can decrypt its snapshots if its KMS key is lost. Your old spare key works only for the old cluster's snapshots:";
 
+  private static final String VAULT_ADDR_STEP =
+      "If this cluster's address differs from the old one's, set the backup stack's parameter VaultAddr and deploy, or the next backup fails.";
+
   private static final String END_PAUSE_STEP =
       "If clients get HTTP 429, the snapshot may have been taken while 'recover' or 'undo' was blocking them with rate limit quotas. To unblock them, run:";
 
@@ -98,6 +101,9 @@ final class RestoreResultTexts {
     boolean isTestCopy = plan.purpose() == RestorePurpose.TEST_COPY;
     if (!isTestCopy) {
       steps.addAll(clientSteps(plan, commands, listLimit));
+      if (plan.comparison().sourceRelation() != ClusterComparison.SourceRelation.SAME_CLUSTER) {
+        steps.add(VAULT_ADDR_STEP);
+      }
     }
     if (needsSpareKey) {
       steps.add(NEW_SPARE_KEY_STEP + CommandRenderer.standalone().onNewLine("spare-key"));

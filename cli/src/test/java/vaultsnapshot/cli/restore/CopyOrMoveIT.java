@@ -94,6 +94,22 @@ final class CopyOrMoveIT {
     }
   }
 
+  @Test
+  @Tag("openbao-only")
+  void onlyAMoveSaysToChangeVaultAddr() {
+    try (KeyedCluster old = new KeyedCluster(Unseal.SHAMIR, "");
+        KeyedCluster copy = new KeyedCluster(Unseal.SHAMIR, "");
+        KeyedCluster moved = new KeyedCluster(Unseal.SHAMIR, "")) {
+      Path snapshot = old.snapshot();
+
+      assertThat(moved.restore(snapshot, old.input(), "--move", "--no-backup"))
+          .containsSubsequence("Next steps:", "VaultAddr");
+      assertThat(copy.restore(snapshot, old.input(), "--copy", "--no-backup"))
+          .doesNotContain("VaultAddr");
+      assertThat(old.restore(snapshot, List.of(), "--no-backup")).doesNotContain("VaultAddr");
+    }
+  }
+
   private static String copyAndIssueBatchToken(KeyedCluster copy, KeyedCluster source) {
     copy.restore(source.snapshot(), source.input(), "--copy", "--no-backup");
     JsonObject request = Json.of("type", "batch", "policies", List.of("default"));
