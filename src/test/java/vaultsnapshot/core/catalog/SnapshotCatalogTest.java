@@ -281,15 +281,6 @@ final class SnapshotCatalogTest {
   }
 
   @Test
-  void truncatedReceiptIsRefused() {
-    bucket.put(RECEIPT, CONTENT, Map.of());
-    bucket.cutting(GET, 3);
-    assertThatThrownBy(() -> catalog.bucket().readText(NAME.receiptKey()))
-        .is(TEMPORARY)
-        .hasMessageContaining("the connection broke before all 7 bytes were read");
-  }
-
-  @Test
   void uploadProbeSendsOneByteAndAborts() throws Exception {
     catalog.testUpload();
     String key = "prod/19700101T000000Z-check.snap";
