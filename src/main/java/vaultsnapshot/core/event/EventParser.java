@@ -66,7 +66,7 @@ record EventParser(
   ParsedEvent parse(String text) {
     JsonObject json = parseObject("The event", text);
     ScheduledEvent event = new ScheduledEvent();
-    event.setDetail(Json.parseMap(collectDetail(json).toString()));
+    event.setDetail(Json.toMap(collectDetail(json)));
     boolean isFromPipeline = checkAndDetectPipeline(json);
     Optional.ofNullable(json.get("time")).flatMap(this::parseTime).ifPresent(event::setTime);
     return new ParsedEvent(event, isFromPipeline);

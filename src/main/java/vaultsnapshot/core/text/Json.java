@@ -59,8 +59,8 @@ public final class Json {
 
   private Json() {}
 
-  /** Only for JSON that this program wrote, because it is lenient, and its errors may quote it. */
-  public static Map<String, Object> parseMap(String json) {
+  /** Converts an object's members to Java's strings, numbers, booleans, lists and maps. */
+  public static Map<String, Object> toMap(JsonObject json) {
     return LENIENT_GSON.fromJson(json, new TypeToken<Map<String, Object>>() {});
   }
 
