@@ -28,6 +28,7 @@ import org.apache.hc.client5.http.config.RequestConfig;
 import org.apache.hc.client5.http.impl.classic.CloseableHttpClient;
 import org.apache.hc.client5.http.impl.classic.HttpClients;
 import org.apache.hc.client5.http.impl.io.DefaultHttpClientConnectionOperator;
+import org.apache.hc.client5.http.impl.io.ManagedHttpClientConnectionFactory;
 import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManager;
 import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
 import org.apache.hc.client5.http.io.HttpClientConnectionOperator;
@@ -37,6 +38,7 @@ import org.apache.hc.core5.http.ClassicHttpResponse;
 import org.apache.hc.core5.http.ContentType;
 import org.apache.hc.core5.http.HttpHeaders;
 import org.apache.hc.core5.http.HttpHost;
+import org.apache.hc.core5.http.config.Http1Config;
 import org.apache.hc.core5.http.io.entity.StringEntity;
 import org.apache.hc.core5.io.CloseMode;
 import org.apache.hc.core5.pool.PoolReusePolicy;
@@ -73,6 +75,12 @@ public final class HttpTransport implements Closeable {
    */
   public static final int MAX_BALANCER_TRIES = 20;
 
+  /**
+   * Vault's custom response headers, such as a Content-Security-Policy, can exceed the default of 8
+   * kB.
+   */
+  private static final int MAX_HEADER_BYTES = 128 << 10;
+
   private static final Duration MAX_JITTER = Duration.ofMillis(500);
 
   private final VaultSettings settings;
@@ -103,6 +111,10 @@ public final class HttpTransport implements Closeable {
     this.connectTimeout = toTimeout(settings.timeouts().connect());
     this.connections =
         new PoolBuilder()
+            .setConnectionFactory(
+                ManagedHttpClientConnectionFactory.builder()
+                    .http1Config(Http1Config.custom().setMaxLineLength(MAX_HEADER_BYTES).build())
+                    .build())
             .setDnsResolver(new RotatingResolver())
             .setTlsSocketStrategy(
                 TlsSockets.newStrategy(settings, addressesAskingForCertificate::add))

@@ -50,6 +50,21 @@ final class RedirectsTest {
     assertThat(atLeader.getHeaders().get("X-Vault-Token")).isEqualTo("hvs.a-token");
   }
 
+  @Test
+  void redirectAndSnapshotMayHaveAHeaderOf64Kilobytes() throws Exception {
+    String name = "Content-Security-Policy";
+    String value = "a".repeat(64 << 10);
+    FakeVault active = closeables.add(FakeVault.start());
+    active.answer(SNAPSHOT, archive().newBuilder().addHeader(name, value).build());
+    standby.answer(
+        SNAPSHOT,
+        redirect(307, active.address() + SNAPSHOT).newBuilder().addHeader(name, value).build());
+
+    try (SnapshotDownload download = download(TestVaultClient.settings(standby.address()))) {
+      assertThat(download.readAllBytes()).asString().isEqualTo("archive");
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void balancerChoosesAgainIfTheLeadersAddressIsUnusable(boolean isTrusted) throws Exception {
