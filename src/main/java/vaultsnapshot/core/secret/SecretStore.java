@@ -12,6 +12,7 @@ import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClientBuilder;
 import software.amazon.awssdk.services.secretsmanager.model.GetSecretValueResponse;
 import vaultsnapshot.core.aws.AwsHttpClients;
+import vaultsnapshot.core.aws.FunctionRetries;
 import vaultsnapshot.core.errors.AwsErrorResponse;
 import vaultsnapshot.core.errors.AwsSettingsError;
 import vaultsnapshot.core.errors.ExplainedException;
@@ -26,6 +27,7 @@ public record SecretStore(SecretsManagerClient client, String secretId) implemen
   public static SecretsManagerClient newClient(String secretId, Optional<URI> endpoint) {
     SecretsManagerClientBuilder builder =
         SecretsManagerClient.builder()
+            .overrideConfiguration(override -> override.retryStrategy(FunctionRetries.strategy()))
             .httpClientBuilder(
                 AwsHttpClients.builder()
                     .connectionTimeout(CONNECT_TIMEOUT)

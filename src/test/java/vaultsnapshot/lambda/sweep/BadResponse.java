@@ -5,6 +5,7 @@ import java.util.Set;
 import mockwebserver3.MockResponse;
 import mockwebserver3.RecordedRequest;
 import mockwebserver3.SocketEffect;
+import vaultsnapshot.core.aws.FunctionRetries;
 import vaultsnapshot.support.fakes.FakeBucket;
 import vaultsnapshot.support.fakes.FaultProxy;
 import vaultsnapshot.support.fakes.LoopbackServer;
@@ -25,8 +26,6 @@ enum BadResponse {
   FOREIGN_405,
   DENIED,
   REPEATED_500;
-
-  private static final int SDK_ATTEMPTS = 4;
 
   MockResponse answer(FaultProxy proxy, RecordedRequest request)
       throws IOException, InterruptedException {
@@ -63,7 +62,7 @@ enum BadResponse {
 
   /** Returns how many attempts of one request get this response. */
   int attempts() {
-    return this == REPEATED_500 ? SDK_ATTEMPTS : 1;
+    return this == REPEATED_500 ? FunctionRetries.MAX_ATTEMPTS : 1;
   }
 
   /** Returns whether a retry gets past this response. */

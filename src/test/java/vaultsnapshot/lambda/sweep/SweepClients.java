@@ -5,7 +5,6 @@ import java.time.Instant;
 import javax.net.ssl.TrustManager;
 import software.amazon.awssdk.core.SdkRequest;
 import software.amazon.awssdk.core.SdkResponse;
-import software.amazon.awssdk.core.client.config.ClientOverrideConfiguration;
 import software.amazon.awssdk.core.interceptor.Context;
 import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
@@ -19,6 +18,7 @@ import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
+import vaultsnapshot.core.aws.FunctionRetries;
 import vaultsnapshot.core.s3.S3Clients;
 import vaultsnapshot.support.fakes.FakeBucket;
 import vaultsnapshot.support.servers.aws.LocalAws;
@@ -29,19 +29,11 @@ final class SweepClients {
 
   /** Returns the functions' S3 client, except that it doesn't wait between attempts. */
   static S3Client s3(URI address, int keysPerPage) {
-    S3ClientBuilder builder = S3Clients.builder(FakeBucket.SETTINGS, http());
-    ClientOverrideConfiguration own = builder.overrideConfiguration();
-    StandardRetryStrategy retries = (StandardRetryStrategy) own.retryStrategy().orElseThrow();
+    S3ClientBuilder builder = S3Clients.builder(FakeBucket.SETTINGS, http(), immediateRetries());
     return builder
         .overrideConfiguration(
-            own.toBuilder()
+            builder.overrideConfiguration().toBuilder()
                 .addExecutionInterceptor(new Listings(keysPerPage))
-                .retryStrategy(
-                    retries.toBuilder()
-                        .backoffStrategy(BackoffStrategy.retryImmediately())
-                        // One client serves all runs, and would stop retrying after many faults.
-                        .circuitBreakerEnabled(false)
-                        .build())
                 .build())
         .endpointOverride(address)
         .region(Region.of(LocalAws.REGION))
@@ -51,10 +43,17 @@ final class SweepClients {
 
   static SecretsManagerClient secretsManager(URI address) {
     return SecretsManagerClient.builder()
+        .overrideConfiguration(override -> override.retryStrategy(immediateRetries()))
         .httpClientBuilder(http())
         .endpointOverride(address)
         .region(Region.of(LocalAws.REGION))
         .credentialsProvider(LocalAws.credentials())
+        .build();
+  }
+
+  private static StandardRetryStrategy immediateRetries() {
+    return FunctionRetries.strategy().toBuilder()
+        .backoffStrategy(BackoffStrategy.retryImmediately())
         .build();
   }
 
