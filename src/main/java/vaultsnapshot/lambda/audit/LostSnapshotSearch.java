@@ -25,6 +25,7 @@ import vaultsnapshot.core.catalog.SnapshotListing;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.event.EventReader;
+import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.lambda.audit.AuditRecord.AuditEntry;
 
@@ -137,8 +138,8 @@ record LostSnapshotSearch(
   }
 
   /**
-   * Returns the lost snapshots that the last audit's record doesn't list. Returns nothing if
-   * s3:ListBucketVersions is denied, as it is with an earlier template.
+   * Returns the lost snapshots that the last audit's record doesn't list. Returns nothing if an
+   * S3-compatible store has no version history.
    */
   List<String> findInS3Versions() throws IOException, InterruptedException {
     IoSupplier<List<String>> search;
@@ -151,9 +152,14 @@ record LostSnapshotSearch(
       return List.of();
     }
     Set<String> existingKeys = existingKeys();
-    return IoSupplier.emptyOnPermanentFailure(search).orElse(List.of()).stream()
-        .filter(key -> !existingKeys.contains(key))
-        .toList();
+    try {
+      return search.get().stream().filter(key -> !existingKeys.contains(key)).toList();
+    } catch (BucketException failure) {
+      if (failure.isUnsupported()) {
+        return List.of();
+      }
+      throw failure;
+    }
   }
 
   private List<String> searchVersionsStoredSince(AuditRecord lastRecord)

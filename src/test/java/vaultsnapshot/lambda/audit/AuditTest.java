@@ -302,7 +302,7 @@ final class AuditTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"403, AccessDenied, 1", "501, NotImplemented, 1", "500, InternalError, 2"})
+  @CsvSource({"403, AccessDenied, 2", "501, NotImplemented, 1", "500, InternalError, 2"})
   void recordedDeletionIsReportedIfVersionsCantBeListed(int status, String code, int problems)
       throws Exception {
     audit(NOW);
@@ -311,6 +311,23 @@ final class AuditTest {
     assertThat(audit(NOW.plus(Duration.ofDays(1))).problems())
         .hasSize(problems)
         .anyMatch(problem -> problem.message().contains(snapshot(MONTHLY)));
+  }
+
+  @Test
+  void deniedVersionHistoryAlertsOnce() throws Exception {
+    audit(NOW);
+    bucket.refusing(99, "GET .*versions.*", 403, "AccessDenied");
+
+    AuditReport first = audit(NOW.plusSeconds(60));
+    assertThat(first.problems())
+        .singleElement()
+        .satisfies(problem ->
+            assertThat(problem.message()).contains("couldn't check", "s3:ListBucketVersions"));
+    assertThat(first.newProblems()).isOne();
+
+    AuditReport second = audit(NOW.plusSeconds(120));
+    assertThat(second.problems()).hasSize(1);
+    assertThat(second.newProblems()).isZero();
   }
 
   @Test

@@ -590,6 +590,11 @@ public final class FakeBucket implements AutoCloseable {
     if (call.text().matches(LIST)) {
       return list(call);
     }
+    if (call.text().contains("versions")) {
+      return text(
+          200,
+          "<ListVersionsResult><Name>backups</Name><IsTruncated>false</IsTruncated></ListVersionsResult>");
+    }
     if (call.text().contains("uploads")) {
       return text(
           200,

@@ -226,6 +226,20 @@ final class OneBadObjectIT extends AgedBucketFixture {
   }
 
   @Test
+  void listWarnsIfVersionsAreDenied() {
+    bucket.refusing(9, "GET .*versions.*", 403, "AccessDenied");
+    Result result = withKeys(0, "list --json");
+    assertThat(result.err()).contains("early deletions", "s3:ListBucketVersions");
+    assertThat(result.out()).doesNotContain("deletedEarly");
+  }
+
+  @Test
+  void listSaysNothingIfTheStoreHasNoVersions() {
+    bucket.refusing(9, "GET .*versions.*", 501, "NotImplemented");
+    assertThat(withKeys(0, "list").err()).doesNotContain("Warning");
+  }
+
+  @Test
   void restoreSaysNothingIfVersionsAreDenied() {
     bucket.refusing(9, "GET .*versions.*", 403, "AccessDenied");
     assertThat(withKeys(0, "restore newest --dry-run").err()).doesNotContain("deleted", "Denied");
