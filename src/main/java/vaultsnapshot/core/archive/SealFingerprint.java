@@ -25,6 +25,11 @@ public record SealFingerprint(
     return arn.replaceFirst("^(arn:[^:]+:kms:)[^:]+(?=:\\d+:key/mrk-)", "$1");
   }
 
+  /** Returns whether the seal's KMS key can have replicas in other Regions. */
+  public boolean hasMultiRegionKey() {
+    return kmsKeyArn.filter(arn -> arn.contains(":key/mrk-")).isPresent();
+  }
+
   /** Collects the facts about the seal while {@link ArchiveVerifier} reads an archive. */
   public static final class Collector {
     private static final byte[] ROOT_KEY_PATH_ASCII =

@@ -66,8 +66,21 @@ public record ReplicationStatus(String replica, Instant expectedSince, State sta
 
   private static State readStateWithPendingAsStuck(SnapshotCatalog catalog, ListedSnapshot snapshot)
       throws IOException, InterruptedException {
-    Optional<BucketObject> object = catalog.head(snapshot.name());
-    return switch (object.flatMap(BucketObject::replicationStatus).orElse("")) {
+    return catalog
+        .head(snapshot.name())
+        .map(ReplicationStatus::stateWithPendingAsStuck)
+        .orElse(State.STOPPED);
+  }
+
+  /** Returns the state of one object, such as a spare key. */
+  public static State stateOf(BucketObject object, Instant now) {
+    State state = stateWithPendingAsStuck(object);
+    boolean isLate = !object.storedAt().orElse(now).plus(MAX_DELAY).isAfter(now);
+    return state == State.STUCK && !isLate ? State.WAITING : state;
+  }
+
+  private static State stateWithPendingAsStuck(BucketObject object) {
+    return switch (object.replicationStatus().orElse("")) {
       // S3's API reference has both spellings.
       case "COMPLETED", "COMPLETE" -> State.OK;
       case "PENDING" -> State.STUCK;

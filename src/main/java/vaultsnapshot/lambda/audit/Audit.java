@@ -108,7 +108,8 @@ public final class Audit {
     List<Loss> losses = checkRetention(listing, earlierAudits);
     snapshots = new TagCheck(catalog, listing, now(), problems, log).run(snapshots);
     List<AuditedSpareKey> knownSpareKeys = previous.map(AuditRecord::spareKeys).orElse(List.of());
-    SpareKeyCheck spareKeyCheck = new SpareKeyCheck(catalog.bucket(), knownSpareKeys, problems);
+    SpareKeyCheck spareKeyCheck =
+        new SpareKeyCheck(catalog.bucket(), replicaArn.isPresent(), knownSpareKeys, problems);
     spareKeyCheck.checkStoredSpareKeys(now());
     ReadBackCheck.Result readBack = readBack(snapshots, previous);
 

@@ -60,7 +60,9 @@ enum ProblemCode {
   SPARE_KEY_UNREADABLE,
   /** A spare key has a retention tag, so S3 will delete it. */
   SPARE_KEY_TAGGED,
-  /** S3 failed to replicate a spare key. */
+  /**
+   * S3 failed to replicate a spare key, or has replicated none that matches the newest snapshot.
+   */
   SPARE_KEY_NOT_REPLICATED,
   /** No spare key matches the cluster's current root key and KMS key. */
   ROOT_KEY_CHANGED,

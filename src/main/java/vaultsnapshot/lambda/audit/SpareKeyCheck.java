@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,18 +12,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import vaultsnapshot.core.archive.SealFingerprint;
 import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.core.catalog.ReplicationStatus;
+import vaultsnapshot.core.catalog.ReplicationStatus.State;
 import vaultsnapshot.core.catalog.RetentionTier;
 import vaultsnapshot.core.catalog.SpareKey;
 import vaultsnapshot.core.catalog.SpareKeyStore;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.s3.Bucket;
-import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.lambda.audit.AuditRecord.AuditedSpareKey;
 
 /**
- * Checks that the spare keys in S3 are unmodified, and that one of them matches the newest
- * snapshot. It compares hashes, and decrypts nothing.
+ * Checks that the spare keys in S3 are unmodified, and that one of them matches the newest snapshot
+ * and has reached the replica bucket, if there is one. It compares hashes, and decrypts nothing.
  *
  * <p>The audit can't authenticate a spare key, so it remembers each one's hash to detect changes.
  * Neither Lambda function can forge a spare key or make one expire, because IAM denies them writes
@@ -40,12 +40,18 @@ final class SpareKeyCheck {
   private static final String RUN_SPARE_KEY = "Run 'vault-snapshot spare-key'";
 
   private final SpareKeyStore store;
+  private final boolean hasReplica;
   private final ProblemList problems;
   private final Map<String, AuditedSpareKey> entries = new TreeMap<>();
-  private final List<SpareKey> intactSpareKeys = new ArrayList<>();
+  private final Map<String, SpareKey> intactSpareKeys = new TreeMap<>();
 
-  SpareKeyCheck(Bucket bucket, List<AuditedSpareKey> previous, ProblemList problems) {
+  /** The S3 keys of the spare keys that S3 hasn't replicated although it reports no failure. */
+  private final Set<String> unreplicatedS3Keys = new TreeSet<>();
+
+  SpareKeyCheck(
+      Bucket bucket, boolean hasReplica, List<AuditedSpareKey> previous, ProblemList problems) {
     this.store = new SpareKeyStore(bucket);
+    this.hasReplica = hasReplica;
     this.problems = problems;
     previous.forEach(spareKey -> entries.put(spareKey.key(), spareKey));
   }
@@ -86,7 +92,7 @@ final class SpareKeyCheck {
       return;
     }
     try {
-      intactSpareKeys.add(SpareKey.fromJson(s3Key, text.get()));
+      intactSpareKeys.put(s3Key, SpareKey.fromJson(s3Key, text.get()));
     } catch (ExplainedException unreadable) {
       entries.remove(s3Key);
       problems.add(ProblemCode.SPARE_KEY_UNREADABLE, s3Key, unreadable.getMessage());
@@ -100,7 +106,14 @@ final class SpareKeyCheck {
           "S3 will delete this spare key, because it has the tag '%s'. %s To keep the file, remove the tag: aws s3api delete-object-tagging --bucket %s --key %s"
               .formatted(RetentionTier.TAG_KEY, PURPOSE_MESSAGE, bucketName, quotedS3Key(s3Key)));
     }
-    if (bucket.head(s3Key).flatMap(BucketObject::replicationStatus).equals(Optional.of("FAILED"))) {
+    State replication =
+        bucket
+            .head(s3Key)
+            .map(object -> ReplicationStatus.stateOf(object, now))
+            .orElse(State.STOPPED);
+    if (replication == State.STOPPED || replication == State.STUCK) {
+      unreplicatedS3Keys.add(s3Key);
+    } else if (replication == State.FAILED) {
       problems.add(
           ProblemCode.SPARE_KEY_NOT_REPLICATED,
           s3Key,
@@ -140,25 +153,36 @@ final class SpareKeyCheck {
     if (intactSpareKeys.isEmpty() || newestSeal.kmsKeyArn().isEmpty()) {
       return;
     }
-    List<SpareKey> spareKeysForRootKey =
-        intactSpareKeys.stream()
-            .filter(spareKey -> spareKey.isForKmsKey(newestSeal.kmsKeyArn().get()))
-            .filter(spareKey -> spareKey.rootKeyEntrySha256().equals(newestSeal.rootKeySha256()))
-            .toList();
-    if (spareKeysForRootKey.isEmpty()) {
+    Map<String, SpareKey> matching = new TreeMap<>(intactSpareKeys);
+    matching.values().removeIf(spareKey -> !spareKey.isForKmsKey(newestSeal.kmsKeyArn().get()));
+    matching
+        .values()
+        .removeIf(spareKey -> !spareKey.rootKeyEntrySha256().equals(newestSeal.rootKeySha256()));
+    boolean hasRootKey = !matching.isEmpty();
+    matching
+        .values()
+        .removeIf(
+            spareKey -> !spareKey.recoveryKeyEntrySha256().equals(newestSeal.recoveryKeySha256()));
+    if (!hasRootKey) {
       problems.add(
           ProblemCode.ROOT_KEY_CHANGED,
           store.prefix(),
           "You need a new spare key, because the cluster's root key or KMS key has changed. %s %s now to protect new snapshots. Keep the old spare keys for older snapshots."
               .formatted(PURPOSE_MESSAGE, RUN_SPARE_KEY));
-    } else if (spareKeysForRootKey.stream()
-        .noneMatch(
-            spareKey -> spareKey.recoveryKeyEntrySha256().equals(newestSeal.recoveryKeySha256()))) {
+    } else if (matching.isEmpty()) {
       problems.add(
           ProblemCode.RECOVERY_KEYS_CHANGED,
           store.prefix(),
           "Create a new spare key, because the cluster's recovery keys may have changed, and the existing spare key works only with the old ones. %s %s now, and enter the current recovery keys."
               .formatted(PURPOSE_MESSAGE, RUN_SPARE_KEY));
+    } else if (hasReplica
+        && !newestSeal.hasMultiRegionKey()
+        && unreplicatedS3Keys.containsAll(matching.keySet())) {
+      problems.add(
+          ProblemCode.SPARE_KEY_NOT_REPLICATED,
+          store.prefix(),
+          "The replica bucket has no spare key for the newest snapshot, so you can't decrypt its snapshots if this Region's KMS key is lost. S3 doesn't replicate objects that are older than the replica. %s now, so that S3 replicates the new one."
+              .formatted(RUN_SPARE_KEY));
     }
   }
 }

@@ -13,7 +13,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.core.archive.SealFingerprint;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SpareKey;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.support.fakes.FakeBucket;
 import vaultsnapshot.support.snapshots.RecordedSnapshots;
@@ -21,10 +23,13 @@ import vaultsnapshot.support.snapshots.RecordedSnapshots;
 final class SpareKeyCheckTest {
   private static final String KEY = "prod/spare-keys/first.json";
   private static final Instant START = Instant.parse("2026-11-04T06:00:00Z");
+  private static final String STATUS = "x-amz-replication-status";
+  private static final Optional<String> REPLICA = Optional.of("arn:aws:s3:::replica");
   private static final byte[] SPARE = RecordedSnapshots.read("awskms-spare-key.json");
 
   @AutoClose private final FakeBucket bucket = new FakeBucket();
   private int day;
+  private Optional<String> replica = Optional.empty();
 
   @BeforeEach
   void fill() throws Exception {
@@ -60,7 +65,7 @@ final class SpareKeyCheckTest {
   @Test
   void taggedUncopiedAndUnreadableOnesAreReported() throws Exception {
     bucket.tag(KEY, Map.of("retention", "hourly"));
-    bucket.header(KEY, "x-amz-replication-status", "FAILED");
+    bucket.header(KEY, STATUS, "FAILED");
     bucket.put("prod/spare-keys/second.json", new byte[] {'{'}, Map.of());
     assertThat(String.join("\n", audit()))
         .contains("delete-object-tagging", "failed to copy", "second.json isn't a spare key");
@@ -87,12 +92,79 @@ final class SpareKeyCheckTest {
     assertThat(audit()).singleElement().asString().contains("root key or KMS key has changed");
   }
 
+  @Test
+  void spareKeyFromBeforeTheReplicaIsReportedUntilAMatchingOneIsReplicated() throws Exception {
+    replica = REPLICA;
+    assertThat(audit()).singleElement().asString().contains("replica", "vault-snapshot spare-key");
+
+    String forOtherRootKey = new String(SPARE, StandardCharsets.UTF_8).replace("2746a7", "000000");
+    putReplicated("prod/spare-keys/other.json", forOtherRootKey.getBytes(StandardCharsets.UTF_8));
+    assertThat(audit()).hasSize(1);
+
+    putReplicated("prod/spare-keys/second.json", SPARE);
+    assertThat(audit()).isEmpty();
+  }
+
+  @Test
+  void replicationMayTakeSixHours() throws Exception {
+    replica = REPLICA;
+    bucket.header(KEY, STATUS, "PENDING");
+    Instant storedAt = bucket.catalog().bucket().head(KEY).orElseThrow().storedAt().orElseThrow();
+    Instant limit = storedAt.plus(Duration.ofHours(6));
+    assertThat(auditAt(limit.minusSeconds(1))).isEmpty();
+    assertThat(auditAt(limit)).hasSize(1);
+  }
+
+  @Test
+  void failedReplicationIsOneProblem() throws Exception {
+    replica = REPLICA;
+    bucket.header(KEY, STATUS, "FAILED");
+    assertThat(audit()).singleElement().asString().contains("failed to copy");
+  }
+
+  @Test
+  void replicaWithoutAnySpareKeyIsNoProblem() throws Exception {
+    replica = REPLICA;
+    bucket.keys().stream().filter(key -> key.endsWith(".json")).forEach(bucket::remove);
+    assertThat(audit()).isEmpty();
+  }
+
+  @Test
+  void multiRegionKeyNeedsNoReplicatedSpareKey() throws Exception {
+    String text = new String(SPARE, StandardCharsets.UTF_8).replace(":key/", ":key/mrk-");
+    bucket.put(KEY, text.getBytes(StandardCharsets.UTF_8), Map.of());
+    SpareKey spareKey = SpareKey.fromJson(KEY, text);
+    ProblemList problems = new ProblemList(silentLog(START));
+    SpareKeyCheck check =
+        new SpareKeyCheck(bucket.catalog().bucket(), /* hasReplica= */ true, List.of(), problems);
+
+    check.checkStoredSpareKeys(START);
+    check.checkMatchesNewestSnapshot(
+        new SealFingerprint(
+            spareKey.rootKeyEntrySha256(),
+            spareKey.recoveryKeyEntrySha256(),
+            Optional.of(spareKey.kmsKeyArn())));
+
+    assertThat(problems.all()).isEmpty();
+  }
+
+  private static Log silentLog(Instant now) {
+    return Log.to(new PrintStream(OutputStream.nullOutputStream()), () -> now);
+  }
+
+  private void putReplicated(String key, byte[] content) {
+    bucket.put(key, content, Map.of());
+    bucket.header(key, STATUS, "COMPLETED");
+  }
+
   /** Runs the next day's audit, and returns its problems with spare keys. */
   private List<String> audit() throws Exception {
-    Instant now = START.plus(Duration.ofDays(day++));
-    Log log = Log.to(new PrintStream(OutputStream.nullOutputStream()), () -> now);
+    return auditAt(START.plus(Duration.ofDays(day++)));
+  }
+
+  private List<String> auditAt(Instant now) throws Exception {
     SnapshotCatalog catalog = bucket.catalog().withDeadline(Instant.parse("2100-01-01T00:00:00Z"));
-    return new Audit(catalog, Optional.empty(), log, () -> now)
+    return new Audit(catalog, replica, silentLog(now), () -> now)
         .run().problems().stream()
             .filter(problem -> problem.subject().contains("spare-keys/"))
             .map(AuditReport.AuditProblem::message)
