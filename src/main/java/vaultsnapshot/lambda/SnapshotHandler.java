@@ -12,6 +12,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -21,11 +22,14 @@ import vaultsnapshot.core.backup.Backup;
 import vaultsnapshot.core.backup.BackupException;
 import vaultsnapshot.core.backup.BackupServices;
 import vaultsnapshot.core.backup.ProgressListener;
+import vaultsnapshot.core.catalog.LastCopies;
 import vaultsnapshot.core.catalog.ObjectMetadata.TakenBy;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.catalog.SizeDrop;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotComparison;
 import vaultsnapshot.core.config.Environment;
+import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.config.SamLocal;
 import vaultsnapshot.core.config.Settings;
 import vaultsnapshot.core.errors.InputProblems;
@@ -126,8 +130,15 @@ public final class SnapshotHandler implements RequestStreamHandler {
     // Publish the metrics even if an earlier attempt at this event had already stored the snapshot.
     // That attempt may have failed before it published them.
     SnapshotCatalog catalog = services.catalog().withDeadline(deadlines.cleanUpDeadline());
-    Optional<Long> dropPercent = SizeDrop.readMaxDropPercent(receipt, catalog, invocation.log());
-    invocation.metrics().writeBackupStored(receipt.clusterChange().isPresent(), dropPercent);
+    List<SnapshotComparison> comparisons =
+        SizeDrop.compareWithBaselines(receipt, catalog, invocation.log());
+    invocation
+        .metrics()
+        .writeBackupStored(receipt.clusterChange().isPresent(), SizeDrop.maxPercent(comparisons));
+    Optional<RetentionDays> days = catalog.bucket().settings().retentionDays();
+    if (days.isPresent() && !services.settings().isSamLocal()) {
+      new LastCopies(catalog, days.get()).keepBaselines(comparisons, invocation.log());
+    }
     invocation.logEnd(
         field("status", receipt.status().label()),
         field("key", receipt.object().key()),

@@ -59,6 +59,10 @@ public final class SimulatedFunctions implements AutoCloseable {
     return servers.bucket();
   }
 
+  void setVariable(String name, String value) {
+    servers.with(name, value);
+  }
+
   /** Takes a scheduled backup. */
   public void backUp(Instant now) throws IOException, BackupException, InterruptedException {
     String id = UUID.randomUUID().toString();

@@ -37,9 +37,15 @@ public final class ArchiveReader implements ArchiveCursor {
   private byte @Nullable [] sums;
   private byte @Nullable [] sealedSums;
 
-  /** What a scan found. The size reveals a mass deletion, and the check an unknown kind of seal. */
+  /**
+   * What a scan found. The size reveals a mass deletion, the hash a restore, and the check an
+   * unknown kind of seal.
+   */
   record EntrySummary(
-      long entryCount, LongLivedSize longLivedSize, SealLayoutCheck sealLayoutCheck) {}
+      long entryCount,
+      LongLivedSize longLivedSize,
+      Optional<String> leaderSha256,
+      SealLayoutCheck sealLayoutCheck) {}
 
   /** Opens an archive without verifying checksums. Never closes the stream. */
   public ArchiveReader(InputStream archive) throws IOException {
@@ -106,6 +112,7 @@ public final class ArchiveReader implements ArchiveCursor {
   EntrySummary scanEntries(int maxHeadBytes, EntryHead.Receiver onEntry) throws IOException {
     EntryHead entry = new EntryHead(maxHeadBytes);
     SealLayoutCheck sealLayoutCheck = new SealLayoutCheck();
+    LeaderHash leaderHash = new LeaderHash();
     long longLivedEntries = 0;
     long longLivedBytes = 0;
     while (state.remaining() > 0) {
@@ -117,11 +124,15 @@ public final class ArchiveReader implements ArchiveCursor {
         longLivedBytes += length;
       }
       sealLayoutCheck.add(entry);
+      leaderHash.add(entry);
       onEntry.accept(entry, offset, length);
       state.skip(length - headBytes);
     }
     return new EntrySummary(
-        entryCount, new LongLivedSize(longLivedEntries, longLivedBytes), sealLayoutCheck);
+        entryCount,
+        new LongLivedSize(longLivedEntries, longLivedBytes),
+        leaderHash.finish(),
+        sealLayoutCheck);
   }
 
   @Override

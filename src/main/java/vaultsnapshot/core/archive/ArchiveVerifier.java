@@ -82,6 +82,7 @@ public final class ArchiveVerifier {
             reader.meta(),
             summary.entryCount(),
             summary.longLivedSize(),
+            summary.leaderSha256(),
             unknownContent);
       }
     }

@@ -42,6 +42,10 @@ public final class EntryHead {
     return Arrays.copyOfRange(bytes, keyStart, keyEnd);
   }
 
+  byte[] firstBytes(int maxCount) {
+    return Arrays.copyOf(bytes, Math.min(maxCount, limit));
+  }
+
   boolean hasKey(byte[] key) {
     return Arrays.equals(bytes, keyStart, keyEnd, key, 0, key.length);
   }

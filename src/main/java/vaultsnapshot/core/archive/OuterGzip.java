@@ -78,6 +78,7 @@ public final class OuterGzip extends BulkReadInputStream {
         inner.meta(),
         inner.entryCount(),
         inner.longLivedSize(),
+        inner.leaderSha256(),
         inner.unknownContent());
   }
 

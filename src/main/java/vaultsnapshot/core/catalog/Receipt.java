@@ -105,6 +105,8 @@ public record Receipt(
    * @param entries the number of storage entries
    * @param lasting the size of the long-lived data, without tokens and leases, which stored
    *     receipts call "lasting"; absent in receipts that earlier versions wrote
+   * @param leaderSha256 a hash of the active node's entries, which changes with each restore and
+   *     each election; absent in receipts that earlier versions wrote
    * @param unknownContent parts of the archive that this program doesn't know, for example after a
    *     Vault upgrade
    */
@@ -114,6 +116,7 @@ public record Receipt(
       Optional<Boolean> fresh,
       long entries,
       Optional<LongLivedSize> lasting,
+      Optional<String> leaderSha256,
       List<String> unknownContent) {}
 
   /** Takes the cluster's facts from the S3 metadata, so that a lost receipt can be rebuilt. */
@@ -157,6 +160,7 @@ public record Receipt(
                 .map(appliedIndex -> snapshot.meta().index() >= appliedIndex),
             snapshot.entryCount(),
             Optional.of(snapshot.longLivedSize()),
+            snapshot.leaderSha256(),
             snapshot.unknownContent()),
         ObjectMetadata.text(stored, ObjectMetadata.PREVIOUS_KEY),
         ObjectMetadata.text(stored, ObjectMetadata.CLUSTER_CHANGE));
@@ -180,16 +184,19 @@ public record Receipt(
           dropPercent(before.entries(), after.entries()));
     }
     return Math.max(
-        sizeDropPercent(previous.object.sizeBytes),
+        dropPercent(previous.object.sizeBytes, object.sizeBytes),
         dropPercent(previous.content.entries, content.entries));
   }
 
-  long sizeDropPercent(long previousBytes) {
-    return dropPercent(previousBytes, object.sizeBytes);
+  /** A receipt without the leader's hash counts as unchanged. */
+  boolean hasOtherLeaderThan(Receipt other) {
+    return content.leaderSha256.isPresent()
+        && other.content.leaderSha256.isPresent()
+        && !content.leaderSha256.equals(other.content.leaderSha256);
   }
 
   /** Rounds up, so that a drop slightly above the alarm's threshold still triggers the alarm. */
-  private static long dropPercent(long before, long after) {
+  static long dropPercent(long before, long after) {
     return after >= before ? 0 : Math.ceilDiv((before - after) * 100, before);
   }
 

@@ -22,8 +22,8 @@ import vaultsnapshot.core.s3.BucketException;
 public final class RetentionTagger {
 
   /**
-   * The limit on the snapshots that one backup examines. It applies separately to recently expired
-   * and to long-overdue snapshots. Tagging one snapshot costs up to six S3 requests.
+   * The limit on the snapshots that one backup examines. It applies separately to each list, such
+   * as the recently expired snapshots. Tagging one snapshot costs up to nine S3 requests.
    */
   private static final int MAX_EXAMINED = 1_000;
 
@@ -64,9 +64,16 @@ public final class RetentionTagger {
 
     // Tagging can stop once it finds existing tags: earlier backups have tagged all snapshots that
     // expired before those, unless S3 refused.
-    long maxUnchanged = MAX_UNCHANGED_PER_HOUR * hoursSincePreviousBackup(listing);
-    tagExpiredAmong(recent, expiry, now, maxUnchanged);
-    tagExpiredAmong(newestThenShuffled(overdue, now), expiry, now, maxUnchanged);
+    tagExpiredAmong(recent, /* isInExpiryOrder= */ true, expiry, listing);
+    for (int extendedDays : List.of(days.daily(), days.weekly())) {
+      tagExpiredAmong(
+          withRecentTagEnd(overdue, extendedDays, now),
+          /* isInExpiryOrder= */ true,
+          expiry,
+          listing);
+    }
+    tagExpiredAmong(
+        newestThenShuffled(overdue, now), /* isInExpiryOrder= */ false, expiry, listing);
     tagAuditRecords(listing.auditRecordKeys());
     if (!failures.isEmpty()) {
       throw failures.getFirst();
@@ -83,6 +90,21 @@ public final class RetentionTagger {
         .findFirst()
         .map(previousTime -> Math.max(1, Duration.between(previousTime, now).toHours()))
         .orElse(1L);
+  }
+
+  /**
+   * Selects the snapshots whose tag has recently ended, if {@link LastCopies} kept them for this
+   * many days. Frequent elections keep so many that shuffling would find these too late.
+   */
+  private static List<RetentionPeriod> withRecentTagEnd(
+      List<RetentionPeriod> overduePeriods, int days, Instant now) {
+    Instant start = now.minus(SnapshotExpiry.MAX_DELETION_LAG);
+    return overduePeriods.stream()
+        .filter(period -> {
+          Instant end = LastCopies.tagEnd(period.snapshot(), days);
+          return end.isAfter(start) && !end.isAfter(now);
+        })
+        .toList();
   }
 
   /**
@@ -110,8 +132,13 @@ public final class RetentionTagger {
 
   /** Stops after too many unchanged snapshots or failures since the last new tag. */
   private void tagExpiredAmong(
-      List<RetentionPeriod> periods, SnapshotExpiry expiry, Instant now, long maxUnchanged)
+      List<RetentionPeriod> periods,
+      boolean isInExpiryOrder,
+      SnapshotExpiry expiry,
+      SnapshotListing listing)
       throws IOException, InterruptedException {
+    Instant now = listing.lastStoredAt();
+    long maxUnchanged = MAX_UNCHANGED_PER_HOUR * hoursSincePreviousBackup(listing);
     int unchangedInARow = 0;
     int failuresInARow = 0;
     for (RetentionPeriod period : periods.subList(0, Math.min(MAX_EXAMINED, periods.size()))) {
@@ -120,9 +147,13 @@ public final class RetentionTagger {
         Optional<String> tag = catalog.readRetentionTag(period.snapshotName());
         boolean isTagged = period.isExpiryTag(tag);
         // A tag, a change of the cluster or an unreadable neighbor can extend the period.
-        if (!isTagged && !expiry.readEffectiveEndOrLatest(period, tag).isAfter(now)) {
-          catalog.putRetentionTag(period.snapshotName(), period.expiryTag());
-          taggedCount++;
+        if (!isTagged && expiry.extendByTag(period, tag).end().isAfter(now)) {
+          // A kept snapshot doesn't show how far earlier backups have come.
+          if (isInExpiryOrder) {
+            unchangedInARow--;
+          }
+        } else if (!isTagged && !expiry.readEffectiveEndOrLatest(period, tag).isAfter(now)) {
+          expireUnlessLastCopy(period, expiry.days(), listing);
           unchangedInARow = 0;
           failuresInARow = 0;
         }
@@ -133,6 +164,20 @@ public final class RetentionTagger {
       if (unchangedInARow == maxUnchanged || failuresInARow == MAX_FAILURES_IN_A_ROW) {
         return;
       }
+    }
+  }
+
+  private void expireUnlessLastCopy(
+      RetentionPeriod period, RetentionDays days, SnapshotListing listing)
+      throws IOException, InterruptedException {
+    // Without the settings, only manual snapshots expire, and an extension would never end.
+    Optional<String> tagToKeep =
+        days.equals(RetentionDays.FOREVER)
+            ? Optional.empty()
+            : new LastCopies(catalog, days).readTagToKeep(period.snapshot(), listing);
+    catalog.putRetentionTag(period.snapshotName(), tagToKeep.orElse(period.expiryTag()));
+    if (tagToKeep.isEmpty()) {
+      taggedCount++;
     }
   }
 

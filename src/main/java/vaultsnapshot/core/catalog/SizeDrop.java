@@ -7,24 +7,21 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
-import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.telemetry.Log;
 
 /**
- * Compares the size of a new snapshot with earlier ones, for ShrunkAlarm. A failed read only logs a
- * warning, because the backup itself succeeded.
+ * Compares the size of a new snapshot with earlier ones, for ShrunkAlarm and {@link LastCopies}. A
+ * failed read only logs a warning, because the backup itself succeeded.
  */
 public final class SizeDrop {
   /** Beyond this many snapshots, the search for one that the function took goes by names alone. */
   private static final int MAX_HEAD_REQUESTS = 20;
 
   /** Slightly less than an hour, because an hourly schedule's events aren't exactly punctual. */
-  private static final Duration ABOUT_AN_HOUR = Duration.ofMinutes(58);
+  static final Duration ABOUT_AN_HOUR = Duration.ofMinutes(58);
 
   private final Receipt receipt;
   private final SnapshotCatalog catalog;
@@ -38,7 +35,7 @@ public final class SizeDrop {
   }
 
   /**
-   * Returns the largest percentage by which the snapshot is smaller than one of these:
+   * Compares the snapshot with its baselines:
    *
    * <ul>
    *   <li>The previous snapshot.
@@ -48,23 +45,23 @@ public final class SizeDrop {
    *       one mass deletion into small steps.
    * </ul>
    *
-   * @return the percentage; empty if there is no earlier snapshot, or its size can't be read
+   * @return the comparisons, without those of baselines whose size can't be read
    */
-  public static Optional<Long> readMaxDropPercent(Receipt receipt, SnapshotCatalog catalog, Log log)
-      throws InterruptedException {
-    SizeDrop drop = new SizeDrop(receipt, catalog, log);
-    List<Long> percentages = new ArrayList<>();
-    for (SnapshotName baseline : drop.findBaselines()) {
-      drop.readDropPercent(baseline).ifPresent(percentages::add);
-    }
-    return percentages.stream().max(Long::compare);
+  public static List<SnapshotComparison> compareWithBaselines(
+      Receipt receipt, SnapshotCatalog catalog, Log log) throws InterruptedException {
+    return new SizeDrop(receipt, catalog, log).compareWithBaselines();
   }
 
-  private Set<SnapshotName> findBaselines() throws InterruptedException {
+  /** Returns the largest drop, or nothing if there was no baseline to compare with. */
+  public static Optional<Long> maxPercent(List<SnapshotComparison> comparisons) {
+    return comparisons.stream().map(SnapshotComparison::dropPercent).max(Long::compare);
+  }
+
+  private List<SnapshotComparison> compareWithBaselines() throws InterruptedException {
     Optional<SnapshotName> parsedName = catalog.parseName(receipt.object().key());
     if (parsedName.isEmpty()) {
       // A repeated event reuses the stored receipt, which can be a copy from another prefix.
-      return Set.of();
+      return List.of();
     }
     SnapshotName newSnapshot = parsedName.get();
     Optional<SnapshotName> previous = receipt.previousKey().flatMap(catalog::parseName);
@@ -72,15 +69,24 @@ public final class SizeDrop {
       // The backup's own listing may have failed.
       previous = listSnapshotsBefore(newSnapshot).stream().findFirst();
     }
-    Set<SnapshotName> baselines = new LinkedHashSet<>();
-    if (previous.isPresent()) {
-      baselines.add(previous.get());
-      if (!isFromFunction(previous.get())) {
-        findFunctionSnapshotBefore(previous.get()).ifPresent(baselines::add);
-      }
-      findSnapshotAnHourBefore(newSnapshot, previous.get()).ifPresent(baselines::add);
+    if (previous.isEmpty()) {
+      return List.of();
     }
-    return baselines;
+    List<SnapshotName> lastSnapshots = new ArrayList<>(List.of(previous.get()));
+    if (!isFromFunction(previous.get())) {
+      findFunctionSnapshotBefore(previous.get()).ifPresent(lastSnapshots::add);
+    }
+    List<SnapshotComparison> comparisons = new ArrayList<>();
+    for (SnapshotName baseline : lastSnapshots) {
+      compareWith(baseline).ifPresent(comparisons::add);
+    }
+    Optional<SnapshotName> anHourBefore = findSnapshotAnHourBefore(newSnapshot, previous.get());
+    if (anHourBefore.isPresent() && !lastSnapshots.contains(anHourBefore.get())) {
+      compareWith(anHourBefore.get())
+          .map(SnapshotComparison::ignoringLeader)
+          .ifPresent(comparisons::add);
+    }
+    return comparisons;
   }
 
   private Optional<SnapshotName> findFunctionSnapshotBefore(SnapshotName name)
@@ -143,12 +149,17 @@ public final class SizeDrop {
     }
   }
 
-  private Optional<Long> readDropPercent(SnapshotName previous) throws InterruptedException {
+  private Optional<SnapshotComparison> compareWith(SnapshotName previous)
+      throws InterruptedException {
     try {
       Optional<Receipt> previousReceipt = catalog.readReceipt(previous);
       return previousReceipt.isPresent()
-          ? previousReceipt.map(receipt::sizeDropPercent)
-          : catalog.head(previous).map(BucketObject::sizeBytes).map(receipt::sizeDropPercent);
+          ? Optional.of(SnapshotComparison.of(previous, previousReceipt.get(), receipt))
+          : catalog
+              .head(previous)
+              .map(object ->
+                  SnapshotComparison.ofSizes(
+                      previous, object.sizeBytes(), receipt.object().sizeBytes()));
     } catch (IOException failure) {
       log.warn(
           "No size drop reported: the previous receipt can't be read",

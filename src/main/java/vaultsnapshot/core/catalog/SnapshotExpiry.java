@@ -107,11 +107,7 @@ public final class SnapshotExpiry {
    */
   public Optional<Instant> readEffectiveEnd(RetentionPeriod period, Optional<String> existingTag)
       throws IOException, InterruptedException {
-    Instant storedAt = period.snapshot().storedAt();
-    RetentionPeriod periodWithTag =
-        existingTag
-            .map(value -> period.extendedTo(RetentionTag.keptUntil(value, storedAt, days)))
-            .orElse(period);
+    RetentionPeriod periodWithTag = extendByTag(period, existingTag);
     Instant normalEnd = periodWithTag.end();
     Instant longestEnd = periodWithTag.extendedToLongestTier(days).end();
     if (!longestEnd.isAfter(normalEnd)) {
@@ -121,17 +117,22 @@ public final class SnapshotExpiry {
         .map(objects -> hasClusterChange(objects) ? longestEnd : normalEnd);
   }
 
+  RetentionPeriod extendByTag(RetentionPeriod period, Optional<String> tag) {
+    Instant storedAt = period.snapshot().storedAt();
+    return tag.map(value -> period.extendedTo(RetentionTag.keptUntil(value, storedAt, days)))
+        .orElse(period);
+  }
+
   /**
-   * Returns the metadata of the older neighbor (if any), the snapshot and the newer neighbor, in
-   * that order, or nothing if one is gone or can't be read. The snapshot must not be the newest,
-   * whose period never ends and so needs no extension.
+   * Returns the metadata of the older neighbor, the snapshot and the newer neighbor, in that order
+   * and as far as they are listed, or nothing if one is gone or can't be read.
    */
   private Optional<List<BucketObject>> readWithNeighbors(ListedSnapshot snapshot)
       throws IOException, InterruptedException {
     List<ListedSnapshot> newestFirst = listing.snapshots();
     int index = newestFirst.indexOf(snapshot);
     int olderIndex = Math.min(index + 1, newestFirst.size() - 1);
-    int newerIndex = index - 1;
+    int newerIndex = Math.max(index - 1, 0);
     List<BucketObject> oldestFirst = new ArrayList<>();
     for (int i = olderIndex; i >= newerIndex; i--) {
       Optional<BucketObject> object = head(newestFirst.get(i).name());

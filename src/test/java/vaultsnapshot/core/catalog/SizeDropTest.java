@@ -209,10 +209,11 @@ final class SizeDropTest {
   }
 
   private Optional<Long> drop(Receipt receipt) throws InterruptedException {
-    return SizeDrop.readMaxDropPercent(
-        receipt,
-        bucket.catalog(),
-        Log.to(new PrintStream(log, true, StandardCharsets.UTF_8), InstantSource.system()));
+    return SizeDrop.maxPercent(
+        SizeDrop.compareWithBaselines(
+            receipt,
+            bucket.catalog(),
+            Log.to(new PrintStream(log, true, StandardCharsets.UTF_8), InstantSource.system())));
   }
 
   private Receipt backUp(String time, int secrets, String token, int tokens) throws Exception {

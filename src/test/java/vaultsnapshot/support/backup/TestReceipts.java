@@ -46,7 +46,8 @@ public final class TestReceipts {
             35_112,
             "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08",
             "yZRlqg=="),
-        new Receipt.Content(135, 2, Optional.of(true), 412, Optional.empty(), List.of()),
+        new Receipt.Content(
+            135, 2, Optional.of(true), 412, Optional.empty(), Optional.empty(), List.of()),
         Optional.of("production/20261123T010000Z.snap"),
         Optional.empty());
   }

@@ -153,6 +153,18 @@ final class BucketPolicyTest {
     assertThat(role.allow(tag.with("s3:RequestObjectTag/retention", "Hourly"))).isFalse();
   }
 
+  @Test
+  void functionMayExtendAPeriodButNotKeepOrReleaseASnapshotForGood() {
+    Policies role = Policies.of(STACK, "SnapshotRole");
+    String value = "s3:RequestObjectTag/retention";
+    AccessRequest tag = request(STACK.arn("SnapshotRole"), "s3:PutObjectTagging", SNAPSHOT);
+    AccessRequest extension = tag.with(value, "until-2027-01-19");
+    assertThat(role.allow(extension)).isTrue();
+    assertThat(role.allow(extension.with("s3:ExistingObjectTag/retention", "kept"))).isFalse();
+    assertThat(role.allow(tag.with(value, "kept"))).isFalse();
+    assertThat(role.allow(tag.with(value, "until-further-notice"))).isFalse();
+  }
+
   private static AccessRequest request(String caller, String action, String resource) {
     return AccessRequest.of(action, resource).with("aws:PrincipalArn", caller);
   }

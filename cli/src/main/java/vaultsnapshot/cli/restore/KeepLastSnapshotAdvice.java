@@ -17,7 +17,7 @@ import vaultsnapshot.core.text.TerminalText;
 
 /**
  * Advises the user, after a restore, how to keep the cluster's last snapshot from before it. The
- * backup function can't tell that a restore has happened, so that snapshot expires like any other.
+ * backup function can't tell a restore from an election, so it only grants the daily period.
  */
 final class KeepLastSnapshotAdvice {
   private KeepLastSnapshotAdvice() {}

@@ -3,6 +3,8 @@ package vaultsnapshot.core.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -94,6 +96,35 @@ final class AuditSimulationTest {
         new StackScenario(
             seed, Duration.ofDays(7), StackScenario.DEFAULT_RETENTION, 420, 0, 12, false, 100);
     StackFault.requireHealthy(new SimulatedStack(weekly), 45);
+  }
+
+  @Test
+  void hourlyElectionsRaiseNoAlertAndDelayNoExpiry() throws Exception {
+    SimulatedStack stack = new SimulatedStack(StackScenario.every(HOURLY));
+    stack.leader = second -> second / HOURLY.toSeconds();
+    for (int day = 0; day < 24; day++) {
+      StackFault.requireHealthy(stack, 1);
+    }
+    assertThat(stack.bucket.keys().stream().filter(key -> key.endsWith(".snap")))
+        .hasSizeBetween(14 * 24, 19 * 24);
+    assertThat(stack.shrunkAlarms).isEmpty();
+  }
+
+  @Test
+  void listAndTheAuditKnowTheExtendedPeriod() throws Exception {
+    SimulatedStack stack = new SimulatedStack(StackScenario.every(HOURLY));
+    stack.runUntilAudit();
+    String key = stack.newest();
+    Instant storedAt = stack.all.get(key).at();
+    stack.secrets = _ -> 1;
+    StackFault.requireHealthy(stack, 6);
+    assertThat(stack.listEntry(key).keptUntil())
+        .contains(storedAt.truncatedTo(ChronoUnit.DAYS).plus(Duration.ofDays(61)));
+
+    stack.withReceipt(key).forEach(each -> stack.bucket.delete(each, stack.now));
+    assertThat(stack.audit().problems())
+        .singleElement()
+        .satisfies(problem -> assertThat(problem.message()).contains("expired: " + key));
   }
 
   @Test

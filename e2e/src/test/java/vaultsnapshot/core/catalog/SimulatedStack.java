@@ -23,10 +23,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
 import vaultsnapshot.core.catalog.RetentionPromise.Stored;
+import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.lambda.audit.Audit;
 import vaultsnapshot.lambda.audit.AuditReport;
 import vaultsnapshot.recovery.listing.EarlyDeletionSearch;
+import vaultsnapshot.recovery.listing.SnapshotPage;
 import vaultsnapshot.recovery.listing.SnapshotPageReader;
 import vaultsnapshot.support.fakes.FakeBucket;
 
@@ -67,6 +69,9 @@ final class SimulatedStack {
 
   /** The number of secrets in the cluster, by epoch second. */
   LongUnaryOperator secrets = _ -> 1_000_000;
+
+  /** The number of the cluster's leader, by epoch second. */
+  LongUnaryOperator leader = _ -> 0;
 
   /** Whether the next backup fails to find its predecessor. */
   boolean listingFails;
@@ -148,8 +153,10 @@ final class SimulatedStack {
         Math.max(FIRST_BYTES, (long) (share * FULL_BYTES)));
     long fullMillis = (long) (TIMEOUT.toMillis() / (scenario.readsPerAudit() + 0.3));
     bucket.readTimes.put(name.key(), LATENCY.plusMillis((long) (share * fullMillis)));
+    long second = snapshot.at().getEpochSecond();
     Receipt receipt =
-        TinyArchive.receipt(name, secrets.applyAsLong(snapshot.at().getEpochSecond()), previous);
+        TinyArchive.receipt(
+            name, secrets.applyAsLong(second), leader.applyAsLong(second), previous);
     bucket.put(
         name.receiptKey(), snapshot.at(), Map.of(), () -> receipt.toJson().getBytes(UTF_8), 1);
     return receipt;
@@ -184,9 +191,16 @@ final class SimulatedStack {
       lastTagging = label.isPresent() ? lastTagging : now;
       tag();
     }
-    boolean isCompared = now.isBefore(compareUntil) || !isFrequent;
-    if (isCompared
-        && SizeDrop.readMaxDropPercent(receipt, catalog(), log()).orElse(0L) > MAX_DROP_PERCENT) {
+    if (now.isBefore(compareUntil) || !isFrequent) {
+      compareWithBaselines(receipt);
+    }
+  }
+
+  private void compareWithBaselines(Receipt receipt) throws InterruptedException {
+    List<SnapshotComparison> comparisons = SizeDrop.compareWithBaselines(receipt, catalog(), log());
+    new LastCopies(catalog(), catalog().bucket().settings().retentionDays().orElseThrow())
+        .keepBaselines(comparisons, log());
+    if (SizeDrop.maxPercent(comparisons).orElse(0L) > MAX_DROP_PERCENT) {
       if (lastDrop.plus(HOUR).isBefore(now)) {
         shrunkAlarms.add(now);
       }
@@ -207,7 +221,7 @@ final class SimulatedStack {
       assertThat(denied).as(failure.toString()).isTrue();
     }
     for (String key : bucket.tagged) {
-      if (key.endsWith(".snap")) {
+      if (key.endsWith(".snap") && bucket.keys().contains(key) && hasExpiryTag(key)) {
         assertThat(List.of(ordinaryPromise(key), keptByUsers.getOrDefault(key, Instant.MIN)))
             .as("%s was tagged at %s", key, now)
             .allMatch(end -> !end.isAfter(now.plusSeconds(7)));
@@ -275,10 +289,18 @@ final class SimulatedStack {
   boolean awaitsTag() {
     return bucket.keys().stream()
         .filter(key -> key.endsWith(".snap"))
-        .filter(key ->
-            !RetentionTier.isTierTagValue(bucket.tags(key).getOrDefault(RetentionTier.TAG_KEY, "")))
-        .filter(key -> keptByUsers.getOrDefault(key, Instant.MIN).isBefore(now))
+        .filter(key -> !hasExpiryTag(key) && keptByTagUntil(key).isBefore(now))
         .anyMatch(key -> ordinaryEnd(key).isBefore(now));
+  }
+
+  private boolean hasExpiryTag(String key) {
+    return RetentionTier.isTierTagValue(bucket.tags(key).getOrDefault(RetentionTier.TAG_KEY, ""));
+  }
+
+  private Instant keptByTagUntil(String key) {
+    return Optional.ofNullable(bucket.tags(key).get(RetentionTier.TAG_KEY))
+        .map(tag -> RetentionTag.keptUntil(tag, all.get(key).at(), RetentionDays.FOREVER))
+        .orElse(Instant.MIN);
   }
 
   /** Returns when a snapshot expires if nobody keeps it. */
@@ -303,12 +325,14 @@ final class SimulatedStack {
 
   /** Returns a snapshot's state in {@code list}. */
   String state(String key) throws IOException, InterruptedException {
+    return listEntry(key).unverifiedReason().orElse("verified");
+  }
+
+  SnapshotPage.Entry listEntry(String key) throws IOException, InterruptedException {
     return new SnapshotPageReader(catalog(), "prod", _ -> {})
         .readPage(Optional.empty(), Optional.of(all.get(key).name()), 1)
         .entries()
-        .getFirst()
-        .unverifiedReason()
-        .orElse("verified");
+        .getFirst();
   }
 
   private SnapshotCatalog catalog() {

@@ -28,8 +28,9 @@ final class TinyArchive {
     return bytes;
   }
 
-  /** Returns a receipt that matches the archive, but claims this many secrets. */
-  static Receipt receipt(SnapshotName name, long secrets, Optional<String> previousKey) {
+  /** Returns a receipt that matches the archive, but claims this many secrets and this leader. */
+  static Receipt receipt(
+      SnapshotName name, long secrets, long leader, Optional<String> previousKey) {
     Receipt.Run run = SAMPLE.run();
     return new Receipt(
         ReceiptStatus.STORED,
@@ -55,6 +56,7 @@ final class TinyArchive {
             Optional.empty(),
             CONTENT.entryCount(),
             Optional.of(new LongLivedSize(secrets, secrets * 100)),
+            Optional.of("leader-" + leader),
             List.of()),
         previousKey,
         Optional.empty());

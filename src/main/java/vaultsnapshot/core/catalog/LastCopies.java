@@ -1,0 +1,140 @@
+package vaultsnapshot.core.catalog;
+
+import static vaultsnapshot.core.telemetry.LogField.field;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.catalog.Retention.RetentionPeriod;
+import vaultsnapshot.core.config.RetentionDays;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.tasks.IoSupplier;
+import vaultsnapshot.core.telemetry.Log;
+
+/**
+ * Extends the retention of snapshots that may be the last copies of some data, because a mass
+ * deletion or a restore followed them. The extension is the tag {@code until-DATE}, which {@code
+ * list} and the audit read like a user's.
+ *
+ * <p>The backup that notices the loss sets the tag. That can fail, and the CLI's backups don't try,
+ * so {@link RetentionTagger} compares each snapshot again before it lets the snapshot expire.
+ */
+public record LastCopies(SnapshotCatalog catalog, RetentionDays days) {
+  /** Tags a new snapshot's baselines if it lacks their data. A failure only logs a warning. */
+  public void keepBaselines(List<SnapshotComparison> comparisons, Log log)
+      throws InterruptedException {
+    for (SnapshotComparison comparison : comparisons) {
+      try {
+        if (comparison.daysToKeep(days) > 0) {
+          keepBaseline(comparison, log);
+        }
+      } catch (IOException | RuntimeException failure) {
+        log.warn(
+            "An earlier snapshot couldn't be tagged to keep it longer. A later backup tries again before the snapshot expires.",
+            failure,
+            field("key", comparison.earlier().key()));
+      }
+    }
+  }
+
+  private void keepBaseline(SnapshotComparison comparison, Log log)
+      throws IOException, InterruptedException {
+    SnapshotName name = comparison.earlier();
+    SnapshotListing listing = catalog.readListing();
+    Optional<RetentionPeriod> period =
+        Retention.minimumPeriodsOf(listing.snapshots(), days).stream()
+            .filter(each -> each.snapshotName().equals(name))
+            .findFirst();
+    if (period.isEmpty()) {
+      return;
+    }
+    Instant currentEnd =
+        new SnapshotExpiry(catalog, listing, days)
+            .readEffectiveEndOrLatest(period.get(), catalog.readRetentionTag(name));
+    // An earlier date could replace a user's, and let a later deletion pass for an expiry.
+    Optional<String> tag =
+        tagIfLater(period.get().snapshot(), comparison.daysToKeep(days), currentEnd);
+    if (tag.isPresent()) {
+      catalog.putRetentionTag(name, tag.get());
+      log.info(
+          "An earlier snapshot is kept longer, because the cluster has shrunk or has a new leader",
+          field("key", name.key()),
+          field("tag", tag.get()));
+    }
+  }
+
+  /**
+   * Returns the tag that must keep a snapshot whose period has ended, or nothing if it may expire.
+   * If S3 refuses a receipt, assumes the longest extension: that loses no data, and still ends.
+   */
+  Optional<String> readTagToKeep(ListedSnapshot snapshot, SnapshotListing listing)
+      throws IOException, InterruptedException {
+    Instant now = listing.lastStoredAt();
+    int longestDays = Math.max(days.daily(), days.weekly());
+    if (tagIfLater(snapshot, longestDays, now).isEmpty()) {
+      return Optional.empty();
+    }
+    int daysToKeep =
+        IoSupplier.emptyOnPermanentFailure(() -> readDaysToKeep(snapshot, listing))
+            .orElse(longestDays);
+    return tagIfLater(snapshot, daysToKeep, now);
+  }
+
+  /** Compares a snapshot with those whose baseline it was. It must not be the newest. */
+  private int readDaysToKeep(ListedSnapshot snapshot, SnapshotListing listing)
+      throws IOException, InterruptedException {
+    List<ListedSnapshot> later =
+        listing.snapshots().subList(0, listing.snapshots().indexOf(snapshot)).reversed();
+    Instant anHourLater = snapshot.name().timestamp().plus(SizeDrop.ABOUT_AN_HOUR);
+    ListedSnapshot next = later.getFirst();
+    ListedSnapshot scheduledAnHourLater =
+        later.stream()
+            .filter(each -> !each.name().isManual())
+            .filter(each -> !each.name().timestamp().isBefore(anHourLater))
+            .findFirst()
+            .orElse(next);
+
+    // One comparison usually suffices, because a loss still shows an hour later.
+    Optional<Receipt> receipt = readIntactReceipt(snapshot);
+    SnapshotComparison acrossAnHour = compare(snapshot, receipt, scheduledAnHourLater);
+    if (!acrossAnHour.hasNewLeader() || scheduledAnHourLater.equals(next)) {
+      return acrossAnHour.daysToKeep(days);
+    }
+    return Math.max(
+        acrossAnHour.ignoringLeader().daysToKeep(days),
+        compare(snapshot, receipt, next).daysToKeep(days));
+  }
+
+  private SnapshotComparison compare(
+      ListedSnapshot earlier, Optional<Receipt> earlierReceipt, ListedSnapshot later)
+      throws IOException, InterruptedException {
+    Optional<Receipt> laterReceipt = readIntactReceipt(later);
+    return earlierReceipt.isPresent() && laterReceipt.isPresent()
+        ? SnapshotComparison.of(earlier.name(), earlierReceipt.get(), laterReceipt.get())
+        : SnapshotComparison.ofSizes(earlier.name(), earlier.sizeBytes(), later.sizeBytes());
+  }
+
+  private Optional<Receipt> readIntactReceipt(ListedSnapshot snapshot)
+      throws IOException, InterruptedException {
+    try {
+      return snapshot.hasReceipt() ? catalog.readReceipt(snapshot.name()) : Optional.empty();
+    } catch (InvalidInputException damaged) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the tag that keeps a snapshot for this many days, unless they are over by then. */
+  private static Optional<String> tagIfLater(ListedSnapshot snapshot, int days, Instant time) {
+    return snapshot.storedAt().plus(Duration.ofDays(days)).isAfter(time)
+        ? Optional.of(RetentionTag.valueToKeepUntil(tagEnd(snapshot, days)))
+        : Optional.empty();
+  }
+
+  /** Returns the midnight at which a tag ends that keeps a snapshot for this many days. */
+  static Instant tagEnd(ListedSnapshot snapshot, int days) {
+    return snapshot.storedAt().truncatedTo(ChronoUnit.DAYS).plus(Duration.ofDays(days + 1L));
+  }
+}
