@@ -43,7 +43,6 @@ final class ReviewCheck {
           OmissionReason.CYCLIC_SUBGROUPS, // which of the snapshot's members a group regains
           SideEffect.REGAINS_ALIAS_MEMBERS, // the same
           ItemProblem.PATH_SYNTAX, // how to type a path
-          ItemProblem.SIMILAR_PATHS, // which paths may have been meant
           ItemProblem.DISPLACES_LOGINS, // whom a manual step would affect
           SideEffect.OVERDUE_KEY); // that a scheduled rotation is due
 
