@@ -288,6 +288,21 @@ final class RetentionTaggerTest {
     assertThat(expiring()).contains("prod/20260701T050000Z-a.snap");
   }
 
+  /** A mass deletion between frequent backups keeps a whole hour's snapshots. */
+  @Test
+  void keptSnapshotsDontDelayOneThatExpiredJustBeforeThem() throws Exception {
+    putDailyInNovember(18, 19, 20, 21);
+    put("prod/20261119T030000Z.snap");
+    for (int minute = 10; minute < 22; minute++) {
+      String key = "prod/20261119T03" + minute + "00Z.snap";
+      put(key);
+      bucket.tag(key, Map.of("retention", "until-2027-01-18"));
+    }
+    put("prod/20261122T010000Z.snap");
+    backup.run(BackupFixture.scheduled(NOW));
+    assertThat(expiring()).containsExactly("prod/20261119T030000Z.snap");
+  }
+
   @Test
   void localRunTagsNothing() throws Exception {
     put(OLD);

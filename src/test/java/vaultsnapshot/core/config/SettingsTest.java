@@ -1,11 +1,11 @@
 package vaultsnapshot.core.config;
 
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.URI;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -82,7 +82,8 @@ final class SettingsTest {
 
   @Test
   void messageWithManyProblemsIsShort() {
-    String addresses = String.join(",", IntStream.range(0, 300).mapToObj("node%d"::formatted).toList());
+    String addresses =
+        String.join(",", IntStream.range(0, 300).mapToObj("node%d"::formatted).toList());
     VaultAddressParser.read(environment(Map.of("VAULT_ADDR", addresses)));
     assertThat(problems.messages()).hasSize(300);
     assertThatThrownBy(() -> problems.throwIfAny("settings"))

@@ -1,6 +1,5 @@
 package vaultsnapshot.cli.recover.plans;
 
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.support.JsonText.json;
 
@@ -9,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
