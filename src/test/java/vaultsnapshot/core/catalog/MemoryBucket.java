@@ -23,6 +23,8 @@ import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.core.sync.ResponseTransformer;
+import software.amazon.awssdk.http.AbortableInputStream;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ServiceClientConfiguration;
@@ -268,6 +270,17 @@ final class MemoryBucket implements S3Client {
         GetObjectResponse.builder().eTag("etag").contentLength((long) content.length).build(),
         new ByteArrayInputStream(content),
         Duration.ZERO);
+  }
+
+  @Override
+  public <T> T getObject(
+      GetObjectRequest request, ResponseTransformer<GetObjectResponse, T> transformer) {
+    ResponseInputStream<GetObjectResponse> body = getObject(request);
+    try {
+      return transformer.transform(body.response(), AbortableInputStream.create(body));
+    } catch (Exception impossible) {
+      throw new IllegalStateException(impossible);
+    }
   }
 
   @Override
