@@ -3,7 +3,6 @@ package vaultsnapshot.account;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.X509Certificate;
@@ -11,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509TrustManager;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.http.TlsTrustManagersProvider;
 import vaultsnapshot.core.errors.Failures;
@@ -76,16 +74,7 @@ public final class CaBundle {
   private static TrustManager[] trustManagersWithJvmCas(List<X509Certificate> bundle)
       throws GeneralSecurityException, IOException {
     List<X509Certificate> cas = new ArrayList<>(bundle);
-    for (TrustManager manager : TlsSockets.trustManagers(null)) {
-      if (manager instanceof X509TrustManager x509) {
-        cas.addAll(List.of(x509.getAcceptedIssuers()));
-      }
-    }
-    KeyStore store = KeyStore.getInstance("PKCS12");
-    store.load(null, null);
-    for (X509Certificate ca : cas) {
-      store.setCertificateEntry("ca-" + store.size(), ca);
-    }
-    return TlsSockets.trustManagers(store);
+    cas.addAll(TlsSockets.jvmCas());
+    return TlsSockets.trustManagers(TlsSockets.trustStore(cas));
   }
 }

@@ -142,7 +142,8 @@ public final class VaultVariables {
     return SecretLookalikes.mayBeSecret(rest) ? SecretLookalikes.quoteOrHide(rest) : rest;
   }
 
-  private static List<URI> parseAddresses(String text) {
+  /** Returns the valid addresses in a value of {@code VAULT_ADDR}, and ignores the others. */
+  public static List<URI> parseAddresses(String text) {
     return VaultAddressParser.read(
         new Environment(Map.of("VAULT_ADDR", text), new InputProblems()));
   }

@@ -2,7 +2,6 @@ package vaultsnapshot.core.stream;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.ClosedByInterruptException;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.ExecutorService;
@@ -68,14 +67,9 @@ public final class BackgroundOutputStream extends OutputStream {
 
   /** Returns the written buffer. A failed write stays queued, so that later flushes fail too. */
   private byte[] awaitOldestWrite() throws IOException {
-    try {
-      byte[] freeBuffer = IoSupplier.await(pendingWrites.element());
-      pendingWrites.remove();
-      return freeBuffer;
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new ClosedByInterruptException();
-    }
+    byte[] freeBuffer = IoSupplier.awaitInStream(pendingWrites.element());
+    pendingWrites.remove();
+    return freeBuffer;
   }
 
   /** Waits until all bytes have been written to the underlying stream, and flushes that stream. */

@@ -1,6 +1,7 @@
 package vaultsnapshot.core.tasks;
 
 import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -40,6 +41,19 @@ public interface IoSupplier<T> {
         case Error error -> throw error;
         case null, default -> throw new IllegalStateException(wrapper);
       }
+    }
+  }
+
+  /**
+   * Like {@link #await}, but reports an interrupt as a read of a file does, for code that can only
+   * throw an {@code IOException}.
+   */
+  static <T> T awaitInStream(Future<T> task) throws IOException {
+    try {
+      return await(task);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new ClosedByInterruptException();
     }
   }
 

@@ -8,7 +8,6 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Optional;
 import vaultsnapshot.cli.terminal.StatusLine;
 import vaultsnapshot.core.backup.ProgressListener;
@@ -24,24 +23,19 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
   private static final Duration NON_INTERACTIVE_INTERVAL = Duration.ofSeconds(30);
 
   private final CommandContext context;
-  private final PrintStream err;
-  private final boolean isInteractive;
-  private final InstantSource clock;
+  private final StatusLine terminalLine;
 
   private Instant stageStart = Instant.EPOCH;
   private Instant lastPrint = Instant.EPOCH;
-  private boolean isVisible;
 
   public ProgressLine(CommandContext context) {
     this.context = context;
-    this.err = context.err();
-    this.isInteractive = context.isInteractive();
-    this.clock = context.clock();
+    this.terminalLine = new StatusLine(context.err());
   }
 
   @Override
   public synchronized void onProgress(String stage, long bytes, Optional<Long> sizeBytes) {
-    Instant now = clock.instant();
+    Instant now = context.clock().instant();
     if (bytes == 0) { // A new stage starts.
       clear();
       stageStart = now;
@@ -55,7 +49,7 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
   }
 
   public synchronized void showEntryCount(String stage, int doneCount, Optional<Integer> total) {
-    Instant now = clock.instant();
+    Instant now = context.clock().instant();
     if (isTimeToPrint(now)) {
       lastPrint = now;
       String prefix = total.isPresent() ? doneCount + " of " : "";
@@ -64,19 +58,17 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
   }
 
   private boolean isTimeToPrint(Instant now) {
-    Duration interval = isInteractive ? INTERACTIVE_INTERVAL : NON_INTERACTIVE_INTERVAL;
+    Duration interval = context.isInteractive() ? INTERACTIVE_INTERVAL : NON_INTERACTIVE_INTERVAL;
     return Duration.between(lastPrint, now).compareTo(interval) >= 0;
   }
 
   private void print(String line) {
-    if (isInteractive) {
-      err.writeBytes(StatusLine.CLEAR_LINE);
-      err.print(line);
-      isVisible = true;
+    if (context.isInteractive()) {
+      terminalLine.show(line);
     } else {
-      err.println(line);
+      context.err().println(line);
+      context.err().flush();
     }
-    err.flush();
   }
 
   /** Wraps a stream so that reading it shows the progress. Closing the result closes {@code in}. */
@@ -95,18 +87,14 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
     clear();
   }
 
-  public synchronized void clear() {
-    if (isVisible) {
-      err.writeBytes(StatusLine.CLEAR_LINE);
-      err.flush();
-      isVisible = false;
-    }
+  public void clear() {
+    terminalLine.erase();
   }
 
   /** Returns a stream to standard error that removes the progress line before it prints. */
   public PrintStream logStream() {
     return new PrintStream(
-        new FilterOutputStream(err) {
+        new FilterOutputStream(context.err()) {
           @Override
           public void write(byte[] bytes, int offset, int length) throws IOException {
             clear();

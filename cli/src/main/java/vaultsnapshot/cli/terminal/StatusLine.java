@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
  * CommandContext} erases it before any output.
  */
 public final class StatusLine {
-  public static final byte[] CLEAR_LINE = "\r\u001b[K".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] CLEAR_LINE = "\r\u001b[K".getBytes(StandardCharsets.US_ASCII);
 
   private final PrintStream err;
   private boolean isVisible;

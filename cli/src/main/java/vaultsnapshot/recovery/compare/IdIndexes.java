@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
@@ -14,28 +13,12 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
  * running cluster. Most plans need neither, so each is built on first use.
  */
 public final class IdIndexes {
-  private final SnapshotMounts olderMounts;
-  private final IoSupplier<SnapshotMounts> currentMounts;
-  private @Nullable ReferenceIndex olderIndex;
-  private @Nullable ReferenceIndex currentIndex;
+  final IoSupplier<ReferenceIndex> olderIndex;
+  final IoSupplier<ReferenceIndex> currentIndex;
 
   public IdIndexes(SnapshotMounts olderMounts, IoSupplier<SnapshotMounts> currentMounts) {
-    this.olderMounts = olderMounts;
-    this.currentMounts = currentMounts;
-  }
-
-  ReferenceIndex olderIndex() throws IOException {
-    if (olderIndex == null) {
-      olderIndex = new ReferenceIndex(olderMounts);
-    }
-    return olderIndex;
-  }
-
-  ReferenceIndex currentIndex() throws IOException, InterruptedException {
-    if (currentIndex == null) {
-      currentIndex = new ReferenceIndex(currentMounts.get());
-    }
-    return currentIndex;
+    this.olderIndex = IoSupplier.memoize(() -> new ReferenceIndex(olderMounts));
+    this.currentIndex = IoSupplier.memoize(() -> new ReferenceIndex(currentMounts.get()));
   }
 
   /**
@@ -48,8 +31,8 @@ public final class IdIndexes {
       throws IOException, InterruptedException {
     Set<String> removedIds = new HashSet<>();
     for (NamespacedMount mount : replacedMounts) {
-      removedIds.addAll(currentIndex().idsIn(mount));
+      removedIds.addAll(currentIndex.get().idsIn(mount));
     }
-    return IdChanges.NONE.withItemIds(removedIds, olderIndex().idsIn(originalMount));
+    return IdChanges.NONE.withItemIds(removedIds, olderIndex.get().idsIn(originalMount));
   }
 }

@@ -76,8 +76,8 @@ public final class ReferenceCheck {
     if (changes.isEmpty()) {
       return new Result(Map.of(), Map.of(), Map.of());
     }
-    ReferenceIndex olderIndex = indexes.olderIndex();
-    ItemIdLookup currentIds = apiLookup.isPresent() ? apiLookup.get() : indexes.currentIndex();
+    ReferenceIndex olderIndex = indexes.olderIndex.get();
+    ItemIdLookup currentIds = apiLookup.isPresent() ? apiLookup.get() : indexes.currentIndex.get();
     return run(changes, olderIndex::itemWithId, currentIds);
   }
 

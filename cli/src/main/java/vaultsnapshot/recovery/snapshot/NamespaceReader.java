@@ -85,13 +85,21 @@ public final class NamespaceReader {
     return snapshot.namespacePrefixCache().prefixesByPath(snapshot);
   }
 
-  public static List<String> findLockedPaths(UnsealedSnapshot snapshot) throws IOException {
-    List<String> parentPrefixes = new ArrayList<>(List.of(""));
+  /**
+   * Returns the storage prefixes of the root namespace, and of all others without a separate
+   * keyring, whose records can't be decrypted.
+   */
+  public static List<String> readableStoragePrefixes(UnsealedSnapshot snapshot) throws IOException {
+    List<String> prefixes = new ArrayList<>(List.of(""));
     storagePrefixesByPath(snapshot).values().stream()
         .filter(prefix -> !hasSeparateKeyring(snapshot, prefix))
-        .forEach(parentPrefixes::add);
+        .forEach(prefixes::add);
+    return prefixes;
+  }
+
+  public static List<String> findLockedPaths(UnsealedSnapshot snapshot) throws IOException {
     List<String> lockedPaths = new ArrayList<>();
-    for (String parentPrefix : parentPrefixes) {
+    for (String parentPrefix : readableStoragePrefixes(snapshot)) {
       for (String key : snapshot.coreKeysUnder(parentPrefix + CHILD_TABLE_PREFIX)) {
         JsonObject child = snapshot.readCoreJson(key).orElseThrow();
         if (isLocked(child)) {
@@ -176,6 +184,13 @@ public final class NamespaceReader {
     String key = entry.key();
     byte[] value = entry.value();
     return () -> snapshot.keyring().decrypt(key, value);
+  }
+
+  /** Returns the decrypted record with this storage key, if the snapshot has one. */
+  public Optional<byte[]> readRecord(String key) throws IOException {
+    try (EntryReader reader = openEntryReader()) {
+      return reader.seekTo(key) ? Optional.of(decrypt(reader)) : Optional.empty();
+    }
   }
 
   /** Returns the namespace's storage prefix, which is empty for the root namespace. */

@@ -20,6 +20,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509KeyManager;
+import javax.net.ssl.X509TrustManager;
 import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
 import org.apache.hc.client5.http.ssl.DefaultHostnameVerifier;
 import org.apache.hc.client5.http.ssl.HostnameVerificationPolicy;
@@ -104,7 +105,7 @@ public final class TlsSockets {
     return (X509KeyManager) factory.getKeyManagers()[0];
   }
 
-  private static KeyStore trustStore(List<X509Certificate> caCertificates)
+  public static KeyStore trustStore(List<X509Certificate> caCertificates)
       throws GeneralSecurityException, IOException {
     KeyStore store = emptyStore();
     for (X509Certificate ca : caCertificates) {
@@ -120,6 +121,11 @@ public final class TlsSockets {
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
     factory.init(store);
     return factory.getTrustManagers();
+  }
+
+  /** Returns the CAs that the JVM trusts by default. */
+  public static List<X509Certificate> jvmCas() throws GeneralSecurityException {
+    return List.of(((X509TrustManager) trustManagers(null)[0]).getAcceptedIssuers());
   }
 
   private static KeyStore emptyStore() throws GeneralSecurityException, IOException {

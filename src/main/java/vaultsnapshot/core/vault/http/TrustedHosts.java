@@ -4,11 +4,9 @@ import java.net.URI;
 import java.security.GeneralSecurityException;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import javax.net.ssl.X509TrustManager;
 import javax.security.auth.x500.X500Principal;
 import vaultsnapshot.core.config.VaultAddressParser;
 import vaultsnapshot.core.config.VaultSettings;
@@ -124,9 +122,7 @@ public record TrustedHosts(VaultSettings settings) {
 
   private static Set<PublicKey> publicCaKeys() {
     try {
-      return Arrays.stream(TlsSockets.trustManagers(null))
-          .filter(X509TrustManager.class::isInstance)
-          .flatMap(manager -> Arrays.stream(((X509TrustManager) manager).getAcceptedIssuers()))
+      return TlsSockets.jvmCas().stream()
           .map(X509Certificate::getPublicKey)
           .collect(Collectors.toUnmodifiableSet());
     } catch (GeneralSecurityException impossible) {

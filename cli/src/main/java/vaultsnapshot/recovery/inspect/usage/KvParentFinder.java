@@ -69,11 +69,8 @@ final class KvParentFinder {
   }
 
   private static String readSalt(NamespaceReader namespace, KvMount mount) throws IOException {
-    try (EntryReader reader = namespace.openEntryReader()) {
-      return reader.seekTo(mount.entriesPrefix() + "salt")
-          ? new String(namespace.decrypt(reader), StandardCharsets.UTF_8)
-          : "";
-    }
+    byte[] salt = namespace.readRecord(mount.entriesPrefix() + "salt").orElse(new byte[0]);
+    return new String(salt, StandardCharsets.UTF_8);
   }
 
   /**

@@ -2,7 +2,6 @@ package vaultsnapshot.recovery.snapshot.edit;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -37,7 +36,7 @@ final class DroppedTokens {
       Pattern.compile("h?([0-9a-f]{16})[0-9a-f]{24,}(\\..+)?");
 
   private final UnsealedSnapshot snapshot;
-  private final List<String> namespacePrefixes = new ArrayList<>(List.of(""));
+  private final List<String> namespacePrefixes;
 
   /**
    * The salted hashes of the dropped tokens and their accessors. Only the first 64 bits of each
@@ -47,12 +46,7 @@ final class DroppedTokens {
 
   private DroppedTokens(UnsealedSnapshot snapshot) throws IOException {
     this.snapshot = snapshot;
-    for (String prefix : NamespaceReader.storagePrefixesByPath(snapshot).values()) {
-      // The tokens of a namespace with a separate keyring can't be decrypted.
-      if (!NamespaceReader.hasSeparateKeyring(snapshot, prefix)) {
-        namespacePrefixes.add(prefix);
-      }
-    }
+    this.namespacePrefixes = NamespaceReader.readableStoragePrefixes(snapshot);
   }
 
   static DroppedTokens losingLeases(UnsealedSnapshot snapshot, Predicate<String> isLeaseDropped)

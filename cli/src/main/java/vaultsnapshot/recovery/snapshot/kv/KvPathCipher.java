@@ -12,7 +12,6 @@ import java.util.Optional;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.storage.AesGcm;
-import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.Hkdf;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
@@ -54,17 +53,16 @@ public final class KvPathCipher {
   /** Returns nothing if the engine's key for names is missing or has an unknown format. */
   public static Optional<KvPathCipher> of(NamespaceReader namespace, KvMount mount)
       throws IOException {
-    try (EntryReader reader = namespace.openEntryReader()) {
-      if (!reader.seekTo(mount.entriesPrefix() + "policy/metadata")) {
-        return Optional.empty();
-      }
-      byte[] content = namespace.decrypt(reader);
-      try {
-        Key key = StoredJson.read(reader.key(), content, NameKeys.class).keys().get(KEY_VERSION);
-        return Optional.ofNullable(key).map(stored -> new KvPathCipher(mount, stored.bytes()));
-      } catch (IOException | IllegalArgumentException unknownFormat) {
-        return Optional.empty();
-      }
+    String storageKey = mount.entriesPrefix() + "policy/metadata";
+    Optional<byte[]> content = namespace.readRecord(storageKey);
+    if (content.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      Key key = StoredJson.read(storageKey, content.get(), NameKeys.class).keys().get(KEY_VERSION);
+      return Optional.ofNullable(key).map(stored -> new KvPathCipher(mount, stored.bytes()));
+    } catch (IOException | IllegalArgumentException unknownFormat) {
+      return Optional.empty();
     }
   }
 

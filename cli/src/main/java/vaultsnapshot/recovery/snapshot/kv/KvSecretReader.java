@@ -122,14 +122,9 @@ public record KvSecretReader(NamespaceReader namespace) {
   }
 
   private boolean isUpgradeDone(KvMount mount) throws IOException {
-    try (EntryReader reader = namespace.openEntryReader()) {
-      return reader.seekTo(mount.entriesPrefix() + "upgrading")
-          && ProtobufMessage.read(
-                  reader.key(),
-                  namespace.decrypt(reader),
-                  info -> info.varint(UpgradeInfoField.DONE))
-              != 0;
-    }
+    String key = mount.entriesPrefix() + "upgrading";
+    byte[] upgradeInfo = namespace.readRecord(key).orElse(new byte[0]);
+    return ProtobufMessage.read(key, upgradeInfo, info -> info.varint(UpgradeInfoField.DONE)) != 0;
   }
 
   private ListedSecret toListedSecret(KvMount mount, EntryReader reader) throws IOException {
@@ -149,14 +144,10 @@ public record KvSecretReader(NamespaceReader namespace) {
     if (mount.isEmpty()) {
       return new JsonObject();
     }
-    try (EntryReader reader = namespace.openEntryReader()) {
-      // There is no entry until the settings are changed. An empty message gives the defaults.
-      byte[] settings =
-          reader.seekTo(mount.get().entriesPrefix() + "config")
-              ? namespace.decrypt(reader)
-              : new byte[0];
-      return ProtobufMessage.read(engine.path(), settings, KvMetadata::engineSettings);
-    }
+    // There is no entry until the settings are changed. An empty message gives the defaults.
+    byte[] settings =
+        namespace.readRecord(mount.get().entriesPrefix() + "config").orElse(new byte[0]);
+    return ProtobufMessage.read(engine.path(), settings, KvMetadata::engineSettings);
   }
 
   /** Selects the secrets to read: by name in KV v1, and with {@code chooseVersion} in KV v2. */

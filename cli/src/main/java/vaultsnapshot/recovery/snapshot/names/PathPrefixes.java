@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.snapshot.names;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** Lists a path's parent prefixes, so that callers can look them up in a set or map. */
 public final class PathPrefixes {
@@ -16,5 +17,12 @@ public final class PathPrefixes {
       slash = path.lastIndexOf('/', slash - 1);
     }
     return paths;
+  }
+
+  /**
+   * Returns the longest of the path and its parents that is among the prefixes, or "" if none is.
+   */
+  public static String longestIn(Set<String> prefixes, String path) {
+    return selfAndParents(path).stream().filter(prefixes::contains).findFirst().orElse("");
   }
 }

@@ -35,12 +35,7 @@ public record PolicyName(String text) implements Comparable<PolicyName> {
    * @param namespaces the cluster's namespaces, each with a trailing slash
    */
   public static Optional<FullPath> normalizePolicyPath(FullPath path, Set<String> namespaces) {
-    String prefix =
-        PathPrefixes.selfAndParents(path.text()).stream()
-                .filter(namespaces::contains)
-                .findFirst()
-                .orElse("")
-            + SYS_ACL_PREFIX;
+    String prefix = PathPrefixes.longestIn(namespaces, path.text()) + SYS_ACL_PREFIX;
     return Optional.of(path.text())
         .filter(text -> text.startsWith(prefix))
         .map(text -> new FullPath(prefix + new PolicyName(text.substring(prefix.length())).text()));

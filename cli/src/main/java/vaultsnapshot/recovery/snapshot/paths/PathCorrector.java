@@ -144,10 +144,7 @@ record PathCorrector(Map<String, String> mountKinds, String namespace, boolean i
 
   /** Returns the path of the innermost mount that contains a path, or an empty string. */
   private String mountPathOf(String path) {
-    return PathPrefixes.selfAndParents(path).stream()
-        .filter(mountKinds::containsKey)
-        .findFirst()
-        .orElse("");
+    return PathPrefixes.longestIn(mountKinds.keySet(), path);
   }
 
   private String kindOf(String mount) {

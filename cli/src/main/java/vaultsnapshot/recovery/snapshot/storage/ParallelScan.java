@@ -1,7 +1,6 @@
 package vaultsnapshot.recovery.snapshot.storage;
 
 import java.io.IOException;
-import java.nio.channels.ClosedByInterruptException;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -37,12 +36,8 @@ public final class ParallelScan {
               return true;
             });
         worker.read(firstReader);
-        IoSupplier.await(secondRead);
+        IoSupplier.awaitInStream(secondRead);
       }
-    } catch (InterruptedException interrupted) {
-      // Report the interrupt as a read of the file does.
-      Thread.currentThread().interrupt();
-      throw new ClosedByInterruptException();
     }
   }
 }
