@@ -176,8 +176,7 @@ public final class OpenCommand implements Callable<Integer> {
       if (recordsResult && !maxAge.isGiven()) {
         warnIfOld(argument, selected);
       }
-      SelectedSnapshot tracked =
-          recorder.map(each -> each.trackSnapshot(selected)).orElse(selected);
+      recorder.ifPresent(each -> each.trackSnapshot(selected));
       maxAge.requireRecentEnough(context, selected::takenAt);
 
       String reportedVersion = selected.serverVersion().orElse("");
@@ -186,7 +185,10 @@ public final class OpenCommand implements Callable<Integer> {
       ServerBinary binary = findServer(estimatedVersion.withNumber(reportedVersion));
       recorder.ifPresent(each -> each.trackServer(binary));
 
-      try (UnpackedSnapshot file = UnpackedSnapshot.unpack(context, tracked);
+      try (UnpackedSnapshot file =
+              recorder.isPresent()
+                  ? recorder.get().unpackAndHash(selected)
+                  : UnpackedSnapshot.unpack(context, selected);
           UnsealedSnapshot source = spareKey.decrypt(context, file.skipRaftChecksIfOtherTool())) {
         checkStorageRecords(source, file.location());
 

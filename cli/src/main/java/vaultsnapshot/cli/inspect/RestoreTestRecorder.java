@@ -12,6 +12,7 @@ import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.cli.selection.BucketConnection;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotFile;
+import vaultsnapshot.cli.selection.UnpackedSnapshot;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -86,10 +87,18 @@ final class RestoreTestRecorder {
     }
   }
 
-  /** Notes the snapshot's location, and returns a wrapper that notes its SHA-256 when read. */
-  SelectedSnapshot trackSnapshot(SelectedSnapshot selected) {
+  void trackSnapshot(SelectedSnapshot selected) {
     location = selected.location();
-    return new HashingSnapshot(selected, hash -> sha256 = hash);
+  }
+
+  /**
+   * Notes the snapshot's SHA-256. The receipt has one too, but doesn't prove which bytes were read.
+   */
+  UnpackedSnapshot unpackAndHash(SelectedSnapshot selected)
+      throws IOException, InterruptedException {
+    UnpackedSnapshot file = UnpackedSnapshot.unpackAndHash(context, selected);
+    sha256 = file.sha256();
+    return file;
   }
 
   void trackServer(ServerBinary server) {
