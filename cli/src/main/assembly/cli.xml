@@ -49,13 +49,14 @@
         </excludes>
       </unpackOptions>
     </dependencySet>
-    <!-- Only Snappy. Other parts of these libraries would add java.desktop to the archive's Java. -->
+    <!-- Only what the CLI needs. Other parts of these libraries would add java.desktop to the archive's Java. -->
     <dependencySet>
       <outputDirectory>/</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
       <scope>runtime</scope>
       <includes>
         <include>org.apache.commons:commons-compress:*</include>
+        <include>org.apache.commons:commons-lang3:*</include>
         <include>commons-codec:commons-codec:*</include>
         <include>commons-io:commons-io:*</include>
       </includes>
@@ -64,13 +65,23 @@
         <includes>
           <include>META-INF/*.txt</include>
           <include>META-INF/maven/**</include>
-          <include>org/apache/commons/codec/digest/PureJavaCrc32C.class</include>
+          <include>org/apache/commons/codec/*.class</include>
+          <include>org/apache/commons/codec/binary/**</include>
+          <include>org/apache/commons/codec/digest/**</include>
+          <include>org/apache/commons/compress/archivers/*.class</include>
+          <include>org/apache/commons/compress/archivers/tar/**</include>
+          <include>org/apache/commons/compress/archivers/zip/*Encoding*.class</include>
+          <include>org/apache/commons/compress/archivers/zip/CharsetAccessor.class</include>
           <include>org/apache/commons/compress/compressors/*InputStream.class</include>
           <include>org/apache/commons/compress/compressors/lz77support/**</include>
           <include>org/apache/commons/compress/compressors/snappy/**</include>
           <include>org/apache/commons/compress/utils/**</include>
           <include>org/apache/commons/io/**</include>
+          <include>org/apache/commons/lang3/**</include>
         </includes>
+        <excludes>
+          <exclude>org/apache/commons/lang3/concurrent/**</exclude>
+        </excludes>
       </unpackOptions>
     </dependencySet>
   </dependencySets>

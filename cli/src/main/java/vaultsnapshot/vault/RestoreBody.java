@@ -5,11 +5,12 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.commons.io.input.CloseShieldInputStream;
 import org.apache.hc.core5.http.ContentType;
-import org.apache.hc.core5.http.io.entity.AbstractHttpEntity;
+import org.apache.hc.core5.http.io.entity.BasicHttpEntity;
 
 /** The request body of a restore, which streams the snapshot and counts the bytes sent. */
-final class RestoreBody extends AbstractHttpEntity {
+final class RestoreBody extends BasicHttpEntity {
   private static final int BUFFER_BYTES = 64 * 1024;
 
   private final InputStream snapshot;
@@ -18,7 +19,8 @@ final class RestoreBody extends AbstractHttpEntity {
   private volatile Optional<IOException> readFailure = Optional.empty();
 
   RestoreBody(InputStream snapshot, long sizeBytes) {
-    super(ContentType.APPLICATION_OCTET_STREAM, null);
+    // Don't close the snapshot's stream, which belongs to the caller.
+    super(CloseShieldInputStream.wrap(snapshot), sizeBytes, ContentType.APPLICATION_OCTET_STREAM);
     this.snapshot = snapshot;
     this.sizeBytes = sizeBytes;
   }
@@ -58,25 +60,5 @@ final class RestoreBody extends AbstractHttpEntity {
       readFailure = Optional.of(failure);
       throw failure;
     }
-  }
-
-  @Override
-  public long getContentLength() {
-    return sizeBytes;
-  }
-
-  @Override
-  public boolean isStreaming() {
-    return true;
-  }
-
-  @Override
-  public InputStream getContent() {
-    throw new UnsupportedOperationException("Use writeTo");
-  }
-
-  @Override
-  public void close() {
-    // Don't close the snapshot's stream, which belongs to the caller.
   }
 }

@@ -3,27 +3,21 @@ package vaultsnapshot.cli.terminal;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.util.Optional;
+import org.apache.commons.io.output.ProxyOutputStream;
 import vaultsnapshot.core.errors.Failures;
 
 /** Standard output that remembers why a write failed, which a {@code PrintStream} would hide. */
-public final class CheckedStandardOutput extends OutputStream {
-  private final OutputStream out = new FileOutputStream(FileDescriptor.out);
+public final class CheckedStandardOutput extends ProxyOutputStream {
   private volatile Optional<String> failureReason = Optional.empty();
 
-  @Override
-  public void write(int byteValue) {
-    write(new byte[] {(byte) byteValue}, 0, 1);
+  public CheckedStandardOutput() {
+    super(new FileOutputStream(FileDescriptor.out));
   }
 
   @Override
-  public void write(byte[] bytes, int offset, int length) {
-    try {
-      out.write(bytes, offset, length);
-    } catch (IOException writeFailure) {
-      failureReason = Optional.of(Failures.message(writeFailure));
-    }
+  protected void handleIOException(IOException writeFailure) {
+    failureReason = Optional.of(Failures.message(writeFailure));
   }
 
   /**

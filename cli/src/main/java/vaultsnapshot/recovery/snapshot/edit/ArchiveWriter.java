@@ -3,22 +3,21 @@ package vaultsnapshot.recovery.snapshot.edit;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.attribute.FileTime;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.zip.ZipEncodingHelper;
 import vaultsnapshot.core.archive.Sha256;
 
 /** Writes a snapshot archive with the same tar members that Vault and OpenBao write. */
 public final class ArchiveWriter {
   private static final int BLOCK_BYTES = 512;
-
-  /** The largest file size that fits in a tar header as octal digits. */
-  private static final long MAX_OCTAL_SIZE = 0_77777777777L;
 
   private ArchiveWriter() {}
 
@@ -87,31 +86,16 @@ public final class ArchiveWriter {
     return HexFormat.of().formatHex(sha256.digest());
   }
 
-  private static byte[] header(String name, long sizeBytes, Instant time) {
-    ByteBuffer header = ByteBuffer.allocate(BLOCK_BYTES);
-    put(header, 0, name);
-    put(header, 100, "0000600\0"); // mode
-    put(header, 108, "0000000\0"); // uid
-    put(header, 116, "0000000\0"); // gid
-    if (sizeBytes <= MAX_OCTAL_SIZE) {
-      put(header, 124, "%011o\0".formatted(sizeBytes));
-    } else {
-      // The high bit marks a binary (base-256) size.
-      header.put(124, (byte) 0x80).putLong(128, sizeBytes);
-    }
-    put(header, 136, "%011o\0".formatted(time.getEpochSecond()));
-    put(header, 148, "        "); // The checksum counts as spaces while it is computed.
-    put(header, 156, "0"); // regular file
-    put(header, 257, "ustar\00000"); // magic, NUL, version 00
-    int checksum = 0;
-    for (byte value : header.array()) {
-      checksum += value & 0xff;
-    }
-    put(header, 148, "%06o\0 ".formatted(checksum));
-    return header.array();
-  }
-
-  private static void put(ByteBuffer header, int offset, String text) {
-    header.put(offset, text.getBytes(StandardCharsets.US_ASCII));
+  /** Returns a ustar header. {@code TarArchiveOutputStream} would copy the data block by block. */
+  private static byte[] header(String name, long sizeBytes, Instant time) throws IOException {
+    TarArchiveEntry entry = new TarArchiveEntry(name);
+    entry.setMode(0600);
+    entry.setSize(sizeBytes);
+    entry.setModTime(FileTime.from(time));
+    byte[] header = new byte[BLOCK_BYTES];
+    // In this mode, a size that is too large for octal digits is written in binary (base-256).
+    entry.writeEntryHeader(
+        header, ZipEncodingHelper.getZipEncoding(StandardCharsets.US_ASCII), /* starMode= */ true);
+    return header;
   }
 }

@@ -2,7 +2,6 @@ package vaultsnapshot.recovery.snapshot.edit;
 
 import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
@@ -12,6 +11,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import org.apache.commons.io.IOUtils;
+import org.apache.commons.io.output.CountingOutputStream;
+import org.apache.commons.io.output.NullOutputStream;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.stream.TempFile;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
@@ -53,7 +55,7 @@ final class MountRecords {
     this.prefixes = EntryReader.inArchiveOrder(prefixes);
     this.leftOutKeys = leftOutKeys;
     this.replacements = replacements;
-    RewrittenArchive.CountingOutputStream counter = new RewrittenArchive.CountingOutputStream();
+    CountingOutputStream counter = new CountingOutputStream(NullOutputStream.INSTANCE);
     MessageDigest digest = Sha256.newDigest();
     OutputStream out = new DigestOutputStream(counter, digest);
     try (EntryReader reader = new EntryReader(older.archive().open())) {
@@ -61,7 +63,7 @@ final class MountRecords {
         writeRecords(reader, prefix, EntryReader::serializedEntry, out);
       }
     }
-    sizeBytes = counter.count();
+    sizeBytes = counter.getByteCount();
     hash = digest.digest();
   }
 
@@ -88,7 +90,8 @@ final class MountRecords {
         writeRecords(reader, prefix, this::entryReadableByCluster, out);
         out.flush();
         long length = file.sizeBytes() - start;
-        reencrypted.put(prefix, to -> transfer(file.openAt(start), length, to));
+        reencrypted.put(
+            prefix, to -> IOUtils.copyLarge(file.openAt(start), to, 0, length, new byte[1 << 16]));
       }
     }
     hash = digest.digest();
@@ -124,13 +127,6 @@ final class MountRecords {
           RewrittenArchive.writeEntry(to, reader.key(), value);
         }
       }
-    }
-  }
-
-  private static void transfer(InputStream from, long length, OutputStream to) throws IOException {
-    byte[] buffer = new byte[1 << 16];
-    for (long remaining = length; remaining > 0; remaining -= buffer.length) {
-      to.write(buffer, 0, from.readNBytes(buffer, 0, (int) Math.min(remaining, buffer.length)));
     }
   }
 }

@@ -7,11 +7,11 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
-import java.nio.channels.ClosedByInterruptException;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import vaultsnapshot.core.stream.BulkReadInputStream;
+import org.apache.commons.io.input.ProxyInputStream;
+import org.apache.commons.io.output.CountingOutputStream;
+import org.apache.commons.io.output.NullOutputStream;
 import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
@@ -62,9 +62,9 @@ public final class RewrittenArchive {
   }
 
   public long sizeBytes() throws IOException {
-    CountingOutputStream out = new CountingOutputStream();
+    CountingOutputStream out = new CountingOutputStream(NullOutputStream.INSTANCE);
     write(out, entryWriter::writeForSize);
-    return out.count;
+    return out.getByteCount();
   }
 
   /**
@@ -82,31 +82,15 @@ public final class RewrittenArchive {
           }
         });
     Thread.ofPlatform().daemon().name("snapshot-rewriter").start(writer);
-    return new BulkReadInputStream() {
+    return new ProxyInputStream(archive) {
+      /** Rethrows the writer's failure. The reader would otherwise see only an early EOF. */
       @Override
-      public int read(byte[] buffer, int offset, int length) throws IOException {
-        int count = archive.read(buffer, offset, length);
+      protected void afterRead(int count) throws IOException {
         if (count < 0) {
-          requireSuccess(writer);
+          IoSupplier.awaitInStream(writer);
         }
-        return count;
-      }
-
-      @Override
-      public void close() throws IOException {
-        archive.close();
       }
     };
-  }
-
-  /** Rethrows the writer's failure. The reader would otherwise see only an early EOF. */
-  private static void requireSuccess(Future<Boolean> writer) throws IOException {
-    try {
-      IoSupplier.await(writer);
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new ClosedByInterruptException();
-    }
   }
 
   /** Writes the archive. Its size is the same each time. */
@@ -116,9 +100,9 @@ public final class RewrittenArchive {
 
   private void write(OutputStream out, ArchiveWriter.MemberWriter content) throws IOException {
     if (stateSize == 0) {
-      CountingOutputStream stateCounter = new CountingOutputStream();
+      CountingOutputStream stateCounter = new CountingOutputStream(NullOutputStream.INSTANCE);
       entryWriter.writeForSize(stateCounter);
-      stateSize = stateCounter.count;
+      stateSize = stateCounter.getByteCount();
     }
     String metaJson;
     try (EntryReader reader = new EntryReader(original.archive().open())) {
@@ -145,23 +129,5 @@ public final class RewrittenArchive {
     ProtobufMessage.writeVarint(length, entry.length);
     length.writeTo(out);
     out.write(entry);
-  }
-
-  static final class CountingOutputStream extends OutputStream {
-    private long count;
-
-    long count() {
-      return count;
-    }
-
-    @Override
-    public void write(int singleByte) {
-      count++;
-    }
-
-    @Override
-    public void write(byte[] bytes, int offset, int length) {
-      count += length;
-    }
   }
 }

@@ -1,9 +1,9 @@
 package vaultsnapshot.recovery.snapshot.edit;
 
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.HexFormat;
+import org.apache.commons.codec.digest.DigestUtils;
 import vaultsnapshot.core.archive.Sha256;
 
 /** The salted hashes under which a cluster stores its tokens and accessors. */
@@ -20,12 +20,8 @@ final class SaltedTokenIds {
       return "h"
           + HexFormat.of().formatHex(Sha256.hmac(salt, value.getBytes(StandardCharsets.UTF_8)));
     }
-    try {
-      MessageDigest sha1 = MessageDigest.getInstance("SHA-1");
-      sha1.update(salt);
-      return HexFormat.of().formatHex(sha1.digest(value.getBytes(StandardCharsets.UTF_8)));
-    } catch (GeneralSecurityException impossible) {
-      throw new IllegalStateException("Every Java platform has SHA-1", impossible);
-    }
+    MessageDigest sha1 = DigestUtils.getSha1Digest();
+    sha1.update(salt);
+    return HexFormat.of().formatHex(sha1.digest(value.getBytes(StandardCharsets.UTF_8)));
   }
 }

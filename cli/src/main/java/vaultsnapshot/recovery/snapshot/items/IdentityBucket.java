@@ -1,17 +1,14 @@
 package vaultsnapshot.recovery.snapshot.items;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.commons.codec.digest.DigestUtils;
 import org.apache.commons.compress.compressors.snappy.FramedSnappyCompressorInputStream;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
@@ -50,12 +47,7 @@ public final class IdentityBucket {
 
     /** Returns the storage key of this ID's bucket, relative to the identity mount. */
     public String relativeKeyFor(String id) {
-      try {
-        return storagePrefix
-            + (MessageDigest.getInstance("MD5").digest(id.getBytes(UTF_8))[0] & 0xff);
-      } catch (NoSuchAlgorithmException impossible) {
-        throw new IllegalStateException("Every Java platform has MD5", impossible);
-      }
+      return storagePrefix + (DigestUtils.md5(id)[0] & 0xff);
     }
   }
 
