@@ -10,7 +10,9 @@ import vaultsnapshot.core.vault.http.VaultException;
  * anything.
  */
 public final class WriteTracker {
-  private static final ThreadLocal<WriteTracker> CURRENT_TRACKER = new ThreadLocal<>();
+  /** Outside {@link #runTracked}, a thread has a tracker that nobody reads. */
+  private static final ThreadLocal<WriteTracker> CURRENT_TRACKER =
+      ThreadLocal.withInitial(WriteTracker::new);
 
   private boolean hasAcceptedWrite;
   private boolean hasUnknownOutcome;
@@ -54,22 +56,16 @@ public final class WriteTracker {
   }
 
   static void recordCasConflict() {
-    WriteTracker tracker = CURRENT_TRACKER.get();
-    if (tracker != null) {
-      tracker.hasCasConflict = true;
-    }
+    CURRENT_TRACKER.get().hasCasConflict = true;
   }
 
   static void recordAcceptedWrite() {
-    WriteTracker tracker = CURRENT_TRACKER.get();
-    if (tracker != null) {
-      tracker.hasAcceptedWrite = true;
-    }
+    CURRENT_TRACKER.get().hasAcceptedWrite = true;
   }
 
   static void recordFailedWrite(VaultException failure) {
     WriteTracker tracker = CURRENT_TRACKER.get();
-    if (tracker != null && failure.outcome() == VaultException.Outcome.UNKNOWN) {
+    if (failure.outcome() == VaultException.Outcome.UNKNOWN) {
       tracker.hasUnknownOutcome = true;
       tracker.mayHaveWriteInFlight |= !failure.isClientError(); // A 4xx ends the request.
     }

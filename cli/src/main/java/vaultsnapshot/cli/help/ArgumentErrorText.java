@@ -129,10 +129,7 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
   }
 
   private List<String> commandNames() {
-    return command().subcommands().entrySet().stream()
-        .filter(entry -> !entry.getValue().getCommandSpec().usageMessage().hidden())
-        .map(Map.Entry::getKey)
-        .toList();
+    return List.copyOf(command().subcommands().keySet());
   }
 
   private List<String> optionNames() {

@@ -12,7 +12,7 @@ public record FilteredArchive(SealedSnapshot.Archive delegate, Predicate<String>
     implements SealedSnapshot.Archive {
   @Override
   public ArchiveCursor open() throws IOException {
-    return new FilteringReader(new EntryReader(delegate.open()), isLeftOut);
+    return new FilteringReader(new EntryReader(delegate.open()));
   }
 
   @Override
@@ -20,13 +20,11 @@ public record FilteredArchive(SealedSnapshot.Archive delegate, Predicate<String>
     return delegate.original();
   }
 
-  private static final class FilteringReader implements ArchiveCursor {
+  private final class FilteringReader implements ArchiveCursor {
     private final EntryReader reader;
-    private final Predicate<String> isLeftOut;
 
-    FilteringReader(EntryReader reader, Predicate<String> isLeftOut) {
+    FilteringReader(EntryReader reader) {
       this.reader = reader;
-      this.isLeftOut = isLeftOut;
     }
 
     @Override

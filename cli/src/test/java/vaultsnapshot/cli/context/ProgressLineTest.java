@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.support.commands.Contexts;
 
 final class ProgressLineTest {
   private Instant now = Instant.parse("2026-12-01T00:00:00Z");
@@ -20,8 +21,7 @@ final class ProgressLineTest {
     PrintStream err = new PrintStream(log, true, UTF_8);
     ProgressLine progress =
         new ProgressLine(
-            new CommandContext(
-                Map.of(), InputStream.nullInputStream(), err, err, false, () -> now));
+            Contexts.of(Map.of(), InputStream.nullInputStream(), err, err, false, () -> now));
 
     for (int done = 1; done <= 5; done++) {
       progress.showEntryCount("Writing", done, Optional.of(5));

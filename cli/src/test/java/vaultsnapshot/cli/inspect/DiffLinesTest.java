@@ -27,6 +27,7 @@ import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
 import vaultsnapshot.support.Seed;
+import vaultsnapshot.support.commands.Contexts;
 
 final class DiffLinesTest {
   private static final List<String> PARTS =
@@ -101,7 +102,7 @@ final class DiffLinesTest {
             List.of());
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     CommandContext context =
-        new CommandContext(
+        Contexts.of(
             Map.of(),
             InputStream.nullInputStream(),
             new SafeOutput(out),

@@ -29,6 +29,7 @@ import vaultsnapshot.cli.Commands;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.commands.Contexts;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
@@ -175,8 +176,7 @@ final class KvCommandTest {
         };
     InputStream keys =
         new ByteArrayInputStream(String.join("\n", KEYS).getBytes(StandardCharsets.UTF_8));
-    CommandContext context =
-        new CommandContext(Map.of(), keys, out, out, false, InstantSource.system());
+    CommandContext context = Contexts.of(Map.of(), keys, out, out, false, InstantSource.system());
     assertThat(new Commands(context).run("kv", "list", "--snapshot", FILE)).isZero();
     assertThat(lines).anyMatch(count -> count > 10);
   }

@@ -10,17 +10,17 @@ import java.io.InputStream;
 import java.time.InstantSource;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.plan.PlanReport.Operation;
 import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.core.vault.login.TokenStatus;
 import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.support.commands.Contexts;
 
 final class RunRecorderTest {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final RunRecorder recorder =
       new RunRecorder(
-          new CommandContext(
+          Contexts.of(
               Map.of(),
               InputStream.nullInputStream(),
               new SafeOutput(out),

@@ -26,6 +26,7 @@ import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
+import vaultsnapshot.support.commands.Contexts;
 import vaultsnapshot.support.plans.SamplePlans;
 
 /** Which files a run has in each phase. */
@@ -137,7 +138,7 @@ final class RevertibleWriterTest {
 
   private RevertibleWriter backupOf(String path, String answers) {
     CommandContext context =
-        new CommandContext(
+        Contexts.of(
             Map.of("XDG_STATE_HOME", state.toString()),
             new ByteArrayInputStream(answers.getBytes(UTF_8)),
             new SafeOutput(screen),

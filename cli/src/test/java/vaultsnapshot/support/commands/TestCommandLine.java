@@ -14,7 +14,6 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.Commands;
 import vaultsnapshot.cli.cluster.RestoreStageTexts;
-import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.SafeOutput;
@@ -123,8 +122,7 @@ public final class TestCommandLine {
     out.reset();
     err.reset();
     return new Commands(
-            new CommandContext(
-                    variables, input, new SafeOutput(out), new SafeOutput(err), terminal, clock)
+            Contexts.of(variables, input, new SafeOutput(out), new SafeOutput(err), terminal, clock)
                 .withLayouts(layouts)
                 .withWorkingDirectory(workingDirectory))
         .run(arguments);

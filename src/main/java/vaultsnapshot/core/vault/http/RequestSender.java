@@ -170,8 +170,8 @@ public record RequestSender(
             ? unreachableLeaderError(failure.getMessage(), firstAddress)
             : failure;
       }
-      if (reply instanceof ValueReply<T> valueReply) {
-        return valueReply.value();
+      if (reply.value().isPresent()) {
+        return reply.value().get();
       }
 
       OpenResponse redirect = reply.response();
@@ -233,8 +233,8 @@ public record RequestSender(
       exchange.setHeader(HttpHeaders.CONNECTION, "close");
     }
     Reply<T> reply = sendOnce(address, request, exchange, reader);
-    if (reply instanceof ValueReply<T> valueReply) {
-      return valueReply.value();
+    if (reply.value().isPresent()) {
+      return reply.value().get();
     }
 
     // Only Vault's own redirect proves that no node has processed the upload.
@@ -268,22 +268,16 @@ public record RequestSender(
   private static <T> Reply<T> toReply(OpenResponse response, Reader<T> reader) throws IOException {
     if (response.status() / 100 == 3) {
       response.close();
-      return new Redirect<>(response);
+      return new Reply<>(response, Optional.empty());
     }
     try {
-      return new ValueReply<>(response, reader.read(response));
+      return new Reply<>(response, Optional.of(reader.read(response)));
     } catch (IOException | RuntimeException failure) {
       response.close();
       throw failure;
     }
   }
 
-  private sealed interface Reply<T> {
-    OpenResponse response();
-  }
-
-  private record ValueReply<T>(OpenResponse response, T value) implements Reply<T> {}
-
-  /** A 3xx response, which is already closed. */
-  private record Redirect<T>(OpenResponse response) implements Reply<T> {}
+  /** The value is empty for a 3xx response, which is already closed. */
+  private record Reply<T>(OpenResponse response, Optional<T> value) {}
 }

@@ -31,6 +31,7 @@ import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.saved.PlanMacs;
 import vaultsnapshot.support.Repository;
+import vaultsnapshot.support.commands.Contexts;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.plans.SamplePlans;
 
@@ -56,7 +57,7 @@ final class ShowCommandTest {
     ByteArrayOutputStream screen = new ByteArrayOutputStream();
     PrintStream out = new SafeOutput(screen);
     CommandContext context =
-        new CommandContext(
+        Contexts.of(
                 Map.of(),
                 new ByteArrayInputStream(typed.getBytes(UTF_8)),
                 out,

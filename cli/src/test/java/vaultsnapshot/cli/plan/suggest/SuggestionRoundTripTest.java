@@ -33,6 +33,7 @@ import vaultsnapshot.recovery.recover.model.KvChoice;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest.RecoverOption;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
+import vaultsnapshot.support.commands.Contexts;
 import vaultsnapshot.support.servers.WorkFolder;
 
 /**
@@ -219,7 +220,7 @@ final class SuggestionRoundTripTest {
 
   private static SuggestedCommand parse(List<String> words) throws InvalidInputException {
     CommandContext context =
-        new CommandContext(
+        Contexts.of(
             Map.of("VAULT_NAMESPACE", words.getFirst()),
             InputStream.nullInputStream(),
             new SafeOutput(OutputStream.nullOutputStream()),

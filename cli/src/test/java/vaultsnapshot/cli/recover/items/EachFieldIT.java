@@ -25,6 +25,7 @@ import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.write.roles.RoleTrials;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.Contexts;
 import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.fields.FieldTrial;
@@ -60,7 +61,7 @@ final class EachFieldIT {
 
   EachFieldIT() throws IOException {
     CommandContext context =
-        new CommandContext(
+        Contexts.of(
             vault.variables(),
             InputStream.nullInputStream(),
             System.out,
