@@ -1,5 +1,7 @@
 package vaultsnapshot.recovery.write;
 
+import static java.util.stream.Gatherers.windowFixed;
+
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -187,8 +189,7 @@ public record LiveOperatorRights(LogicalApi api, SnapshotMounts older) implement
       throws IOException, InterruptedException {
     String namespace = api.lookUpToken().namespace();
     Map<String, List<String>> granted = new HashMap<>();
-    for (int start = 0; start < paths.size(); start += PATHS_PER_REQUEST) {
-      List<String> batch = paths.subList(start, Math.min(paths.size(), start + PATHS_PER_REQUEST));
+    for (List<String> batch : paths.stream().gather(windowFixed(PATHS_PER_REQUEST)).toList()) {
       List<String> relativePaths =
           batch.stream().map(path -> new FullPath(path).relativeTo(namespace)).toList();
       JsonObject response =
