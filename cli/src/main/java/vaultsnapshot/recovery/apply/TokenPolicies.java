@@ -1,13 +1,12 @@
 package vaultsnapshot.recovery.apply;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import vaultsnapshot.recovery.access.Hierarchy;
 
 /**
  * The names of the operator's policies, and the token, entity or group that each comes from. This
@@ -73,18 +72,15 @@ public record TokenPolicies(
   }
 
   private boolean mayHaveNonDefaultPolicy() {
+    Set<String> ids =
+        Hierarchy.reachableFrom(
+            List.of(entityId), id -> parentGroupsByIdentity.getOrDefault(id, Set.of()));
     Set<String> policyNames = new HashSet<>(tokenPolicies);
-    Set<String> visitedIds = new HashSet<>();
-    Deque<String> idsToVisit = new ArrayDeque<>(List.of(entityId));
-    while (!idsToVisit.isEmpty()) {
-      String id = idsToVisit.remove();
+    for (String id : ids) {
       if (!policiesByIdentity.containsKey(id)) {
         return true; // It couldn't be read, so it may have any policy.
       }
-      if (visitedIds.add(id)) {
-        policyNames.addAll(policiesByIdentity.get(id));
-        idsToVisit.addAll(parentGroupsByIdentity.getOrDefault(id, Set.of()));
-      }
+      policyNames.addAll(policiesByIdentity.get(id));
     }
     policyNames.remove("default");
     return !policyNames.isEmpty();

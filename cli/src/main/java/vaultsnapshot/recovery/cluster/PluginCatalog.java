@@ -4,7 +4,6 @@ import com.google.gson.JsonObject;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
@@ -43,7 +42,8 @@ public final class PluginCatalog implements Plugin.Catalog {
     }
     // Vault 1.12 added plugin versions. A versioned plugin appears only in the "detailed" list.
     if (catalog.get().has("detailed")) {
-      return detailedEntries(catalog.get())
+      return Json.objects(catalog.get(), "detailed").stream()
+          .map(PluginCatalog::pluginOf)
           .filter(plugin -> plugin.catalogPath().equals(name))
           .map(Plugin::version)
           .collect(Collectors.toSet());
@@ -54,11 +54,10 @@ public final class PluginCatalog implements Plugin.Catalog {
         : Set.of();
   }
 
-  private static Stream<Plugin> detailedEntries(JsonObject catalog) {
-    return Json.objects(catalog, "detailed").stream()
-        .map(entry ->
-            new Plugin(
-                Json.text(entry, "type").orElse("") + "/" + Json.text(entry, "name").orElse(""),
-                Json.text(entry, "version").orElse("")));
+  /** Reads an entry of the catalog's "detailed" list. */
+  public static Plugin pluginOf(JsonObject entry) {
+    return new Plugin(
+        Json.text(entry, "type").orElse("") + "/" + Json.text(entry, "name").orElse(""),
+        Json.text(entry, "version").orElse(""));
   }
 }

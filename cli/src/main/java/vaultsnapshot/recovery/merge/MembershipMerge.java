@@ -1,8 +1,6 @@
 package vaultsnapshot.recovery.merge;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -15,6 +13,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.recovery.access.Hierarchy;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.names.PolicyName;
@@ -308,18 +307,12 @@ final class MembershipMerge {
   }
 
   private Set<String> selfAndAncestorIds(String group) {
-    Set<String> visitedIds = new HashSet<>();
-    Deque<String> pendingIds = new ArrayDeque<>(List.of(group));
-    while (!pendingIds.isEmpty()) {
-      String id = pendingIds.remove();
-      if (visitedIds.add(id)) {
-        pendingIds.addAll(
+    return Hierarchy.reachableFrom(
+        List.of(group),
+        id ->
             parentIdsByGroup.containsKey(id)
                 ? parentIdsByGroup.get(id)
                 : draft.merged(id).map(Identity::parentIds).orElse(List.of()));
-      }
-    }
-    return visitedIds;
   }
 
   private Set<String> editableIdsFor(Membership membership) {

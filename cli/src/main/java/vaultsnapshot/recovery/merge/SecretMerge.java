@@ -43,7 +43,7 @@ final class SecretMerge {
     if (!inputs.isSelected(selection, engine, item)) {
       return MergeResult.NOTHING;
     }
-    boolean wasSoftDeleted = !hasValue(before) && before.version() > 0;
+    boolean wasSoftDeleted = !before.hasValue() && before.version() > 0;
     if (wasSoftDeleted && maybeAfter.isEmpty()) {
       // The secret was already soft-deleted before the incident. That may have been intended, so it
       // isn't recovered. If its whole mount was recovered, there is nothing left to report.
@@ -95,7 +95,7 @@ final class SecretMerge {
     if (now.isEmpty()) {
       return MergeResult.ofWrite(
           new WantedWrite.KvSecret(
-              item, engine, now, before, /* revertsValue= */ hasValue(before), before.settings()));
+              item, engine, now, before, /* revertsValue= */ before.hasValue(), before.settings()));
     }
     FieldMerge.Result result = mergeFields(before.comparableFields(), Json.of(), now.get());
     return result.conflicts().isEmpty()
@@ -106,14 +106,14 @@ final class SecretMerge {
 
   /** If somebody has since removed a secret that the run revived, nothing is left to revert. */
   private MergeResult removedLater(ItemRef item, SecretState before, SecretState after) {
-    boolean wasRevived = mayHaveBeenRevived(before) && hasValue(after);
+    boolean wasRevived = mayHaveBeenRevived(before) && after.hasValue();
     return wasRevived
         ? MergeResult.NOTHING
         : MergeResult.ofUnreverted(item, MergeSkipReason.DELETED_LATER);
   }
 
   private boolean mayHaveBeenRevived(SecretState before) {
-    return inputs.mode.revertsEarlierRun() && !hasValue(before);
+    return inputs.mode.revertsEarlierRun() && !before.hasValue();
   }
 
   private MergeResult revertEdit(
@@ -157,7 +157,7 @@ final class SecretMerge {
 
   private FieldMerge.Result mergeEditedFields(
       SecretState before, SecretState after, SecretState now) {
-    if (!hasValue(before) || after.hasExpiredSince(before)) {
+    if (!before.hasValue() || after.hasExpiredSince(before)) {
       // Merge only the metadata: an added value is kept, and an expired one isn't brought back.
       return mergeFields(
           withoutValue(before.comparableFields()), withoutValue(after.comparableFields()), now);
@@ -188,18 +188,14 @@ final class SecretMerge {
    * the deletion time when a version is written, so the merge reverts it by writing a new version.
    */
   private static boolean wasScheduledForDeletion(SecretState before, SecretState after) {
-    return hasValue(before)
+    return before.hasValue()
         && !before.hasDeletionTime()
-        && hasValue(after)
+        && after.hasValue()
         && after.hasDeletionTime();
   }
 
   private static boolean hasSameCurrentVersion(SecretState one, SecretState other) {
     return one.writtenAt().equals(other.writtenAt()) && one.valueHash().equals(other.valueHash());
-  }
-
-  private static boolean hasValue(SecretState secret) {
-    return secret.valueHash().isPresent();
   }
 
   private static boolean changesValue(FieldMerge.Result result, SecretState now) {

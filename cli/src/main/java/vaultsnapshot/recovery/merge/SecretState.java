@@ -69,6 +69,10 @@ public record SecretState(
         versionCount);
   }
 
+  public boolean hasValue() {
+    return valueHash.isPresent();
+  }
+
   public boolean hasDeletionTime() {
     return deletionTime.isPresent();
   }

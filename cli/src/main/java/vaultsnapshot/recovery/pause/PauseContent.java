@@ -45,6 +45,12 @@ public record PauseContent(
     return new PauseContent(List.of(), Set.of(), Map.of(), List.of(item), dependentChanges);
   }
 
+  public static PauseContent ofMount(
+      NamespacedMount mount, Set<String> omittedStorageKeys, Map<String, String> movedAsidePaths) {
+    return new PauseContent(
+        List.of(mount), omittedStorageKeys, movedAsidePaths, List.of(), List.of());
+  }
+
   public static PauseContent join(List<PauseContent> parts) {
     Map<String, String> movedAsidePaths = new HashMap<>();
     parts.forEach(content -> movedAsidePaths.putAll(content.movedAsidePaths));

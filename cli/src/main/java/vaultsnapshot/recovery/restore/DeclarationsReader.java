@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.cluster.PluginCatalog;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.ConfigFileDeclarations;
@@ -54,10 +55,7 @@ final class DeclarationsReader {
     List<Plugin> declared = new ArrayList<>();
     JsonObject catalog = api.read("sys/plugins/catalog").orElse(Json.of());
     for (JsonObject entry : Json.objects(catalog, "detailed")) {
-      Plugin plugin =
-          new Plugin(
-              Json.text(entry, "type").orElse("") + "/" + Json.text(entry, "name").orElse(""),
-              Json.text(entry, "version").orElse(""));
+      Plugin plugin = PluginCatalog.pluginOf(entry);
       if (!Json.bool(entry, "builtin").orElse(false)
           && api.readVersion("sys/plugins/catalog/" + plugin.catalogPath(), plugin.version())
               .filter(ConfigFileDeclarations::isDeclared)

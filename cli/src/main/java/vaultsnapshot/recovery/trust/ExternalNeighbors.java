@@ -28,10 +28,6 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
  */
 public record ExternalNeighbors(StoredHistory history, String location, ArchiveOpener archiveOpener)
     implements NeighborSnapshots {
-  /** The preceding upload could be forged too, so one from a day earlier is also compared. */
-  private static final List<Duration> REFERENCE_MIN_AGES =
-      List.of(Duration.ZERO, Duration.ofDays(1));
-
   private static final int TOWARD_OLDER = 1;
   private static final int TOWARD_NEWER = -1;
 

@@ -83,7 +83,7 @@ final class ApiWritePlanner {
     List<FieldDiff> settingDiffs =
         FieldDiffs.between(SecretState.FIELD_RULES, now.settings(), write.settings());
     List<FieldDiff> fields = new ArrayList<>();
-    if (write.revertsValue() && hasCurrentValue(now)) {
+    if (write.revertsValue() && now.hasValue()) {
       fields.addAll(
           FieldDiffs.betweenSecrets(
               now.entryHashes(), write.original().entryHashes(), Integer::equals));
@@ -92,13 +92,13 @@ final class ApiWritePlanner {
 
     List<Note> remarks = new ArrayList<>(describeLosses(write, now, limits));
     destroyedVersionNote(write).ifPresent(remarks::add);
-    boolean hasOnlyMetadata = !hasCurrentValue(now) && !hasVersions(now);
+    boolean hasOnlyMetadata = !now.hasValue() && !hasVersions(now);
     if (hasOnlyMetadata && fields.isEmpty()) {
       remarks.add(SideEffect.HAS_NO_VERSION.note());
     }
     limits.autoDeleteNote().filter(_ -> write.revertsValue()).ifPresent(remarks::add);
 
-    State state = write.revertsValue() && !hasCurrentValue(now) ? State.MISSING : State.DIFFERENT;
+    State state = write.revertsValue() && !now.hasValue() ? State.MISSING : State.DIFFERENT;
     // Settings aren't versioned, so changing them loses their current values.
     boolean keepsHistory = settingDiffs.isEmpty() && keepsCurrentValue(now, limits);
     return Difference.of(state, remarks)
@@ -106,10 +106,6 @@ final class ApiWritePlanner {
         .withHistoryKept(keepsHistory)
         .withKeptVersion(findKeptVersion(write, now, limits))
         .plusLiveValuesHash(List.of(now.valueHash(), now.settings()));
-  }
-
-  private static boolean hasCurrentValue(SecretState state) {
-    return state.valueHash().isPresent();
   }
 
   /** Returns false for a KV v1 secret, and for KV v2 metadata to which no value was written yet. */
@@ -121,7 +117,7 @@ final class ApiWritePlanner {
   private boolean keepsCurrentValue(SecretState now, KvVersionLimits limits)
       throws IOException, InterruptedException {
     if (!hasVersions(now)) {
-      return !hasCurrentValue(now); // KV v1 overwrites the value.
+      return !now.hasValue(); // KV v1 overwrites the value.
     }
     return limits.surelyKeepsCurrentVersion(
         () -> ServerVersion.lastInstalled(currentMounts.snapshot()));
@@ -129,7 +125,7 @@ final class ApiWritePlanner {
 
   private static List<Note> describeLosses(
       WantedWrite.KvSecret write, SecretState now, KvVersionLimits limits) {
-    boolean replacesValue = write.revertsValue() && hasCurrentValue(now);
+    boolean replacesValue = write.revertsValue() && now.hasValue();
     boolean losesValue = replacesValue && (!hasVersions(now) || limits.likelyLosesCurrentVersion());
     List<Note> losses = new ArrayList<>();
     if (replacesValue && now.hasDeletionTime() && !write.original().hasDeletionTime()) {
@@ -161,7 +157,7 @@ final class ApiWritePlanner {
   private Optional<KeptKvVersion> findKeptVersion(
       WantedWrite.KvSecret write, SecretState now, KvVersionLimits limits)
       throws IOException, InterruptedException {
-    boolean replacesVersion = write.revertsValue() && hasVersions(now) && hasCurrentValue(now);
+    boolean replacesVersion = write.revertsValue() && hasVersions(now) && now.hasValue();
     if (!replacesVersion || !keepsCurrentValue(now, limits)) {
       return Optional.empty();
     }

@@ -72,12 +72,7 @@ record MountWritePlanner(
     return new RoutedWrite(
         write,
         difference.plusRemarks(/* stateIfDifferent= */ State.MISSING, displacement.remarks()),
-        new PauseContent(
-            List.of(target),
-            leftOutKeys,
-            displacement.movedAsidePaths(),
-            /* items= */ List.of(),
-            /* dependentChanges= */ List.of()),
+        PauseContent.ofMount(target, leftOutKeys, displacement.movedAsidePaths()),
         idIndexes.idChangesForMount(original, displacement.replacedMounts()),
         displacement.movedMountHash());
   }

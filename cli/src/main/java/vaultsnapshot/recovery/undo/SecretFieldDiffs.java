@@ -14,9 +14,8 @@ import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FieldDiffs;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
-import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
-import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 
 /** Finds the keys that differ in KV secrets, for {@code diff --patch}. Never returns values. */
 public final class SecretFieldDiffs {
@@ -63,23 +62,10 @@ public final class SecretFieldDiffs {
   private static Map<String, SecretState> readStates(
       UnsealedSnapshot snapshot, List<ChangedItem> secrets)
       throws IOException, InterruptedException {
-    Map<String, Map<String, ParsedStorageKey>> keysByEnginePrefix = new HashMap<>();
-    for (ChangedItem secret : secrets) {
-      String prefix = secret.parsedKey().mountStoragePrefix();
-      keysByEnginePrefix
-          .computeIfAbsent(prefix, _ -> new HashMap<>())
-          .put(idOf(secret).substring(prefix.length()), secret.parsedKey());
-    }
     SnapshotMounts mounts = new SnapshotMounts(snapshot);
-    Map<String, SecretState> states = new HashMap<>();
-    for (NamespacedMount engine : mounts.all()) {
-      Map<String, ParsedStorageKey> keysByName =
-          keysByEnginePrefix.get(mounts.storagePrefixOf(engine));
-      if (keysByName != null && !engine.tableEntry().isTainted()) {
-        states.putAll(
-            new KvStateReader(mounts, engine, /* needsValue= */ _ -> true).read(keysByName));
-      }
-    }
+    MergeScope scope = new MergeScope(mounts, new StorageKeyParser(snapshot));
+    secrets.forEach(secret -> scope.add(secret.parsedKey(), secret.ids()));
+    Map<String, SecretState> states = scope.readSecrets(mounts, /* needsValue= */ _ -> true);
     states
         .values()
         .removeIf(

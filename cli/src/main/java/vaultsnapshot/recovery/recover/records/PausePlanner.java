@@ -74,12 +74,7 @@ public final class PausePlanner {
     Set<String> excludedStorageKeys = new HashSet<>();
     excludedItems.forEach(item -> excludedStorageKeys.addAll(item.storageKeys()));
     PauseContent content =
-        new PauseContent(
-            List.of(mount),
-            excludedStorageKeys,
-            /* movedAsidePaths= */ Map.of(),
-            /* items= */ List.of(),
-            /* dependentChanges= */ List.of());
+        PauseContent.ofMount(mount, excludedStorageKeys, /* movedAsidePaths= */ Map.of());
     // Assign even a mount that is refused below, so that the API planner leaves it alone.
     draft.assignToPause(path, content, isDataWritableByApi);
 

@@ -4,18 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import vaultsnapshot.recovery.access.Hierarchy;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.RootTokens;
 import vaultsnapshot.recovery.snapshot.leases.Lease;
@@ -83,19 +81,15 @@ public record LeaseChanges(
   /** When a token expires, Vault also revokes its child tokens and all their leases. */
   private static Set<Lease> findExpiringOnRestore(
       UnsealedSnapshot snapshot, Collection<Lease> allLeases, Instant now) throws IOException {
-    Deque<String> pendingIds = new ArrayDeque<>();
-    allLeases.stream()
-        .filter(lease -> lease.isToken() && lease.expiresBy(now))
-        .forEach(token -> pendingIds.add(lastIdSegment(token.id())));
+    List<String> expiredIds =
+        allLeases.stream()
+            .filter(lease -> lease.isToken() && lease.expiresBy(now))
+            .map(token -> lastIdSegment(token.id()))
+            .toList();
     Map<String, List<String>> children =
-        pendingIds.isEmpty() ? Map.of() : readChildIdsByToken(snapshot);
-    Set<String> revokedIds = new HashSet<>();
-    while (!pendingIds.isEmpty()) {
-      String id = pendingIds.remove();
-      if (revokedIds.add(id)) {
-        pendingIds.addAll(children.getOrDefault(id, List.of()));
-      }
-    }
+        expiredIds.isEmpty() ? Map.of() : readChildIdsByToken(snapshot);
+    Set<String> revokedIds =
+        Hierarchy.reachableFrom(expiredIds, id -> children.getOrDefault(id, List.of()));
     return allLeases.stream()
         .filter(lease -> lease.expiresBy(now) || revokedIds.contains(lastIdSegment(lease.id())))
         .collect(Collectors.toSet());

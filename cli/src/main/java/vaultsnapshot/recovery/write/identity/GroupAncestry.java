@@ -1,14 +1,12 @@
 package vaultsnapshot.recovery.write.identity;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
-import java.util.HashSet;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.recovery.access.Hierarchy;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.write.api.Policies;
 
@@ -21,18 +19,14 @@ import vaultsnapshot.recovery.write.api.Policies;
 record GroupAncestry(Set<String> groupIds, Set<String> policies) {
   /** Collects the ancestors in all given states of each group, such as before and after a run. */
   static GroupAncestry of(String groupId, Function<String, Stream<Identity>> statesOfGroup) {
-    Set<String> groupIds = new HashSet<>();
-    List<String> policies = new ArrayList<>();
-    Deque<String> pendingIds = new ArrayDeque<>(List.of(groupId));
-    while (!pendingIds.isEmpty()) {
-      String id = pendingIds.remove();
-      if (groupIds.add(id)) {
-        for (Identity state : statesOfGroup.apply(id).toList()) {
-          policies.addAll(state.policies());
-          pendingIds.addAll(state.parentIds());
-        }
-      }
-    }
+    Function<String, Collection<String>> parentIdsOf =
+        id -> statesOfGroup.apply(id).flatMap(state -> state.parentIds().stream()).toList();
+    Set<String> groupIds = Hierarchy.reachableFrom(List.of(groupId), parentIdsOf);
+    List<String> policies =
+        groupIds.stream()
+            .flatMap(statesOfGroup)
+            .flatMap(state -> state.policies().stream())
+            .toList();
     return new GroupAncestry(groupIds, Policies.lowerCaseNames(policies));
   }
 
