@@ -88,7 +88,7 @@ public final class AuditHandler implements RequestStreamHandler {
         yield age.toJson();
       }
       case AUDIT -> {
-        AuditReport report = storesRecord ? audit.run() : audit.runReadOnly();
+        AuditReport report = audit.run(storesRecord);
         invocation.metrics().writeAuditProblems(report.problems().size(), report.newProblems());
         invocation.logEnd(field("problems", report.problems().size()));
         yield report.toJson();

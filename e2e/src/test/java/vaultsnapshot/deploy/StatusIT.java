@@ -460,7 +460,7 @@ final class StatusIT {
               Optional.of("arn:aws:s3:::replica"),
               Log.to(new PrintStream(OutputStream.nullOutputStream()), InstantSource.system()),
               InstantSource.system())
-          .run();
+          .run(/* storesRecord= */ true);
     }
   }
 

@@ -19,7 +19,6 @@ import vaultsnapshot.core.vault.discovery.ActiveNode;
  * uses it to detect a rebuilt or different cluster. It contains no secrets.
  */
 public final class ObjectMetadata {
-  public static final String CLUSTER_ID = BucketObject.CLUSTER_ID_KEY;
   public static final String VAULT_VERSION = "vault-version";
   public static final String SEAL_TYPE = "seal-type";
   public static final String KEY_SHARES = "key-shares";
@@ -59,7 +58,7 @@ public final class ObjectMetadata {
       TakenBy takenBy) {
     Map<String, String> metadata = new LinkedHashMap<>();
     metadata.put(BucketObject.RUN_ID_KEY, requestId);
-    metadata.put(CLUSTER_ID, node.clusterId());
+    metadata.put(BucketObject.CLUSTER_ID_KEY, node.clusterId());
     metadata.put(VAULT_VERSION, node.version());
     metadata.put(SEAL_TYPE, node.sealType());
     metadata.put(KEY_SHARES, Integer.toString(node.keyShares()));

@@ -79,20 +79,13 @@ public final class Audit {
     return new SnapshotAge(settings.cluster(), Optional.of(newest), now());
   }
 
-  /** Runs all checks. Throws if the bucket can't be listed. */
-  public AuditReport run() throws IOException, InterruptedException {
-    return run(/* storesRecord= */ true);
-  }
-
   /**
-   * Stores no record. A local test run's record would mark problems as known, so that the next real
-   * audit would send no alert.
+   * Runs all checks. Throws if the bucket can't be listed.
+   *
+   * @param storesRecord whether to store the audit's record. A local test run's record would mark
+   *     problems as known, so that the next real audit would send no alert.
    */
-  public AuditReport runReadOnly() throws IOException, InterruptedException {
-    return run(/* storesRecord= */ false);
-  }
-
-  private AuditReport run(boolean storesRecord) throws IOException, InterruptedException {
+  public AuditReport run(boolean storesRecord) throws IOException, InterruptedException {
     SnapshotListing listing = catalog.readListing();
     AuditRecordStore records = new AuditRecordStore(catalog, listing);
     AuditRecordStore.EarlierAudits earlierAudits = records.read(now(), problems);

@@ -243,7 +243,9 @@ final class BackupTest {
     vault.serveSnapshot(TRUNCATED);
     BackupException failure = backup.with("STAGING", staging).failure(EVENT);
     assertThat(failure).hasMessageEndingWith(". Nothing was stored. Attempts: 4.");
-    assertThat(failure.stage()).isEqualTo(staging.equals("tmp") ? "verify" : "transfer");
+    assertThat(failure)
+        .hasMessageStartingWith(
+            "Backup failed in stage '%s'", staging.equals("tmp") ? "verify" : "transfer");
     assertThat(failure.isExpected()).isTrue();
     assertThat(backup.downloads()).isEqualTo(4);
     assertNothingIsLeft();
@@ -281,7 +283,9 @@ final class BackupTest {
     assertThat(failure)
         .hasMessageContaining("s3:PutObject")
         .hasMessageEndingWith(" Nothing was stored.");
-    assertThat(failure.stage()).isEqualTo(staging.equals("tmp") ? "upload" : "transfer");
+    assertThat(failure)
+        .hasMessageStartingWith(
+            "Backup failed in stage '%s'", staging.equals("tmp") ? "upload" : "transfer");
     assertThat(backup.downloads()).isEqualTo(1);
     assertThat(backup.pauses()).isEmpty();
     assertNothingIsLeft();
@@ -340,7 +344,7 @@ final class BackupTest {
   void backupFailsIfItsReceiptCannotBeStored() throws Exception {
     bucket.refusing(9, "PUT .*json \\[\\]", 403, "AccessDenied");
     BackupException failure = backup.failure(EVENT);
-    assertThat(failure.stage()).isEqualTo("receipt");
+    assertThat(failure).hasMessageStartingWith("Backup failed in stage 'receipt'");
     assertThat(failure)
         .hasMessageStartingWith("Backup failed in stage 'receipt': ")
         .hasMessageContaining(
@@ -382,7 +386,7 @@ final class BackupTest {
   void refusedLoginIsNotRepeated() throws Exception {
     backup.secret().addProperty("secret_id", "a-wrong-one");
     BackupException failure = backup.failure(EVENT);
-    assertThat(failure.stage()).isEqualTo("login");
+    assertThat(failure).hasMessageStartingWith("Backup failed in stage 'login'");
     assertThat(backup.logins()).isEqualTo(1);
     assertThat(backup.revocations()).isZero();
     assertNothingIsLeft();
@@ -393,7 +397,7 @@ final class BackupTest {
     backup.secret().addProperty("tls_server_name", "-");
     backup.secret().addProperty("ca_cert", "none");
     BackupException failure = backup.failure(EVENT);
-    assertThat(failure.stage()).isEqualTo("credentials");
+    assertThat(failure).hasMessageStartingWith("Backup failed in stage 'credentials'");
     assertThat(failure.isExpected()).isTrue();
     assertThat(failure).hasMessageContainingAll("'tls_server_name'", "'ca_cert'");
     assertThat(vault.requests()).isEmpty();
@@ -415,7 +419,7 @@ final class BackupTest {
     try (RefusingPort port = new RefusingPort()) {
       backup.with("VAULT_ADDR", port.address().toString());
       BackupException failure = backup.failure(EVENT);
-      assertThat(failure.stage()).isEqualTo("active-node");
+      assertThat(failure).hasMessageStartingWith("Backup failed in stage 'active-node'");
       assertThat(backup.pauses()).hasSize(4);
       assertThat(failure.isExpected()).isTrue();
     }
@@ -424,7 +428,7 @@ final class BackupTest {
   @Test
   void backupAfterItsDeadlineStoresNothing() throws Exception {
     BackupException failure = backup.within(Duration.ofSeconds(-1)).failure(EVENT);
-    assertThat(failure.stage()).isEqualTo("lookup");
+    assertThat(failure).hasMessageStartingWith("Backup failed in stage 'lookup'");
     assertNothingIsLeft();
   }
 

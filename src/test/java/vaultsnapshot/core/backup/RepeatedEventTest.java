@@ -128,7 +128,7 @@ final class RepeatedEventTest {
     bucket.remove(SNAPSHOT);
     vault.serveSnapshot(SyntheticSnapshot.small(101));
     BackupException failure = backup.failure(EVENT);
-    assertThat(failure.stage()).isEqualTo("receipt");
+    assertThat(failure).hasMessageStartingWith("Backup failed in stage 'receipt'");
     assertThat(failure).hasMessageContaining("PreconditionFailed");
   }
 
@@ -166,7 +166,7 @@ final class RepeatedEventTest {
   void damagedSnapshotGetsNoReceipt() {
     bucket.put(SNAPSHOT, "not an archive".getBytes(StandardCharsets.UTF_8), Map.of());
     BackupException failure = backup.failure(EVENT);
-    assertThat(failure.stage()).isEqualTo("read-back");
+    assertThat(failure).hasMessageStartingWith("Backup failed in stage 'read-back'");
     assertThat(failure)
         .hasMessageContaining(SNAPSHOT + ": Snapshot is damaged")
         .hasMessageEndingWith("This run stored nothing.");

@@ -640,7 +640,7 @@ final class AuditTest {
     bucket
         .before(download, () -> time.set(DEADLINE.minusSeconds(minutesLeft)))
         .refusing(1, download, 403, "AccessDenied");
-    return auditAt(time::get).run();
+    return auditAt(time::get).run(/* storesRecord= */ true);
   }
 
   @ParameterizedTest
@@ -909,7 +909,7 @@ final class AuditTest {
   }
 
   private AuditReport audit(Instant now) throws Exception {
-    return auditAt(() -> now).run();
+    return auditAt(() -> now).run(/* storesRecord= */ true);
   }
 
   private Audit auditAt(InstantSource clock) {

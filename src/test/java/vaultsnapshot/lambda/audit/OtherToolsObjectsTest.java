@@ -42,7 +42,7 @@ final class OtherToolsObjectsTest {
                   Optional.empty(),
                   Log.to(new PrintStream(OutputStream.nullOutputStream()), () -> now),
                   () -> now)
-              .run();
+              .run(/* storesRecord= */ true);
 
       assertThat(report.snapshots()).isEqualTo(4);
       assertThat(report.problems()).noneMatch(problem -> problem.subject().contains("2020"));

@@ -83,7 +83,7 @@ final class RequestCountTest {
             Optional.empty(),
             Log.to(new PrintStream(OutputStream.nullOutputStream(), false, UTF_8), () -> now),
             () -> now)
-        .run();
+        .run(/* storesRecord= */ true);
   }
 
   private static int requests(FakeBucket bucket) {

@@ -165,7 +165,7 @@ final class SpareKeyCheckTest {
   private List<String> auditAt(Instant now) throws Exception {
     SnapshotCatalog catalog = bucket.catalog().withDeadline(Instant.parse("2100-01-01T00:00:00Z"));
     return new Audit(catalog, replica, silentLog(now), () -> now)
-        .run().problems().stream()
+        .run(/* storesRecord= */ true).problems().stream()
             .filter(problem -> problem.subject().contains("spare-keys/"))
             .map(AuditReport.AuditProblem::message)
             .toList();

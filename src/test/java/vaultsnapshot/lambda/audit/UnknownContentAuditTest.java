@@ -107,7 +107,7 @@ final class UnknownContentAuditTest {
   private AuditReport audit() throws Exception {
     Log log = Log.to(new PrintStream(OutputStream.nullOutputStream()), () -> now);
     SnapshotCatalog catalog = bucket.catalog().withDeadline(Instant.parse("2100-01-01T00:00:00Z"));
-    return new Audit(catalog, Optional.empty(), log, () -> now).run();
+    return new Audit(catalog, Optional.empty(), log, () -> now).run(/* storesRecord= */ true);
   }
 
   private static List<String> problems(AuditReport report) {

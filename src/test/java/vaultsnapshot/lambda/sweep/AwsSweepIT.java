@@ -321,7 +321,9 @@ final class AwsSweepIT {
 
   /** Returns the problems, one on each line. */
   private String audit(SweepBucket bucket, S3Client s3, Instant now) throws Exception {
-    AuditReport report = new Audit(bucket.catalog(s3), Optional.empty(), log(), () -> now).run();
+    AuditReport report =
+        new Audit(bucket.catalog(s3), Optional.empty(), log(), () -> now)
+            .run(/* storesRecord= */ true);
     return report.problems().stream()
         .map(problem -> problem.subject() + ": " + problem.message())
         .collect(Collectors.joining("\n"));

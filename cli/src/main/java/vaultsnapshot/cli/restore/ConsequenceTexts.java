@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.cli.plan.notes.AccessTexts;
 import vaultsnapshot.cli.plan.text.ShortPathList;
 import vaultsnapshot.cli.terminal.ListLimit;
+import vaultsnapshot.cli.terminal.OutputMode;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.restore.consequences.Consequences;
@@ -112,7 +113,9 @@ record ConsequenceTexts(Consequences consequences, boolean listsLeaseIds, ListLi
 
   private String describe(Consequences.AccessEffect effect) {
     List<String> details = new ArrayList<>(effect.descriptions());
-    details.addAll(AccessTexts.describe(effect.path(), effect.change(), listLimit.showsAll()));
+    details.addAll(
+        AccessTexts.describe(
+            effect.path(), effect.change(), listLimit.showsAll(), OutputMode.FULL));
     return effect.path().text() + (details.isEmpty() ? "" : ": " + String.join("; ", details));
   }
 

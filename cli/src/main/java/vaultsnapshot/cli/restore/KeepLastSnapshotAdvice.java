@@ -4,7 +4,6 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.context.CommandContext;
-import vaultsnapshot.cli.context.Deadlines;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotInBucket;
 import vaultsnapshot.core.catalog.ListedSnapshot;
@@ -31,15 +30,13 @@ final class KeepLastSnapshotAdvice {
     if (!(restored instanceof SnapshotInBucket inBucket) || inBucket.clusterId().isEmpty()) {
       return Optional.empty();
     }
-    SnapshotCatalog catalog =
-        inBucket.connection().newCatalog().withDeadline(Deadlines.forRequest());
+    SnapshotCatalog catalog = inBucket.connection().newCatalog();
     try {
       for (ListedSnapshot listed : catalog.listNewestFirst()) {
-        if (!listed.isMisdated()
-            && catalog
-                .head(listed.name())
-                .flatMap(BucketObject::clusterId)
-                .equals(inBucket.clusterId())) {
+        if (catalog
+            .head(listed.name())
+            .flatMap(BucketObject::clusterId)
+            .equals(inBucket.clusterId())) {
           return Optional.of(keepAdvice(context, inBucket.connection().settings(), listed.name()));
         }
       }

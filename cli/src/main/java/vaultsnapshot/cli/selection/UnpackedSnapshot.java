@@ -34,7 +34,6 @@ public final class UnpackedSnapshot implements UntrustedSnapshot, AutoCloseable 
   private final TempFile tempFile;
   private final UnpackedArchive archive;
   private final SelectedSnapshot selected;
-  private final SealedSnapshot.Source locationAndTime;
   private final SnapshotProgress progress;
 
   private Optional<String> sha256 = Optional.empty();
@@ -46,12 +45,10 @@ public final class UnpackedSnapshot implements UntrustedSnapshot, AutoCloseable 
       TempFile tempFile,
       UnpackedArchive archive,
       SelectedSnapshot selected,
-      SealedSnapshot.Source locationAndTime,
       SnapshotProgress progress) {
     this.tempFile = tempFile;
     this.archive = archive;
     this.selected = selected;
-    this.locationAndTime = locationAndTime;
     this.progress = progress;
     this.checkResults =
         new SnapshotCheckResults(selected.location(), archive.raftIndex(), selected.neighbors());
@@ -162,10 +159,7 @@ public final class UnpackedSnapshot implements UntrustedSnapshot, AutoCloseable 
               stored ->
                   new UnpackedArchive(
                       OuterGzip.stripIfPresent(streamWrapper.apply(stored)), tempFile));
-      SealedSnapshot.Source locationAndTime =
-          new SealedSnapshot.Source(selected.location(), selected.storedAt());
-      return new UnpackedSnapshot(
-          tempFile, archive, selected, locationAndTime, new SnapshotProgress(context));
+      return new UnpackedSnapshot(tempFile, archive, selected, new SnapshotProgress(context));
     } catch (DamagedArchiveException damaged) {
       tempFile.close();
       throw selected instanceof ExternalSnapshot
@@ -223,6 +217,8 @@ public final class UnpackedSnapshot implements UntrustedSnapshot, AutoCloseable 
   @Override
   public SealedSnapshot readSealed() throws IOException {
     if (sealedSnapshot.isEmpty()) {
+      SealedSnapshot.Source locationAndTime =
+          new SealedSnapshot.Source(selected.location(), selected.storedAt());
       sealedSnapshot =
           Optional.of(new SealedSnapshot(() -> progress.startPass(archive), locationAndTime));
     }

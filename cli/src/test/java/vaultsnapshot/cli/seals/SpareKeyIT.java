@@ -151,7 +151,7 @@ final class SpareKeyIT {
     Bucket bucket = new Bucket(LocalAws.shared().s3(), settings, Instant.now().plusSeconds(120));
     Log log = Log.to(new PrintStream(OutputStream.nullOutputStream()), InstantSource.system());
     return new Audit(new SnapshotCatalog(bucket), Optional.empty(), log, InstantSource.system())
-        .run().problems().stream()
+        .run(/* storesRecord= */ true).problems().stream()
             .filter(problem -> problem.subject().contains("spare-keys/"))
             .map(problem -> problem.message())
             .toList();

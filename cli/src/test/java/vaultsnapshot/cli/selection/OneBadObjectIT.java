@@ -178,7 +178,8 @@ final class OneBadObjectIT extends AgedBucketFixture {
     inject(fault, bad);
     Log log = Log.to(new PrintStream(OutputStream.nullOutputStream()), () -> now);
 
-    AuditReport report = new Audit(bucket.catalog(), Optional.empty(), log, () -> now).run();
+    AuditReport report =
+        new Audit(bucket.catalog(), Optional.empty(), log, () -> now).run(/* storesRecord= */ true);
 
     assertThat(report.readBack()).contains(expired.key());
     assertThat(report.problems())

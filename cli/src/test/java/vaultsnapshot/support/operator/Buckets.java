@@ -2,7 +2,7 @@ package vaultsnapshot.support.operator;
 
 import java.nio.file.Path;
 import java.util.Map;
-import vaultsnapshot.core.catalog.ObjectMetadata;
+import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.support.servers.aws.LocalAws;
 
 /** Buckets with snapshots, described by the variables that select them. */
@@ -16,7 +16,7 @@ public final class Buckets {
 
   /** Stores a snapshot as the function does, with the ID of its cluster. */
   public static void put(Map<String, String> bucket, String key, Path file, String clusterId) {
-    Map<String, String> metadata = Map.of(ObjectMetadata.CLUSTER_ID, clusterId);
+    Map<String, String> metadata = Map.of(BucketObject.CLUSTER_ID_KEY, clusterId);
     LocalAws.shared()
         .s3()
         .putObject(

@@ -242,7 +242,7 @@ final class SimulatedStack {
                 Optional.empty(),
                 log(),
                 () -> bucket.now)
-            .run();
+            .run(/* storesRecord= */ true);
     boolean hasRead = report.readBack().contains(newest());
     assertThat(hasRead || !readsNewest).as("the audit at %s read %s", now, newest()).isTrue();
     readsNewest = readsPerAudit > 1 || !hasRead;

@@ -33,7 +33,8 @@ final class ListAfterAuditTest {
     bytes[bytes.length / 2] ^= 1;
     bucket.put(NEWEST, bytes, bucket.metadata(NEWEST));
     Log log = Log.to(new PrintStream(OutputStream.nullOutputStream()), () -> NOW);
-    new Audit(bucket.catalog().withDeadline(DEADLINE), Optional.empty(), log, () -> NOW).run();
+    new Audit(bucket.catalog().withDeadline(DEADLINE), Optional.empty(), log, () -> NOW)
+        .run(/* storesRecord= */ true);
 
     List<String> notes = new ArrayList<>();
     SnapshotPageReader reader = new SnapshotPageReader(bucket.catalog(), "prod", notes::add);

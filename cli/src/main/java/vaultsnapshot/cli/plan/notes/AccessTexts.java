@@ -23,10 +23,6 @@ public final class AccessTexts {
   private AccessTexts() {}
 
   /** Says who has a changed policy, and which AppRole secret IDs become valid again. */
-  public static List<String> describe(FullPath path, AccessChange change, boolean listsAll) {
-    return describe(path, change, listsAll, OutputMode.FULL);
-  }
-
   public static List<String> describe(
       FullPath path, AccessChange change, boolean listsAll, OutputMode outputMode) {
     List<String> lines = new ArrayList<>();
