@@ -44,8 +44,8 @@ class LauncherTest(LauncherTestCase):
 
     def test_launchers_pass_the_same_options(self) -> None:
         self.use_java('printf "%s\\n" "$@"')
-        clone, archive = ([pathlib.Path(word[1:]).read_text() for word in self.call(launcher).stdout.splitlines() if word.startswith("@")]
-                          for launcher in self.launchers)
+        arguments = (self.call(launcher).stdout.splitlines() for launcher in self.launchers)
+        clone, archive = ([pathlib.Path(word[1:]).read_text() for word in words if word.startswith("@")] for words in arguments)
         self.assertEqual(clone, archive)
         self.assertIn("-XX:-UsePerfData", clone[0])
 

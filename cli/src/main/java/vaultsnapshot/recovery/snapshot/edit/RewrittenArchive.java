@@ -83,7 +83,7 @@ public final class RewrittenArchive {
         });
     Thread.ofPlatform().daemon().name("snapshot-rewriter").start(writer);
     return new ProxyInputStream(archive) {
-      /** Rethrows the writer's failure. The reader would otherwise see only an early EOF. */
+      // Rethrows the writer's failure. The reader would otherwise see only an early EOF.
       @Override
       protected void afterRead(int count) throws IOException {
         if (count < 0) {
