@@ -1,5 +1,7 @@
 package vaultsnapshot.vault;
 
+import java.util.Base64;
+import java.util.Map;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -41,7 +43,7 @@ import vaultsnapshot.core.vault.login.VaultToken;
  *     empty for the root namespace
  */
 public record LogicalApi(
-    RequestSender sender, URI node, VaultToken token, String namespace, Duration timeout) {
+    RequestSender sender, URI node, VaultToken token, String namespace, Duration timeout, Map<String, String> headers) {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(5);
 
   private static final Pattern NON_ASCII = Pattern.compile("\\P{ASCII}+");
@@ -50,7 +52,7 @@ public record LogicalApi(
   public static LogicalApi of(VaultSession session, String namespace) {
     RequestSender sender = session.client().sender();
     URI node = session.node().address();
-    return new LogicalApi(sender, node, session.token(), namespace, DEFAULT_TIMEOUT);
+    return new LogicalApi(sender, node, session.token(), namespace, DEFAULT_TIMEOUT, Map.of());
   }
 
   /** Returns the API at the client's first configured address. */
@@ -61,11 +63,11 @@ public record LogicalApi(
   /** Returns the API at {@code address}, which must be trusted. */
   public static LogicalApi of(VaultClient vault, URI address, Secret token, String namespace) {
     return new LogicalApi(
-        vault.sender(), address, VaultToken.fromUser(token), namespace, DEFAULT_TIMEOUT);
+        vault.sender(), address, VaultToken.fromUser(token), namespace, DEFAULT_TIMEOUT, Map.of());
   }
 
   public LogicalApi inNamespace(String newNamespace) {
-    return new LogicalApi(sender, node, token, newNamespace, timeout);
+    return new LogicalApi(sender, node, token, newNamespace, timeout, headers);
   }
 
   /**
@@ -83,7 +85,21 @@ public record LogicalApi(
   }
 
   public LogicalApi withTimeout(Duration newTimeout) {
-    return new LogicalApi(sender, node, token, namespace, newTimeout);
+    return new LogicalApi(sender, node, token, namespace, newTimeout, headers);
+  }
+
+  /**
+   * Makes standbys forward each request, so that its response is current. OpenBao's standbys serve
+   * reads from their own data, which can lag. From 2.7, they forward a request that asks for a Raft
+   * index which they haven't reached. Vault and older versions ignore these headers.
+   */
+  public LogicalApi servedByActiveNode(String clusterId) {
+    JsonObject futureIndex = Json.of("cluster", clusterId, "value", Long.toString(Long.MAX_VALUE));
+    String index =
+        Base64.getEncoder().encodeToString(futureIndex.toString().getBytes(StandardCharsets.UTF_8));
+    Map<String, String> forwarding =
+        Map.of("X-Vault-Index", index, "X-Vault-Inconsistent", "forward-active-node");
+    return new LogicalApi(sender, node, token, namespace, timeout, forwarding);
   }
 
   /** Returns the response's {@code data}, or empty if Vault reports that the path has none. */
@@ -271,7 +287,7 @@ public record LogicalApi(
           NON_ASCII
               .matcher(new URI(null, null, "/v1/" + namespacePrefix + path, null).getRawPath())
               .replaceAll(letters -> URLEncoder.encode(letters.group(), StandardCharsets.UTF_8));
-      return VaultRequest.of(operation, encodedPath + query).withToken(token.value());
+      return VaultRequest.of(operation, encodedPath + query).withToken(token.value()).withHeaders(headers);
     } catch (URISyntaxException invalid) {
       throw new IllegalArgumentException(invalid);
     }

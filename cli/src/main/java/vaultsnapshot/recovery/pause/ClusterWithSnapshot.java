@@ -36,7 +36,7 @@ public record ClusterWithSnapshot(
   public IoSupplier<LogicalApi> lazyActiveNodeApi() {
     return IoSupplier.memoize(() -> {
       VaultSession lookup = session.withTimeout(Duration.ofMinutes(1));
-      return LogicalApi.of(session.withNode(lookup.client().findActiveNodeOrDiagnose()), "");
+      return LogicalApi.of(session.withNode(lookup.client().findActiveNodeOrDiagnose()), "").servedByActiveNode(session.node().clusterId());
     });
   }
 

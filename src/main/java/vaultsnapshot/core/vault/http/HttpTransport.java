@@ -152,6 +152,7 @@ public final class HttpTransport implements Closeable {
     exchange.setHeader(HttpHeaders.ACCEPT_ENCODING, "identity");
     // Vault Agent and Vault Proxy require this header if require_request_header is set.
     exchange.setHeader("X-Vault-Request", "true");
+    request.headers().forEach(exchange::setHeader);
     request.token().ifPresent(token -> exchange.setHeader("X-Vault-Token", token.value()));
     request
         .body()

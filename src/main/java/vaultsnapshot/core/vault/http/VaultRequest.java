@@ -1,5 +1,6 @@
 package vaultsnapshot.core.vault.http;
 
+import java.util.Map;
 import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,7 @@ public record VaultRequest(
     String path,
     Optional<Secret> token,
     TokenOrigin tokenOrigin,
+    Map<String, String> headers,
     Optional<JsonObject> body,
     List<Secret> toRedact) {
   private static final String REDACTED = "(redacted)";
@@ -40,7 +42,7 @@ public record VaultRequest(
 
   public static VaultRequest of(VaultOperation operation, String path) {
     return new VaultRequest(
-        operation, path, Optional.empty(), TokenOrigin.USER, Optional.empty(), List.of());
+        operation, path, Optional.empty(), TokenOrigin.USER, Map.of(), Optional.empty(), List.of());
   }
 
   public VaultRequest withToken(Secret value) {
@@ -48,18 +50,22 @@ public record VaultRequest(
   }
 
   public VaultRequest withToken(Secret value, TokenOrigin origin) {
-    return new VaultRequest(operation, path, Optional.of(value), origin, body, toRedact);
+    return new VaultRequest(operation, path, Optional.of(value), origin, headers, body, toRedact);
+  }
+
+  public VaultRequest withHeaders(Map<String, String> values) {
+    return new VaultRequest(operation, path, token, tokenOrigin, values, body, toRedact);
   }
 
   /** Sets the body, and replaces the values to redact from errors with {@code bodySecrets}. */
   public VaultRequest withBody(JsonObject json, Secret... bodySecrets) {
     return new VaultRequest(
-        operation, path, token, tokenOrigin, Optional.of(json), List.of(bodySecrets));
+        operation, path, token, tokenOrigin, headers, Optional.of(json), List.of(bodySecrets));
   }
 
   VaultRequest alsoRedacting(List<Secret> moreSecrets) {
     List<Secret> allSecrets = Stream.concat(toRedact.stream(), moreSecrets.stream()).toList();
-    return new VaultRequest(operation, path, token, tokenOrigin, body, allSecrets);
+    return new VaultRequest(operation, path, token, tokenOrigin, headers, body, allSecrets);
   }
 
   /**
