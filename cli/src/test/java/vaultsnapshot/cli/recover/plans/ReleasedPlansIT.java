@@ -290,6 +290,44 @@ final class ReleasedPlansIT {
     }
   }
 
+  /**
+   * The plans in {@code 0.16-warned} have a cluster of their own. They only warn of harm that a new
+   * plan avoids, so a reviewer has accepted it.
+   */
+  @Nested
+  final class WarnedByVersion16 {
+    @AutoClose private static OperatedCluster cluster;
+    private static ClusterKeys clusterKeys;
+    private static BaoApi root;
+
+    @BeforeAll
+    static void startTheCluster() throws IOException {
+      clusterKeys = readKeys("0.16-warned/keys", "s.");
+      cluster = new OperatedCluster(LocalCluster.builder().product(Product.OPENBAO).start());
+      forceRestore(cluster, "0.16-warned/after.snap", clusterKeys);
+      root = cluster.admin().withToken(clusterKeys.rootToken());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+      "recover-pki, --yes, pki/issuer/root, issuer_name, root",
+      "recover-limits, --yes, secret/metadata/raised, oldest_version, 4",
+      "recover-user, --confirm=127.0.0.1, auth/userpass/users/temp, token_policies, app",
+      "undo-user, --confirm=127.0.0.1, auth/userpass/users/temp, token_policies, app",
+      "undo-times, --confirm=127.0.0.1, secret/data/rotated, data, old"
+    })
+    void planWritesAllItsChanges(
+        String name, String option, String path, String field, String value) throws IOException {
+      cluster.restore(FIXTURES.resolve("0.16-warned/after.snap").toString(), root);
+      JsonObject plan = read("0.16-warned/" + name);
+
+      JsonPlan result = apply(cluster, clusterKeys, plan, option, 0);
+
+      assertThat(result.written()).hasSameElementsAs(new JsonPlan(plan).changes().keySet());
+      assertThat(root.get(path).data().get(field).toString()).contains(value);
+    }
+  }
+
   @Nested
   final class Applied {
     @Test
