@@ -136,16 +136,25 @@ public record RawCommandLine(CommandSpec command, List<String> words) {
    * if the line may contain a secret.
    */
   public String suggestionText(String introduction, CommandContext context) {
+    // The suggestion may be wrong, so the user must confirm downtime, a restore or an undo again.
+    return withoutOption("--confirm").commandText(introduction, context);
+  }
+
+  /** Like {@link #suggestionText}, but repeats the whole line, and adds these options. */
+  public String retryText(String introduction, CommandContext context, String... options) {
+    int end = endOfOptions();
+    return replaceWords(end, end - 1, options).commandText(introduction, context);
+  }
+
+  private String commandText(String introduction, CommandContext context) {
     if (words.stream().anyMatch(SecretLookalikes::mayBeSecret)) {
       return "";
     }
     List<String> arguments = new ArrayList<>(namesOf(command));
-    // The suggestion may be wrong, so the user must confirm downtime, a restore or an undo again.
-    RawCommandLine guess = withoutOption("--confirm");
-    for (int i = 0; i < guess.words.size(); i++) {
+    for (int i = 0; i < words.size(); i++) {
       // The parser would read @NAME as a file of arguments.
-      boolean needsEscape = i < guess.endOfOptions() && guess.word(i).matches("(?s)@.+");
-      arguments.add(needsEscape ? "@" + guess.word(i) : guess.word(i));
+      boolean needsEscape = i < endOfOptions() && word(i).matches("(?s)@.+");
+      arguments.add(needsEscape ? "@" + word(i) : word(i));
     }
     return " " + introduction + CommandRenderer.forTypedCommand(context).onNewLine(arguments);
   }

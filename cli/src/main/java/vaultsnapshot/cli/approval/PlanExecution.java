@@ -18,7 +18,9 @@ import vaultsnapshot.cli.plan.text.ResultRenderer;
 import vaultsnapshot.cli.revert.RevertibleWriter;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Line;
+import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.cluster.ClientPause;
@@ -226,7 +228,8 @@ public record PlanExecution(
 
     RevertibleWriter writer = writerFor(report, mountsOfSource(run));
     // The user can still cancel if the backup fails, so record the start only after this.
-    boolean shouldProceed = writer.prepareAndShouldProceed(/* mayAsk= */ isOnTerminal);
+    boolean shouldProceed =
+        writer.prepareAndShouldProceed(() -> confirmsWithoutBackup(report, isOnTerminal));
     if (!shouldProceed) {
       return recordAndPrint(report, RunResult.of(Status.CANCELLED));
     }
@@ -240,6 +243,25 @@ public record PlanExecution(
         run.report(report.downtime()).withAddedExclusions(report.excludedPaths());
     runRecorder.recordPlan(finalReport);
     return recordAndPrint(finalReport, result);
+  }
+
+  /**
+   * The plan was approved with a backup, so only a person or {@code --no-backup} can waive it.
+   *
+   * @param mayAsk whether a person approved the plan on a terminal. A script has no answer for a
+   *     further question
+   */
+  private boolean confirmsWithoutBackup(PlanReport report, boolean mayAsk)
+      throws IOException, InterruptedException {
+    if (!mayAsk) {
+      throw new ExplainedException(
+          "The plan needs its backup. Nothing was changed. Fix the error above, or add --no-backup."
+              + options
+                  .typedCommand()
+                  .retryText("To write without a backup, run:", context(), "--no-backup"));
+    }
+    String address = TerminalText.escapeLine(report.cluster().address());
+    return context().askYesOrNo("The plan changes %s. Apply without a backup?".formatted(address));
   }
 
   private static Optional<SnapshotMounts> mountsOfSource(ReviewableRun run) throws IOException {
@@ -260,7 +282,8 @@ public record PlanExecution(
       throws IOException, InterruptedException {
     RevertibleWriter writer = writerFor(report, /* source= */ Optional.empty());
     PlanRunner runner = new PlanRunner(writes, PollTimer.REAL_TIME, _ -> {});
-    boolean shouldProceed = writer.prepareAndShouldProceed(/* mayAsk= */ true);
+    boolean shouldProceed =
+        writer.prepareAndShouldProceed(() -> confirmsWithoutBackup(report, /* mayAsk= */ true));
     if (!shouldProceed) {
       return recordAndPrint(report, RunResult.of(Status.CANCELLED));
     }

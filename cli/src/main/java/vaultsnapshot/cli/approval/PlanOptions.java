@@ -5,9 +5,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
+import vaultsnapshot.cli.advice.RawCommandLine;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.plan.PlanReport.Operation;
@@ -74,6 +77,9 @@ public final class PlanOptions {
           "Skip the two local snapshots with which you could revert this run. A pause still takes its own backup.")
   private boolean noBackup;
 
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command = CommandSpec.create();
+
   /** Creates the run's Vault client, which the caller closes. */
   public VaultClient connect(CommandContext context) throws InvalidInputException {
     if (parallelism < 1 || parallelism > HttpTransport.MAX_PARALLELISM) {
@@ -81,6 +87,10 @@ public final class PlanOptions {
           "--parallelism must be from 1 to %d".formatted(HttpTransport.MAX_PARALLELISM));
     }
     return ClusterLogin.newRetryingClient(context, parallelism);
+  }
+
+  RawCommandLine typedCommand() {
+    return RawCommandLine.of(command);
   }
 
   boolean skipsBackup() {

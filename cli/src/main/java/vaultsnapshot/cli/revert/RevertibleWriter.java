@@ -32,7 +32,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * from a colleague's later edits.
  *
  * <p>The instructions are saved before the first write, because the process or its terminal may not
- * survive. No failure here changes the run's result.
+ * survive. Only a failure of the first snapshot can stop the run.
  *
  * <p>A recorder serves one plan. Call {@link #prepareAndShouldProceed}, and then pass the writes to
  * {@link #runWrites}. If the plan has a pause, the first call does nothing, and the pause calls
@@ -137,18 +137,15 @@ public final class RevertibleWriter {
   /**
    * Takes any planned first snapshot and saves the instructions, unless a pause will do both.
    *
-   * @param mayAsk whether a person approved the plan on a terminal. A script has no answer for a
-   *     further question
+   * @param onBackupFailure decides whether to go on without the planned snapshot
    */
-  public boolean prepareAndShouldProceed(boolean mayAsk) throws IOException, InterruptedException {
+  public boolean prepareAndShouldProceed(IoSupplier<Boolean> onBackupFailure)
+      throws IOException, InterruptedException {
     if (hasPause()) {
       return true;
     }
-    if (report.backsUpFirst()) {
-      boolean isBackedUp = takeFirstSnapshot();
-      if (!isBackedUp && mayAsk && !confirmsWithoutBackup()) {
-        return false;
-      }
+    if (report.backsUpFirst() && !takeFirstSnapshot() && !onBackupFailure.get()) {
+      return false;
     }
     saveBeforeWrites();
     return true;
@@ -156,11 +153,6 @@ public final class RevertibleWriter {
 
   private boolean hasPause() {
     return report.downtime().isPresent();
-  }
-
-  private boolean confirmsWithoutBackup() throws IOException, InterruptedException {
-    String address = TerminalText.escapeLine(report.cluster().address());
-    return context.askYesOrNo("The plan changes %s. Apply without a backup?".formatted(address));
   }
 
   /** Makes a pause's backup the first snapshot. Returns whether the instructions were saved. */
@@ -178,6 +170,7 @@ public final class RevertibleWriter {
         throw failure;
       }
       files.warnAndRecordFailure("The backup failed, so this run can't be reverted", failure);
+      files.lastFailureMessage().ifPresent(runRecorder::recordBackupFailure);
       return false;
     }
   }

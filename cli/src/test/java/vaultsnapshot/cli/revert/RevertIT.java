@@ -509,11 +509,16 @@ final class RevertIT {
   }
 
   @Test
-  void scriptContinuesOnAFullDisk() {
-    assertThat(overwrite(withFullDiskFor("before.snap"), "kv/a --json").assertExitCode(0).output())
+  void scriptStopsOnAFullDisk() {
+    Result refused = overwrite(withFullDiskFor("before.snap"), "kv/a --json --yes");
+
+    assertThat(refused.assertExitCode(3).output())
         .contains("backupError", "The backup failed", "No space left")
         .doesNotContain("To revert");
     assertThat(directories()).isEmpty();
+    assertThat(values()).containsOnly("new");
+
+    vault.paste(PrintedCommand.allIn(refused.err()).getLast()).assertExitCode(0);
     assertThat(values()).containsExactly("old", "new");
   }
 
@@ -542,12 +547,12 @@ final class RevertIT {
     assertThat(values()).containsOnly("new");
 
     assertThat(
-            overwrite("kv/a").assertExitCode(0).output()
+            overwrite("kv/a").assertExitCode(3).output()
                 + overwrite(TestCommandLine.onTerminal(variables), "kv/b --yes")
-                    .assertExitCode(0)
+                    .assertExitCode(3)
                     .output())
         .doesNotContain("without a backup?");
-    assertThat(values()).containsOnly("old");
+    assertThat(values()).containsOnly("new");
   }
 
   @Test

@@ -3,9 +3,9 @@ package vaultsnapshot.cli.revert;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,7 +40,7 @@ final class RevertibleWriterTest {
 
   @Test
   void instructionsAreSavedBeforeTheFirstWrite() throws Exception {
-    assertThat(backupOf(SECRET, "").prepareAndShouldProceed(false)).isTrue();
+    assertThat(backupOf(SECRET).prepareAndShouldProceed(() -> false)).isTrue();
 
     assertThat(files())
         .containsExactlyInAnyOrder("before.snap", "paths", "planned.json", "revert.txt");
@@ -49,8 +49,8 @@ final class RevertibleWriterTest {
 
   @Test
   void endedRunIsRevertedBetweenTwoSnapshots() throws Exception {
-    RevertibleWriter recorder = backupOf(SECRET, "");
-    recorder.prepareAndShouldProceed(false);
+    RevertibleWriter recorder = backupOf(SECRET);
+    recorder.prepareAndShouldProceed(() -> false);
 
     recorder.end(written(SECRET, true));
 
@@ -62,8 +62,8 @@ final class RevertibleWriterTest {
 
   @Test
   void instructionsAreUpdatedAfterCtrlC() throws Exception {
-    RevertibleWriter recorder = backupOf(SECRET, "");
-    recorder.prepareAndShouldProceed(false);
+    RevertibleWriter recorder = backupOf(SECRET);
+    recorder.prepareAndShouldProceed(() -> false);
 
     Thread.currentThread().interrupt();
     recorder.end(written(SECRET, false));
@@ -76,7 +76,7 @@ final class RevertibleWriterTest {
   void failedBackupLeavesNoSnapshotAndCanBeDeclined() throws Exception {
     downloadBreaks = true;
 
-    assertThat(backupOf(SECRET, "n\n").prepareAndShouldProceed(true)).isFalse();
+    assertThat(backupOf(SECRET).prepareAndShouldProceed(() -> false)).isFalse();
 
     assertThat(files()).isEmpty();
     assertThat(screen.toString(UTF_8)).contains("this run can't be reverted");
@@ -84,8 +84,8 @@ final class RevertibleWriterTest {
 
   @Test
   void failedSecondSnapshotIsDeletedAndTheFirstStays() throws Exception {
-    RevertibleWriter recorder = backupOf(SECRET, "");
-    recorder.prepareAndShouldProceed(false);
+    RevertibleWriter recorder = backupOf(SECRET);
+    recorder.prepareAndShouldProceed(() -> false);
     downloadBreaks = true;
 
     recorder.end(written(SECRET, true));
@@ -97,8 +97,8 @@ final class RevertibleWriterTest {
 
   @Test
   void runThatSentNothingLeavesNothing() throws Exception {
-    RevertibleWriter recorder = backupOf(SECRET, "");
-    recorder.prepareAndShouldProceed(false);
+    RevertibleWriter recorder = backupOf(SECRET);
+    recorder.prepareAndShouldProceed(() -> false);
 
     recorder.end(new Writes(Set.of(), Set.of(), false, true));
 
@@ -107,8 +107,8 @@ final class RevertibleWriterTest {
 
   @Test
   void refusedWriteKeepsTheFirstSnapshot() throws Exception {
-    RevertibleWriter recorder = backupOf(SECRET, "");
-    recorder.prepareAndShouldProceed(false);
+    RevertibleWriter recorder = backupOf(SECRET);
+    recorder.prepareAndShouldProceed(() -> false);
 
     recorder.end(new Writes(Set.of(), Set.of(), true, true));
 
@@ -117,8 +117,8 @@ final class RevertibleWriterTest {
 
   @Test
   void stoppedPauseKeepsItsOwnBackupAndTakesNoSnapshot() throws Exception {
-    RevertibleWriter recorder = backupOf(USER, "");
-    recorder.prepareAndShouldProceed(false);
+    RevertibleWriter recorder = backupOf(USER);
+    recorder.prepareAndShouldProceed(() -> false);
     assertThat(files()).isEmpty();
 
     assertThat(
@@ -136,11 +136,11 @@ final class RevertibleWriterTest {
     return new Writes(paths, paths, true, hasEnded);
   }
 
-  private RevertibleWriter backupOf(String path, String answers) {
+  private RevertibleWriter backupOf(String path) {
     CommandContext context =
         Contexts.of(
             Map.of("XDG_STATE_HOME", state.toString()),
-            new ByteArrayInputStream(answers.getBytes(UTF_8)),
+            InputStream.nullInputStream(),
             new SafeOutput(screen),
             new SafeOutput(screen),
             true,
