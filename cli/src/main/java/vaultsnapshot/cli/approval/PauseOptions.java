@@ -5,7 +5,6 @@ import java.util.Optional;
 import picocli.CommandLine.Option;
 import vaultsnapshot.cli.options.HostConfirmation;
 import vaultsnapshot.cli.pause.PauseScheduleTexts;
-import vaultsnapshot.core.config.VaultAddressParser;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.pause.PausePlan;
@@ -45,14 +44,8 @@ public final class PauseOptions {
     if (confirmedHost.isEmpty()) {
       return;
     }
-    // A match with VAULT_ADDR avoids asking the active node, which a run without a pause may be
-    // unable to reach. A loopback address doesn't count, because it may be a tunnel to anywhere.
-    boolean matchesAddress =
-        connection.vault().addresses().stream()
-            .filter(address -> !VaultAddressParser.isLoopback(address))
-            .map(VaultAddressParser::host)
-            .anyMatch(confirmedHost.get()::equalsIgnoreCase);
-    if (!matchesAddress) {
+    if (connection.hostNamesInAddresses().stream()
+        .noneMatch(confirmedHost.get()::equalsIgnoreCase)) {
       HostConfirmation.requireOneOf(
           TargetCluster.readHostNames(connection.logIn()), confirmedHost.get());
     }

@@ -2,12 +2,12 @@ package vaultsnapshot.cli.approval;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.selection.UnpackedSnapshot;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.apply.PlannedRun;
-import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.plan.ComparedPaths;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.RunResult;
@@ -22,8 +22,10 @@ public interface ReviewableRun extends Replannable<ReviewableRun> {
   /**
    * What the user must give before anything is written: a yes (to "Apply?" or as {@code --yes}), a
    * cluster's host name (typed or as {@code --confirm}), both, or neither.
+   *
+   * @param hostNames the accepted names, the preferred one first, or none if no name is needed
    */
-  record Confirmations(boolean needsYes, Optional<TargetCluster> clusterToConfirm) {}
+  record Confirmations(boolean needsYes, List<String> hostNames) {}
 
   /** Returns the planner's result, which has the writes. {@link #plan} only describes them. */
   PlannedRun<?> planned();

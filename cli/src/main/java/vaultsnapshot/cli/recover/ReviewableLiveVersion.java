@@ -41,7 +41,7 @@ record ReviewableLiveVersion(RecoverSession session, PlannedLiveVersion planned)
 
   @Override
   public Confirmations confirmations(PauseOptions options) {
-    return new Confirmations(/* needsYes= */ true, /* clusterToConfirm= */ Optional.empty());
+    return new Confirmations(/* needsYes= */ true, /* hostNames= */ List.of());
   }
 
   @Override

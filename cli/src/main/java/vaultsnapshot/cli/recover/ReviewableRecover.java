@@ -91,15 +91,21 @@ record ReviewableRecover(Inputs inputs, PlannedRecover planned) implements Revie
     // host name (--confirm). That holds even if this run writes them the other way.
     boolean needsYes = planned.details().hasApiWritableItems() || planned.isOverwriteAssumed();
     if (planned.details().assignsItemsToPause()) {
-      return new Confirmations(needsYes, Optional.of(planned.readTargetCluster()));
+      return new Confirmations(needsYes, planned.readTargetCluster().hostNames());
     }
     // A plan with neither has only follow-up steps, as after an interrupted pause. It needs a
     // "yes", but --confirm also does, because a script that repeats the pause passes only that.
     if (!needsYes && options.confirmedHost().isPresent()) {
       TargetCluster cluster = TargetCluster.read(inputs.connection().logIn());
-      return new Confirmations(/* needsYes= */ false, Optional.of(cluster));
+      return new Confirmations(/* needsYes= */ false, cluster.hostNames());
     }
-    return new Confirmations(/* needsYes= */ true, /* clusterToConfirm= */ Optional.empty());
+
+    // With the wrong VAULT_ADDR, one cluster's users would get another's secrets. A --confirm was
+    // already checked when the command started.
+    if (planned.isFromOtherCluster() && options.confirmedHost().isEmpty()) {
+      return new Confirmations(/* needsYes= */ true, inputs.connection().readHostNames());
+    }
+    return new Confirmations(/* needsYes= */ true, /* hostNames= */ List.of());
   }
 
   @Override

@@ -120,7 +120,7 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
   @Override
   public Confirmations confirmations(PauseOptions options) {
     // Every undo requires the cluster's host name, which takes the place of a yes.
-    return new Confirmations(/* needsYes= */ false, Optional.of(planned.targetCluster()));
+    return new Confirmations(/* needsYes= */ false, planned.targetCluster().hostNames());
   }
 
   @Override

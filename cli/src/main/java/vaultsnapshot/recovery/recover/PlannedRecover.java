@@ -171,6 +171,10 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
     return callerNotices.contains(PlanNotice.OVERWRITE_ASSUMED.note());
   }
 
+  public boolean isFromOtherCluster() {
+    return callerNotices.stream().anyMatch(notice -> notice.is(SnapshotWarning.OTHER_CLUSTER));
+  }
+
   public Set<FullPath> pathsToRecover() {
     return details.pathsToRecover(request);
   }
@@ -188,7 +192,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
   /** Returns whether this plan gives items new IDs that a pause ({@code --exact}) could avoid. */
   public boolean pauseWouldKeepIds() {
     boolean cannotKeepIds =
-        callerNotices.stream().anyMatch(notice -> notice.is(SnapshotWarning.OTHER_CLUSTER))
+        isFromOtherCluster()
             || request.selection().paths().stream().anyMatch(RequestedPath::hasOtherTarget);
     boolean mayPauseAlready = details.needsPause() || request.hasOption(RecoverOption.EXACT);
     return !cannotKeepIds && !mayPauseAlready && !details.pathsGettingNewIds().isEmpty();

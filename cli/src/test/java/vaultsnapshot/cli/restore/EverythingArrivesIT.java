@@ -346,6 +346,7 @@ final class EverythingArrivesIT {
                 "sys/policies/acl/restricted",
                 from == OPENBAO ? "sys/policies/acl/ending" : "sys/policies/acl/reader",
                 "--json",
+                "--confirm=127.0.0.1",
                 "--snapshot",
                 original.snapshot());
     List<Difference> differences =
@@ -374,6 +375,7 @@ final class EverythingArrivesIT {
             "transit/keys/hmac",
             "--to",
             "transit/keys/new",
+            "--confirm=127.0.0.1",
             "--snapshot",
             original.snapshot());
   }
@@ -384,7 +386,14 @@ final class EverythingArrivesIT {
     answers.add("yes");
     CommandRunner cli = new CommandRunner(variables(target, target.keys().rootToken()));
     Result done =
-        cli.answer(answers, "recover", "pki/issuer/", "--json", "--snapshot", original.snapshot());
+        cli.answer(
+            answers,
+            "recover",
+            "pki/issuer/",
+            "--json",
+            "--confirm=127.0.0.1",
+            "--snapshot",
+            original.snapshot());
     JsonObject issuer = target.admin().get("pki/issuer/special").data();
     if (losesLimitOfCa(from, to)) {
       return new RecoveredCa(done, issuer, Optional.empty());

@@ -142,7 +142,8 @@ final class LostKmsKeyIT {
       CommandRunner cli = vault.cli(target);
       List<String> own = target.keys().unsealKeys().subList(0, 2);
       KvStore kv = new BaoSetup(target.admin()).kv("kv");
-      cli.answer(lines(newRecoveryKeys, List.of("yes")), "recover", "kv/db").assertExitCode(0);
+      cli.answer(lines(newRecoveryKeys, List.of("yes")), "recover", "kv/db", "--confirm=127.0.0.1")
+          .assertExitCode(0);
       assertThat(kv.read("db")).contains(ClusterWithKms.SECRET);
       kv.delete("db");
 

@@ -604,7 +604,9 @@ final class FieldsAndVersionsIT {
       assertThat(PrintedCommand.allIn(screen)).hasSize(1);
       PrintedCommand advice = PrintedCommand.allIn(screen).getFirst();
       assertThat(advice.valueOf("--snapshot").orElseThrow()).endsWith("b.snap");
-      vault.run(cli, List.of("y"), advice.arguments().toArray(String[]::new)).assertExitCode(0);
+      vault
+          .run(cli, List.of("127.0.0.1"), advice.arguments().toArray(String[]::new))
+          .assertExitCode(0);
       assertThat(fresh.has("secret/data/marked")).isTrue();
 
       fresh.delete("secret/metadata/new");

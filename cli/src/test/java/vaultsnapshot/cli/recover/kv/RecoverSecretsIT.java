@@ -30,10 +30,12 @@ import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.CommandRunner;
 import vaultsnapshot.support.commands.JsonPlan;
+import vaultsnapshot.support.commands.PrintedCommand;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.Buckets;
 import vaultsnapshot.support.operator.KvEngines;
 import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.BaoSetup;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /** Recovers single KV secrets, prefixes and disabled KV engines. */
@@ -152,7 +154,7 @@ final class RecoverSecretsIT {
 
   /** The variables of two clusters are mixed up: VAULT_ADDR and CLUSTER_NAME don't match. */
   @Test
-  void secretOfAnotherClusterIsAnnounced() {
+  void secretOfAnotherClusterNeedsTheHostName() {
     try (LocalCluster production = LocalCluster.start(1)) {
       BaoApi live = production.admin();
       KvEngines.mount(live, "shared", "2");
@@ -163,13 +165,17 @@ final class RecoverSecretsIT {
       Result taken = commandLine(bucket, vault.variables()).run("snapshot");
       taken.assertExitCode(0);
       production.ca().writePem(folder.resolve("production.pem"));
+      // This token can't read the Raft configuration, which has the nodes' names.
+      new BaoSetup(live)
+          .policy("shared", "path \"shared/*\" { capabilities = [\"read\", \"update\"] }");
+      String token = live.createToken(Json.of("policies", List.of("shared")));
       CommandRunner cli =
           commandLine(
               bucket,
               Map.of(
                   "BAO_ADDR", production.vaultAddress(),
                   "BAO_CACERT", folder.resolve("production.pem").toString(),
-                  "BAO_TOKEN", production.keys().rootToken()));
+                  "BAO_TOKEN", token));
 
       Result refused = cli.answer(vault.answers("no"), "recover", "shared/app", "--json");
       JsonPlan plan = JsonPlan.of(refused, ExitCode.FAILED);
@@ -182,8 +188,13 @@ final class RecoverSecretsIT {
       assertThat(plan.changes()).containsOnlyKeys("shared/app");
       assertThat(password(live, "shared/data/app")).isEqualTo("production");
 
-      assertThat(cli.answer(vault.answers("yes"), "recover", "shared/app").out())
-          .containsSubsequence(production.vaultAddress(), "from another cluster", "Apply?");
+      Result unconfirmed = cli.answer(vault.keys(), "recover", "shared/app", "--yes");
+      assertThat(unconfirmed.assertExitCode(2).out())
+          .containsSubsequence(production.vaultAddress(), "from another cluster");
+      assertThat(password(live, "shared/data/app")).isEqualTo("production");
+
+      PrintedCommand advice = PrintedCommand.allIn(unconfirmed.err()).getLast();
+      cli.answer(vault.keys(), advice.arguments().toArray(String[]::new)).assertExitCode(0);
       assertThat(password(live, "shared/data/app")).isEqualTo("staging");
     }
   }
