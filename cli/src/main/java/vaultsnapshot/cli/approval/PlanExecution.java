@@ -28,9 +28,12 @@ import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.pause.PauseRunner;
 import vaultsnapshot.recovery.pause.PauseWriter;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.RunResult.Status;
 import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.recovery.restore.send.RestoreEffect;
 import vaultsnapshot.recovery.saved.ApprovedPlan;
 import vaultsnapshot.recovery.saved.RunLimitedToSavedPlan;
@@ -202,6 +205,9 @@ public record PlanExecution(
     }
     // Read this before the prompt, where excluding paths can leave a plan that asks nothing.
     boolean isOnTerminal = prompt.asksOnTerminal();
+    if (!isOnTerminal && savedPlan.isEmpty()) {
+      requireNoUncheckedSnapshot(prompt.report());
+    }
     return switch (prompt.askForApproval()) {
       case Answer.OtherPlan otherPlan -> otherPlan;
       case Answer.Simple.YES ->
@@ -210,6 +216,26 @@ public record PlanExecution(
           new ReviewOutcome.Finished(
               recordAndPrint(prompt.report(), RunResult.of(Status.CANCELLED)));
     };
+  }
+
+  /**
+   * Refuses a plan that nobody reviews, if no key vouches for its snapshot. Anyone who can write to
+   * the bucket can edit a snapshot and claim a seal whose key is gone.
+   */
+  private void requireNoUncheckedSnapshot(PlanReport report) throws ExplainedException {
+    Plan plan = report.plan();
+    boolean isUnchecked =
+        plan.notices().stream().anyMatch(note -> note.is(SnapshotWarning.SEAL_KEY_UNAVAILABLE));
+    // The run that is being reverted took these snapshots itself.
+    boolean usesRevertFiles =
+        plan.notices().contains(PlanNotice.REVERTS_RUN.note())
+            && report.snapshots().stream()
+                .noneMatch(snapshot -> snapshot.location().startsWith("s3://"));
+    if (isUnchecked && !usesRevertFiles && plan.canApply()) {
+      throw new ExplainedException(
+          "No key vouches for the snapshot, so a person must review this plan. Nothing was changed. Confirm it at the prompt on a terminal, or save it with --out and apply it with --plan."
+              + options.typedCommand().retryText("To save it, run:", context(), "--out", "plan.json"));
+    }
   }
 
   /** Shows a plan without asking or applying it. Its status in the JSON remains "not started". */

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.CommandRunner;
+import vaultsnapshot.support.commands.PrintedCommand;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.servers.vault.BaoSetup;
 import vaultsnapshot.support.servers.vault.LocalCluster;
@@ -93,6 +94,7 @@ final class StaticSealIT {
     }
 
     withRecoveryKeys = LocalCluster.builder().product(Product.OPENBAO).autoUnseal("first").start();
+    new BaoSetup(withRecoveryKeys.admin()).policy("app", "# before the rotation");
     beforeRotation = withRecoveryKeys.admin().snapshot(folder.resolve("first.snap")).toString();
     rotate(withRecoveryKeys, "second");
     new BaoSetup(withRecoveryKeys.admin()).kv("kv");
@@ -214,6 +216,37 @@ final class StaticSealIT {
     assertThat(diffAfterTwoRotations.err()).contains("two different keys");
     assertThat(undoAfterTwoRotations.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(undoAfterTwoRotations.err()).contains("can't be checked for tampering");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void undoNeedsAReviewIfNoKeyVouchesForTheSnapshot(boolean isOnTerminal) {
+    String policy = "sys/policies/acl/app";
+    withRecoveryKeys.leader();
+    withRecoveryKeys.admin().delete(policy);
+    TestCommandLine script = new TestCommandLine(withRecoveryKeys.variables()).in(folder);
+
+    Result refused = script.answer(keys("second"), "undo", beforeRotation, "--confirm=127.0.0.1");
+
+    assertThat(refused.assertExitCode(3).err()).contains("a person must review");
+    assertThat(withRecoveryKeys.admin().statusOf(policy)).hasValue(404);
+
+    if (isOnTerminal) {
+      TestCommandLine.onTerminal(withRecoveryKeys.variables())
+          .answer(List.of(LocalNode.sealKey("second"), "127.0.0.1"), "undo", beforeRotation)
+          .assertExitCode(0);
+    } else {
+      String plan = folder.resolve("plan.json").toString();
+      String[] advice =
+          PrintedCommand.allIn(refused.err()).getLast().arguments().stream()
+              .map(word -> word.equals("plan.json") ? plan : word)
+              .toArray(String[]::new);
+      script.answer(keys("second"), advice).assertExitCode(0);
+      script
+          .answer(keys("second"), "undo", "--plan", plan, "--confirm=127.0.0.1")
+          .assertExitCode(0);
+    }
+    assertThat(withRecoveryKeys.admin().statusOf(policy)).hasValue(200);
   }
 
   @Test
