@@ -31,6 +31,7 @@ import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecords;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
+import vaultsnapshot.recovery.write.MissingPolicies;
 
 /**
  * A plan of {@code recover} for one snapshot. Planning changes nothing.

@@ -37,6 +37,8 @@ import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
+import vaultsnapshot.recovery.write.MissingPolicies;
+import vaultsnapshot.vault.LogicalApi;
 
 /**
  * One planned run of {@code undo}: the plan, and the state of the cluster that it is based on.
@@ -129,6 +131,9 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
       List<SnapshotMounts> mounts = List.of(incident.mountsBefore(), cluster.mounts());
       notices.addAll(CreatedAccessWarning.warningsFor(plan, mounts));
     }
+    notices.addAll(
+        MissingPolicies.findWarnings(
+            plan, incident.mountsBefore().snapshot(), LogicalApi.of(cluster.session(), "")));
     if (incident.serverVersions().size() > 1) {
       notices.add(PlanNotice.SERVER_UPGRADED.noteWithValues(incident.serverVersions()));
     }

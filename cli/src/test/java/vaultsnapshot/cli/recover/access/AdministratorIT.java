@@ -236,6 +236,19 @@ final class AdministratorIT {
   }
 
   @Test
+  void undoWarnsIfAGroupWouldGetAPolicyThatWasDeletedLater() {
+    put(other, ADMIN);
+    String[] incident = vault.around(() -> vault.write(group, "{'policies':'%s-ops'}", name));
+    vault.delete(policy);
+
+    Result undone = vault.undo(incident);
+
+    assertThat(undone.assertExitCode(0).out()).contains("can lock users out");
+    vault.follow(undone.out()).assertExitCode(0);
+    assertThat(vault.admin().withToken(token).statusOf("sys/mounts")).hasValue(200);
+  }
+
+  @Test
   void generousUseLimitIsEnoughForARestore() {
     useNewToken(Json.of("num_uses", 1_000));
 

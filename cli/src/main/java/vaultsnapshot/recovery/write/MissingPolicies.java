@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.recover;
+package vaultsnapshot.recovery.write;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,11 +21,11 @@ import vaultsnapshot.vault.LogicalApi;
  * Finds the changes that replace the policies of a user, role, entity or group with policies that
  * don't exist. Vault allows that, but it can lock users out.
  */
-final class MissingPolicies {
+public final class MissingPolicies {
   private MissingPolicies() {}
 
   /** Policies that the plan recovers too, or that the token can't read, don't count as missing. */
-  static List<Note> findWarnings(Plan plan, UnsealedSnapshot source, LogicalApi api)
+  public static List<Note> findWarnings(Plan plan, UnsealedSnapshot source, LogicalApi api)
       throws IOException, InterruptedException {
     Set<String> namespaces = source.namespacePathPrefixes();
     Set<FullPath> attached = new TreeSet<>();
