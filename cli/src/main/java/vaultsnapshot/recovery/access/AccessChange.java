@@ -10,9 +10,18 @@ import java.util.Optional;
  *
  * @param holderCounts what the changed policy is attached to; empty if the item isn't a policy
  * @param secretIds the AppRole secret IDs that become valid again
+ * @param isAtOtherPath whether the item is written to another path than it has in the snapshot,
+ *     where only that path shows that it concerns access. A saved plan doesn't store this
  */
-public record AccessChange(Optional<HolderCounts> holderCounts, List<SecretId> secretIds) {
+public record AccessChange(
+    Optional<HolderCounts> holderCounts, List<SecretId> secretIds, boolean isAtOtherPath) {
   public static final AccessChange WITHOUT_DETAILS = new AccessChange(Optional.empty(), List.of());
+  static final AccessChange AT_OTHER_PATH =
+      new AccessChange(Optional.empty(), List.of(), /* isAtOtherPath= */ true);
+
+  public AccessChange(Optional<HolderCounts> holderCounts, List<SecretId> secretIds) {
+    this(holderCounts, secretIds, /* isAtOtherPath= */ false);
+  }
 
   /**
    * What a policy is attached to in the running cluster.

@@ -245,11 +245,18 @@ record WritePlanBuilder(
       boolean isInPause = !pause.isEmpty() && draft.isAssignedToPause(key);
       boolean sharesPath = key.endsWith(PlanDraft.SHARED_PATH_SUFFIX);
       List<Note> notes = sharesPath ? List.of(SideEffect.SHARED_PATH.note()) : List.of();
-      Optional<AccessChange> access = Optional.ofNullable(accessChanges.get(path));
+      Optional<AccessChange> access =
+          Optional.ofNullable(accessChanges.get(path)).or(() -> accessChangeAtOtherPath(key));
       PlannedChange change = decision.difference().toPlannedChange(path, access, isInPause);
       changes.put(key, change.plusNotes(notes));
     }
     return changes;
+  }
+
+  private Optional<AccessChange> accessChangeAtOtherPath(String key) {
+    return draft
+        .otherPathInSnapshot(key)
+        .flatMap(path -> AccessChanges.classifyAtOtherPath(path, oldMounts));
   }
 
   /** Uses the API unless the cluster's snapshot is loaded. With --exact, loads it if needed. */

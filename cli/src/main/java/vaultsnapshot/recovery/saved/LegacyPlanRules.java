@@ -64,6 +64,11 @@ record LegacyPlanRules(ApprovedPlan savedPlan, PlanMacs macs, boolean isUndo) {
             .isPresent();
   }
 
+  /** Older files don't count the items of a moved or copied PKI engine as access changes. */
+  boolean mayLackAccessFlag(PlannedChange fresh) {
+    return fresh.changesAccessAtOtherPath() && hasMacOfLiveValuesOnly(fresh);
+  }
+
   /** Returns whether the file may lack this note, because its version didn't write it. */
   boolean mayLackNote(Note note) {
     return switch (note.code()) {

@@ -65,6 +65,10 @@ public final class PlanMacs {
         || change.fields().stream().anyMatch(FieldDiffs::isRadiusPolicies)) {
       return macWithMark(change, "policies");
     }
+    // This mark is for files that flag such a change as an access change, which older ones didn't.
+    if (change.changesAccessAtOtherPath()) {
+      return macWithMark(change, "access");
+    }
     // A moved mount's hash serves as the mark, so that the MAC also covers the mount's contents.
     return change
         .movedMountHash()

@@ -90,7 +90,8 @@ final class ReviewCheck {
 
   boolean wasChangeReviewed(PlannedChange saved, PlannedChange fresh) {
     return startsFromSavedState(saved, fresh)
-        && saved.accessChange().isPresent() == fresh.accessChange().isPresent()
+        && (saved.accessChange().isPresent() == fresh.accessChange().isPresent()
+            || legacyRules.mayLackAccessFlag(fresh))
         && secretIds(saved).containsAll(secretIds(fresh))
         // An approved undelete must still be one, and not write a new version instead.
         && (fresh.hasNote(SideEffect.UNDELETES) || !saved.hasNote(SideEffect.UNDELETES))

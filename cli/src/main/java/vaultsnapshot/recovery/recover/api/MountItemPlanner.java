@@ -197,6 +197,10 @@ final class MountItemPlanner {
     if (!draft.willWrite(key)) {
       return;
     }
+    FullPath pathInSnapshot = oldMount.path().append(item.name());
+    if (!pathInSnapshot.equals(PlanDraft.pathOf(key))) {
+      draft.setPathInSnapshot(key, pathInSnapshot);
+    }
     if (kind == ApiMountKind.SYSTEM && Policies.isPolicy(oldMount.namespace(), new FullPath(key))) {
       steps.addPolicy(oldMount.namespace(), key, reader.comparisonOf(item));
     } else {

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -51,6 +52,7 @@ public final class PlanDraft {
   private final Map<String, Decision> decisions = new ConcurrentSkipListMap<>();
 
   private final Map<String, IdChanges> idChangesByKey = new ConcurrentHashMap<>();
+  private final Map<String, FullPath> snapshotPathsByKey = new ConcurrentHashMap<>();
   private final AtomicInteger unchangedCount = new AtomicInteger();
 
   /** What the pause would write for each item, by key. The API planner skips these items. */
@@ -77,6 +79,7 @@ public final class PlanDraft {
     PlanDraft copy = new PlanDraft(request, dropped, onCompared, pathMatches);
     copy.decisions.putAll(decisions);
     copy.idChangesByKey.putAll(idChangesByKey);
+    copy.snapshotPathsByKey.putAll(snapshotPathsByKey);
     copy.unchangedCount.set(unchangedCount.get());
     copy.pauseContentByKey.putAll(pauseContentByKey);
     copy.apiWritableKeys.addAll(apiWritableKeys);
@@ -108,6 +111,15 @@ public final class PlanDraft {
       idChangesByKey.put(key, changes);
     }
     onCompared.run();
+  }
+
+  /** Records where an item comes from, if its mount has moved or {@code --to} redirects it. */
+  public void setPathInSnapshot(String key, FullPath path) {
+    snapshotPathsByKey.put(key, path);
+  }
+
+  public Optional<FullPath> otherPathInSnapshot(String key) {
+    return Optional.ofNullable(snapshotPathsByKey.get(key));
   }
 
   /** Claims an item for the pause, so that the API planner skips it, even if it is refused. */

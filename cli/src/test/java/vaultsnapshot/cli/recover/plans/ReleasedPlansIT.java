@@ -278,6 +278,30 @@ final class ReleasedPlansIT {
       assertThat(root.get(path).data().get(field).toString()).contains(value);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+      "pki/roles/web, --overwrite, pki-old/roles/web",
+      "certs/, --to=certs-copy/, certs-copy/roles/web"
+    })
+    void newPlanCountsARoleAtAnotherPathAsAnAccessChange(String source, String option, String path)
+        throws IOException {
+      cluster.restore(FIXTURES.resolve("0.16/after.snap").toString(), root);
+      Path file = cluster.file("new.json");
+      String snapshot = "--snapshot=" + FIXTURES.resolve("0.16/before.snap");
+      cluster
+          .withToken(clusterKeys.rootToken())
+          .answer(clusterKeys.unsealKeys(), "recover", source, option, snapshot, "--out=" + file)
+          .assertExitCode(0);
+      JsonObject plan = Json.parseObject(Files.readString(file)).orElseThrow();
+
+      assertThat(apply(cluster, clusterKeys, plan, "--dry-run", 0).flagged("access"))
+          .contains(path);
+
+      new JsonPlan(plan).change(path).addProperty("access", false);
+      assertThat(apply(cluster, clusterKeys, plan, "--yes", 3).codes(path))
+          .contains(ItemProblem.CHANGED_SINCE_SAVED);
+    }
+
     @Test
     void otherSuggestionsForAMistypedPathOutdateNoPlan() throws IOException {
       cluster.restore(FIXTURES.resolve("0.16/after.snap").toString(), root);
