@@ -23,6 +23,7 @@ import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.pause.CurrentClusterReader;
 import vaultsnapshot.recovery.pause.PauseRunner;
 import vaultsnapshot.recovery.plan.DroppedPaths;
+import vaultsnapshot.recovery.plan.ReviewedChanges;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.recover.PlannedRecover;
@@ -80,7 +81,7 @@ final class PlanAndApplyIT {
     try (UnsealedSnapshot before = snapshotBeforeLosing("web");
         CurrentClusterReader reader = new CurrentClusterReader(connection)) {
       PlannedRecover.Inputs inputs =
-          new PlannedRecover.Inputs(before, reader, new SearchContext(true, Set.of()), listener);
+          new PlannedRecover.Inputs(before, reader, new SearchContext(true, Set.of()), ReviewedChanges.NONE, listener);
 
       assertRecovers(
           "web", PlannedRecover.planFor(inputs, request, DroppedPaths.NOTHING, List.of()));

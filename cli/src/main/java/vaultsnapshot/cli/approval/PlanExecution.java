@@ -30,6 +30,7 @@ import vaultsnapshot.recovery.pause.PauseRunner;
 import vaultsnapshot.recovery.pause.PauseWriter;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlanNotice;
+import vaultsnapshot.recovery.plan.ReviewedChanges;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.RunResult.Status;
 import vaultsnapshot.recovery.plan.Skip;
@@ -95,6 +96,12 @@ public record PlanExecution(
 
   public boolean mayAsk(Question question) {
     return promptPolicy.mayAsk(question);
+  }
+
+  public ReviewedChanges reviewedChanges() {
+    return savedPlan
+        .map(file -> new ReviewedChanges(file.approvedPlan().plan().changes()))
+        .orElse(ReviewedChanges.NONE);
   }
 
   public ApprovalPrompt promptFor(ReviewableRun run) throws IOException, InterruptedException {
@@ -234,7 +241,9 @@ public record PlanExecution(
     if (isUnchecked && !usesRevertFiles && plan.canApply()) {
       throw new ExplainedException(
           "No key vouches for the snapshot, so a person must review this plan. Nothing was changed. Confirm it at the prompt on a terminal, or save it with --out and apply it with --plan."
-              + options.typedCommand().retryText("To save it, run:", context(), "--out", "plan.json"));
+              + options
+                  .typedCommand()
+                  .retryText("To save it, run:", context(), "--out", "plan.json"));
     }
   }
 

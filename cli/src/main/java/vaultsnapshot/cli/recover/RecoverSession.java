@@ -28,6 +28,7 @@ import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlanNotice;
+import vaultsnapshot.recovery.plan.ReviewedChanges;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.RunResult.Status;
 import vaultsnapshot.recovery.plan.Skip;
@@ -120,7 +121,8 @@ record RecoverSession(
         new RecoverProgress(context(), source.file(), searchContext.isFirstSnapshot());
     PlannedRecover plannedRun =
         PlannedRecover.planFor(
-            new PlannedRecover.Inputs(snapshot, clusterReader, searchContext, progress),
+            new PlannedRecover.Inputs(
+                snapshot, clusterReader, searchContext, execution.reviewedChanges(), progress),
             // A saved plan already has its exclusions under their names in the snapshot.
             execution.savedPlan().isPresent()
                 ? request
@@ -151,6 +153,7 @@ record RecoverSession(
             source.snapshot(),
             clusterReader,
             SearchContext.duringSearch(Set.of()),
+            ReviewedChanges.NONE,
             new RecoverProgress(context(), source.file(), /* showsCount= */ false));
     PlannedRecover plannedRun =
         PlannedRecover.planFor(inputs, request, DroppedPaths.NOTHING, List.of());

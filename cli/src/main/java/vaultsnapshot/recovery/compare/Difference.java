@@ -86,7 +86,9 @@ public record Difference(
      * The write replaces an existing KV v2 secret's metadata, or may evict its current version,
      * even if that is soft-deleted.
      */
-    REPLACES_HISTORY
+    REPLACES_HISTORY,
+    /** The new KV version evicts the current one, which the snapshot lacks. */
+    EVICTS_CURRENT_VERSION
   }
 
   public static Difference of(State state, List<Note> remarks) {

@@ -21,6 +21,10 @@ public enum OmissionReason implements Note.Code {
   UNREADABLE_TUNING,
   /** The write may evict KV versions: the token can't read the engine's {@code max_versions}. */
   UNREADABLE_LIMITS,
+  /**
+   * The KV secret keeps its {@code max_versions}, because the snapshot's would destroy versions.
+   */
+  KEPT_MAX_VERSIONS,
   /** The transit key gets only the versions that the snapshot has. */
   NEWER_KEY_VERSIONS,
   /**

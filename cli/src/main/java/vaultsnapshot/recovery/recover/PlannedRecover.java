@@ -20,6 +20,7 @@ import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlanNotice;
+import vaultsnapshot.recovery.plan.ReviewedChanges;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
@@ -54,6 +55,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
       UnsealedSnapshot snapshot,
       CurrentClusterReader clusterReader,
       SearchContext searchContext,
+      ReviewedChanges reviewed,
       Listener listener) {}
 
   public interface Listener {
@@ -127,7 +129,12 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
     try {
       RecoverPlanner planner =
           new RecoverPlanner(
-              request, dropped, source, inputs.clusterReader(), inputs.listener().onComparing());
+              request,
+              dropped,
+              inputs.reviewed(),
+              source,
+              inputs.clusterReader(),
+              inputs.listener().onComparing());
       RecoverDetails details = planner.plan(inputs.searchContext());
       Plan barePlan = details.writePlan().barePlan();
       List<Note> accessWarnings =

@@ -29,6 +29,9 @@ final class OmissionTexts {
           "the mount's tune settings may still differ from the snapshot, because your token can't read them all";
       case UNREADABLE_LIMITS ->
           "writing this version may permanently delete older ones: your token can't read the mount's config to check its max_versions";
+      case KEPT_MAX_VERSIONS ->
+          "keeps its current max_versions, because the snapshot's lower limit would permanently delete versions. To lower it anyway, "
+              + renderer.recoverAdvice(Flag.OVERWRITE);
       case NEWER_KEY_VERSIONS ->
           "gets only the key versions that are in the snapshot, not any created later";
       case UNCHECKED_REFERENCE ->

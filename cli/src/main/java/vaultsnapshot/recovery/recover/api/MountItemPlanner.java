@@ -91,7 +91,8 @@ final class MountItemPlanner {
             targetMount,
             selection,
             this::trySelectToRead,
-            draft::isDropped);
+            draft::isDropped,
+            draft.reviewed());
     this.items = kind.itemsOf(context);
     this.reader = new MountItemReader(context, items);
   }

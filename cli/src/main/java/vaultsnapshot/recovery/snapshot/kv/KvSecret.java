@@ -30,6 +30,10 @@ public record KvSecret(
     return rawData instanceof JsonObject fields ? fields : new JsonObject();
   }
 
+  public KvSecret withSettings(JsonObject other) {
+    return new KvSecret(path, rawData, versionMetadata, other, isDeleted);
+  }
+
   /** Returns only the path, so that logs never contain the data. */
   @Override
   public String toString() {

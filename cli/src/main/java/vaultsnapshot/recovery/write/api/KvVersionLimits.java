@@ -110,7 +110,7 @@ public record KvVersionLimits(
     if (isOldOrNewLimitOne() || isMaxVersionsUnknown()) {
       return false;
     }
-    long secretLimit = Json.wholeNumber(wantedSettings, "max_versions").orElse(0L);
+    long secretLimit = ownMaxVersions(wantedSettings);
     if (secretLimit == 0 || secretLimit == effectiveMaxVersions(wantedSettings)) {
       return true;
     }
@@ -132,6 +132,29 @@ public record KvVersionLimits(
     return destroys ? Optional.of(SideEffect.DESTROYS_VERSIONS.note()) : Optional.empty();
   }
 
+  /**
+   * Returns whether the wanted {@code max_versions} is lower than the current one, and leaves no
+   * room for another version. If the secret would fall back to its engine's limit, which the token
+   * can't read, that limit could be 1.
+   */
+  boolean lowersLimitToAtMost(int versionCount) {
+    long limit = isMaxVersionsUnknown() ? 1 : effectiveMaxVersions(wantedSettings);
+    boolean changesOwnLimit = ownMaxVersions(wantedSettings) != ownMaxVersions(currentSettings);
+    return changesOwnLimit
+        && limit < effectiveMaxVersions(currentSettings)
+        && limit <= versionCount;
+  }
+
+  /**
+   * Returns whether a new version evicts the current one. An unreadable limit counts as 1 if the
+   * secret has lost all its earlier versions.
+   */
+  boolean evictsCurrentVersion(long currentVersion, int versionCount) {
+    return isMaxVersionsUnknown()
+        ? versionCount == 1 && currentVersion > 1
+        : effectiveMaxVersions(wantedSettings) == 1 && currentVersion > 0;
+  }
+
   /** Lists the undestroyed versions that {@code max_versions} removes when a new one is written. */
   public List<Note> evictionNotes(
       long currentVersion, int versionCount, LongPredicate isDestroyed) {
@@ -150,8 +173,12 @@ public record KvVersionLimits(
 
   /** If so, the real {@code max_versions} may be lower than the default that is assumed. */
   boolean isMaxVersionsUnknown() {
-    return engineConfig.isEmpty()
-        && Json.wholeNumber(wantedSettings, "max_versions").orElse(0L) == 0;
+    return engineConfig.isEmpty() && ownMaxVersions(wantedSettings) == 0;
+  }
+
+  /** Returns the limit in these settings alone, or 0 if they have none. */
+  static long ownMaxVersions(JsonObject settings) {
+    return Json.wholeNumber(settings, "max_versions").orElse(0L);
   }
 
   private long effectiveMaxVersions(JsonObject secret) {
@@ -160,11 +187,7 @@ public record KvVersionLimits(
 
   /** Returns the higher of the two {@code max_versions}, or Vault's default if neither is set. */
   public static long maxVersions(JsonObject secret, JsonObject engineConfig) {
-    long limit =
-        Stream.of(secret, engineConfig)
-            .mapToLong(settings -> Json.wholeNumber(settings, "max_versions").orElse(0L))
-            .max()
-            .orElse(0);
+    long limit = Math.max(ownMaxVersions(secret), ownMaxVersions(engineConfig));
     return limit == 0 ? DEFAULT_MAX_VERSIONS : limit;
   }
 

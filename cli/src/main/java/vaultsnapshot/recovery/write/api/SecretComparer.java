@@ -56,6 +56,11 @@ public final class SecretComparer {
     Difference difference =
         undeletes ? secret.undeleteDifference() : describeWrite(value, settingsDiff);
     difference = difference.plusOmissions(settingsDiff.omissions());
+    if (!secret.isWantedValue(value, wanted)
+        && !isSnapshotVersionCurrent()
+        && secret.losesCurrentVersion(newLimits)) {
+      difference = difference.plusFlag(Difference.WriteFlag.EVICTS_CURRENT_VERSION);
+    }
     // For an existing KV v2 secret, the hash lets the run detect a write since planning.
     if (secret.hasMetadata() && difference.state() != State.SAME) {
       boolean keepsHistory =
@@ -69,13 +74,15 @@ public final class SecretComparer {
     return new DifferenceAndWrite(difference, undeletes ? secret::undelete : () -> write(value));
   }
 
+  private boolean isSnapshotVersionCurrent() {
+    return secret.findSnapshotVersion(wanted).equals(Optional.of(versions.currentNumber()));
+  }
+
   private boolean shouldUndelete() throws IOException, InterruptedException {
-    boolean isCurrentVersion =
-        secret.findSnapshotVersion(wanted).equals(Optional.of(versions.currentNumber()));
     // Ignore the engine's config, even if it turns expiry off: a secret with delete_version_after
     // always got a new version in earlier releases, whose saved plans must still match.
     return selectedBy == SelectedBy.EXACT_PATH
-        && isCurrentVersion
+        && isSnapshotVersionCurrent()
         && KvVersionLimits.versionLifetime(wanted.settings(), /* engineConfig= */ Json.of())
             .isEmpty()
         && secret.canUndelete();

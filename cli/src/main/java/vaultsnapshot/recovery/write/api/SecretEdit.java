@@ -185,7 +185,11 @@ public final class SecretEdit {
             reader.engine().uuid(),
             versions.currentNumber(),
             versions.createdTime(versions.currentNumber()));
-    return Difference.of(state, notes)
+    Difference difference = Difference.of(state, notes);
+    if (secret.losesCurrentVersion(limits)) {
+      difference = difference.plusFlag(Difference.WriteFlag.EVICTS_CURRENT_VERSION);
+    }
+    return difference
         .withHistoryKept(secret.surelyKeepsCurrentVersion(limits))
         .withKeptVersion(secret.findKeptVersion(limits))
         .plusLiveValuesHash(currentVersionId);

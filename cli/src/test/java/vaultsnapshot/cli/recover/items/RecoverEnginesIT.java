@@ -420,7 +420,7 @@ final class RecoverEnginesIT {
     api.post("limited/metadata/app", json("{'max_versions': 9}"));
     List.of(1, 2).forEach(_ -> api.post("limited/data/app", json("{'data': {'password': 'new'}}")));
 
-    recover("limited/app", file, "no", "--json");
+    recover("limited/app", file, "no", "--json", "--overwrite");
 
     assertThat(plan().codes("limited/app")).contains(SideEffect.DESTROYS_VERSIONS);
     assertThat(plan().status()).isEqualTo("cancelled");
@@ -858,20 +858,6 @@ final class RecoverEnginesIT {
     recover("extra//app", snapshotWithASecret("extra", "app"), "yes", "--to", "/extra//other");
 
     assertThat(cli.out()).as(cli.err()).contains("Recovered extra/other.");
-  }
-
-  @Test
-  void oldLimitOfOneVersionIsAnnounced() {
-    KvEngines.mount(api, "single", "2");
-    api.post("single/metadata/app", json("{'max_versions': 1}"));
-    api.post("single/data/app", json("{'data': {'password': 'old'}}"));
-    String file = snapshot("single");
-    api.post("single/metadata/app", json("{'max_versions': 10}"));
-    api.post("single/data/app", json("{'data': {'password': 'new'}}"));
-
-    recover("single/app", file, "yes", "--json");
-
-    assertThat(plan().codes("single/app")).contains(ItemProblem.NEEDS_OVERWRITE);
   }
 
   @Test
