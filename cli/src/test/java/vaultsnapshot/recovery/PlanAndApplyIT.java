@@ -81,7 +81,8 @@ final class PlanAndApplyIT {
     try (UnsealedSnapshot before = snapshotBeforeLosing("web");
         CurrentClusterReader reader = new CurrentClusterReader(connection)) {
       PlannedRecover.Inputs inputs =
-          new PlannedRecover.Inputs(before, reader, new SearchContext(true, Set.of()), ReviewedChanges.NONE, listener);
+          new PlannedRecover.Inputs(
+              before, reader, new SearchContext(true, Set.of()), ReviewedChanges.NONE, listener);
 
       assertRecovers(
           "web", PlannedRecover.planFor(inputs, request, DroppedPaths.NOTHING, List.of()));
@@ -101,7 +102,8 @@ final class PlanAndApplyIT {
               "",
               true,
               TimeWindow.UNLIMITED,
-              false);
+              false,
+              ReviewedChanges.NONE);
       PlannedUndo.Inputs inputs =
           new PlannedUndo.Inputs(incident, false, false, connection, reader, _ -> Map.of());
 

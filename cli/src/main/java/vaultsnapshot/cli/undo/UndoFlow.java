@@ -160,7 +160,8 @@ record UndoFlow(
             cluster.namespace(),
             /* endsNow= */ endFile.isEmpty(),
             arguments.window(),
-            isFromRevertFile());
+            isFromRevertFile(),
+            execution.reviewedChanges());
     if (endFile.isEmpty()) {
       return new Period(start, incident, Optional.empty(), Optional.empty());
     }

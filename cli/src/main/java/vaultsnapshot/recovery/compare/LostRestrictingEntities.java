@@ -25,6 +25,7 @@ import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
+import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 import vaultsnapshot.recovery.snapshot.names.PolicyName;
 
 /**
@@ -43,11 +44,13 @@ public final class LostRestrictingEntities {
   /** Returns a warning that lists those entities, or an empty list if there are none. */
   public static List<Note> findWarnings(
       Plan plan, SnapshotMounts olderMounts, SnapshotMounts currentMounts) throws IOException {
-    LostRestrictingEntities finder = new LostRestrictingEntities(olderMounts, currentMounts);
-    Set<FullPath> entities = new TreeSet<>();
-    for (Map.Entry<String, Set<String>> entry : finder.newAliasKeysByNamespace(plan).entrySet()) {
-      entities.addAll(finder.findInNamespace(entry.getKey(), entry.getValue()));
-    }
+    List<FullPath> createdPaths =
+        plan.changes().stream()
+            .filter(change -> change.action() == PlannedChange.Action.CREATE)
+            .map(PlannedChange::path)
+            .toList();
+    Set<FullPath> entities =
+        new TreeSet<>(findByLogin(createdPaths, olderMounts, currentMounts).values());
     // The plan recovers these entities itself.
     plan.changes().forEach(change -> entities.remove(change.path()));
     return entities.isEmpty()
@@ -55,51 +58,88 @@ public final class LostRestrictingEntities {
         : List.of(PlanNotice.RESTRICTIONS_MISSING.noteAbout(List.copyOf(entities)));
   }
 
-  /** An alias key names a login that the plan creates, as accessor/name or accessor/roleId. */
-  private Map<String, Set<String>> newAliasKeysByNamespace(Plan plan) throws IOException {
-    Map<String, NamespacedMount> mountsByItemPath = new HashMap<>();
-    for (PlannedChange change : plan.changes()) {
-      if (change.action() == PlannedChange.Action.CREATE && change.accessChange().isPresent()) {
-        olderMounts
-            .findMountOf(change.path().text())
-            .filter(mount -> mount.tableEntry().baseType().matches("userpass|approle"))
-            .ifPresent(mount -> mountsByItemPath.put(change.path().text(), mount));
-      }
+  /**
+   * Returns the restricting entity that each user or AppRole among the {@code createdPaths} has
+   * lost. The caller must check whether its plan recovers that entity.
+   */
+  public static Map<FullPath, FullPath> findByLogin(
+      List<FullPath> createdPaths, SnapshotMounts olderMounts, SnapshotMounts currentMounts)
+      throws IOException {
+    LostRestrictingEntities finder = new LostRestrictingEntities(olderMounts, currentMounts);
+    Map<FullPath, FullPath> entitiesByLogin = new HashMap<>();
+    for (Map.Entry<String, Map<String, FullPath>> entry :
+        finder.loginsByNamespace(createdPaths).entrySet()) {
+      entitiesByLogin.putAll(finder.findInNamespace(entry.getKey(), entry.getValue()));
     }
-    Map<String, Set<String>> aliasKeysByNamespace = new HashMap<>();
+    return entitiesByLogin;
+  }
+
+  /** Returns whether the snapshot has an entity or group at this path. */
+  public static boolean hasIdentity(SnapshotMounts mounts, FullPath path) throws IOException {
+    if (IdentityPath.parseNamePath(path.text()).isEmpty()) {
+      return false;
+    }
+    String namespace = mounts.namespacePathOf(path.text());
+    return readIdentities(mounts, namespace).all().stream()
+        .anyMatch(identity -> pathOf(identity, namespace).equals(path));
+  }
+
+  /** Returns the logins by their alias keys, which are accessor/name or accessor/roleId. */
+  private Map<String, Map<String, FullPath>> loginsByNamespace(List<FullPath> createdPaths)
+      throws IOException {
+    Map<String, NamespacedMount> mountsByItemPath = new HashMap<>();
+    for (FullPath path : createdPaths) {
+      olderMounts
+          .findMountOf(path.text())
+          .filter(mount -> mount.tableEntry().baseType().matches("userpass|approle"))
+          .ifPresent(mount -> mountsByItemPath.put(path.text(), mount));
+    }
+
+    Map<String, Map<String, FullPath>> loginsByNamespace = new HashMap<>();
     List<String> prefixes =
         mountsByItemPath.values().stream().map(olderMounts::storagePrefixOf).distinct().toList();
     for (StoredItem item : readOlderItems(prefixes, mountsByItemPath.keySet())) {
       NamespacedMount mount = Objects.requireNonNull(mountsByItemPath.get(item.path()));
       String name = Json.text(item.fields(), "role_id").orElse(item.path().replaceFirst(".*/", ""));
-      aliasKeysByNamespace
-          .computeIfAbsent(mount.namespace(), _ -> new HashSet<>())
-          .add((mount.accessor() + "/" + name).toLowerCase(Locale.ROOT));
+      loginsByNamespace
+          .computeIfAbsent(mount.namespace(), _ -> new HashMap<>())
+          .put((mount.accessor() + "/" + name).toLowerCase(Locale.ROOT), new FullPath(item.path()));
     }
-    return aliasKeysByNamespace;
+    return loginsByNamespace;
   }
 
-  private List<FullPath> findInNamespace(String namespace, Set<String> aliasKeys)
-      throws IOException {
-    Set<String> keysWithoutEntity = new HashSet<>(aliasKeys);
+  private Map<FullPath, FullPath> findInNamespace(
+      String namespace, Map<String, FullPath> loginsByAliasKey) throws IOException {
+    Map<String, FullPath> loginsWithoutEntity = new HashMap<>(loginsByAliasKey);
     readIdentities(currentMounts, namespace).all().stream()
         .flatMap(LostRestrictingEntities::aliasKeysOf)
-        .forEach(keysWithoutEntity::remove);
+        .forEach(loginsWithoutEntity::remove);
+
     IdentityStore older = readIdentities(olderMounts, namespace);
     List<Identity> lostEntities =
         older.all().stream()
-            .filter(entity -> aliasKeysOf(entity).anyMatch(keysWithoutEntity::contains))
+            .filter(entity -> aliasKeysOf(entity).anyMatch(loginsWithoutEntity::containsKey))
             .toList();
     Set<PolicyName> policies = new HashSet<>();
     lostEntities.forEach(entity -> policies.addAll(older.policiesOf(entity)));
     Set<PolicyName> denyingPolicies =
         DenyPolicies.readWithDenyRule(policies, olderMounts.namespace(namespace).orElseThrow());
-    return lostEntities.stream()
-        .filter(entity ->
-            entity.isDisabled()
-                || older.policiesOf(entity).stream().anyMatch(denyingPolicies::contains))
-        .map(entity -> FullPath.of(namespace, "identity/" + entity.namePath()))
-        .toList();
+
+    Map<FullPath, FullPath> entitiesByLogin = new HashMap<>();
+    for (Identity entity : lostEntities) {
+      if (entity.isDisabled()
+          || older.policiesOf(entity).stream().anyMatch(denyingPolicies::contains)) {
+        aliasKeysOf(entity)
+            .map(loginsWithoutEntity::get)
+            .filter(Objects::nonNull)
+            .forEach(login -> entitiesByLogin.put(login, pathOf(entity, namespace)));
+      }
+    }
+    return entitiesByLogin;
+  }
+
+  private static FullPath pathOf(Identity identity, String namespace) {
+    return FullPath.of(namespace, "identity/" + identity.namePath());
   }
 
   private List<StoredItem> readOlderItems(List<String> prefixes, Set<String> paths)

@@ -114,6 +114,11 @@ public enum ItemProblem implements Note.Code {
   /** The alias belongs to an entity that no longer exists. */
   ENTITY_MISSING,
   /**
+   * The user or AppRole isn't recreated, because it would lack its entity, which was disabled or had
+   * a deny rule. The note's path is that entity.
+   */
+  RESTRICTING_ENTITY_MISSING,
+  /**
    * An identity alias can't be recovered, because it would conflict with another alias. The note's
    * paths are the other alias's entity or group, and its auth method.
    */

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.TerminalText;
+import vaultsnapshot.recovery.compare.LostRestrictingEntities;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.merge.UndoSelection;
@@ -62,6 +63,13 @@ public final class UndoPathCheck {
     // --exclude also accepts unchanged entities and groups. For example, excluding an entity keeps
     // the undo from adding it back to a group that it was removed from on purpose.
     knownPrefixes.addAll(withAncestors(incident.identityPaths()));
+    // Excluding an entity that was deleted later allows recreating its user without it.
+    for (FullPath path : toCheck.exclusions()) {
+      if (!knownPrefixes.contains(path)
+          && LostRestrictingEntities.hasIdentity(incident.mountsBefore(), path)) {
+        knownPrefixes.add(path);
+      }
+    }
     requireKnownPaths("--exclude", toCheck.exclusions(), knownPrefixes, toCheck, incident);
   }
 

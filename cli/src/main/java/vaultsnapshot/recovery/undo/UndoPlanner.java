@@ -21,6 +21,7 @@ import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.IdChanges;
 import vaultsnapshot.recovery.compare.IdIndexes;
+import vaultsnapshot.recovery.compare.LostRestrictingEntities;
 import vaultsnapshot.recovery.compare.ReferenceCheck;
 import vaultsnapshot.recovery.merge.ItemRef;
 import vaultsnapshot.recovery.merge.MergeInputs;
@@ -29,11 +30,13 @@ import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.pause.ClusterWithSnapshot;
 import vaultsnapshot.recovery.pause.PauseContent;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.ReviewedChanges;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.NamespaceReader;
@@ -63,6 +66,7 @@ record UndoPlanner(
     ClusterWithSnapshot cluster,
     MergeInputs inputs,
     UndoSelection selection,
+    ReviewedChanges reviewed,
     boolean writesRolesInPause,
     Merger merger) {
 
@@ -331,6 +335,7 @@ record UndoPlanner(
   private Map<String, Skip> findRefusals(List<RoutedWrite> writes, ReferenceCheck.Result references)
       throws IOException {
     List<String> lockedNamespaces = NamespaceReader.findLockedPaths(cluster.snapshot());
+    Map<FullPath, FullPath> lostEntities = findLostEntitiesByLogin(writes);
     Map<String, Skip> refusals = new HashMap<>();
     for (RoutedWrite write : writes) {
       ItemRef item = write.wanted().item();
@@ -344,6 +349,10 @@ record UndoPlanner(
       if (reasons.isEmpty()) {
         reasons = references.refusals().getOrDefault(item.id(), List.of());
       }
+      FullPath lostEntity = lostEntities.get(item.path());
+      if (reasons.isEmpty() && lostEntity != null) {
+        reasons = List.of(ItemProblem.RESTRICTING_ENTITY_MISSING.noteAbout(lostEntity));
+      }
       if (reasons.isEmpty() && inputs.mode.revertsEarlierRun()) {
         reasons = findPathConflicts(write.pauseContent());
       }
@@ -352,6 +361,22 @@ record UndoPlanner(
       }
     }
     return refusals;
+  }
+
+  /** Omits the entities that the undo recovers too, or that the user has excluded by name. */
+  private Map<FullPath, FullPath> findLostEntitiesByLogin(List<RoutedWrite> writes)
+      throws IOException {
+    List<FullPath> createdPaths =
+        writes.stream()
+            .filter(write -> write.difference().state() == Difference.State.MISSING)
+            .map(RoutedWrite::path)
+            .filter(path -> !reviewed.lists(path))
+            .toList();
+    Map<FullPath, FullPath> entities =
+        new HashMap<>(LostRestrictingEntities.findByLogin(createdPaths, older, cluster.mounts()));
+    entities.values().removeAll(writes.stream().map(RoutedWrite::path).collect(Collectors.toSet()));
+    entities.values().removeAll(selection.exclusions());
+    return entities;
   }
 
   /**

@@ -16,6 +16,7 @@ import vaultsnapshot.recovery.merge.MergeInputs;
 import vaultsnapshot.recovery.merge.MergeResult;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.merge.WantedWrite;
+import vaultsnapshot.recovery.plan.ReviewedChanges;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
@@ -38,7 +39,7 @@ final class UndoRoutingTest {
   @Test
   void recordedIncidentPausesOnlyForWhatTheApiCannotWriteExactly() throws Exception {
     MergeInputs inputs =
-        new Incident(before, after, "", true, TimeWindow.UNLIMITED, false)
+        new Incident(before, after, "", true, TimeWindow.UNLIMITED, false, ReviewedChanges.NONE)
             .readStates(fresh, new RateLimits(Json.of(), Map.of()));
 
     assertThat(route(inputs))

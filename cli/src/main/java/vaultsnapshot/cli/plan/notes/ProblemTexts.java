@@ -177,6 +177,12 @@ final class ProblemTexts {
               + renderer.recoverAdvice(Flag.EXACT, Flag.OVERWRITE);
       case ENTITY_MISSING ->
           "This alias belongs to an entity that no longer exists. Recover the entity, which includes this alias.";
+      case RESTRICTING_ENTITY_MISSING ->
+          "This login could gain access without its entity %s, which was disabled or had a deny rule. To recover both, %s\nTo recover the login without those restrictions, add: %s"
+              .formatted(
+                  renderer.quotedPaths(),
+                  suggester.recoverAdvice(recoverWithRelated(renderer)),
+                  suggester.optionPerPath("--exclude", note.paths()));
       case ALIAS_IN_USE -> aliasConflictMessage(renderer);
       case GROUP_CYCLE ->
           "Adding this group back to its former parent %s would create a membership cycle. Remove the former parent from this group's subgroups, then retry."
@@ -310,12 +316,16 @@ final class ProblemTexts {
               : renderer.recoverRelatedAdvice(idFlag, Flag.OVERWRITE));
     }
     Flag[] flags = {idFlag, Flag.OVERWRITE};
-    Function<SuggestedCommand, Optional<SuggestedCommand>> recoverBoth =
-        command ->
-            command
-                .asRecoverOfPlanPaths(renderer.groupedItems(), flags)
-                .flatMap(itemsCommand -> itemsCommand.including(renderer.note().paths()));
-    return advice + renderer.suggester().recoverAdvice(recoverBoth, flags);
+    return advice + renderer.suggester().recoverAdvice(recoverWithRelated(renderer, flags), flags);
+  }
+
+  /** Recovers the note's items and the paths that it refers to, in one command. */
+  private static Function<SuggestedCommand, Optional<SuggestedCommand>> recoverWithRelated(
+      NoteRenderer renderer, Flag... flags) {
+    return command ->
+        command
+            .asRecoverOfPlanPaths(renderer.groupedItems(), flags)
+            .flatMap(itemsCommand -> itemsCommand.including(renderer.note().paths()));
   }
 
   private static String retainedVersionAdvice(NoteRenderer renderer) {

@@ -77,7 +77,13 @@ public record RequestedPath(String path, String target, boolean onlyPlace) {
 
   /** Returns whether excluding this path can narrow a recovery of the given paths. */
   public boolean canBeExcludedFrom(List<RequestedPath> paths) {
-    return paths.stream().anyMatch(path -> path.contains(this) || path.mayBeRelated(this));
+    return paths.stream()
+        .anyMatch(path -> path.contains(this) || path.mayBeRelated(this) || mayRestrict(path));
+  }
+
+  /** A user or role that an entity restricted is only recovered without it if it is excluded. */
+  private boolean mayRestrict(RequestedPath login) {
+    return isIdentity() && login.path.matches("(?s)(.*/)?auth/.*");
   }
 
   public boolean isIdentity() {
