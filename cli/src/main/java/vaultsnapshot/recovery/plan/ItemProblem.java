@@ -107,6 +107,8 @@ public enum ItemProblem implements Note.Code {
   ISSUER_MISSING,
   /** The CA was revoked after the snapshot, and revocations are never reverted. */
   ISSUER_REVOKED,
+  /** The token can't revoke a recovered CA's certificates. The values are the rules it lacks. */
+  CANNOT_REVOKE,
   /** The parent CA has revoked the CA since the snapshot. The path is the parent's engine. */
   REVOKED_BY_PARENT,
   /** The entity or group was deleted, and a different one now has its name. */
@@ -114,8 +116,8 @@ public enum ItemProblem implements Note.Code {
   /** The alias belongs to an entity that no longer exists. */
   ENTITY_MISSING,
   /**
-   * The user or AppRole isn't recreated, because it would lack its entity, which was disabled or had
-   * a deny rule. The note's path is that entity.
+   * The user or AppRole isn't recreated, because it would lack its entity, which was disabled or
+   * had a deny rule. The note's path is that entity.
    */
   RESTRICTING_ENTITY_MISSING,
   /**

@@ -72,8 +72,8 @@ public enum PlanNotice implements Note.Code {
    */
   WITHOUT_KV_HISTORY,
   /**
-   * A PKI engine is recovered through the API, so it lacks its CRL, issued certificates and issuer
-   * IDs. The note's path is the mount, and its optional value is the same as for {@link
+   * A PKI engine is recovered through the API, so it lacks its issued certificates and issuer IDs.
+   * The note's path is the mount, and its optional value is the same as for {@link
    * #WITHOUT_KV_HISTORY}.
    */
   WITHOUT_PKI_HISTORY,

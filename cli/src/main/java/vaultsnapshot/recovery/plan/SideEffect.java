@@ -84,6 +84,8 @@ public enum SideEffect implements Note.Code {
   ADDS_KEY_VERSIONS,
   /** The write imports a PKI key, unless Vault already has it. */
   IMPORTS_KEY,
+  /** Certificates that a recovered CA had revoked are revoked again. The value is their number. */
+  REVOKES_CERTIFICATES,
   /** The snapshot's default issuer becomes the default again. */
   SETS_DEFAULT_ISSUER,
   /** The item is recovered with the ID that it has in the snapshot, unlike with {@link #NEW_ID}. */

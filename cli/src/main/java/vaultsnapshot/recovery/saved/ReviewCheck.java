@@ -61,6 +61,7 @@ final class ReviewCheck {
   private static final Set<Note.Code> IGNORED_VALUE_CODES =
       Set.of(
           SideEffect.REVOKES_LEASES,
+          SideEffect.REVOKES_CERTIFICATES,
           SideEffect.WITH_SECRET_IDS,
           SideEffect.INVALIDATES_SECRET_IDS,
           ItemProblem.DIFFERENT_KEY,

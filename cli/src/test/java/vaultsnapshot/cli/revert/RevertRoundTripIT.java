@@ -175,7 +175,7 @@ final class RevertRoundTripIT {
           new Exemption("Describes what the run creates, which the plan says stays.");
       case SHARED_PATH, UNAUTHENTICATED, MATCHED_BY_NAME ->
           new Exemption("Describes the item, and adds nothing to its write.");
-      case REBUILDS_CRL, CHECKS_IN_ACCOUNTS, REATTACHES_QUOTA ->
+      case REBUILDS_CRL, REVOKES_CERTIFICATES, CHECKS_IN_ACCOUNTS, REATTACHES_QUOTA ->
           new Exemption("Makes a recovered CA, library or mount work, and stays with it.");
       case OVERDUE_KEY -> new Exemption("The rotation is the later work of OIDC_KEY.");
       case UNRECOGNIZED_RECORD ->

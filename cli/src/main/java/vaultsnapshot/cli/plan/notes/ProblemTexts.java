@@ -8,6 +8,7 @@ import vaultsnapshot.cli.advice.ShellText;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
 import vaultsnapshot.cli.plan.suggest.Suggester;
+import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
 import vaultsnapshot.recovery.compare.IdentifiedItem;
 import vaultsnapshot.recovery.plan.ItemProblem;
@@ -165,6 +166,13 @@ final class ProblemTexts {
               .formatted(renderer.quotedPaths(), renderer.includeRelatedAdvice());
       case ISSUER_REVOKED ->
           "This CA was revoked after the snapshot, and revocations are never reverted. Issue a new CA certificate instead.";
+      case CANNOT_REVOKE ->
+          "The CA's revoked certificates would be valid again, because your token can't revoke them. Its policy needs:\n  %s\nThen %s"
+              .formatted(
+                  note.values().stream()
+                      .map(TerminalText::escapeLine)
+                      .collect(Collectors.joining("\n  ")),
+                  suggester.retryAdvice());
       case REVOKED_BY_PARENT ->
           "The parent CA in %s revoked this CA after the snapshot, and revocations are never reverted. Clients that check the CRL will reject this CA's certificates, so issue a new CA certificate."
               .formatted(renderer.quotedPaths());

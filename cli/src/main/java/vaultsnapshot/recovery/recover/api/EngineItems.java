@@ -5,9 +5,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.PlanNotice;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.tasks.IoConsumer;
 import vaultsnapshot.recovery.write.api.ApiItem;
 
@@ -31,6 +34,12 @@ public interface EngineItems {
 
   /** The engine's settings are written first, because ones like max_versions affect the items. */
   default List<ApiItem> settings() throws IOException, InterruptedException {
+    return List.of();
+  }
+
+  /** Returns what must be fixed before any write. Call it after the items have been planned. */
+  default List<Skip> findBlockers(Predicate<FullPath> willWrite)
+      throws IOException, InterruptedException {
     return List.of();
   }
 

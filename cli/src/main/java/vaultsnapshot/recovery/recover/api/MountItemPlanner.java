@@ -118,6 +118,7 @@ final class MountItemPlanner {
     planTargetMount().ifPresent(noticesIfWritten::add);
     noticesIfWritten.addAll(goneEngineNotices(liveMounts));
     skips.addAll(findUncomparedItems());
+    skips.addAll(items.findBlockers(path -> draft.willWrite(path.text())));
     addStep(settings);
     return new Result(identityPaths, skips, noticesIfWritten, mountChangeNotices());
   }

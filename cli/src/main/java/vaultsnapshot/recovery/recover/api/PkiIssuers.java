@@ -8,8 +8,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.TerminalText;
@@ -220,6 +222,36 @@ final class PkiIssuers {
     return List.of(
         OmissionReason.ISSUER_NOT_RECOVERED.noteAbout(
             oldMountPath.append(nameOf(referencedIssuer))));
+  }
+
+  /**
+   * Returns the IDs of the snapshot's issuers that this run recovers, and of those that share their
+   * keys, and with that their CRLs.
+   *
+   * @param onlyMissing whether to ignore the issuers that the running cluster already has
+   */
+  Set<String> recoveredIds(boolean onlyMissing) {
+    Set<String> keyIds =
+        oldIssuersById.values().stream()
+            .filter(issuer -> isSelected.test(nameOf(issuer)) && !remainsMissing(issuer))
+            .filter(issuer -> !onlyMissing || liveIssuers.find(issuer).isEmpty())
+            .map(PkiIssuers::keyIdOrOwnId)
+            .collect(Collectors.toSet());
+    return oldIssuersById.values().stream()
+        .filter(issuer -> keyIds.contains(keyIdOrOwnId(issuer)))
+        .map(StoredIssuer::id)
+        .collect(Collectors.toSet());
+  }
+
+  private static String keyIdOrOwnId(StoredIssuer issuer) {
+    return issuer.keyId().filter(id -> !id.isEmpty()).orElse(issuer.id());
+  }
+
+  /** Returns whether one of the snapshot's issuers has this certificate, in base64-encoded DER. */
+  boolean hasCertificate(String base64) {
+    return oldIssuersById.values().stream()
+        .anyMatch(
+            issuer -> issuer.certificate().replaceAll("-----.*?-----|\\s", "").equals(base64));
   }
 
   private boolean remainsMissing(StoredIssuer issuer) {

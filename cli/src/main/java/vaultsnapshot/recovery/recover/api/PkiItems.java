@@ -16,6 +16,7 @@ import vaultsnapshot.recovery.compare.IrreversibleSettings;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.PlanNotice;
+import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.tasks.IoConsumer;
@@ -25,7 +26,10 @@ import vaultsnapshot.recovery.write.api.MountClient;
 import vaultsnapshot.recovery.write.api.PkiComparer;
 import vaultsnapshot.recovery.write.api.ServerProducts;
 
-/** A snapshot's PKI items, in the order of writing: issuers, keys without a certificate, roles. */
+/**
+ * A snapshot's PKI items, in the order of writing: issuers, keys without a certificate,
+ * revocations, roles.
+ */
 public final class PkiItems implements EngineItems {
   private static final Pattern RECORD_KEY_PATTERN =
       Pattern.compile("config/(issuer/.+|key/.+|issuers|ca_bundle|cluster|crl)|urls|role/.+");
@@ -35,6 +39,17 @@ public final class PkiItems implements EngineItems {
   private final Predicate<String> trySelectToRead;
   private final PkiIssuers issuers;
   private final PkiRoles roles;
+  private final RevocationFinder revocationFinder;
+
+  /** Found when the items are first read, because the imports change which issuers are missing. */
+  private Optional<PkiRevocations> revocations = Optional.empty();
+
+  private boolean hasReadItems;
+
+  @FunctionalInterface
+  interface RevocationFinder {
+    Optional<PkiRevocations> find(PkiIssuers issuers) throws IOException;
+  }
 
   /** {@code isSelected} is true for any item that this run recovers, even in a pause. */
   PkiItems(
@@ -43,11 +58,13 @@ public final class PkiItems implements EngineItems {
       ServerProducts products,
       Predicate<String> trySelectToRead,
       Predicate<String> isSelected,
-      FullPath oldMountPath)
+      FullPath oldMountPath,
+      RevocationFinder revocationFinder)
       throws IOException, InterruptedException {
     this.records = records;
     this.targetMount = targetMount;
     this.trySelectToRead = trySelectToRead;
+    this.revocationFinder = revocationFinder;
     this.issuers = new PkiIssuers(records, targetMount, products, isSelected, oldMountPath);
     this.roles = new PkiRoles(targetMount, products, issuers);
   }
@@ -59,13 +76,26 @@ public final class PkiItems implements EngineItems {
       throw new ExplainedException(
           "--to can copy an issuer or key to another mount, but can't rename it. Keep the same issuer/NAME or key/NAME at the end of the path.");
     }
+    Map<String, JsonObject> records =
+        context.oldNamespace().readJsonRecords(context.oldMount.tableEntry(), RECORD_KEY_PATTERN);
+    JsonObject crlConfig = records.getOrDefault("config/crl", Json.of());
     return new PkiItems(
-        context.oldNamespace().readJsonRecords(context.oldMount.tableEntry(), RECORD_KEY_PATTERN),
+        records,
         context.targetMount,
         context.products(),
-        name -> context.trySelectToRead(name) && !isImpliedDefaultIssuer(name, context),
+        name -> trySelect(name, context),
         context::isSelected,
-        context.oldMount.path());
+        context.oldMount.path(),
+        issuers -> PkiRevocations.find(context, issuers, crlConfig));
+  }
+
+  private static boolean trySelect(String name, MountContext context) {
+    boolean isRequested = context.trySelectToRead(name);
+    if (name.equals(PkiRevocations.NAME)) {
+      // They return with their CAs, even if the user has requested only those.
+      return !context.request.selection().excludes(context.oldMount.fullPathText() + name);
+    }
+    return isRequested && !isImpliedDefaultIssuer(name, context);
   }
 
   /** In an engine that this run enables, importing the default issuer also makes it the default. */
@@ -90,6 +120,11 @@ public final class PkiItems implements EngineItems {
   public void forEachItem(IoConsumer<ApiItem> receiver) throws IOException, InterruptedException {
     // The issuers come first, because the roles' comparisons use the live issuers cached here.
     List<ApiItem> items = new ArrayList<>(issuers.readItems());
+    if (!hasReadItems) {
+      revocations = revocationFinder.find(issuers);
+      hasReadItems = true;
+    }
+    revocations.map(PkiRevocations::item).ifPresent(items::add);
     recordsUnder(records, "role/").forEach((name, role) -> items.add(roles.item(name, role)));
     for (ApiItem item : items) {
       if (trySelectToRead.test(item.name())) {
@@ -97,6 +132,17 @@ public final class PkiItems implements EngineItems {
         receiver.accept(item);
       }
     }
+  }
+
+  @Override
+  public List<Skip> findBlockers(Predicate<FullPath> willWrite)
+      throws IOException, InterruptedException {
+    FullPath path = new FullPath(targetMount.fullPath() + PkiRevocations.NAME);
+    if (revocations.isEmpty() || !willWrite.test(path)) {
+      return List.of();
+    }
+    List<Note> reasons = ItemProblem.CANNOT_REVOKE.noteIfAny(revocations.get().findMissingRules());
+    return reasons.isEmpty() ? List.of() : List.of(new Skip(path, Skip.Category.BLOCKER, reasons));
   }
 
   @Override

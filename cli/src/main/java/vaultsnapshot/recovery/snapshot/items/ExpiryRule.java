@@ -13,7 +13,7 @@ import vaultsnapshot.core.text.Json;
 
 /** Reads an item's expiry time, after which the server may delete the item on its own. */
 @FunctionalInterface
-interface ExpiryRule {
+public interface ExpiryRule {
   ExpiryRule NEVER = _ -> Optional.empty();
 
   /** Returns nothing if the item has no expiry time, or the time can't be parsed. */

@@ -46,6 +46,7 @@ record SampleValues(List<String> names) {
               "invalidates-secret-ids",
               "without-items",
               "revokes-leases",
+              "revokes-certificates",
               "similar-paths",
               "only-deleted-secrets",
               "added-since",
@@ -80,6 +81,7 @@ record SampleValues(List<String> names) {
           case "loses-policies" -> "POLICIES";
           case "with-items", "moves-items-aside" -> "CONTENTS";
           case "issuer-replaced", "plugin-missing" -> "NAME";
+          case "cannot-revoke" -> "RULE";
           case "error" -> "MESSAGE";
           case "mount-type-changed" -> "OLD_TYPE NEW_TYPE";
           case "token-policy-changes", "token-loses-policy", "token-gains-denial" -> "POLICY";

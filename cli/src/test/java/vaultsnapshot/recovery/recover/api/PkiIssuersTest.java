@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AutoClose;
@@ -172,7 +173,8 @@ final class PkiIssuersTest {
             new ServerProducts(true, true),
             _ -> true,
             selected::contains,
-            new FullPath("pki/"))
+            new FullPath("pki/"),
+            _ -> Optional.empty())
         .forEachItem(item -> items.put(item.name(), item));
     return items;
   }
