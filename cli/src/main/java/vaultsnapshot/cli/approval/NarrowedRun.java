@@ -19,11 +19,6 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  */
 record NarrowedRun(ReviewableRun run, Set<FullPath> droppedPaths) {
 
-  static NarrowedRun withoutExactPaths(ReviewableRun original, Set<FullPath> paths)
-      throws IOException, InterruptedException {
-    return new NarrowedRun(original.replanWithout(DroppedPaths.ofExcluded(paths)), paths);
-  }
-
   /** Replans as with {@code --exclude}. If a path matches nothing, warns and returns nothing. */
   static Optional<NarrowedRun> withoutTypedPaths(
       CommandContext context, ReviewableRun original, List<FullPath> typed)
@@ -54,7 +49,8 @@ record NarrowedRun(ReviewableRun run, Set<FullPath> droppedPaths) {
     return Optional.of(
         remaining.isEmpty()
             ? new NarrowedRun(narrowed, remaining)
-            : withoutExactPaths(narrowed, remaining));
+            : new NarrowedRun(
+                narrowed.replanWithout(DroppedPaths.ofExcluded(remaining)), remaining));
   }
 
   /** Returns nothing after a permanent failure, which is taken as a refusal of the path. */

@@ -45,7 +45,8 @@ import vaultsnapshot.recovery.undo.UndoPathCheck;
  *
  * <p>An undo reverts the period between two snapshots: its <em>start</em>, which FROM selects, and
  * its <em>end</em>, which can be the running cluster. The <em>window</em> between the typed times
- * rarely matches snapshots, so the period can be wider. That is refused unless a person reviews it.
+ * rarely matches snapshots, so the period can be wider. A wider end is refused unless a person
+ * reviews it.
  *
  * @param optionalPaths the lines of {@code --paths} that don't have to match a change
  */
@@ -247,7 +248,6 @@ record UndoFlow(
       informOfSnapshotsInBetween(period);
       throw invalidSelection;
     }
-    requireWindowOrReview(undo);
 
     // Print reminders with commands only after the last refusal. A script may run the first command
     // that a refused undo prints, and that must be the refusal's own suggestion.
@@ -271,21 +271,6 @@ record UndoFlow(
             SnapshotFile.findFile(ends.typedFrom()),
             arguments.toSelection(cluster.namespace()));
     return isFromRevertFile() ? Optional.empty() : Optional.of(scope);
-  }
-
-  /**
-   * Fails if the plan would revert secrets that were written only outside the requested period,
-   * unless a person reviews the plan or has reviewed it as a saved plan.
-   */
-  private void requireWindowOrReview(ReviewableUndo undo) throws IOException, InterruptedException {
-    if (undo.plan().pathsWrittenOutsideWindow().isEmpty()
-        || !undo.plan().canApply()
-        || execution.promptPolicy().appliesSavedPlan()
-        || execution.mayAsk(Question.WIDER_PERIOD)) {
-      return;
-    }
-    showPlanIfDryRun(undo);
-    throw errors.writesOutsideWindowError(undo);
   }
 
   private void showPlanIfDryRun(ReviewableUndo undo) throws IOException, InterruptedException {

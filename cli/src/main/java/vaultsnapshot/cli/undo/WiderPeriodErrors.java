@@ -2,7 +2,6 @@ package vaultsnapshot.cli.undo;
 
 import java.io.IOException;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -15,7 +14,6 @@ import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Amounts;
-import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
@@ -27,24 +25,6 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  */
 record WiderPeriodErrors(
     SelectedEnds ends, CommandRenderer commandRenderer, List<String> optionsToRepeat) {
-
-  /** Refuses a plan that would revert secrets that were written only outside the typed times. */
-  InvalidInputException writesOutsideWindowError(ReviewableUndo undo) throws IOException {
-    String keepAdvice =
-        hasChangesInsideWindow(undo)
-            ? commandExcludingOutsideWrites(undo, undo.inputs().suggestedTo())
-                .map(command -> "To keep those writes, run:" + command)
-                .orElse(
-                    "To keep those writes, list the other changes in a file, and pass it to --paths.")
-            : "The plan has no other change, so check your times.";
-    return new InvalidInputException(
-        "The plan would revert %s, so the cluster was not changed.\n%s\nTo revert those writes, start at the snapshot of %s%s"
-            .formatted(
-                describeWritesOutsideWindow(undo),
-                keepAdvice,
-                undo.inputs().snapshots().getFirst().takenAt(),
-                commandWithSnapshotLocations(undo).map(command -> ":" + command).orElse(".")));
-  }
 
   /**
    * Refuses an end time that no snapshot matches.
@@ -70,7 +50,7 @@ record WiderPeriodErrors(
               widerUndo.get(),
               endTimeGap().nextSnapshot().map(SnapshotGap.NextSnapshot::name)));
     }
-    if (narrowerUndo.isPresent() && hasChangesInsideWindow(narrowerUndo.get())) {
+    if (narrowerUndo.isPresent() && !narrowerUndo.get().plan().changes().isEmpty()) {
       text.append(
           commandAdvice(
               "If the incident was over by %s, and you want to revert every change from %s until then"
@@ -102,37 +82,25 @@ record WiderPeriodErrors(
   }
 
   /**
-   * Returns a sentence with a command that won't be refused for writes outside the window. It
-   * excludes those writes, or else names the snapshots by their locations, and so has no window.
+   * Returns a sentence with a command. That command has no end time, so it must exclude the secrets
+   * that the plan keeps for their times. If it can't, it names the snapshots, and reverts them too.
    */
   private String commandAdvice(String purpose, ReviewableUndo undo, Optional<String> to)
       throws IOException {
-    Optional<String> excludingCommand = commandExcludingOutsideWrites(undo, to);
-    String outsideWritesClause =
-        undo.plan().pathsWrittenOutsideWindow().isEmpty()
+    Set<FullPath> keptPaths = undo.plan().pathsKeptForTheirTimes();
+    boolean canKeep =
+        keptPaths.isEmpty()
+            || (!undo.plan().changes().isEmpty() && undo.planned().canExcludeExactly(keptPaths));
+    Optional<String> keepingCommand =
+        canKeep ? render(undo, undo.inputs().suggestedFrom(), to, keptPaths) : Optional.empty();
+    String keptClause =
+        keptPaths.isEmpty()
             ? ""
-            : (excludingCommand.isPresent() ? ", except " : ", including ")
-                + describeWritesOutsideWindow(undo);
-    return excludingCommand
+            : (keepingCommand.isPresent() ? ", except " : ", including ") + describe(keptPaths);
+    return keepingCommand
         .or(() -> commandWithSnapshotLocations(undo))
-        .map(command -> "\n%s%s, run:%s".formatted(purpose, outsideWritesClause, command))
+        .map(command -> "\n%s%s, run:%s".formatted(purpose, keptClause, command))
         .orElse("");
-  }
-
-  /**
-   * Returns the command with an {@code --exclude} for each write outside the window. Returns empty
-   * if that option can't select those writes, or no other change would be left.
-   */
-  private Optional<String> commandExcludingOutsideWrites(ReviewableUndo undo, Optional<String> to)
-      throws IOException {
-    Set<FullPath> outsidePaths = undo.plan().pathsWrittenOutsideWindow();
-    if (!outsidePaths.isEmpty()) {
-      boolean leavesChanges = hasChangesInsideWindow(undo);
-      if (!leavesChanges || !undo.planned().canExcludeExactly(outsidePaths)) {
-        return Optional.empty();
-      }
-    }
-    return render(undo, undo.inputs().suggestedFrom(), to, outsidePaths);
   }
 
   private Optional<String> commandWithSnapshotLocations(ReviewableUndo undo) {
@@ -157,33 +125,10 @@ record WiderPeriodErrors(
         .findFirst();
   }
 
-  private static boolean hasChangesInsideWindow(ReviewableUndo undo) {
-    return undo.plan().changes().stream()
-        .anyMatch(change -> !change.writeTimes().areAllOutsideWindow());
-  }
-
-  private String describeWritesOutsideWindow(ReviewableUndo undo) {
-    List<String> secrets =
-        undo.plan().changes().stream()
-            .filter(change -> change.writeTimes().areAllOutsideWindow())
-            .map(this::describeWithWriteTimes)
-            .toList();
-    return "%s that %s only written outside your times (%s)"
+  private String describe(Set<FullPath> keptPaths) {
+    List<String> paths = keptPaths.stream().map(commandRenderer::quotedPath).toList();
+    return "%s with writes outside your times (%s)"
         .formatted(
-            Amounts.pluralize(secrets.size(), "secret"),
-            secrets.size() == 1 ? "was" : "were",
-            InputProblems.joinFirstTen(secrets, "; "));
-  }
-
-  private String describeWithWriteTimes(PlannedChange change) {
-    List<String> writeTimes =
-        change.writeTimes().instants().stream()
-            .sorted()
-            .map(time -> time.truncatedTo(ChronoUnit.SECONDS).toString())
-            .distinct()
-            .toList();
-    return commandRenderer.quotedPath(change.path())
-        + " at "
-        + InputProblems.joinFirstTen(writeTimes, ", ");
+            Amounts.pluralize(paths.size(), "secret"), InputProblems.joinFirstTen(paths, ", "));
   }
 }

@@ -16,6 +16,16 @@ public enum MergeSkipReason implements Note.Code {
    */
   EDITED_BESIDE(Kind.CONFLICT),
   DELETED_LATER(Kind.CONFLICT),
+  /**
+   * All writes of a KV secret between the two snapshots were outside the time window that the user
+   * gave. The details are the times of those writes.
+   */
+  WRITTEN_OUTSIDE(Kind.CONFLICT),
+  /**
+   * A KV secret was written again after the user's end time, but before the second snapshot. The
+   * details are the times of those later writes.
+   */
+  WRITTEN_AFTER_END(Kind.CONFLICT),
   /** Another item with the same name was created after the incident. */
   CREATED_AGAIN(Kind.CONFLICT),
   /** The incident created another item with the same name, and that one was edited afterwards. */

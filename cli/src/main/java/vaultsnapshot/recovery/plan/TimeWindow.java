@@ -15,7 +15,11 @@ public record TimeWindow(Optional<Instant> start, Optional<Instant> end) {
   public static final TimeWindow UNLIMITED = new TimeWindow(Optional.empty(), Optional.empty());
 
   public boolean isOutside(Instant time) {
-    Instant second = time.truncatedTo(ChronoUnit.SECONDS);
-    return start.filter(second::isBefore).isPresent() || end.filter(second::isAfter).isPresent();
+    return start.filter(time::isBefore).isPresent() || isAfterEnd(time);
+  }
+
+  /** The window includes the whole second of its end. */
+  public boolean isAfterEnd(Instant time) {
+    return end.filter(time.truncatedTo(ChronoUnit.SECONDS)::isAfter).isPresent();
   }
 }

@@ -17,8 +17,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
@@ -39,7 +37,7 @@ import vaultsnapshot.support.shell.Terminal;
 final class ColleaguesIT {
   private static final String HOST = "127.0.0.1";
   private static final List<String> FOLDERS =
-      List.of("twice", "deleted", "keep", "revert", "saved", "overrun", "both");
+      List.of("twice", "deleted", "keep", "revert", "saved", "overrun", "both", "again", "minute");
 
   @AutoClose private static OperatedCluster vault;
   private static Map<String, String> variables;
@@ -47,6 +45,7 @@ final class ColleaguesIT {
   private static Instant start;
   private static Instant end;
   private static String nextBackup;
+  private static Path firstSnapshot;
 
   @BeforeAll
   static void haveAnIncident() throws InterruptedException {
@@ -59,6 +58,7 @@ final class ColleaguesIT {
     Stream.of("fields/once", "app/db")
         .forEach(name ->
             vault.write("secret/data/" + name, "{'data':{'username':'web','password':'old'}}"));
+    firstSnapshot = Path.of(vault.snapshot());
     nextSecond();
     backUp();
     nextSecond();
@@ -71,7 +71,13 @@ final class ColleaguesIT {
         .forEach(name -> vault.write("secret/data/" + name, "{'data':{'password':'old'}}"));
     end = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     nextSecond();
-    Stream.of("overrun/other", "twice/other", "deleted/other", "deleted/purged")
+    Stream.of(
+            "overrun/other",
+            "again/db",
+            "again/other",
+            "twice/other",
+            "deleted/other",
+            "deleted/purged")
         .forEach(name -> vault.putSecret(name, "later"));
     vault.write("secret/data/app/db", "{'data':{'password':'rotated'}}");
     nextSecond();
@@ -180,17 +186,55 @@ final class ColleaguesIT {
         .containsExactly("secret/deleted/other", "secret/deleted/purged");
   }
 
-  @ParameterizedTest
-  @CsvSource({"keep,0,earlier", "revert,1,right"})
-  void scriptStopsBeforeRevertingAnEarlierWrite(String folder, int choice, String expected) {
-    assertThat(JsonPlan.of(script(undoInScript(folder) + " --dry-run --json"), 2).changes())
-        .hasSize(2);
-    String refusal = script(undoInScript(folder)).assertExitCode(2).output();
-    assertThat(valuesIn(folder)).containsExactly("wrong", "earlier");
+  @Test
+  void scriptKeepsAnEarlierWrite() {
+    Result result = script(undoInScript("keep")).assertExitCode(3);
 
-    script(advice(refusal, choice)).assertExitCode(0);
+    assertThat(result.err()).contains("Kept 1 secret written before");
+    assertThat(valuesIn("keep")).containsExactly("right", "earlier");
+    script(undoInScript("keep") + " --exclude secret/keep/other").assertExitCode(0);
+  }
 
-    assertThat(valuesIn(folder)).containsExactly("right", expected);
+  @Test
+  void keptSecretIsListedWithTheCommandThatRevertsIt() {
+    String plan = script(undoInScript("revert")).assertExitCode(3).out();
+
+    script(advice(plan, 0) + " --yes").assertExitCode(0);
+
+    assertThat(valuesIn("revert")).containsExactly("right", "right");
+  }
+
+  @Test
+  void rotationAfterTheEndSurvivesEvenIfTheIncidentWroteTheSecret() {
+    Result result = atPrompt("undo %s %s --path secret/again/".formatted(start, end), HOST);
+
+    assertThat(result.assertExitCode(3).output()).contains("Kept 2 secrets");
+    assertThat(valuesIn("again")).containsExactly("later", "later");
+
+    script(advice(result.out(), 0) + " --confirm " + HOST).assertExitCode(0);
+    assertThat(valuesIn("again")).containsExactly("right", "later");
+  }
+
+  @Test
+  void endWithoutSecondsIncludesThatMinute() {
+    String minute = end.truncatedTo(ChronoUnit.MINUTES).toString().replace(":00Z", "Z");
+    Instant earlier = start.minus(1, ChronoUnit.HOURS);
+    Map<String, String> other = new HashMap<>(variables);
+    other.putAll(Buckets.newBucket("prod"));
+    String key = new SnapshotName("prod", earlier, Optional.empty()).key();
+    Buckets.put(other, key, firstSnapshot, vault.clusterId());
+
+    vault
+        .run(
+            TestCommandLine.onTerminal(other),
+            List.of(HOST),
+            "undo",
+            earlier.toString(),
+            minute,
+            "--path=secret/minute/")
+        .assertExitCode(0);
+
+    assertThat(valuesIn("minute")).containsExactly("right", "right");
   }
 
   @Test
@@ -212,13 +256,13 @@ final class ColleaguesIT {
   }
 
   @Test
-  void reviewedPlanMayRevertAnEarlierWrite() {
+  void savedPlanKeepsAnEarlierWrite() {
     Path file = vault.file("plan.json");
 
-    script(undoInScript("saved") + " --out " + file).assertExitCode(0);
-    script("undo --plan %s --confirm %s".formatted(file, HOST)).assertExitCode(0);
+    script(undoInScript("saved") + " --out " + file).assertExitCode(3);
+    script("undo --plan %s --confirm %s".formatted(file, HOST)).assertExitCode(3);
 
-    assertThat(valuesIn("saved")).containsExactly("right", "right");
+    assertThat(valuesIn("saved")).containsExactly("right", "earlier");
   }
 
   private static String advice(String refusal, int choice) {

@@ -36,6 +36,12 @@ public final class MergeSkipTexts {
       case EDITED_BESIDE -> // The later edit changed other fields than the incident did.
           "the later edit changed %s, and combining that edit with the old settings could be unsafe"
               .formatted(renderer.quotedFieldNames());
+      case WRITTEN_OUTSIDE ->
+          "only written outside your times (%s), so it keeps its current value"
+              .formatted(renderer.firstTenValues());
+      case WRITTEN_AFTER_END ->
+          "written again after your end time (%s), so it keeps its current value"
+              .formatted(renderer.firstTenValues());
       case DELETED_LATER -> "someone deleted it after the period being undone";
       case CREATED_AGAIN -> "a new item with this name was created after the period being undone";
       case SUCCESSOR_EDITED ->
@@ -209,6 +215,8 @@ public final class MergeSkipTexts {
       case BOUND_TO_REVIVED_SECRET_IDS ->
           "To revert it, repeat this 'undo' after you destroy those secret IDs:"
               + destroySecretIdsCommands(renderer);
+      // An undo with the same start time could keep the secret again.
+      case WRITTEN_OUTSIDE -> REVERT_ANYWAY_PREFIX + renderer.recoverAdvice(Flag.OVERWRITE);
       case LIFTS_REVOCATION ->
           "To revert it anyway, and let those certificates log in again, "
               + renderer.recoverAdvice(Flag.OVERWRITE);

@@ -53,7 +53,11 @@ public final class PlanTimes {
   /** Describes the times outside a window, as in "outside 13:40-13:45" or "before 13:40". */
   static String describeOutside(TimeWindow window) {
     Optional<String> start = window.start().map(time -> formatWindowBound(time, window));
-    Optional<String> end = window.end().map(time -> formatWindowBound(time, window));
+    // An end that was typed without seconds is that minute's last second.
+    Optional<String> end =
+        window
+            .end()
+            .map(time -> formatWindowBound(time, window).replaceFirst("(:\\d\\d):59$", "$1"));
     if (start.isPresent() && end.isPresent()) {
       return "outside " + start.get() + "-" + end.get();
     }

@@ -39,7 +39,7 @@ record SampleValues(List<String> names) {
               "VERSIONS";
           case "bound-to-revived-secret-ids" -> "ACCESSOR";
           case "reverts-writes" -> "COUNT TIMES";
-          case "edited-outside" -> "TIMES";
+          case "edited-outside", "written-outside", "written-after-end" -> "TIMES";
           case "deleted-after" -> "DURATION";
           case "expires-at", "scheduled-deletion" -> "TIME";
           case "with-secret-ids",

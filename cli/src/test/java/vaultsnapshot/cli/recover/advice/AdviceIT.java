@@ -131,16 +131,10 @@ final class AdviceIT {
   }
 
   @Test
-  void outsideChoiceTakesNoPaths() {
-    String times = "undo %s %s".formatted(cluster.time(2), cluster.time(1));
-    assertThat(run(3, times + " --path auth/ --path secret/colleague", "o auth/", "q"))
-        .contains("The plan is unchanged");
-  }
-
-  @Test
   void undoKeepsTheTimesAndTheWriteThatWasExcludedAtThePrompt() {
     String times = "undo %s %s".formatted(cluster.time(2), cluster.time(1));
-    String screen = run(3, times + " --path auth/ --path secret/colleague", "o", "q");
+    String screen =
+        run(3, times + " --path auth/ --path secret/colleague", "e secret/colleague", "q");
     String command = commands(screen, "--old-credentials").getLast();
 
     paste(command, HOST);

@@ -52,7 +52,8 @@ final class RefusalAdviceIT {
     backUp();
     end = nextSecond();
     nextSecond();
-    vault.write("root/data/later", "{'data':{'value':'new'}}");
+    Stream.of("root", "team/kv")
+        .forEach(mount -> vault.write(mount + "/data/later", "{'data':{'value':'new'}}"));
     backUp();
   }
 
@@ -91,9 +92,10 @@ final class RefusalAdviceIT {
 
   @Test
   void commandKeepsANamespaceThatWasSetForOneCommand() throws IOException, InterruptedException {
-    String screen = cluster.type("VAULT_NAMESPACE=team vault-snapshot undo " + start + CONFIRM);
+    String screen =
+        cluster.type("VAULT_NAMESPACE=team vault-snapshot undo " + start + " " + end + CONFIRM);
     paste(BackedUpCluster.commands(screen, " undo ").getLast());
-    assertThat(goodAndBad("team/kv")).containsOnly("old");
+    assertThat(goodAndBad("team/kv")).containsExactly("new", "old");
     assertThat(goodAndBad("root")).containsOnly("new");
   }
 
@@ -106,7 +108,7 @@ final class RefusalAdviceIT {
                     JsonPlan.of(dryRun, 2),
                     dryRun.err(),
                     Map.of(),
-                    command -> cluster.script(String.join(" ", command.arguments())))
+                    command -> cluster.script(String.join(" ", command.asJsonDryRun().arguments())))
                 .findFaults())
         .isEmpty();
 
@@ -117,18 +119,20 @@ final class RefusalAdviceIT {
   }
 
   @Test
-  void lateStartShowsTheWriteTimeAndExcludesNothing() throws IOException, InterruptedException {
-    Result refusal = cluster.script("undo %s --path late/good%s".formatted(start, CONFIRM));
-    assertThat(refusal.err()).containsPattern("late/good at \\S+Z");
-    assertThat(advice(refusal)).hasSize(1);
-    paste(advice(refusal).getFirst());
+  void lateStartShowsTheWriteTimeAndKeepsTheSecret() throws IOException, InterruptedException {
+    Result kept = cluster.script("undo %s --path late/good%s".formatted(start, CONFIRM));
+    assertThat(kept.assertExitCode(3).out()).containsPattern("outside your times \\(\\S+Z\\)");
+    assertThat(goodAndBad("late")).containsOnly("new");
+
+    cluster.type(BackedUpCluster.commands(kept.out(), " recover ").getFirst(), "y");
     assertThat(goodAndBad("late")).containsExactly("old", "new");
   }
 
   @Test
   void argumentsFromAFileAreRepeated() throws IOException, InterruptedException {
     Path paths = Files.writeString(vault.file("paths"), "file/good\nfile/bad\n");
-    Path file = Files.writeString(vault.file("args"), start + " --paths " + paths + CONFIRM);
+    Path file =
+        Files.writeString(vault.file("args"), start + " " + end + " --paths " + paths + CONFIRM);
     paste(advice(cluster.script("undo @" + file)).getFirst());
     assertThat(goodAndBad("file")).containsExactly("new", "old");
   }
