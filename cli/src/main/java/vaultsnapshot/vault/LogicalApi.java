@@ -91,7 +91,7 @@ public record LogicalApi(
   /**
    * Makes standbys forward each request, so that its response is current. OpenBao's standbys serve
    * reads from their own data, which can lag. From 2.7, they forward a request that asks for a Raft
-   * index which they haven't reached. Vault and older versions ignore these headers.
+   * index which they haven't reached. Older versions ignore these headers, but Vault refuses them.
    */
   public LogicalApi servedByActiveNode(String clusterId) {
     JsonObject futureIndex = Json.of("cluster", clusterId, "value", Long.toString(Long.MAX_VALUE));

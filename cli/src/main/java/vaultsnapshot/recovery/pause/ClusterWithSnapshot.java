@@ -36,7 +36,9 @@ public record ClusterWithSnapshot(
   public IoSupplier<LogicalApi> lazyActiveNodeApi() {
     return IoSupplier.memoize(() -> {
       VaultSession lookup = session.withTimeout(Duration.ofMinutes(1));
-      return LogicalApi.of(session.withNode(lookup.client().findActiveNodeOrDiagnose()), "").servedByActiveNode(session.node().clusterId());
+      LogicalApi api =
+          LogicalApi.of(session.withNode(lookup.client().findActiveNodeOrDiagnose()), "");
+      return target.isOpenBao() ? api.servedByActiveNode(session.node().clusterId()) : api;
     });
   }
 
