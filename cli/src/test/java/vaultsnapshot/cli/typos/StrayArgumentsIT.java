@@ -191,11 +191,18 @@ final class StrayArgumentsIT {
     assertThat(result.out()).as(result.err()).contains(".snap");
   }
 
-  @Test
-  void keyStillNamesTheClusterToVerify() {
+  @ParameterizedTest
+  @ValueSource(strings = {KEY, "s3://BUCKET/" + KEY})
+  void snapshotThatNamesTheClusterToVerifyMustBeInThePeriod(String typed) {
     CommandRunner runner = cluster.runnerWith(Map.of("CLUSTER_NAME", ""));
+    String snapshot = words(typed).getFirst();
 
-    assertThat(runner.run("verify", "--since", "2026-12-20", KEY).out()).contains("20261224T");
+    assertThat(runner.run("verify", snapshot, "--since", "2026-12-20").assertExitCode(2).err())
+        .contains("has no effect", "vault-snapshot verify " + snapshot + "\n");
+
+    assertThat(runner.run("verify", snapshot).out()).contains(KEY);
+    assertThat(runner.run("verify", snapshot, "--since", "2026-11-22").out())
+        .contains(KEY, "20261224T");
   }
 
   @Test
