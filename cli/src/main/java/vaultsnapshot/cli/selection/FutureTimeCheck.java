@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.core.errors.InvalidInputException;
 
@@ -21,23 +22,11 @@ public final class FutureTimeCheck {
 
   private FutureTimeCheck() {}
 
-  /** Rejects a comparison's start in the future, because nothing can have changed since then. */
+  /** Rejects a future time, which would select a snapshot from after the incident. */
   public static void requireNotFuture(CommandContext context, String errorPrefix, String argument)
       throws InvalidInputException {
     if (isFuture(context, argument)) {
       throw new InvalidInputException(errorPrefix, futureTimeMessage(context, argument));
-    }
-  }
-
-  /** A person can retype the time. A script goes on with the newest snapshot. */
-  static void rejectOrWarnIfFuture(CommandContext context, String argument)
-      throws InvalidInputException {
-    if (context.isInteractive()) {
-      requireNotFuture(context, "Invalid arguments", argument);
-    } else if (isFuture(context, argument)) {
-      context.warn(
-          "Warning: %s. Using the newest snapshot."
-              .formatted(futureTimeMessage(context, argument)));
     }
   }
 
@@ -54,7 +43,11 @@ public final class FutureTimeCheck {
     Instant now = context.clock().instant().truncatedTo(ChronoUnit.MINUTES);
     ZoneOffset localOffset = context.zone().getRules().getOffset(now);
     ZoneOffset example = localOffset.equals(ZoneOffset.UTC) ? ZoneOffset.ofHours(9) : localOffset;
-    return "%s is in the future. It is %s now, and times are UTC. For a local time, add its offset, as in %s"
-        .formatted(argument, now.atOffset(ZoneOffset.UTC), now.atOffset(example));
+    return "%s is in the future. It is %s now, and times are UTC. For a local time, add its offset, as in %s. To see the snapshots' times, run:%s"
+        .formatted(
+            argument,
+            now.atOffset(ZoneOffset.UTC),
+            now.atOffset(example),
+            CommandRenderer.of(context).onNewLine("list"));
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
@@ -165,8 +166,9 @@ final class OneScreenIT {
 
     assertThat(unwrapped(type("restore " + seoul, Map.of("TZ", "Asia/Seoul"), List.of())))
         .contains("is in the future", "+09:00", "exit 2");
-    assertThat(run("restore", seoul, "--dry-run").assertExitCode(0).output())
-        .contains("Warning: " + seoul, "20251224T142300Z");
+    assertThat(run("restore", seoul, "--confirm=127.0.0.1").assertExitCode(2).output())
+        .contains(seoul + " is in the future", "vault-snapshot list");
+    run("restore", Instant.now().plusSeconds(240).toString(), "--dry-run").assertExitCode(0);
     assertThat(run("undo", seoul, "--dry-run").assertExitCode(2).output())
         .contains("FROM", "is in the future");
     assertThat(run("diff", seoul).assertExitCode(2).output()).contains("is in the future");
