@@ -4,23 +4,24 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.Locale;
 import vaultsnapshot.cli.context.CommandContext;
-import vaultsnapshot.cli.options.HostConfirmation;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
+import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.TerminalText;
-import vaultsnapshot.recovery.restore.RestorePlan;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
 import vaultsnapshot.recovery.restore.check.RestorePurpose;
 
 /** Asks the user whether a restore makes a test copy, or takes over the snapshot's leases. */
 record CopyOrMovePrompt(
-    CommandContext context, SelectedSnapshot snapshot, ClusterComparison comparison) {
-  private static final String SAME_OR_CLONE_ADVICE =
-      "If this is the snapshot's cluster on new nodes, add --move. If it is a separate clone, add --copy, or it will rotate and delete credentials that the original still uses";
-
+    CommandContext context,
+    RestoreArguments arguments,
+    SelectedSnapshot snapshot,
+    ClusterComparison comparison) {
   /** Asks on a terminal, unless an option has decided it or the answer makes no difference. */
   RestorePurpose askIfUnknown(RestorePurpose requested) throws IOException, InterruptedException {
+    failIfCannotAsk(requested);
+
     RestorePurpose purpose = requested;
-    while (comparison.isCopyOrMoveUndecided(purpose) && context.isInteractive()) {
+    while (comparison.isCopyOrMoveUndecided(purpose)) {
       context.print(
           "You are about to restore %s into %s."
               .formatted(
@@ -31,28 +32,25 @@ record CopyOrMovePrompt(
     return purpose;
   }
 
-  /** Call this only if neither option was given. It refuses a script, which can't be asked. */
-  void failIfCannotAsk() throws IOException {
-    if (!context.isInteractive()) {
-      throw HostConfirmation.refusalError(
-          "--copy or --move is missing. The snapshot comes from %s. %s%s"
-              .formatted(
-                  describeOrigin(),
-                  forgeryWarning(" "),
-                  hasSameIdOnOtherNodes(comparison)
-                      ? SAME_OR_CLONE_ADVICE
-                      : "Check that VAULT_ADDR is the cluster whose data you want to replace. If the source cluster is still running, add --copy, which leaves its leases and static roles alone. If it is gone, add --move to take them over"));
+  /** Refuses a script that hasn't decided, because a move harms a source that still runs. */
+  void failIfCannotAsk(RestorePurpose requested) throws InvalidInputException {
+    if (context.isInteractive() || !comparison.isCopyOrMoveUndecided(requested)) {
+      return;
     }
-  }
 
-  /** Warns if nobody has chosen: the default is a move, which harms a running source cluster. */
-  static String undecidedWarning(RestorePlan plan) {
-    if (!plan.comparison().isCopyOrMoveUndecided(plan.purpose())) {
-      return "";
-    }
-    return hasSameIdOnOtherNodes(plan.comparison())
-        ? SAME_OR_CLONE_ADVICE + "."
-        : "If the snapshot's source cluster is still running, add --copy. Without it, both clusters will manage the same database and cloud users, and this one will rotate or delete credentials that are still in use.\nIf the source cluster is gone, add --move.";
+    throw new InvalidInputException(
+        "--copy or --move is missing. The snapshot comes from %s. %s%s. The cluster was not changed.%s\n%s"
+            .formatted(
+                describeOrigin(),
+                forgeryWarning(" "),
+                hasSameIdOnOtherNodes(comparison)
+                    ? "If this is the snapshot's cluster on new nodes, add --move. If it is a separate clone, add --copy, or it will rotate and delete credentials that the original still uses"
+                    : "Check that VAULT_ADDR is the cluster whose data you want to replace. If the source cluster is still running, add --copy, which leaves its leases and static roles alone. If it is gone, add --move to take them over",
+                arguments.typedLineWith("--copy").suggestionText("For a copy, run:", context),
+                arguments
+                    .typedLineWith("--move")
+                    .suggestionText("For a move, run:", context)
+                    .strip()));
   }
 
   /** The target is then a clone, or the source itself, which must not become a test copy. */

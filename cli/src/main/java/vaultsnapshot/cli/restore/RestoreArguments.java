@@ -2,6 +2,7 @@ package vaultsnapshot.cli.restore;
 
 import java.io.IOException;
 import java.util.Optional;
+import vaultsnapshot.cli.advice.RawCommandLine;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.options.HostConfirmation;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
@@ -16,7 +17,15 @@ record RestoreArguments(
     boolean dryRun,
     boolean decrypt,
     boolean skipDamagedLeases,
-    boolean listAll) {
+    boolean listAll,
+    RawCommandLine typedLine) {
+
+  /** Returns the typed command with one more option, for an error to suggest. */
+  RawCommandLine typedLineWith(String flag) {
+    RawCommandLine line = typedLine.withoutOption(flag);
+    int end = line.endOfOptions();
+    return line.replaceWords(end, end - 1, flag); // An empty range inserts, even at the end.
+  }
 
   /** Checks the value of {@code --confirm}, or asks for the cluster's host name. */
   void confirmHost(CommandContext context, ClusterComparison comparison)

@@ -155,7 +155,6 @@ final class RestoreTexts {
     return row(
         "Warning",
         otherClusterWarning(snapshot, comparison, clusterName),
-        CopyOrMovePrompt.undecidedWarning(plan),
         compatibilityWarning(comparison, plan.payload()),
         selfSealedNamespacesWarning(plan),
         ConfigConflictTexts.planWarning(plan.impact()),

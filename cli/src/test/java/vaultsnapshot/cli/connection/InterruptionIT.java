@@ -137,7 +137,8 @@ final class InterruptionIT {
     vault.answer(
         FakeVault.SNAPSHOT, cut(snapshot(), SNAPSHOT.length / 2, new SocketEffect.CloseSocket()));
     Path file = Files.write(folder.resolve("downloaded.snap"), SNAPSHOT);
-    Result result = cli(vault.address()).run("restore", file.toString(), "--confirm", "prod");
+    Result result =
+        cli(vault.address()).run("restore", file.toString(), "--move", "--confirm", "prod");
     assertThat(result.err()).contains("The cluster was not changed.", "the download stopped");
     assertThat(folder).isDirectoryNotContaining("glob:**before-restore.snap");
   }

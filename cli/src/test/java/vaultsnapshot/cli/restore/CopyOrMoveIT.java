@@ -21,6 +21,7 @@ import vaultsnapshot.support.keys.CopySeal;
 import vaultsnapshot.support.keys.Forger;
 import vaultsnapshot.support.keys.KeyedCluster;
 import vaultsnapshot.support.keys.KeyedCluster.Unseal;
+import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.BaoSetup;
 import vaultsnapshot.support.servers.vault.KvStore;
 
@@ -55,6 +56,42 @@ final class CopyOrMoveIT {
         assertThat(ask(staging, snapshot, keys, "y"))
             .containsSubsequence("still running? (y/n)", "A copy:");
       }
+    }
+  }
+
+  /** The clone has the original's cluster ID and seal key, so it accepts the snapshot as it is. */
+  @Test
+  void scriptMustSayWhetherAClusterWithTheSameKeysIsAClone() {
+    try (KeyedCluster original = new KeyedCluster(Unseal.AUTO, "shared");
+        KeyedCluster clone = new KeyedCluster(Unseal.AUTO, "shared")) {
+      KvStore kv = new BaoSetup(original.admin()).kv("kv");
+      clone.restore(original.snapshot(), original.input(), "--move", "--no-backup");
+      clone.variables().put("VAULT_TOKEN", original.server().keys().rootToken());
+      BaoApi inClone = clone.admin().withToken(original.server().keys().rootToken());
+      kv.write("db", Map.of("password", "real"));
+      String snapshot = original.snapshot().toString();
+
+      Result refused = clone.run(List.of(), "restore", snapshot, "--confirm=127.0.0.1");
+
+      refused.assertExitCode(ExitCode.USAGE);
+      assertThat(inClone.statusOf("kv/db")).hasValue(404);
+      assertThat(refused.err())
+          .contains("restore " + snapshot + " --copy\n", "restore " + snapshot + " --move\n");
+      clone.restore(snapshot, original.input(), "--copy");
+      assertThat(inClone.statusOf("kv/db")).hasValue(200);
+    }
+  }
+
+  /** Without keys, only the secrets engines that the token can see show whose a file is. */
+  @Test
+  void restoreInPlaceWithTheFewestPermissionsNeedsNoOption() {
+    try (KeyedCluster cluster = new KeyedCluster(Unseal.SHAMIR, "")) {
+      new BaoSetup(cluster.admin())
+          .policy("restore", "path \"sys/storage/*\" { capabilities = [\"read\", \"update\"] }");
+      cluster.variables().put("VAULT_TOKEN", cluster.admin().createTokenWithPolicy("restore"));
+
+      assertThat(cluster.restore(cluster.snapshot(), List.of(), "--no-backup"))
+          .contains("Restored");
     }
   }
 

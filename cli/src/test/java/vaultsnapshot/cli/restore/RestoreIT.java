@@ -89,7 +89,7 @@ final class RestoreIT {
     List<String> stored = keys();
     CommandRunner wrongVariable = cli(production, "staging");
 
-    Result fromS3 = wrongVariable.run("restore", "newest", "--confirm", "staging");
+    Result fromS3 = wrongVariable.run("restore", "newest", "--move", "--confirm", "staging");
     fromS3.assertExitCode(ExitCode.USAGE);
     assertThat(fromS3.out())
         .contains(
@@ -106,7 +106,10 @@ final class RestoreIT {
   void wrongHostNameIsNotRepeated() {
     List<String> stored = keys();
 
-    assertThat(cli(production, "staging").run("restore", "newest", "--confirm", "typed-key").err())
+    assertThat(
+            cli(production, "staging")
+                .run("restore", "newest", "--move", "--confirm", "typed-key")
+                .err())
         .contains("Wrong host name")
         .doesNotContain("typed-key");
     assertUnchanged(stored);
@@ -118,7 +121,7 @@ final class RestoreIT {
 
     Result fromFile =
         cli(production, "staging")
-            .run("restore", stagingSnapshot.toString(), "--confirm", "staging");
+            .run("restore", stagingSnapshot.toString(), "--move", "--confirm", "staging");
 
     fromFile.assertExitCode(ExitCode.USAGE);
     assertThat(fromFile.out())
@@ -136,9 +139,7 @@ final class RestoreIT {
         cli(production, "production")
             .run("restore", stagingSnapshot.toString(), "--move", "--dry-run");
     dry.assertExitCode(0);
-    assertThat(dry.out())
-        .contains("Contents", CommandContext.DRY_RUN_MESSAGE)
-        .doesNotContain("both clusters will manage the same");
+    assertThat(dry.out()).contains("Contents", CommandContext.DRY_RUN_MESSAGE);
     assertUnchanged(stored);
   }
 
@@ -154,7 +155,7 @@ final class RestoreIT {
           production.variables(Map.of("AWS_ENDPOINT_URL_KMS", kms.address().toString()));
       String plan =
           new CommandLineProcess(folder, variables)
-              .run("restore", stagingSnapshot.toString())
+              .run("restore", stagingSnapshot.toString(), "--move")
               .out();
       assertThat(plan).contains("so will its tokens, including root tokens", "Unchecked");
       assertThat(plan.contains("standbys will connect to them"))
@@ -168,18 +169,16 @@ final class RestoreIT {
   @Test
   void restoreOfAnotherClusterCanBeUndone() {
     Result done =
-        cli(production, "production").run("restore", largeSnapshot.toString(), "--confirm", HOST);
+        cli(production, "production")
+            .run("restore", largeSnapshot.toString(), "--move", "--confirm", HOST);
     done.assertExitCode(ExitCode.SUCCESS);
-    assertThat(done.out())
-        .as("a script's restore is a move")
-        .containsSubsequence("add --copy", "both clusters will manage the same", "add --move");
     assertThat(done.err().split("Decrypting with KMS key", -1)).hasSizeLessThanOrEqualTo(2);
     restartNodes(done.out(), staging.keys().rootToken());
     checkEveryNode(staging.keys().rootToken(), "test/large/25", 200);
 
     Result copy =
         cli(production, production.leader().address(), "staging", staging.keys().rootToken())
-            .run("restore", "newest", "--confirm", "staging");
+            .run("restore", "newest", "--move", "--confirm", "staging");
     copy.assertExitCode(ExitCode.USAGE);
     assertThat(copy.out())
         .contains("was taken on other nodes: " + staging.leader().clusterAddress());
@@ -188,7 +187,7 @@ final class RestoreIT {
         find("vault-snapshot restore (s3://\\S+/production/\\S+-before-restore.snap)", done.out());
     Result undone =
         cli(production, production.leader().address(), "corrected", staging.keys().rootToken())
-            .run("restore", undo, "--confirm", HOST);
+            .run("restore", undo, "--move", "--confirm", HOST);
     undone.assertExitCode(ExitCode.SUCCESS);
     restartNodes(undone.out(), production.keys().rootToken());
     checkEveryNode(production.keys().rootToken(), "app/db", 200);
@@ -245,7 +244,8 @@ final class RestoreIT {
     leader.limitFileSize(20_000_000);
 
     Result failed =
-        cli(production, "production").run("restore", largeSnapshot.toString(), "--confirm", HOST);
+        cli(production, "production")
+            .run("restore", largeSnapshot.toString(), "--move", "--confirm", HOST);
 
     failed.assertExitCode(ExitCode.FAILED);
     assertThat(failed.out()).doesNotContain("Restored");
@@ -264,7 +264,7 @@ final class RestoreIT {
       single.leader().limitFileSize(20_000_000);
       Result failed =
           new CommandLineProcess(folder, cli(single, "single").variables())
-              .run("restore", largeSnapshot.toString(), "--confirm", "single");
+              .run("restore", largeSnapshot.toString(), "--move", "--confirm", "single");
       failed.assertExitCode(ExitCode.FAILED);
       assertThat(failed.err())
           .contains(

@@ -9,8 +9,8 @@ public enum RestorePurpose {
   /** The snapshot's cluster no longer runs, so the restore is a move. */
   MOVE,
   /**
-   * The user passed neither {@code --copy} nor {@code --move}. The restore treats the source
-   * cluster as gone, because existing scripts rely on that.
+   * The user passed neither {@code --copy} nor {@code --move}. A restore stays undecided only if
+   * the snapshot is the cluster's own, or with {@code --new-cluster}.
    */
   UNKNOWN;
 
