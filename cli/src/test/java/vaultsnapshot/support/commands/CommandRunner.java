@@ -38,9 +38,17 @@ public record CommandRunner(Map<String, String> variables, InstantSource clock) 
 
   /** Runs a command with these lines on standard input. */
   public Result answer(List<String> lines, String... arguments) {
+    return new TestCommandLine(withAws()).at(clock).answer(lines, arguments);
+  }
+
+  /** Runs a command that prompts as it does for a person, who types these lines. */
+  public Result onTerminal(List<String> lines, String... arguments) {
+    return TestCommandLine.onTerminal(withAws()).at(clock).answer(lines, arguments);
+  }
+
+  private Map<String, String> withAws() {
     Map<String, String> all = new HashMap<>(LocalAws.shared().environment());
     all.putAll(variables);
-    TestCommandLine cli = new TestCommandLine(all).at(clock);
-    return cli.answer(lines, arguments);
+    return all;
   }
 }
