@@ -45,7 +45,7 @@ final class CredentialRotationIT {
     assertThat(works(oldLogin)).as("after the rotation").isFalse();
     function.answer(backup());
 
-    cluster.restore(beforeRotation, cluster.input(), "--no-backup");
+    cluster.restore(beforeRotation, cluster.input(), "--decrypt", "--no-backup");
     assertThat(works(oldLogin)).as("after the restore").isTrue();
     assertThat(function.failure(backup())).contains("Rotate the credentials");
 

@@ -44,7 +44,10 @@ public record ServerSettingsImpact(
     if (payload instanceof SameSealPayload sameSeal
         && !sameSeal.keepsRecoveryKeys()
         && comparison.mayHaveOtherRecoveryKeys()) {
-      warnings.add(new TargetWarning.RecoveryKeysDiffer());
+      // After its seal's key is rotated, a server re-encrypts the same recovery key.
+      boolean isRekey =
+          comparison.target().seal().keyId().equals(comparison.snapshotOrigin().seal().keyId());
+      warnings.add(new TargetWarning.RecoveryKeysDiffer(isRekey && decrypted.source().isEmpty()));
     }
     Map<String, String> lostAutopilotSettings = new TreeMap<>();
     if (decrypted.source().isPresent() && decrypted.target().isPresent()) {

@@ -3,19 +3,27 @@ package vaultsnapshot.cli.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.backup.BackupFunction;
+import vaultsnapshot.support.commands.CommandLineProcess;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.commands.CommandRunner;
 import vaultsnapshot.support.commands.PrintedCommand;
+import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.fakes.RefusingPort;
 import vaultsnapshot.support.keys.Aftermath;
 import vaultsnapshot.support.keys.KeyedCluster;
 import vaultsnapshot.support.keys.KeyedCluster.Unseal;
@@ -103,7 +111,9 @@ final class AftermathIT {
       String last = function.backUp(lost.server());
       lost.server().leader().kill();
       rebuilt.variables().putAll(function.bucket());
-      assertThat(rebuilt.run(List.of(), "snapshot", "--label", "empty").exitCode()).isZero();
+      new CommandRunner(rebuilt.variables())
+          .onTerminal(List.of("y"), "snapshot", "--label", "empty")
+          .assertExitCode(0);
 
       String output = rebuilt.restore(snapshot, lost.input(), "--move");
 
@@ -123,14 +133,40 @@ final class AftermathIT {
   }
 
   @Test
+  void scriptWithoutTheSealKeyKeepsTheCurrentRecoveryKeys(@TempDir Path folder) throws IOException {
+    try (KeyedCluster cluster = new KeyedCluster(Unseal.AUTO, "production");
+        RefusingPort kms = new RefusingPort()) {
+      String snapshot = cluster.snapshot().toString();
+      cluster.rekey();
+      Map<String, String> withoutKms = new HashMap<>(cluster.variables());
+      withoutKms.put("AWS_ENDPOINT_URL_KMS", kms.address().toString());
+
+      Result refused =
+          new CommandLineProcess(folder, withoutKms)
+              .run("restore", snapshot, "--confirm=127.0.0.1");
+
+      refused.assertExitCode(ExitCode.FAILED);
+      assertThat(refused.err())
+          .contains(cluster.input().isEmpty() ? "kms:Decrypt" : snapshot + " --decrypt\n");
+      cluster.restore(snapshot, cluster.input(), "--decrypt");
+      // This fails unless the cluster accepts the current keys.
+      cluster.rekey();
+    }
+  }
+
+  @Test
   @Tag("openbao-only")
-  void restoreWithoutTheSealKeyWarnsBeforehand() {
+  void personWithoutTheSealKeyIsWarnedBeforehand() {
     try (KeyedCluster cluster = new KeyedCluster(Unseal.AUTO, "production")) {
       Path snapshot = cluster.snapshot();
       cluster.rekey();
       cluster.rotate();
 
-      assertThat(cluster.restore(snapshot, List.of(), "--no-backup"))
+      Result result =
+          TestCommandLine.onTerminal(cluster.variables())
+              .answer(List.of("", "127.0.0.1"), "restore", snapshot.toString(), "--no-backup");
+
+      assertThat(result.assertExitCode(0).out())
           .containsSubsequence(
               "makes the retired ones valid again", "Restoring.", "Restored.", "operator rotate")
           .containsSubsequence("reverts a key rotation", "Restoring.");

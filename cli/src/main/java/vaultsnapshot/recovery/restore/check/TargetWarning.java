@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 
-/** A risk that was found while planning. The restore can still work, so it goes on. */
+/** A risk that was found while planning. The restore can still work. */
 public sealed interface TargetWarning {
   /** The snapshot is from a newer version, and neither product supports such a downgrade. */
   record Downgrade(ServerVersion snapshotVersion, ServerVersion serverVersion)
@@ -43,8 +43,13 @@ public sealed interface TargetWarning {
   /** These nodes are non-voters in either the snapshot or the running cluster, but not in both. */
   record NonVotersDiffer(List<String> nodeIds) implements TargetWarning {}
 
-  /** The cluster gets the snapshot's recovery keys, which may be retired ones. */
-  record RecoveryKeysDiffer() implements TargetWarning {}
+  /**
+   * The cluster gets the snapshot's recovery keys, which may be retired ones.
+   *
+   * @param isUndecryptedRekey whether only a rekey explains the difference, and the CLI couldn't
+   *     try to keep the current keys, because it hasn't decrypted the snapshot
+   */
+  record RecoveryKeysDiffer(boolean isUndecryptedRekey) implements TargetWarning {}
 
   /** The cluster loses these audit devices, because the snapshot doesn't have them. */
   record LostAuditDevices(List<String> devices) implements TargetWarning {}
