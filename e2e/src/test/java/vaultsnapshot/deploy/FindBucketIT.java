@@ -421,11 +421,10 @@ final class FindBucketIT {
     SampleData.create(CLUSTER.admin());
     cli.run("snapshot --label to-restore --cluster " + FIRST.name).assertExitCode(0);
 
-    assertThat(cli.run("restore newest --dry-run").out())
-        .contains("a file in the working directory");
+    assertThat(cli.run("restore newest --dry-run").out()).contains("backed up to a file in");
     assertThat(cli.run("restore newest --dry-run --cluster " + FIRST.name).out())
         .contains(CommandContext.DRY_RUN_MESSAGE)
-        .doesNotContain("a file in the working directory");
+        .doesNotContain("backed up to a file in");
   }
 
   /** Only the first stack gets the cluster's snapshots, so the second one's newest stays. */

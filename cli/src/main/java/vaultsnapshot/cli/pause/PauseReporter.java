@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import vaultsnapshot.cli.advice.CommandRenderer;
+import vaultsnapshot.cli.cluster.GitWorkTree;
 import vaultsnapshot.cli.cluster.RestoreStageTexts;
 import vaultsnapshot.cli.cluster.SafetyBackup;
 import vaultsnapshot.cli.context.CommandContext;
@@ -79,6 +80,7 @@ public final class PauseReporter implements PauseRunner.Listener {
 
   @Override
   public void onBackupKept(Path backup, PauseResult result) {
+    GitWorkTree.keepOutside(context, backup);
     pendingAdviceFor = Optional.of(backup);
     if (!isRestoreAdviceSaved || result.failure().isPresent()) {
       printPendingRestoreAdvice();
