@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 import vaultsnapshot.cli.options.HostConfirmation;
-import vaultsnapshot.cli.pause.PauseScheduleTexts;
+import vaultsnapshot.cli.pause.PauseTexts;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.pause.PausePlan;
@@ -33,8 +33,9 @@ public final class PauseOptions {
   }
 
   void requireFeasiblePause(PausePlan plan) throws ExplainedException {
-    if (!mayLoseWrites && plan.schedule().wouldAbortEveryAttempt()) {
-      throw new ExplainedException(PauseScheduleTexts.refusalMessage(plan.schedule()));
+    Optional<String> refusal = PauseTexts.lostWritesRefusal(plan);
+    if (!mayLoseWrites && refusal.isPresent()) {
+      throw new ExplainedException(refusal.get());
     }
   }
 

@@ -9,7 +9,7 @@ import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.pause.PauseSchedule;
 
 /** Warnings about a pause's timing. "Counters" (sys/metrics) tell expiries from client writes. */
-public final class PauseScheduleTexts {
+final class PauseScheduleTexts {
   private static final int MAX_LISTED_ROLES = 5;
 
   private PauseScheduleTexts() {}
@@ -72,7 +72,7 @@ public final class PauseScheduleTexts {
         + expirationRemedy(schedule);
   }
 
-  public static String refusalMessage(PauseSchedule schedule) {
+  static String refusalMessage(PauseSchedule schedule) {
     return """
     The recovery didn't start. Nothing was changed. The CLI must first confirm that clients have stopped writing. Tokens or leases expire constantly on this cluster, so it needs more information from Vault to tell client writes from expirations.
     - To provide that, %s

@@ -47,6 +47,21 @@ public final class PauseTexts {
     return new PlanReport.Downtime(roundedSeconds, lines);
   }
 
+  /** Returns why a pause can't rule out a lost write, and so needs {@code --allow-lost-writes}. */
+  public static Optional<String> lostWritesRefusal(PausePlan plan) {
+    if (plan.isDeniedInFlightRequests()) {
+      return Optional.of(
+          """
+          The recovery didn't start. Nothing was changed. The CLI must first wait for the writes that are in progress, but your token can't list them. To skip the check and risk losing a write, add --allow-lost-writes. Otherwise, add this to the token's policy:
+            path "sys/in-flight-req" { capabilities = ["read"] }\
+          """);
+    }
+
+    return plan.schedule().wouldAbortEveryAttempt()
+        ? Optional.of(PauseScheduleTexts.refusalMessage(plan.schedule()))
+        : Optional.empty();
+  }
+
   static String describeEnd(PauseResult result, String vaultOrBao) {
     String message = RestoreStageTexts.describePauseState(result.pauseState(), vaultOrBao);
     if (result.pauseState().status() != PauseState.ClientStatus.PAUSE_ENDED

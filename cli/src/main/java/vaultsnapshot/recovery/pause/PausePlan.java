@@ -115,6 +115,15 @@ public record PausePlan(
         schedule.withLostWritesAllowed());
   }
 
+  /**
+   * Returns whether the server lists in-flight requests, as since Vault 1.10, but not for this
+   * token.
+   */
+  public boolean isDeniedInFlightRequests() {
+    ServerVersion version = target().version();
+    return !canListInFlightRequests && !version.isOlderThan(version.withNumber("1.10.0"));
+  }
+
   public TargetCluster target() {
     return cluster.target();
   }

@@ -412,7 +412,7 @@ final class RecoverWholeIT {
   }
 
   @Test
-  void planWarnsIfTheTokenCantSeeRunningRequests() {
+  void pauseStopsIfTheTokenCantSeeRunningRequests() {
     assertThat(recover("--dry-run")).as(cli::err).isZero();
     assertThat(cli.out()).doesNotContain("Warning");
 
@@ -422,10 +422,13 @@ final class RecoverWholeIT {
             BaoSetup.ADMIN_HCL + "\npath \"sys/in-flight-req\" { capabilities = [\"deny\"] }");
     cli = new TestCommandLine(variables(Map.of("VAULT_TOKEN", api.createTokenWithPolicy("blind"))));
 
-    assertThat(recover("--dry-run")).as(cli::err).isZero();
-    assertThat(cli.out())
-        .containsSubsequence(
-            "Warning: The recovery could overwrite a client write", "sys/in-flight-req");
+    assertThat(recover()).as(cli::err).isEqualTo(ExitCode.FAILED);
+    assertThat(cli.err()).contains("path \"sys/in-flight-req\"", "--allow-lost-writes");
+    assertThat(annCanLogIn()).isFalse();
+
+    assertThat(recover("--allow-lost-writes")).as(cli::err).isZero();
+    assertThat(cli.out()).contains("Warning: The recovery could overwrite a client write");
+    assertThat(annCanLogIn()).isTrue();
   }
 
   /** Today's keys decrypt the other entries, and anybody can compute the plain checksums. */
