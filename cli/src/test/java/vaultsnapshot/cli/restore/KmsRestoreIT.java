@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -15,6 +17,8 @@ import vaultsnapshot.support.commands.CommandLineProcess;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.CommandRunner;
 import vaultsnapshot.support.fakes.RefusingPort;
+import vaultsnapshot.support.keys.CopySeal;
+import vaultsnapshot.support.keys.Forger;
 import vaultsnapshot.support.servers.vault.BaoSetup;
 import vaultsnapshot.support.servers.vault.KvStore;
 import vaultsnapshot.support.servers.vault.LocalCluster;
@@ -53,17 +57,33 @@ final class KmsRestoreIT {
   }
 
   @Test
+  void unsortedRecordsAreRefusedWithoutTheKey() throws Exception {
+    Path sorted = Path.of(snapshot);
+    Path unsorted =
+        new Forger(sorted, "", sorted, CopySeal.kms())
+            .forge(
+                Set.of(Forger.Edit.MOUNTS_OUT_OF_ORDER),
+                new Random(0),
+                folder.resolve("unsorted.snap"));
+
+    Result refused = restoreWithoutTheKey(unsorted.toString());
+
+    assertThat(new KvStore(cluster.admin(), "app").read("db")).contains(Map.of("password", "new"));
+    assertThat(refused.assertExitCode(1).err()).contains("its records aren't sorted");
+  }
+
+  @Test
   void keyIsNotNeeded() throws IOException {
+    assertThat(restoreWithoutTheKey(snapshot).assertExitCode(0).out())
+        .containsSubsequence("Unchecked", "KMS", "Restored.");
+  }
+
+  private static Result restoreWithoutTheKey(String file) throws IOException {
     try (RefusingPort kms = new RefusingPort()) {
       Map<String, String> variables = operator.variables();
       variables.put("AWS_ENDPOINT_URL_KMS", kms.address().toString());
-
-      Result done =
-          new CommandLineProcess(folder, variables)
-              .run("restore", snapshot, "--confirm", Operator.HOST);
-
-      done.assertExitCode(0);
-      assertThat(done.out()).containsSubsequence("Unchecked", "KMS", "Restored.");
+      return new CommandLineProcess(folder, variables)
+          .run("restore", file, "--confirm", Operator.HOST);
     }
   }
 }
