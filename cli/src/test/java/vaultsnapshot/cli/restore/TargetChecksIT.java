@@ -34,6 +34,7 @@ import vaultsnapshot.recovery.snapshot.origin.SnapshotOrigin;
 import vaultsnapshot.support.commands.CommandLineProcess;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.CommandRunner;
+import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.InstalledTools;
 import vaultsnapshot.support.servers.aws.LocalAws;
 import vaultsnapshot.support.servers.vault.BaoSetup;
@@ -50,6 +51,7 @@ import vaultsnapshot.support.snapshots.OpenableSnapshots;
 @Tag("vault")
 final class TargetChecksIT {
   private static final String TRANSIT = "VAULT_TRANSIT_SEAL_";
+  private static final String HIGH_LIMIT = "4000000";
 
   /** Vault 1.19.0 accepts this policy, and later versions don't. */
   private static final String TWICE =
@@ -82,7 +84,7 @@ final class TargetChecksIT {
     openBao = LocalCluster.builder().product(Product.OPENBAO).nodes(2).start();
     openBao.admin().post("sys/mounts/transit", Json.of("type", "transit"));
     openBao.admin().post("transit/keys/seal");
-    newVault = startNewVault();
+    newVault = startNewVault(HIGH_LIMIT);
     openBao.admin().post("transit/keys/seal/rotate");
     oldVault =
         LocalCluster.builder()
@@ -107,7 +109,7 @@ final class TargetChecksIT {
     addLargeMount(oldVault, "three");
   }
 
-  private static LocalCluster startNewVault() {
+  private static LocalCluster startNewVault(String maxEntrySize) {
     return LocalCluster.builder()
         .product(Product.VAULT)
         .autoUnseal("seal")
@@ -115,7 +117,7 @@ final class TargetChecksIT {
           useTransitSeal(node);
           node.getAsJsonObject("storage")
               .getAsJsonObject("raft")
-              .addProperty("max_entry_size", "4000000");
+              .addProperty("max_entry_size", maxEntrySize);
         })
         .start();
   }
@@ -177,9 +179,9 @@ final class TargetChecksIT {
   private static Case version(Way way) {
     return switch (way) {
       case PLAIN ->
-          new Applies(() ->
-              assertThat(newerData().assertExitCode(0).out())
-                  .containsPattern("data written by Vault 2.*runs the older Vault 1.19.0"));
+          refused(
+              () -> plain(oldVault, ofNewVault),
+              "runs Vault 1.19.0, which is older. Upgrade the cluster");
       case REWRITTEN ->
           refused(
               () -> rewritten(oldVault, ofNewVault),
@@ -193,9 +195,7 @@ final class TargetChecksIT {
 
   private static Case mountTable(Way way) {
     return switch (way) {
-      case PLAIN ->
-          warned(
-              TargetChecksIT::newerData, "limits a storage entry to 1,048,576", "max_entry_size");
+      case PLAIN -> refused(() -> plainIntoNewVault("1048576"), "Set max_entry_size");
       case REWRITTEN ->
           new Applies(() -> {
             assertRefused(rewritten(oldVault, ofOpenBao), "Set max_entry_size");
@@ -244,14 +244,16 @@ final class TargetChecksIT {
   private static Case keyVersion(Way way) {
     return switch (way) {
       case PLAIN ->
-          warned(TargetChecksIT::newerData, "needs an old version of the seal's key (transit/v1)");
+          warned(
+              () -> plainIntoNewVault(HIGH_LIMIT),
+              "needs an old version of the seal's key (transit/v1)");
       case REWRITTEN, PAUSE, OPEN -> new CannotFail("The target's seal encrypts the root key.");
     };
   }
 
   @Test
   void policyThatTheNewerVersionRefusesIsNoSuccess() {
-    try (LocalCluster target = startNewVault()) {
+    try (LocalCluster target = startNewVault(HIGH_LIMIT)) {
       Result upgrade = cli(target, transit()).run(move(ofOldVault));
 
       upgrade.assertExitCode(ExitCode.FAILED);
@@ -315,6 +317,8 @@ final class TargetChecksIT {
 
       @BeforeAll
       static void rollBack() {
+        // The CLI accepts newer data only once the cluster has had that version's.
+        new OperatedCluster(target).restore(upgraded);
         rollback = cli(target, Map.of()).run(move(upgraded)).assertExitCode(0);
       }
 
@@ -351,8 +355,10 @@ final class TargetChecksIT {
     return id;
   }
 
-  private static Result newerData() {
-    return plain(oldVault, ofNewVault);
+  private static Result plainIntoNewVault(String maxEntrySize) {
+    try (LocalCluster target = startNewVault(maxEntrySize)) {
+      return plain(target, ofNewVault);
+    }
   }
 
   private static Result dryRunOnOldVault(Way way, Map<String, String> variables) {
@@ -370,7 +376,7 @@ final class TargetChecksIT {
   }
 
   private static Result plain(LocalCluster target, String snapshot) {
-    return cli(target, Map.of()).run("restore", snapshot, "--dry-run");
+    return cli(target, Map.of()).run("restore", snapshot, "--move", "--dry-run");
   }
 
   private static Result rewritten(LocalCluster target, String snapshot) {

@@ -40,8 +40,15 @@ final class MountTableCheck {
     if (tableSize.bytes() <= SAFE_FRACTION * limit.orElse(DEFAULT_LIMIT_BYTES)) {
       return Optional.empty();
     }
-    // Fail only for a table that the CLI built. A server has already stored an unchanged one.
-    if (tableSize.isBuiltByCli() && limit.isPresent() && tableSize.bytes() > limit.get()) {
+    // Only warn of a table that this cluster has stored itself. Vault Enterprise can have a higher
+    // limit for it.
+    boolean isFromOtherNodes =
+        incoming instanceof IncomingSnapshot.SameSeal sameSeal
+            && sameSeal.comparison().sourceRelation()
+                != ClusterComparison.SourceRelation.SAME_CLUSTER;
+    if ((tableSize.isBuiltByCli() || isFromOtherNodes)
+        && limit.isPresent()
+        && tableSize.bytes() > limit.get()) {
       throw new ExplainedException(
           ("The mount table would be %,d bytes, but this Vault limits a storage entry to"
                   + " %,d. The cluster was not changed. Set max_entry_size = %d in the storage block"
