@@ -276,7 +276,8 @@ final class ArchitectureTest {
             "MergeVerification",
             "PauseRunner",
             "PausedRestore",
-            "TemporaryServer");
+            "TemporaryServer",
+            "UploadWatch");
   }
 
   @Test

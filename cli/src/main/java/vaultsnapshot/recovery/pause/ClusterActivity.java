@@ -13,8 +13,8 @@ import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
 /**
- * What the cluster did between the snapshot that a pause takes and the last check before the
- * restore. The restore reverts all of it. The paths in the descriptions are user-defined text.
+ * What the cluster did between the snapshot that a pause takes and the restore, as far as the CLI
+ * has seen. The restore reverts all of it. The paths in the descriptions are user-defined text.
  *
  * @param unexplainedWrites the number of writes that only the Raft index shows. They may be
  *     harmless lease expiries
@@ -40,6 +40,11 @@ public record ClusterActivity(
 
   public boolean isQuiet() {
     return unexplainedWrites == 0 && writeDescriptions.isEmpty() && inFlightRequests.isEmpty();
+  }
+
+  ClusterActivity plusUnexplainedWrites(long count) {
+    return new ClusterActivity(
+        unexplainedWrites + count, writeDescriptions, inFlightRequests, enginesWithExpiries);
   }
 
   /**

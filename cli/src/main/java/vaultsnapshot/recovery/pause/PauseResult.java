@@ -14,7 +14,7 @@ import vaultsnapshot.recovery.restore.send.RestoreEffect;
  * @param failure the first failure, if any. Cleanup failures never replace it
  * @param duration the time from the first request of the pause to its last one
  * @param activity what the cluster did during the last attempt. After a successful restore, it
- *     includes writes only if the user allowed losing them
+ *     includes writes only if the user allowed losing them, or if they came after the last check
  */
 public record PauseResult(
     RestoreEffect effect,

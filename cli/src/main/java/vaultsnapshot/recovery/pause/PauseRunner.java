@@ -127,7 +127,7 @@ public final class PauseRunner implements PauseWriter {
     }
   }
 
-  private static RunResult resultOf(PostPauseCheck check, PauseResult result) {
+  private RunResult resultOf(PostPauseCheck check, PauseResult result) {
     List<Skip> brokenItems = new ArrayList<>();
     for (Map.Entry<String, List<String>> problem : check.problems().entrySet()) {
       FullPath path = new FullPath(problem.getKey());
@@ -140,8 +140,10 @@ public final class PauseRunner implements PauseWriter {
     if (result.hasLostWrites()) {
       notices.add(PlanNotice.LOST_WRITES.note());
     }
+    boolean hasUnacceptedLoss = result.hasLostWrites() && !plan.schedule().mayLoseWrites();
     // A standby counts if it is still paused or outdated, but not if it couldn't be checked.
-    if (result.pauseState().mayBePaused()
+    if (hasUnacceptedLoss
+        || result.pauseState().mayBePaused()
         || check.standbyProblems().stream().anyMatch(StandbyCheck.StandbyProblem::isStale)) {
       notices.add(PlanNotice.CLUSTER_NEEDS_ATTENTION.note());
     }

@@ -52,7 +52,7 @@ import vaultsnapshot.vault.SnapshotApi;
  * <p>The restore undoes all writes since the snapshot, and the pause doesn't stop every write. But
  * Vault ignores an uploaded snapshot until the checksums at its end arrive. So those last bytes are
  * sent only if no request is running, and the cluster has written nothing but lease expiries. See
- * {@link LateWriteCheck}.
+ * {@link LateWriteCheck}. {@link UploadWatch} reports the writes that come even later.
  */
 public final class PausedRestore {
   /** How long a node may take to begin an uploaded restore, or to respond in the leader search. */
@@ -141,6 +141,7 @@ public final class PausedRestore {
               localTimer.sleeper().sleep(duration);
             });
     Optional<Exception> failure = Optional.empty();
+    Optional<UploadWatch> upload = Optional.empty();
     try {
       listener.onStage(RestoreStage.PAUSING);
       // Use the session that waits when it is rate limited, because the cluster's own quotas can
@@ -149,7 +150,10 @@ public final class PausedRestore {
       // From here on, don't wait and retry when a request is rate limited. The quota that refuses
       // it is the pause's own, so waiting wouldn't help.
       VaultSession session = pinnedSession.withRateLimitWait(RateLimitWait.none());
-      restoreWithRetries(session, pause, guard, options, reportingServerTimer, reportProgress);
+      upload =
+          Optional.of(
+              restoreWithRetries(
+                  session, pause, guard, options, reportingServerTimer, reportProgress));
     } catch (ClosedByInterruptException | InterruptedIOException interrupted) {
       failure = Optional.of(new InterruptedException());
     } catch (IOException | InterruptedException | RuntimeException restoreFailure) {
@@ -157,7 +161,12 @@ public final class PausedRestore {
     }
     PauseState pauseState = endPause(pause, failure, reportingServerTimer);
     Duration length = Duration.between(pausedAt, localNow());
-    return new PauseResult(effect, failure, pauseState, length, activity);
+    long lostInUpload =
+        upload
+            .map(watch -> watch.countLostWrites(options.backup(), plan.cluster().snapshot()))
+            .orElse(0L);
+    return new PauseResult(
+        effect, failure, pauseState, length, activity.plusUnexplainedWrites(lostInUpload));
   }
 
   /** Three snapshots need space: the backup, and the temporary fresh and merged ones. */
@@ -241,8 +250,11 @@ public final class PausedRestore {
     }
   }
 
-  /** Sets {@code effect} and {@code activity}, which the result needs even if this throws. */
-  private void restoreWithRetries(
+  /**
+   * Returns the watch of the upload that was restored. Sets {@code effect} and {@code activity},
+   * which the result needs even if this throws.
+   */
+  private UploadWatch restoreWithRetries(
       VaultSession session,
       ClientPause pause,
       AutopilotTickGuard guard,
@@ -270,7 +282,8 @@ public final class PausedRestore {
                   reportingServerTimer,
                   guard,
                   schedule.network(),
-                  plan.cluster().mounts().all())) {
+                  plan.cluster().mounts().all());
+          UploadWatch upload = new UploadWatch(session, restore, reportingServerTimer.clock())) {
         if (schedule.attemptUsesCounters(attempt, reportingServerTimer.clock().instant())) {
           lateWrites.startCounting();
         }
@@ -278,14 +291,17 @@ public final class PausedRestore {
             writeBackupAndMerged(session, options, mergedFile, reportProgress);
         pause.requireIntact(LogicalApi.of(session, "").withTimeout(RESPONSE_TIMEOUT));
         IoRunnable beforeLastBytes =
-            () -> recordAndRequireQuiet(lateWrites.readActivitySince(baseline), mayLoseWrites);
+            () -> {
+              recordAndRequireQuiet(lateWrites.readActivitySince(baseline), mayLoseWrites);
+              upload.start();
+            };
         restore.sendAndWait(
             () -> new ProgressInputStream(mergedFile.open(), _ -> reportProgress.run()),
             mergedFile.sizeBytes(),
             /* force= */ false,
             beforeLastBytes);
         restore.requireRestoredIfNodeSealed();
-        return;
+        return upload;
       } catch (NotQuietException cause) {
         listener.onAttemptAborted(activity);
       } finally {

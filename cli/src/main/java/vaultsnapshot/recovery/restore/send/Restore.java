@@ -109,6 +109,11 @@ public final class Restore {
     return effect.get();
   }
 
+  /** Asks the node that receives the snapshot. Another thread may call this during the upload. */
+  public boolean stillHasOldData() throws VaultException, InterruptedException {
+    return marker.existsOn(shortTimeoutSession());
+  }
+
   public boolean nodeSealedItself() {
     return nodeSealedItself;
   }
