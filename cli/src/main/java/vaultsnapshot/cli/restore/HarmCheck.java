@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.restore;
 
 import java.util.Optional;
+import java.util.stream.Stream;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.restore.RestorePlan;
@@ -15,10 +16,27 @@ record HarmCheck(CommandContext context, RestoreArguments arguments, RestorePlan
 
   void requireNoUnrequestedHarm() throws ExplainedException {
     Optional<String> refusal =
-        plan.warnings().stream().map(this::refusalFor).flatMap(Optional::stream).findFirst();
+        Stream.concat(
+                Stream.of(PlanWarning.values()).map(HarmCheck::refusalIfApplies),
+                plan.warnings().stream().map(this::refusalFor))
+            .flatMap(Optional::stream)
+            .findFirst();
     if (refusal.isPresent()) {
       throw new ExplainedException(refusal.get());
     }
+  }
+
+  private static Optional<String> refusalIfApplies(PlanWarning warning) {
+    return switch (warning) {
+      // The user has chosen --copy, --move or --new-cluster, and confirms the target's name.
+      case OTHER_CLUSTER, COMPATIBILITY -> Optional.empty();
+      // Without the keys, the CLI can't know whether the snapshot has a conflict.
+      case CONFIG_CONFLICT -> Optional.empty();
+      // This harms only if the retired key was exposed, which no snapshot shows.
+      case REVERTED_KEY_ROTATION -> Optional.empty();
+      // No restore can avoid these, and the result has the steps that follow from them.
+      case SELF_SEALED_NAMESPACES, SHARED_ADDRESS, UNAVAILABLE_NODES -> Optional.empty();
+    };
   }
 
   private Optional<String> refusalFor(TargetWarning warning) {
@@ -51,7 +69,9 @@ record HarmCheck(CommandContext context, RestoreArguments arguments, RestorePlan
     return context.isInteractive() && arguments.confirmedHost().isEmpty();
   }
 
-  /** Returns nothing for a seal that the CLI can't open, because no key or permission would help. */
+  /**
+   * Returns nothing for a seal that the CLI can't open, because no key or permission would help.
+   */
   private Optional<String> retiredRecoveryKeysRefusal() {
     Seal seal = plan.comparison().snapshotOrigin().seal();
     Optional<String> remedy =
@@ -60,7 +80,8 @@ record HarmCheck(CommandContext context, RestoreArguments arguments, RestorePlan
           case "awskms" ->
               Optional.of("give your AWS credentials kms:Decrypt on " + seal.describeKey());
           case "transit" ->
-              Optional.of("set the variables in docs/recover/keys.md#transit, with a token that may use the key");
+              Optional.of(
+                  "set the variables in docs/recover/keys.md#transit, with a token that may use the key");
           default -> Optional.empty();
         };
 

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import vaultsnapshot.cli.cluster.RestoreStageTexts;
 import vaultsnapshot.cli.cluster.RestoreWarningTexts;
 import vaultsnapshot.cli.cluster.SafetyBackup;
@@ -151,19 +152,29 @@ final class RestoreTexts {
 
   private static String warningRow(
       SelectedSnapshot snapshot, RestorePlan plan, Optional<String> clusterName) {
-    ClusterComparison comparison = plan.comparison();
     return row(
         "Warning",
-        otherClusterWarning(snapshot, comparison, clusterName),
-        compatibilityWarning(comparison, plan.payload()),
-        selfSealedNamespacesWarning(plan),
-        ConfigConflictTexts.planWarning(plan.impact()),
-        SettingsTexts.planWarning(plan),
-        sharedAddressWarning(plan),
-        unavailableNodesWarning(plan),
-        plan.warnings().stream()
-            .map(RestoreWarningTexts::riskAndAdvice)
-            .collect(Collectors.joining("\n")));
+        Stream.concat(
+                Stream.of(PlanWarning.values())
+                    .map(warning -> describe(warning, snapshot, plan, clusterName)),
+                plan.warnings().stream().map(RestoreWarningTexts::riskAndAdvice))
+            .toArray(String[]::new));
+  }
+
+  private static String describe(
+      PlanWarning warning,
+      SelectedSnapshot snapshot,
+      RestorePlan plan,
+      Optional<String> clusterName) {
+    return switch (warning) {
+      case OTHER_CLUSTER -> otherClusterWarning(snapshot, plan.comparison(), clusterName);
+      case COMPATIBILITY -> compatibilityWarning(plan.comparison(), plan.payload());
+      case SELF_SEALED_NAMESPACES -> selfSealedNamespacesWarning(plan);
+      case CONFIG_CONFLICT -> ConfigConflictTexts.planWarning(plan.impact());
+      case REVERTED_KEY_ROTATION -> SettingsTexts.planWarning(plan);
+      case SHARED_ADDRESS -> sharedAddressWarning(plan);
+      case UNAVAILABLE_NODES -> unavailableNodesWarning(plan);
+    };
   }
 
   static String mountRows(MountCheck check, ListLimit listLimit) {
