@@ -1,7 +1,5 @@
 package vaultsnapshot.vault;
 
-import java.util.Base64;
-import java.util.Map;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -14,7 +12,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.config.Secret;
@@ -43,7 +43,12 @@ import vaultsnapshot.core.vault.login.VaultToken;
  *     empty for the root namespace
  */
 public record LogicalApi(
-    RequestSender sender, URI node, VaultToken token, String namespace, Duration timeout, Map<String, String> headers) {
+    RequestSender sender,
+    URI node,
+    VaultToken token,
+    String namespace,
+    Duration timeout,
+    Map<String, String> headers) {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(5);
 
   private static final Pattern NON_ASCII = Pattern.compile("\\P{ASCII}+");
@@ -287,7 +292,9 @@ public record LogicalApi(
           NON_ASCII
               .matcher(new URI(null, null, "/v1/" + namespacePrefix + path, null).getRawPath())
               .replaceAll(letters -> URLEncoder.encode(letters.group(), StandardCharsets.UTF_8));
-      return VaultRequest.of(operation, encodedPath + query).withToken(token.value()).withHeaders(headers);
+      return VaultRequest.of(operation, encodedPath + query)
+          .withToken(token.value())
+          .withHeaders(headers);
     } catch (URISyntaxException invalid) {
       throw new IllegalArgumentException(invalid);
     }

@@ -213,7 +213,8 @@ final class RecoverIdentitiesIT {
               "--snapshot",
               other.snapshot(),
               "identity/group/name/abroad",
-              "--confirm=127.0.0.1", "--json");
+              "--confirm=127.0.0.1",
+              "--json");
 
       assertThat(exitCode).as(cli.out() + cli.err()).isZero();
       assertThat(JsonPlan.parse(cli.out()).codes("identity/group/name/abroad"))
