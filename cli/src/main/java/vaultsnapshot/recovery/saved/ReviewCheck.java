@@ -40,7 +40,6 @@ final class ReviewCheck {
   private static final Set<Note.Code> HARMLESS_CODES =
       Set.of(
           OmissionReason.UNREADABLE_LIMITS, // what the current token can't read
-          OmissionReason.KEPT_MAX_VERSIONS, // that a limit stays as it is
           OmissionReason.CYCLIC_SUBGROUPS, // which of the snapshot's members a group regains
           SideEffect.REGAINS_ALIAS_MEMBERS, // the same
           ItemProblem.PATH_SYNTAX, // how to type a path
