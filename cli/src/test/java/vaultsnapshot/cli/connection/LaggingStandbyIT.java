@@ -35,7 +35,9 @@ final class LaggingStandbyIT {
     Waiting.until(
         "the standby has caught up",
         Duration.ofMinutes(1),
-        () -> stale.statusOf("kv/db").orElse(0) == 200 && stale.get("kv/db").text("host").equals("wrong"));
+        () ->
+            stale.statusOf("kv/db").orElse(0) == 200
+                && stale.get("kv/db").text("host").equals("wrong"));
     vault.cluster().removePeer(standby);
 
     vault.delete("kv/deleted");
@@ -55,7 +57,9 @@ final class LaggingStandbyIT {
 
   @Test
   void recoveredFieldKeepsARotatedPassword() {
-    vault.recover(throughStandby, snapshot, "kv/db", "--field=host", "--overwrite").assertExitCode(0);
+    vault
+        .recover(throughStandby, snapshot, "kv/db", "--field=host", "--overwrite")
+        .assertExitCode(0);
 
     assertThat(vault.read("kv/db")).isEqualTo(Json.of("host", "right", "password", "rotated"));
   }

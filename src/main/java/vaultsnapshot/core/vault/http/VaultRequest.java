@@ -1,8 +1,8 @@
 package vaultsnapshot.core.vault.http;
 
-import java.util.Map;
 import com.google.gson.JsonObject;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
