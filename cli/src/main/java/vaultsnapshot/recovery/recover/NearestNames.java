@@ -4,8 +4,10 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.TreeSet;
-import vaultsnapshot.core.text.EditDistance;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
@@ -14,10 +16,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 public final class NearestNames {
   private static final int MAX_SHOWN = 8;
 
-  /** The time to compare two names grows with the product of their lengths. */
-  private static final int MAX_COMPARED_LENGTH = 100;
-
-  private final String typed;
+  private final Set<String> typedPairs;
   private final TreeSet<ScoredName> nearest =
       new TreeSet<>(
           Comparator.comparingDouble(ScoredName::similarity)
@@ -28,7 +27,7 @@ public final class NearestNames {
   private record ScoredName(String name, double similarity) {}
 
   NearestNames(String typedName) {
-    this.typed = comparedPartOf(typedName);
+    this.typedPairs = letterPairsIn(typedName);
   }
 
   /** Returns the most similar name. There must be at least one. */
@@ -45,21 +44,24 @@ public final class NearestNames {
   }
 
   /**
-   * Similarity is the share of letters that need no edit, so a missing parent path costs little.
+   * Similarity is the share of adjacent letter pairs that a name shares with the typed one. An edit
+   * distance would miss a shortened or reordered name.
    */
   void add(String name) {
-    String other = comparedPartOf(name);
-    int common = Math.max(typed.length(), other.length()) - EditDistance.between(typed, other);
-    nearest.add(new ScoredName(name, common / (typed.length() + other.length() + 1.0)));
+    Set<String> pairs = letterPairsIn(name);
+    long common = pairs.stream().filter(typedPairs::contains).count();
+    nearest.add(new ScoredName(name, (double) common / (pairs.size() + typedPairs.size())));
     if (nearest.size() > MAX_SHOWN) {
       nearest.pollLast();
     }
     addedCount++;
   }
 
-  private static String comparedPartOf(String name) {
-    return name.substring(Math.max(0, name.length() - MAX_COMPARED_LENGTH))
-        .toLowerCase(Locale.ROOT);
+  private static Set<String> letterPairsIn(String name) {
+    String text = " " + name.toLowerCase(Locale.ROOT) + " ";
+    return IntStream.range(0, text.length() - 1)
+        .mapToObj(start -> text.substring(start, start + 2))
+        .collect(Collectors.toSet());
   }
 
   boolean isEmpty() {

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class NearestNamesTest {
   private static final List<String> NAMES =
-      List.of("kv/api", "kv/app/smtp", "kv/billing/stripe", "kv/team/prod/postgres", "kv/web/env");
+      List.of("kv/api", "kv/app/smtp", "kv/billing/stripe", "kv/team/prod/postgres", "api_key", "username", "aws_secret_access_key", "tls_cert", "kv/web/env");
 
   @ParameterizedTest
   @CsvSource({
@@ -17,6 +17,8 @@ final class NearestNamesTest {
     "KV/WEB/ENV, kv/web/env",
     "kv/stripe, kv/billing/stripe",
     "kv/postgres, kv/team/prod/postgres",
+    "key_api, api_key",
+    "secret, aws_secret_access_key",
     "kv/data/web/env, kv/web/env"
   })
   void mistypedPathIsNearestToTheOneThatWasMeant(String typed, String meant) {
