@@ -135,6 +135,19 @@ final class LastCopiesTest {
   }
 
   @Test
+  void otherTagsStayUntilTheOrdinaryPeriodEnds() throws Exception {
+    backUp(BEFORE);
+    bucket.tag(name(BEFORE).key(), Map.of("scanned", "clean"));
+    secrets = 9;
+
+    backUp(AFTER);
+    assertThat(bucket.tags(name(BEFORE).key())).isEqualTo(Map.of("scanned", "clean"));
+
+    backUp("11-21T00:00", "11-23T00:00");
+    assertThat(tag(BEFORE)).isEqualTo(WEEKLY_END);
+  }
+
+  @Test
   void snapshotWhosePeriodIsLongEnoughGetsNoTag() throws Exception {
     leader = Optional.of("second");
     backUp(BEFORE, "11-21T00:00", "12-01T00:00");

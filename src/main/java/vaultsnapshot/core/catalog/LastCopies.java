@@ -1,5 +1,7 @@
 package vaultsnapshot.core.catalog;
 
+import java.util.Set;
+import java.util.Map;
 import static vaultsnapshot.core.telemetry.LogField.field;
 
 import java.io.IOException;
@@ -51,16 +53,23 @@ public record LastCopies(SnapshotCatalog catalog, RetentionDays days) {
     if (period.isEmpty()) {
       return;
     }
+    // The function can only replace all tags. Others, such as a virus scanner's, must stay until
+    // the period ends, when the tagger compares the snapshot again.
+    Map<String, String> tags = catalog.bucket().readTags(name.key());
+    if (!Set.of(RetentionTier.TAG_KEY).containsAll(tags.keySet())) {
+      return;
+    }
+    Optional<String> currentTag = Optional.ofNullable(tags.get(RetentionTier.TAG_KEY));
     Instant currentEnd =
         new SnapshotExpiry(catalog, listing, days)
-            .readEffectiveEndOrLatest(period.get(), catalog.readRetentionTag(name));
+            .readEffectiveEndOrLatest(period.get(), currentTag);
     // An earlier date could replace a user's, and let a later deletion pass for an expiry.
     Optional<String> tag =
         tagIfLater(period.get().snapshot(), comparison.daysToKeep(days), currentEnd);
     if (tag.isPresent()) {
       catalog.putRetentionTag(name, tag.get());
       log.info(
-          "An earlier snapshot is kept longer, because the cluster has shrunk or has a new leader",
+          "An earlier snapshot is kept longer, because a mass deletion, a restore, a restart or an election followed it",
           field("key", name.key()),
           field("tag", tag.get()));
     }
