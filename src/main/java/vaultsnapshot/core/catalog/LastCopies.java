@@ -1,7 +1,5 @@
 package vaultsnapshot.core.catalog;
 
-import java.util.Set;
-import java.util.Map;
 import static vaultsnapshot.core.telemetry.LogField.field;
 
 import java.io.IOException;
@@ -9,7 +7,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import vaultsnapshot.core.catalog.Retention.RetentionPeriod;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.errors.InvalidInputException;

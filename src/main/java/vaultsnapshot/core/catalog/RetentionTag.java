@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeParseException;
+import java.util.Optional;
 import vaultsnapshot.core.config.RetentionDays;
 
 /**
@@ -37,14 +38,19 @@ public final class RetentionTag {
         return storedAt.plus(Duration.ofDays(tier.daysToKeep(days)));
       }
     }
-    if (value.startsWith(UNTIL_PREFIX)) {
-      try {
-        LocalDate date = LocalDate.parse(value.substring(UNTIL_PREFIX.length()));
-        return date.plusDays(1).atStartOfDay().toInstant(ZoneOffset.UTC);
-      } catch (DateTimeParseException notADate) {
-        return Instant.MAX;
-      }
+    return endOfDate(value).orElse(Instant.MAX);
+  }
+
+  /** Returns the end of the UTC day in a value such as {@code until-2028-01-31}. */
+  public static Optional<Instant> endOfDate(String value) {
+    if (!value.startsWith(UNTIL_PREFIX)) {
+      return Optional.empty();
     }
-    return Instant.MAX;
+    try {
+      LocalDate date = LocalDate.parse(value.substring(UNTIL_PREFIX.length()));
+      return Optional.of(date.plusDays(1).atStartOfDay().toInstant(ZoneOffset.UTC));
+    } catch (DateTimeParseException notADate) {
+      return Optional.empty();
+    }
   }
 }

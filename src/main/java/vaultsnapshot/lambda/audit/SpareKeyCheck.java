@@ -181,7 +181,7 @@ final class SpareKeyCheck {
       problems.add(
           ProblemCode.SPARE_KEY_NOT_REPLICATED,
           store.prefix(),
-          "The replica bucket has no spare key for the newest snapshot, so you can't decrypt its snapshots if this Region's KMS key is lost. S3 doesn't replicate objects that are older than the replica. %s now, so that S3 replicates the new one."
+          "The replica bucket has no spare key for the newest snapshot, so you can't decrypt the replicated snapshots if this Region's KMS key is lost. S3 doesn't replicate objects that are older than the replica. %s now, so that S3 replicates the new one."
               .formatted(RUN_SPARE_KEY));
     }
   }

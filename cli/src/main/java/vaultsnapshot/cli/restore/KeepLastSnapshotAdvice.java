@@ -43,13 +43,13 @@ final class KeepLastSnapshotAdvice {
       return Optional.empty();
     } catch (BucketException failure) {
       return Optional.of(
-          "The cluster's last snapshot from before this restore can expire within days. The CLI couldn't look it up. To keep it, see docs/operate/retention.md#keep-a-snapshot");
+          "The cluster's last snapshot from before this restore expires with its retention period. The CLI couldn't look it up. To keep it longer, see docs/operate/retention.md#keep-a-snapshot");
     }
   }
 
   private static String keepAdvice(
       CommandContext context, StorageSettings storage, SnapshotName lastSnapshot) {
-    return "The cluster's last snapshot from before this restore, %s, can expire within days. To keep it, run:"
+    return "The cluster's last snapshot from before this restore, %s, expires with its retention period. To keep it longer, run:"
             .formatted(TerminalText.escapeLine(lastSnapshot.key()))
         + Stream.of(lastSnapshot.key(), lastSnapshot.receiptKey())
             .map(key ->

@@ -43,7 +43,7 @@ record AlarmReader(
             namesByTitle.put(logicalId.replace("ClusterTooOldAlarm", "TooOldAlarm"), name));
     if (namesByTitle.isEmpty()) {
       StackFinding noAlarms =
-          cantAlert("The stack has no alarms. Deploy it again, with those of template.yaml.");
+          cantAlert("The stack has no alarms. Redeploy it with an unmodified template.yaml.");
       return new StatusColumn(
           "deleted", /* time= */ Optional.empty(), List.of(), List.of(noAlarms));
     }

@@ -8,7 +8,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class NearestNamesTest {
   private static final List<String> NAMES =
-      List.of("kv/api", "kv/app/smtp", "kv/billing/stripe", "kv/team/prod/postgres", "api_key", "username", "aws_secret_access_key", "tls_cert", "kv/web/env");
+      List.of(
+          "kv/app/smtp",
+          "kv/billing/stripe",
+          "kv/team/prod/postgres",
+          "api_key",
+          "username",
+          "aws_secret_access_key",
+          "tls_cert",
+          "kv/web/env");
 
   @ParameterizedTest
   @CsvSource({
