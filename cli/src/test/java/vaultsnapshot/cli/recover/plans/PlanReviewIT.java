@@ -85,10 +85,9 @@ final class PlanReviewIT {
     variables.putAll(vault.variables());
     screen =
         type(
-            "undo " + start + " " + end,
+            "undo " + start + " " + end + "; echo exit $?",
             variables,
             "d",
-            "o",
             "e nothing/here",
             "e",
             "auth/userpass/users/ken",
@@ -142,14 +141,7 @@ final class PlanReviewIT {
     String first = screen.substring(screen.indexOf("Cluster: "), screen.indexOf("(127.0.0.1): "));
     assertThat(first)
         .containsSubsequence(
-            "Written outside",
-            "(2)",
-            "secret/early",
-            "secret/late",
-            "Access changes",
-            "ken",
-            "- # wrong",
-            "+ # right");
+            "Access changes", "ken", POLICY, "Conflicts", "(2)", "secret/early", "secret/late");
     assertThat(first.lines()).hasSizeLessThanOrEqualTo(40);
   }
 
@@ -160,17 +152,17 @@ final class PlanReviewIT {
   }
 
   @Test
-  void onlySecretsWhoseEveryChangeIsDatedOutsideStay() {
-    assertThat(Stream.of("early", "late").map(PlanReviewIT::get)).containsOnly("rotated");
-    assertThat(Stream.of("twice", "destroyed", "tuned", "svc-7").map(PlanReviewIT::get))
-        .containsOnly("old");
+  void secretsThatWereWrittenOnlyOutsideOrAgainAfterTheTimesStay() {
+    assertThat(Stream.of("early", "late", "twice", "destroyed", "tuned").map(PlanReviewIT::get))
+        .containsOnly("rotated");
+    assertThat(get("svc-7")).isEqualTo("old");
   }
 
   @Test
   void excludedUserStaysOutAndTheResultSaysSo() {
     assertThat(vault.admin().list("auth/userpass/users")).containsExactly("ann");
     assertThat(screen.substring(screen.lastIndexOf("(127.0.0.1): ")))
-        .containsSubsequence("Excluded (3)", "ken", "early", "late", "Undone");
+        .containsSubsequence("Excluded (1)", "ken", "secret/early", "secret/late", "exit 3");
   }
 
   @Test
