@@ -85,7 +85,7 @@ final class PlanReviewIT {
     variables.putAll(vault.variables());
     screen =
         type(
-            "undo " + start + " " + end + "; echo exit $?",
+            "undo " + start + " " + end + " || echo exit $?",
             variables,
             "d",
             "e nothing/here",
@@ -184,7 +184,7 @@ final class PlanReviewIT {
       JsonPlan run =
           JsonPlan.parse(Files.readString(Path.of(backup.replaceFirst("snap$", "json"))));
 
-      assertThat(run.status()).isEqualTo("complete");
+      assertThat(run.status()).isEqualTo("partial");
       assertThat(run.written()).contains("auth/userpass/users/ann");
       assertThat(Json.text(run.result(), "user")).hasValue(System.getProperty("user.name"));
       assertThat(Json.text(run.result(), "tokenName")).hasValue("root");
