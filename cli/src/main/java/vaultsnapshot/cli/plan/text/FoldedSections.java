@@ -24,6 +24,7 @@ import vaultsnapshot.cli.terminal.Line;
 final class FoldedSections {
   private static final int MAX_GROUPS = 12;
   private static final int MAX_FOOTER_LINES = 10;
+  private static final int MAX_SHORT_POLICY_LINES = 6;
 
   /** The small groups of all sections get to list their item names before any larger group. */
   private static final int MAX_SMALL_GROUP_ROWS = 12;
@@ -92,6 +93,7 @@ final class FoldedSections {
 
     // Tiny and small groups come first in every section, so that a bulk change can't hide them.
     expand(filterGroups(all, FoldedSections::isTiny), Detail.ONE_LINE_EACH);
+    expand(filterGroups(riskyGroups, this::isShortPolicyChange), Detail.EVERYTHING);
     addFooters();
     expand(filterGroups(all, FoldedSections::isSmall), Detail.NAMES);
     expand(filterGroups(all, FoldedSections::hasIndividualChanges), Detail.ONE_LINE_EACH);
@@ -111,6 +113,16 @@ final class FoldedSections {
     expand(otherGroups, Detail.ONE_LINE_EACH);
     expand(otherGroups, Detail.EVERYTHING);
     addTruncatedGroups(otherGroups);
+  }
+
+  /** What a policy will allow matters more than the commands that a footer suggests. */
+  private boolean isShortPolicyChange(RowGroup group) {
+    return isTiny(group)
+        && group.holdsPolicies()
+        && group
+            .render(Detail.EVERYTHING, layout)
+            .filter(lines -> Line.height(lines, layout) <= MAX_SHORT_POLICY_LINES)
+            .isPresent();
   }
 
   private static boolean isTiny(RowGroup group) {

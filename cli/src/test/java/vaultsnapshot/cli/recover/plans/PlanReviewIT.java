@@ -141,7 +141,14 @@ final class PlanReviewIT {
     String first = screen.substring(screen.indexOf("Cluster: "), screen.indexOf("(127.0.0.1): "));
     assertThat(first)
         .containsSubsequence(
-            "Access changes", "ken", POLICY, "Conflicts", "(2)", "secret/early", "secret/late");
+            "Access changes",
+            "ken",
+            "- # wrong",
+            "+ # right",
+            "Conflicts",
+            "(2)",
+            "secret/early",
+            "secret/late");
     assertThat(first.lines()).hasSizeLessThanOrEqualTo(40);
   }
 
