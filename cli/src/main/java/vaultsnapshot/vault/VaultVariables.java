@@ -22,6 +22,7 @@ import vaultsnapshot.core.config.ProxySettings;
 import vaultsnapshot.core.config.SecretLookalikes;
 import vaultsnapshot.core.config.VaultAddressParser;
 import vaultsnapshot.core.config.VaultSettings;
+import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.secret.ClusterSecret;
 import vaultsnapshot.core.text.Json;
@@ -230,7 +231,7 @@ public final class VaultVariables {
     } catch (TextFile.EncodingException wrongEncoding) {
       // A directory of certificates can also hold binary files, such as .DS_Store.
       if (!variable.equals("VAULT_CAPATH")) {
-        environment.problems().add(variable, wrongEncoding.getMessage());
+        environment.problems().add(variable, Failures.message(wrongEncoding));
       }
       return Optional.empty();
     } catch (IOException | InvalidPathException unreadable) {
