@@ -240,7 +240,7 @@ public record PlanExecution(
                 .noneMatch(snapshot -> snapshot.location().startsWith("s3://"));
     if (isUnchecked && !usesRevertFiles && plan.canApply()) {
       throw new ExplainedException(
-          "No key vouches for the snapshot, so a person must review this plan. Nothing was changed. Confirm it at the prompt on a terminal, or save it with --out and apply it with --plan."
+          "The snapshot can't be checked for tampering, so a person must review this plan. Nothing was changed. Confirm it at the prompt on a terminal, or save it with --out and apply it with --plan."
               + options
                   .typedCommand()
                   .retryText("To save it, run:", context(), "--out", "plan.json"));

@@ -43,12 +43,15 @@ public final class GitWorkTree {
    */
   public static void keepOutside(CommandContext context, Path backup) {
     Path directory = StateDirectory.preferredPath(context);
-    if (!contains(backup) || contains(directory)) {
+    if (!contains(backup) || backup.startsWith(directory)) {
       return;
     }
 
     try {
-      Path kept = StateDirectory.create(directory).resolve(backup.getFileName());
+      StateDirectory.create(directory);
+      // The home directory may be a work tree too, as for dotfiles.
+      Path folder = contains(directory) ? createBackupFolderIn(directory) : directory;
+      Path kept = folder.resolve(backup.getFileName());
       linkOrCopy(backup, kept);
       context.printStderr("Git can delete the backup, so it is also in " + context.shortPath(kept));
     } catch (IOException failure) {

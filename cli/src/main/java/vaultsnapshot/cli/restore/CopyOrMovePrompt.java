@@ -38,19 +38,20 @@ record CopyOrMovePrompt(
       return;
     }
 
+    // Replaced nodes are neither a copy nor a move to the user, who must not just take the first.
+    boolean hasSameId = hasSameIdOnOtherNodes(comparison);
+    String forCopy = hasSameId ? "If this is a separate clone, run:" : "For a copy, run:";
+    String forMove = hasSameId ? "If you replaced the cluster's nodes, run:" : "For a move, run:";
     throw new InvalidInputException(
         "--copy or --move is missing. The snapshot comes from %s. %s%s. The cluster was not changed.%s\n%s"
             .formatted(
                 describeOrigin(),
                 forgeryWarning(" "),
-                hasSameIdOnOtherNodes(comparison)
+                hasSameId
                     ? "If this is the snapshot's cluster on new nodes, add --move. If it is a separate clone, add --copy, or it will rotate and delete credentials that the original still uses"
                     : "Check that VAULT_ADDR is the cluster whose data you want to replace. If the source cluster is still running, add --copy, which leaves its leases and static roles alone. If it is gone, add --move to take them over",
-                arguments.typedLineWith("--copy").suggestionText("For a copy, run:", context),
-                arguments
-                    .typedLineWith("--move")
-                    .suggestionText("For a move, run:", context)
-                    .strip()));
+                arguments.typedLineWith("--copy").suggestionText(forCopy, context),
+                arguments.typedLineWith("--move").suggestionText(forMove, context).strip()));
   }
 
   /** The target is then a clone, or the source itself, which must not become a test copy. */

@@ -94,6 +94,6 @@ record HarmCheck(CommandContext context, RestoreArguments arguments, RestorePlan
                     text,
                     arguments
                         .typedLineWith("--decrypt")
-                        .suggestionText("With the seal's key, run:", context)));
+                        .retryText("With the seal's key, run:", context)));
   }
 }

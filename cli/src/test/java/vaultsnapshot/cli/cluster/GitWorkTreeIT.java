@@ -59,6 +59,18 @@ final class GitWorkTreeIT {
   }
 
   @Test
+  void backupIsKeptInAHomeThatIsAWorkTreeToo() throws Exception {
+    git("init", stateHome.toString());
+
+    run("restore", snapshot);
+
+    git("clean", "-fdx");
+    assertThat(backupIn(stateHome)).isNotEmptyFile();
+    assertThat(git("-C", stateHome.toString(), "add", "--all", "--verbose"))
+        .doesNotContain(".snap");
+  }
+
+  @Test
   void backupNeedsNoStateDirectory() throws Exception {
     Files.createFile(stateHome.resolve("vault-snapshot"));
 

@@ -17,7 +17,7 @@ import vaultsnapshot.support.Repository;
  * The switches have no default, so a new code doesn't compile without a decision.
  */
 final class UnrequestedHarmTest {
-  private sealed interface Decision {}
+  sealed interface Decision {}
 
   private enum OnlyANote implements Decision {
     INFORMATION,
@@ -25,7 +25,7 @@ final class UnrequestedHarmTest {
     DOUBTFUL
   }
 
-  private record Harm(String testClass, String testMethod) implements Decision {}
+  record Harm(String testClass, String testMethod) implements Decision {}
 
   private static Decision decide(Note.Code code) {
     return switch (code) {

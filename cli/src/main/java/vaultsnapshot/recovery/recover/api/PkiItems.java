@@ -124,8 +124,9 @@ public final class PkiItems implements EngineItems {
       revocations = revocationFinder.find(issuers);
       hasReadItems = true;
     }
-    revocations.map(PkiRevocations::item).ifPresent(items::add);
     recordsUnder(records, "role/").forEach((name, role) -> items.add(roles.item(name, role)));
+    // Revocations can take minutes, during which the CA should already issue certificates.
+    revocations.map(PkiRevocations::item).ifPresent(items::add);
     for (ApiItem item : items) {
       if (trySelectToRead.test(item.name())) {
         issuers.requireImportable(item.name());
