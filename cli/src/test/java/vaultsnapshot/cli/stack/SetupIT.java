@@ -546,7 +546,7 @@ final class SetupIT {
     addFirstCluster("000000000000");
     assertThat(setUp(YES, "--config-env", "staging")).as(cli.err()).isZero();
     assertThat(cli.out())
-        .contains("Account  000000000000", "copy    tags=\"team=platform\" from [default]");
+        .contains("Account  000000000000", "copy    tags=team=platform from [default]");
     assertThat(cli.err()).doesNotContain("AWS account");
     assertThat(secrets.describeSecret(request -> request.secretId(stack + "-staging")).tags())
         .extracting(tag -> tag.key() + "=" + tag.value())
