@@ -10,14 +10,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.OperatedCluster;
@@ -177,36 +175,14 @@ final class UpgradeRollbackIT {
     assertThat(vault.read(key, "min_decryption_version")).isEqualTo("2");
   }
 
-  /** Only OpenBao's old server fails on the newer data. */
-  @Nested
-  @Tag("openbao-only")
-  final class WithTheNewerSnapshot {
-    private static final String REINSTALL = "If no node becomes active, install OpenBao ";
+  /** OpenBao's old server would have no active node with the newer data. */
+  @Test
+  void newerSnapshotIsRefusedAfterTheRollback() {
+    Result result = restore(new TestCommandLine(vault.variables()), beforeRollback, "--no-backup");
 
-    @Test
-    void resultAndFailureNameTheVersionThatStarts() throws IOException {
-      String inPlace = restoreUntilCtrlC(beforeRollback);
-      String inNewCluster = restoreIntoEmptyOldServer(beforeRollback);
-
-      node.upgrade();
-      restart();
-
-      String version = node.api().get("sys/health").body().get("version").getAsString();
-      assertThat(inPlace).contains(REINSTALL + version);
-      assertThat(inNewCluster).contains(REINSTALL + version);
-      assertDecrypts("tightened");
-    }
-
-    /** The command would wait ten minutes for an active node. */
-    private static String restoreUntilCtrlC(String snapshot) {
-      TestCommandLine cli = new TestCommandLine(vault.variables());
-      cli.when(RestoreStage.APPLYING, Thread.currentThread()::interrupt);
-      try {
-        return restore(cli, snapshot, "--no-backup").err();
-      } finally {
-        Thread.interrupted();
-      }
-    }
+    assertThat(result.assertExitCode(ExitCode.FAILED).output())
+        .contains("Upgrade the cluster first");
+    assertThat(vault.has("transit/keys/tightened")).isTrue();
   }
 
   private static String restoreIntoEmptyOldServer(String snapshot) throws IOException {
