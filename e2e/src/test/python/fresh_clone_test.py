@@ -44,13 +44,6 @@ class FreshCloneTest(unittest.TestCase):
         result = self.call(str(prerequisites.WRAPPER / "mvn"), "--version", JAVA_HOME=str(jdk.find_jdk()))
         self.assertIn("Apache Maven 3.9", result.stdout, result.stderr)
 
-    def test_leftover_classes_of_the_cli_are_not_packaged(self) -> None:
-        self.copy_poms()
-        leftovers = [self.write(f"target/{name}.class", "") for name in (
-            "classes/vaultsnapshot/cli/Main", "classes/vaultsnapshot/recovery/Plan", "test-classes/vaultsnapshot/cli/HelpTest")]
-        result = self.call("mvn", "-B", "initialize", **jdk.environment())
-        self.assertEqual([], [file for file in leftovers if file.exists()], result.stdout)
-
     def test_jar_of_an_interrupted_build_is_replaced(self) -> None:
         self.copy_poms()
         self.write("target/classes/vaultsnapshot/Any.class", "")

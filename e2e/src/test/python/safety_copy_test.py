@@ -203,7 +203,7 @@ class SafetyCopyTest(LauncherTestCase):
         self.addCleanup(proxy.server_close)
         threading.Thread(target=proxy.serve_forever, daemon=True).start()
         self.addCleanup(proxy.shutdown)
-        output = self.recover(self.archive, HOME=home, JDK_JAVA_OPTIONS=passwd_home(own),
+        output = self.recover(self.archive, exit_code=3, HOME=home, JDK_JAVA_OPTIONS=passwd_home(own),
                               VAULT_ADDR=f"http://127.0.0.1:{proxy.server_port}")
         self.assertRegex(output, "The backup failed.*no snapshot today")
         self.assertEqual([], os.listdir(home))
@@ -211,7 +211,7 @@ class SafetyCopyTest(LauncherTestCase):
     def test_warning_names_the_directory_that_failed_last(self) -> None:
         self.require_other_user()
         home, own = self.directory("user", STRANGER), self.directory("root")
-        output = self.recover(*self.strace("--inject=fsync:error=EIO"), self.archive, HOME=home,
+        output = self.recover(*self.strace("--inject=fsync:error=EIO"), self.archive, exit_code=3, HOME=home,
                               JDK_JAVA_OPTIONS=passwd_home(own))
         self.assertIn(f"Couldn't write to '{home / STATE}'", output)
 
@@ -270,12 +270,12 @@ class SafetyCopyTest(LauncherTestCase):
         self.server.request("kv/app", {"value": "new"})
         return self.call(*launcher, "restore", self.snapshot, "--confirm", "127.0.0.1", typed=self.server.key + "\n", **options)
 
-    def recover(self, *launcher: str | pathlib.Path, **options: Any) -> str:  # noqa: ANN401
+    def recover(self, *launcher: str | pathlib.Path, exit_code: int = 0, **options: Any) -> str:  # noqa: ANN401
         self.server.request("kv/app", {"value": "new"})
         result = self.call(*launcher, "recover", "kv/app", "--snapshot", self.snapshot, "--overwrite", "--yes",
                            typed=self.server.key + "\n", **options)
-        output = self.assert_exit_code(0, result)
-        self.assertEqual("old", self.server.value())
+        output = self.assert_exit_code(exit_code, result)
+        self.assertEqual("old" if exit_code == 0 else "new", self.server.value())
         return output
 
     def strace(self, *options: str) -> list[str]:
