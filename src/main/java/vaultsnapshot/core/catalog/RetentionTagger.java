@@ -67,7 +67,7 @@ public final class RetentionTagger {
     tagExpiredAmong(recent, /* isInExpiryOrder= */ true, expiry, listing);
     for (int extendedDays : List.of(days.daily(), days.weekly())) {
       tagExpiredAmong(
-          withRecentTagEnd(overdue, extendedDays, now),
+          whoseExtensionJustEnded(overdue, extendedDays, now),
           /* isInExpiryOrder= */ true,
           expiry,
           listing);
@@ -96,7 +96,7 @@ public final class RetentionTagger {
    * Selects the snapshots whose tag has recently ended, if {@link LastCopies} kept them for this
    * many days. Frequent elections keep so many that shuffling would find these too late.
    */
-  private static List<RetentionPeriod> withRecentTagEnd(
+  private static List<RetentionPeriod> whoseExtensionJustEnded(
       List<RetentionPeriod> overduePeriods, int days, Instant now) {
     Instant start = now.minus(SnapshotExpiry.MAX_DELETION_LAG);
     return overduePeriods.stream()

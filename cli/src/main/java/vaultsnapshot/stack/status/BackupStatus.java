@@ -59,7 +59,7 @@ public record BackupStatus(
   }
 
   /** Leaves out the findings on the alarms that {@code check} lists among its own. */
-  public BackupStatus withoutFindingsOfCheck() {
+  public BackupStatus withoutFindingsPrintedByCheck() {
     return new BackupStatus(
         cluster,
         stack,
@@ -70,7 +70,7 @@ public record BackupStatus(
         lastAudit,
         replication,
         restoreTest,
-        alarms.withoutFindingsOfCheck(),
+        alarms.withoutFindingsPrintedByCheck(),
         stackNotes);
   }
 

@@ -97,7 +97,7 @@ public record StatusColumn(
     return findings.stream().filter(finding -> finding.result() == Result.FAILED).toList();
   }
 
-  StatusColumn withoutFindingsOfCheck() {
+  StatusColumn withoutFindingsPrintedByCheck() {
     List<StackFinding> others =
         findings.stream()
             .filter(finding -> finding.result() != Result.FAILED)

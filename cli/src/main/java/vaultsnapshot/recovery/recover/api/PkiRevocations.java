@@ -145,7 +145,7 @@ final class PkiRevocations {
             == 0;
   }
 
-  /** Continues after a refusal, so that one certificate doesn't keep the others valid. */
+  /** If Vault rejects one revocation, the remaining certificates are still revoked. */
   private void revokeAll() throws IOException, InterruptedException {
     List<String> refusedSerials = new ArrayList<>();
     String lastError = "";
