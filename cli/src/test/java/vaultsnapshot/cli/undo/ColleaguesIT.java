@@ -55,6 +55,8 @@ final class ColleaguesIT {
     FOLDERS.forEach(folder ->
         Stream.of("/db", "/other").forEach(name -> vault.putSecret(folder + name, "right")));
     vault.putSecret("deleted/purged", "right");
+    vault.putSecret("expiring/db", "right");
+    vault.write("secret/metadata/expiring/db", "{'delete_version_after':'2s'}");
     Stream.of("fields/once", "app/db")
         .forEach(name ->
             vault.write("secret/data/" + name, "{'data':{'username':'web','password':'old'}}"));
@@ -69,6 +71,7 @@ final class ColleaguesIT {
     FOLDERS.forEach(folder -> vault.putSecret(folder + "/db", "wrong"));
     Stream.of("fields/once", "app/db")
         .forEach(name -> vault.write("secret/data/" + name, "{'data':{'password':'old'}}"));
+    vault.putSecret("expiring/db", "wrong");
     end = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     nextSecond();
     Stream.of(
@@ -187,10 +190,17 @@ final class ColleaguesIT {
   }
 
   @Test
+  void expiryAfterTheEndIsNotAColleaguesWrite() {
+    String command = "undo %s %s --path secret/expiring/ --dry-run --json".formatted(start, end);
+
+    assertThat(JsonPlan.of(atPrompt(command), 0).changes()).containsOnlyKeys("secret/expiring/db");
+  }
+
+  @Test
   void scriptKeepsAnEarlierWrite() {
     Result result = script(undoInScript("keep")).assertExitCode(3);
 
-    assertThat(result.err()).contains("Kept 1 secret written before");
+    assertThat(result.err()).contains("Kept 1 secret with a write before");
     assertThat(valuesIn("keep")).containsExactly("right", "earlier");
     script(undoInScript("keep") + " --exclude secret/keep/other").assertExitCode(0);
   }

@@ -271,7 +271,9 @@ public final class KvMetadata {
       if (isNew) {
         times.add(later.createdAt());
       }
-      if (hasNewDeletionTime && isDeleted) {
+      // An expiry isn't a write. Unlike a deletion, it follows the creation by whole seconds.
+      boolean hasExpired = isNew && later.deletionTime().getNano() == later.createdAt().getNano();
+      if (hasNewDeletionTime && isDeleted && !hasExpired) {
         times.add(later.deletionTime());
       }
     }
