@@ -169,7 +169,8 @@ public final class RevertibleWriter {
       if (Thread.currentThread().isInterrupted()) {
         throw failure;
       }
-      files.warnAndRecordFailure("The backup failed, so this run can't be reverted", failure);
+      files.warnAndRecordFailure(
+          "The backup failed, and without it, a run can't be reverted", failure);
       files.lastFailureMessage().ifPresent(runRecorder::recordBackupFailure);
       return false;
     }

@@ -30,7 +30,7 @@ final class AccessPaths {
    */
   private static final Pattern ISSUING_PATHS =
       Pattern.compile(
-          "(?s)((cel/|static-)?roles?/.*|(roleset|library|(static|impersonated)-account|cert|issuer)/.*|certs/revoked|config/(crl|ca|issuers|zeroaddress))?");
+          "(?s)((cel/|static-)?roles?/.*|(roleset|library|(static|impersonated)-account|cert|issuer)/.*|config/(crl|ca|issuers|zeroaddress))?");
 
   /** These never concern access: they issue no credentials, and a KV secret can have any name. */
   private static final Set<String> DATA_ENGINE_TYPES =

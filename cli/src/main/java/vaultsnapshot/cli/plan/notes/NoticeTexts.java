@@ -93,7 +93,7 @@ public final class NoticeTexts {
           partialRecoveryMessage("older versions and soft-deleted secrets", renderer);
       case WITHOUT_PKI_HISTORY ->
           partialRecoveryMessage(
-              "its issued certificates, issuer IDs, and ACME and tidy settings. Revoked certificates become valid again, unless the plan writes certs/revoked",
+              "its issued certificates, issuer IDs, and ACME and tidy settings. Revocations return only through the item certs/revoked",
               renderer);
       case WITHOUT_WRAPPING_KEY ->
           partialRecoveryMessage("its wrapping key for key imports (BYOK)", renderer);

@@ -126,8 +126,10 @@ final class SideEffectTexts {
       case REATTACHES_QUOTA ->
           "this quota currently doesn't limit the mount that it was created for; afterwards it will";
       case ROTATES_PASSWORD -> "rotates its password";
+      // Without auto_rebuild, Vault signs the whole CRL again for each revocation.
       case REVOKES_CERTIFICATES ->
-          "revokes %s again".formatted(renderer.countAt(0, "unexpired certificate"));
+          "revokes %s again, one by one; a thousand can take minutes"
+              .formatted(renderer.countAt(0, "unexpired certificate"));
       case REBUILDS_CRL -> "rebuilds its missing CRL";
       case CHECKS_IN_ACCOUNTS ->
           "returns the recovered service accounts to the library (check-in), which rotates their passwords";
