@@ -221,7 +221,7 @@ final class RestoreTexts {
         + row("", advice)
         + (check.isComplete()
             ? ""
-            : "Not all policies were checked for syntax errors, because your token can't read them after the restore.\n");
+            : "Not all policies were checked for syntax errors, because some couldn't be read with your token after the restore.\n");
   }
 
   private static String describeMode(RestorePlan plan) {

@@ -20,7 +20,7 @@ import vaultsnapshot.vault.LogicalApi;
  * stricter than older ones.
  *
  * @param errorsByPolicy Vault's error for each invalid policy, by its path including the namespace
- * @param isComplete false if a listing failed, or if the token may not read some policy
+ * @param isComplete false if a listing failed, or if some policy couldn't be read
  */
 public record PolicyCheck(Map<String, String> errorsByPolicy, boolean isComplete) {
   public static final PolicyCheck UNCHECKED = new PolicyCheck(Map.of(), /* isComplete= */ false);
@@ -66,13 +66,16 @@ public record PolicyCheck(Map<String, String> errorsByPolicy, boolean isComplete
       LogicalApi api, String path, Map<String, String> errorsByPolicy, AtomicBoolean isComplete)
       throws InterruptedException {
     try {
-      // Vault parses a policy when it is read, so any failure counts as an invalid policy, except a
-      // 403, for which isReadAllowed() returns false.
       if (!api.isReadAllowed(path)) {
         isComplete.set(false);
       }
     } catch (VaultException failure) {
-      errorsByPolicy.put(path, failure.getMessage());
+      // Vault parses a policy when it is read. An outage or a timeout says nothing about it.
+      if (failure.canRetry()) {
+        isComplete.set(false);
+      } else {
+        errorsByPolicy.put(path, failure.getMessage());
+      }
     }
   }
 }

@@ -2,24 +2,20 @@ package vaultsnapshot.recovery.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static vaultsnapshot.recovery.cluster.FakeSessions.connect;
+import static vaultsnapshot.recovery.cluster.FakeSessions.data;
+import static vaultsnapshot.recovery.cluster.FakeSessions.session;
 
 import java.net.URI;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.Map;
 import mockwebserver3.MockResponse;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.archive.DamagedArchiveException;
-import vaultsnapshot.core.config.Environment;
-import vaultsnapshot.core.config.Secret;
-import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
-import vaultsnapshot.core.vault.discovery.ActiveNode;
-import vaultsnapshot.core.vault.login.VaultToken;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
-import vaultsnapshot.vault.VaultVariables;
 
 final class TargetClusterTest {
   /** A cluster whose seal is down ends its snapshot early. A small one ends within core/. */
@@ -65,22 +61,5 @@ final class TargetClusterTest {
 
   private static MockResponse nodes(String... nodes) {
     return data("{'nodes':[" + String.join(",", nodes) + "]}");
-  }
-
-  private static MockResponse data(String json) {
-    return FakeVault.json(200, ("{'data':" + json + "}").replace('\'', '"'));
-  }
-
-  private static VaultSession session(VaultClient client, FakeVault node) {
-    return new VaultSession(
-        client,
-        new ActiveNode(node.address(), "id", "2.0.1", 0, "awskms", 1, 1),
-        VaultToken.fromUser(new Secret(FakeVault.TOKEN)));
-  }
-
-  private static VaultClient connect(URI address) {
-    Environment variables =
-        new Environment(Map.of("VAULT_ADDR", address.toString()), new InputProblems());
-    return new VaultClient(VaultVariables.readSettings(variables), Instant.now().plusSeconds(60));
   }
 }
