@@ -37,10 +37,10 @@ public final class MergeSkipTexts {
           "the later edit changed %s, and combining that edit with the old settings could be unsafe"
               .formatted(renderer.quotedFieldNames());
       case WRITTEN_OUTSIDE ->
-          "only written outside your times (%s), so it keeps its current value"
+          "only written outside your times (%s), so it is left as it is"
               .formatted(renderer.firstTenValues());
       case WRITTEN_AFTER_END ->
-          "written again after your end time (%s), so it keeps its current value"
+          "written again after your end time (%s), so it is left as it is"
               .formatted(renderer.firstTenValues());
       case DELETED_LATER -> "someone deleted it after the period being undone";
       case CREATED_AGAIN -> "a new item with this name was created after the period being undone";
