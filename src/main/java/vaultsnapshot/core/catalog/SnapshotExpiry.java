@@ -5,12 +5,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import vaultsnapshot.core.catalog.Retention.RetentionPeriod;
 import vaultsnapshot.core.config.RetentionDays;
@@ -36,8 +36,11 @@ public final class SnapshotExpiry {
   private final RetentionDays days;
   private final Map<SnapshotName, RetentionPeriod> periods = new LinkedHashMap<>();
 
-  /** The metadata that was read. Each snapshot's is also needed for its two neighbors. */
-  private final Map<SnapshotName, BucketObject> headCache = new HashMap<>();
+  /**
+   * The metadata that was read. Each snapshot's is also needed for its two neighbors, which other
+   * threads may be reading.
+   */
+  private final Map<SnapshotName, BucketObject> headCache = new ConcurrentHashMap<>();
 
   public SnapshotExpiry(SnapshotCatalog catalog, SnapshotListing listing, RetentionDays days) {
     this.catalog = catalog;

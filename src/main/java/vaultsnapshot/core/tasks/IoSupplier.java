@@ -3,9 +3,10 @@ package vaultsnapshot.core.tasks;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
 import vaultsnapshot.core.errors.ExplainedException;
 
 /** Work that can block, and returns a result or fails. */
@@ -57,14 +58,19 @@ public interface IoSupplier<T> {
     }
   }
 
-  /** Caches the first successful result. Concurrent first calls may each run the supplier. */
+  /**
+   * Caches the first successful result. Concurrent calls share one run of the supplier, including
+   * its failure, so that they don't each wait for the same timeout.
+   */
   static <T> IoSupplier<T> memoize(IoSupplier<T> supplier) {
-    CompletableFuture<T> result = new CompletableFuture<>();
+    AtomicReference<FutureTask<T>> current = new AtomicReference<>(new FutureTask<>(supplier::get));
     return () -> {
-      if (!result.isDone()) {
-        result.complete(supplier.get());
+      FutureTask<T> attempt = current.get();
+      attempt.run(); // Does nothing if any thread has already started it.
+      if (attempt.state() == Future.State.FAILED) {
+        current.compareAndSet(attempt, new FutureTask<>(supplier::get));
       }
-      return result.join();
+      return await(attempt);
     };
   }
 }

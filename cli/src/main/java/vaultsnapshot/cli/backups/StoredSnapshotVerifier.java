@@ -25,8 +25,10 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.listing.MetadataReader;
+import vaultsnapshot.recovery.tasks.ParallelCalls;
 
 /** Verifies the snapshots that this program stored, against their receipts and S3's checksums. */
 final class StoredSnapshotVerifier {
@@ -36,6 +38,12 @@ final class StoredSnapshotVerifier {
   private static final String VANISHED_MESSAGE =
       "The snapshot was deleted while this command ran, although it wasn't due to expire. To undelete it, follow "
           + SnapshotInBucket.UNDELETE_DOCS_LINK;
+
+  /**
+   * Up to this size, round trips take much of a snapshot's time, so several are read at once. A
+   * larger snapshot fills the link by itself, and is read when its turn comes.
+   */
+  private static final long MAX_SMALL_BYTES = 4L << 20;
 
   private final CommandContext context;
   private final BucketConnection connection;
@@ -71,7 +79,7 @@ final class StoredSnapshotVerifier {
     if (object.isEmpty()) {
       throw SnapshotInBucket.missingError(connection, name.key());
     }
-    verify(name, object.get());
+    verify(name, object.get()).run();
   }
 
   /** Verifies all snapshots since a time. A problem with one doesn't stop the others. */
@@ -83,14 +91,26 @@ final class StoredSnapshotVerifier {
       throw new ExplainedException(connection.noSnapshotMessage(context));
     }
     reportDeleted(name -> !name.timestamp().isBefore(time));
-    for (ListedSnapshot listed : selected) {
-      try {
-        if (!verifyIfFound(listed.name())) {
-          reportMissing(listed);
-        }
-      } catch (BucketException failure) {
-        reportDenialOrRethrow(listed.name(), listed.sizeBytes(), failure);
-      }
+    ParallelCalls.<ListedSnapshot, IoRunnable>forEachInOrder(
+        ParallelCalls.DEFAULT_THREADS,
+        selected,
+        listed ->
+            listed.sizeBytes() <= MAX_SMALL_BYTES
+                ? verifyListed(listed)
+                : () -> verifyListed(listed).run(),
+        IoRunnable::run);
+  }
+
+  /** Verifies a snapshot, on any thread. Returns the action that reports the result. */
+  private IoRunnable verifyListed(ListedSnapshot listed) throws IOException, InterruptedException {
+    try {
+      Optional<BucketObject> object = connection.newCatalog().headWithChecksum(listed.name());
+      return object.isPresent() ? verify(listed.name(), object.get()) : () -> reportMissing(listed);
+    } catch (BucketException failure) {
+      // A 404 can also come in the middle of a download that resumes.
+      return failure.status() == 404
+          ? () -> reportMissing(listed)
+          : () -> reportDenialOrRethrow(listed.name(), listed.sizeBytes(), failure);
     }
   }
 
@@ -117,32 +137,20 @@ final class StoredSnapshotVerifier {
     output.addUnreadable(failedResult(name, sizeBytes, Failures.message(failure)));
   }
 
-  /** Returns false after a 404, which can also come in the middle of a download that resumes. */
-  private boolean verifyIfFound(SnapshotName name) throws IOException, InterruptedException {
-    try {
-      Optional<BucketObject> object = connection.newCatalog().headWithChecksum(name);
-      if (object.isPresent()) {
-        verify(name, object.get());
-      }
-      return object.isPresent();
-    } catch (BucketException failure) {
-      if (failure.status() != 404) {
-        throw failure;
-      }
-      return false;
-    }
-  }
-
   private void reportMissing(ListedSnapshot listed) throws IOException, InterruptedException {
     SnapshotName name = listed.name();
-    if (connection.newCatalog().isStillListed(name)) {
-      output.addUnreadable(
-          failedResult(name, listed.sizeBytes(), SnapshotCatalog.LISTED_BUT_404_MESSAGE));
-    } else if (wasExpectedToExpire(name)) {
-      context.printStderr(
-          "Skipped %s, which was due to expire, and is now gone.".formatted(name.key()));
-    } else {
-      output.addUnreadable(failedResult(name, listed.sizeBytes(), VANISHED_MESSAGE));
+    try {
+      if (connection.newCatalog().isStillListed(name)) {
+        output.addUnreadable(
+            failedResult(name, listed.sizeBytes(), SnapshotCatalog.LISTED_BUT_404_MESSAGE));
+      } else if (wasExpectedToExpire(name)) {
+        context.printStderr(
+            "Skipped %s, which was due to expire, and is now gone.".formatted(name.key()));
+      } else {
+        output.addUnreadable(failedResult(name, listed.sizeBytes(), VANISHED_MESSAGE));
+      }
+    } catch (BucketException failure) {
+      reportDenialOrRethrow(name, listed.sizeBytes(), failure);
     }
   }
 
@@ -154,18 +162,20 @@ final class StoredSnapshotVerifier {
     };
   }
 
-  private void verify(SnapshotName name, BucketObject object)
+  /** Returns the action that reports the result. */
+  private IoRunnable verify(SnapshotName name, BucketObject object)
       throws IOException, InterruptedException {
-    VerificationResult result;
+    // Small snapshots are read side by side, so they can't share the terminal's progress line.
+    boolean isSmall = object.sizeBytes() <= MAX_SMALL_BYTES;
     try (ProgressLine progress = new ProgressLine(context)) {
-      result =
+      VerificationResult result =
           new StoredSnapshotCheck(
                   connection.newCatalog().withDeadline(Deadlines.forTransfer()),
-                  Threading.PARALLEL,
-                  progress.forStage(name.formatTime(), object.sizeBytes()))
+                  isSmall ? Threading.SINGLE : Threading.PARALLEL,
+                  isSmall ? _ -> {} : progress.forStage(name.formatTime(), object.sizeBytes()))
               .check(name, object, () -> isTaggedToExpire(name));
+      return () -> output.addResult(result, Optional.of(ObjectMetadata.takenAt(name, object)));
     }
-    output.addResult(result, Optional.of(ObjectMetadata.takenAt(name, object)));
   }
 
   /**

@@ -2,7 +2,6 @@ package vaultsnapshot.recovery.listing;
 
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.catalog.ListedSnapshot;
@@ -13,6 +12,7 @@ import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.event.EventReader;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.recovery.tasks.ParallelCalls;
 
 /** Reads from snapshots' S3 metadata what a listing of the bucket doesn't show. */
 public record MetadataReader(SnapshotCatalog catalog) {
@@ -34,17 +34,17 @@ public record MetadataReader(SnapshotCatalog catalog) {
    * includes one whose metadata S3 refuses, unless the listing proves that it is older.
    */
   public List<ListedSnapshot> selectTakenSince(Instant time, List<ListedSnapshot> allSnapshots)
+      throws IOException, InterruptedException {
+    return ParallelCalls.filter(
+        ParallelCalls.DEFAULT_THREADS, allSnapshots, listed -> wasTakenSince(listed, time));
+  }
+
+  private boolean wasTakenSince(ListedSnapshot listed, Instant time)
       throws BucketException, InterruptedException {
-    List<ListedSnapshot> snapshots = new ArrayList<>();
-    for (ListedSnapshot listed : allSnapshots) {
-      Instant timeInName = listed.name().timestamp();
-      // A snapshot is taken after the time in its name, and much later if its event was delayed.
-      boolean mayBeSince = !timeInName.plus(EventReader.MAX_EVENT_AGE).isBefore(time);
-      if (!timeInName.isBefore(time) || (mayBeSince && !wasTakenBefore(listed, time))) {
-        snapshots.add(listed);
-      }
-    }
-    return snapshots;
+    Instant timeInName = listed.name().timestamp();
+    // A snapshot is taken after the time in its name, and much later if its event was delayed.
+    boolean mayBeSince = !timeInName.plus(EventReader.MAX_EVENT_AGE).isBefore(time);
+    return !timeInName.isBefore(time) || (mayBeSince && !wasTakenBefore(listed, time));
   }
 
   private boolean wasTakenBefore(ListedSnapshot listed, Instant time)

@@ -19,6 +19,7 @@ import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.recovery.tasks.ParallelCalls;
 
 /**
  * Finds the snapshot with the newest data up to a given time.
@@ -54,17 +55,16 @@ public record NewestSnapshotFinder(SnapshotCatalog catalog, Consumer<String> not
     Optional<SnapshotName> newest = Optional.empty();
     Instant newestTime = Instant.MIN;
     Map<String, String> summaryByCluster = new LinkedHashMap<>();
-    for (ListedSnapshot listed : candidates) {
-      SnapshotName name = listed.name();
-      Optional<BucketObject> object;
-      try {
-        object = catalog.head(name);
-      } catch (BucketException failure) {
-        // Fail early for the newest name, because the credentials may not read any snapshot.
-        if (!failure.isPermanentDenial() || listed.equals(candidates.getFirst())) {
-          throw failure;
-        }
-        refusals.put(listed, failure);
+    List<Lookup> lookups =
+        ParallelCalls.map(
+            ParallelCalls.DEFAULT_THREADS,
+            candidates,
+            listed -> lookUp(listed, /* isNewestName= */ listed.equals(candidates.getFirst())));
+    for (Lookup lookup : lookups) {
+      SnapshotName name = lookup.listed().name();
+      Optional<BucketObject> object = lookup.object();
+      if (lookup.refusal().isPresent()) {
+        refusals.put(lookup.listed(), lookup.refusal().get());
         continue;
       }
       if (object.isEmpty()) {
@@ -102,6 +102,23 @@ public record NewestSnapshotFinder(SnapshotCatalog catalog, Consumer<String> not
                   String.join("", summaryByCluster.values())));
     }
     return newest;
+  }
+
+  /** A snapshot's metadata, or why S3 refuses it. After a 404, it has neither. */
+  private record Lookup(
+      ListedSnapshot listed, Optional<BucketObject> object, Optional<BucketException> refusal) {}
+
+  private Lookup lookUp(ListedSnapshot listed, boolean isNewestName)
+      throws BucketException, InterruptedException {
+    try {
+      return new Lookup(listed, catalog.head(listed.name()), Optional.empty());
+    } catch (BucketException failure) {
+      // Fail early for the newest name, because the credentials may not read any snapshot.
+      if (!failure.isPermanentDenial() || isNewestName) {
+        throw failure;
+      }
+      return new Lookup(listed, Optional.empty(), Optional.of(failure));
+    }
   }
 
   private void skipOlderRefusedOrThrow(

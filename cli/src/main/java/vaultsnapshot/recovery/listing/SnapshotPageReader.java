@@ -26,6 +26,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.listing.PageEntryReader.StoredFacts;
+import vaultsnapshot.recovery.tasks.ParallelCalls;
 
 /**
  * Lists snapshots page by page, with details from their receipts, S3 metadata and tags, and from
@@ -66,13 +67,15 @@ public record SnapshotPageReader(
 
     List<SnapshotPage.Entry> entries = new ArrayList<>();
     Map<ListedSnapshot, ExplainedException> failures = new LinkedHashMap<>();
-    for (ListedSnapshot listed : page) {
-      Optional<StoredFacts> facts = entryReader.readFactsUnlessDeleted(listed);
-      if (facts.isPresent()) {
-        entries.add(entryReader.readEntry(listed, facts.get()));
-        facts.get().failure().ifPresent(failure -> failures.put(listed, failure));
-      }
-    }
+    ParallelCalls.forEachInOrder(
+        ParallelCalls.DEFAULT_THREADS,
+        page,
+        listed -> readRowUnlessDeleted(entryReader, listed),
+        found ->
+            found.ifPresent(row -> {
+              entries.add(row.entry());
+              row.failure().ifPresent(failure -> failures.put(row.listed(), failure));
+            }));
 
     Optional<ExplainedException> newestError =
         matching.isEmpty()
@@ -86,6 +89,20 @@ public record SnapshotPageReader(
         nextPageKey,
         earliestExpiries(listing, lookup),
         newestError);
+  }
+
+  /** An entry of the page, and why S3 hasn't told everything about its snapshot. */
+  private record Row(
+      ListedSnapshot listed, SnapshotPage.Entry entry, Optional<ExplainedException> failure) {}
+
+  private static Optional<Row> readRowUnlessDeleted(PageEntryReader reader, ListedSnapshot listed)
+      throws IOException, InterruptedException {
+    Optional<StoredFacts> facts = reader.readFactsUnlessDeleted(listed);
+    if (facts.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Row(listed, reader.readEntry(listed, facts.get()), facts.get().failure()));
   }
 
   /** Doesn't look for {@code pageStart} itself, which may have expired since the last page. */

@@ -1,6 +1,9 @@
 package vaultsnapshot.recovery.tasks;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
@@ -40,12 +43,52 @@ public final class ParallelCalls {
     ParallelCalls calls = new ParallelCalls(threadCount);
     try {
       producer.accept(calls);
-      calls.awaitPendingAtMost(0);
+      calls.awaitAll();
     } finally {
       calls.executor.shutdownNow();
       // Wait for running calls, so that nothing is written after the caller reports its result.
       calls.executor.close();
     }
+  }
+
+  /** Returns each input's result. See {@link #forEachInOrder}. */
+  public static <T, R> List<R> map(int threadCount, Collection<T> inputs, IoFunction<T, R> call)
+      throws IOException, InterruptedException {
+    List<R> results = new ArrayList<>();
+    forEachInOrder(threadCount, inputs, call, results::add);
+    return results;
+  }
+
+  /** Returns the inputs that pass a test. See {@link #forEachInOrder}. */
+  public static <T> List<T> filter(
+      int threadCount, Collection<T> inputs, IoFunction<T, Boolean> test)
+      throws IOException, InterruptedException {
+    List<T> passed = new ArrayList<>();
+    forEachInOrder(
+        threadCount,
+        inputs,
+        input -> test.apply(input) ? List.of(input) : List.<T>of(),
+        passed::addAll);
+    return passed;
+  }
+
+  /**
+   * Runs a call for each input, and passes the results to {@code receiver} on this thread, in the
+   * order of the inputs. Like a loop, it throws the failure of the first input that has one. Later
+   * calls may have run by then, so use it only for reads.
+   */
+  public static <T, R> void forEachInOrder(
+      int threadCount, Collection<T> inputs, IoFunction<T, R> call, IoConsumer<R> receiver)
+      throws IOException, InterruptedException {
+    run(
+        threadCount,
+        calls -> {
+          List<Future<R>> results = new ArrayList<>();
+          inputs.forEach(input -> results.add(calls.executor.submit(() -> call.apply(input))));
+          for (Future<R> result : results) {
+            receiver.accept(IoSupplier.await(result));
+          }
+        });
   }
 
   /**
@@ -59,6 +102,11 @@ public final class ParallelCalls {
       call.run();
       return true;
     });
+  }
+
+  /** Waits for the calls that were added so far, and throws if one has failed. */
+  public void awaitAll() throws IOException, InterruptedException {
+    awaitPendingAtMost(0);
   }
 
   /** Also checks all finished calls, so that a failure is thrown before many more calls start. */
