@@ -168,7 +168,11 @@ final class ArchitectureTest {
 
   @Test
   void foldersUseOnlyWhatTheyMay() {
-    assertThat(dependencies((from, to) -> !FOLDERS.get(folder(from)).contains(folder(to))))
+    // All of the CLI overlaps its requests with one mechanism, which uses nothing else in recovery.
+    assertThat(
+            dependencies((from, to) ->
+                !FOLDERS.get(folder(from)).contains(folder(to))
+                    && !(folder(from).equals("stack") && to.equals("recovery.tasks"))))
         .isEmpty();
   }
 

@@ -36,8 +36,17 @@ record ClientSettings(
 
   <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C buildClient(
       B builder, Apache5HttpClient.Builder httpClient, AwsCredentialsProvider credentials) {
-    overrideEndpointIfBlank(builder);
+    return configure(builder, credentials).httpClientBuilder(withCaBundle(httpClient)).build();
+  }
+
+  Apache5HttpClient.Builder withCaBundle(Apache5HttpClient.Builder httpClient) {
     trustManagers.ifPresent(httpClient::tlsTrustManagersProvider);
+    return httpClient;
+  }
+
+  /** Sets everything but the HTTP client. */
+  <B extends AwsClientBuilder<B, C>, C> B configure(B builder, AwsCredentialsProvider credentials) {
+    overrideEndpointIfBlank(builder);
     // The SDK reads the endpoints, and the FIPS and dual-stack settings, from this profile.
     ClientOverrideConfiguration existing = builder.overrideConfiguration();
     ClientOverrideConfiguration.Builder overrides =
@@ -50,11 +59,7 @@ record ClientSettings(
     }
     clockCheck.ifPresent(overrides::addExecutionInterceptor);
     builder.overrideConfiguration(overrides.build());
-    return builder
-        .region(Region.of(region))
-        .credentialsProvider(credentials)
-        .httpClientBuilder(httpClient)
-        .build();
+    return builder.region(Region.of(region)).credentialsProvider(credentials);
   }
 
   private void overrideEndpointIfBlank(AwsClientBuilder<?, ?> builder) {

@@ -1,7 +1,12 @@
 package vaultsnapshot.stack;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
@@ -23,12 +28,11 @@ import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.s3.S3Clients;
 import vaultsnapshot.core.text.TerminalText;
+import vaultsnapshot.recovery.tasks.ParallelCalls;
 import vaultsnapshot.stack.samconfig.SamConfigEnv;
 
 /** Sends AWS requests with the profile and to the Region that a stack uses. */
 public record AwsClients(AwsSessions sessions, String region, Optional<String> profile) {
-  private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(30);
-
   /**
    * Resolves the profile and Region like {@code sam deploy}: from the command-line options, then
    * from samconfig.toml, then from the shell's environment.
@@ -91,7 +95,7 @@ public record AwsClients(AwsSessions sessions, String region, Optional<String> p
   }
 
   /**
-   * Runs a request with a short-lived client, and explains any failure to the user.
+   * Runs a request, and explains any failure to the user.
    *
    * @param action the IAM action for error messages, such as {@code sns:GetTopicAttributes}
    */
@@ -100,18 +104,50 @@ public record AwsClients(AwsSessions sessions, String region, Optional<String> p
           C extends SdkAutoCloseable,
           T>
       T call(B builder, String action, Function<C, T> request) throws ExplainedException {
-    return call(builder, SOCKET_TIMEOUT, action, request);
+    return callWith(session -> session.buildClientWithSharedConnections(builder), action, request);
   }
 
+  /** Like {@link #call}, with one request for each input. Several run at the same time. */
+  public <
+          B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>,
+          C extends SdkAutoCloseable,
+          T>
+      List<T> callForEach(
+          B builder, String action, Collection<String> inputs, BiFunction<C, String, T> request)
+          throws ExplainedException {
+    return call(
+        builder,
+        action,
+        client -> {
+          try {
+            return ParallelCalls.map(
+                ParallelCalls.DEFAULT_THREADS, inputs, input -> request.apply(client, input));
+          } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+          } catch (InterruptedException interrupted) {
+            // The SDK reports an interrupt in the same way.
+            Thread.currentThread().interrupt();
+            throw AbortedException.create("Interrupted", interrupted);
+          }
+        });
+  }
+
+  /** Uses a new connection, because a request without retries would fail on a stale one. */
   <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C extends SdkAutoCloseable, T>
       T call(B builder, Duration timeout, String action, Function<C, T> request)
           throws ExplainedException {
-    AwsSession session = sessions.session(profile, region);
-    session.requireCredentials();
     Apache5HttpClient.Builder http =
         AwsHttpClients.builder().socketTimeout(timeout).tcpKeepAlive(true);
+    return callWith(session -> session.buildClient(builder, http), action, request);
+  }
+
+  private <C extends SdkAutoCloseable, T> T callWith(
+      Function<AwsSession, C> newClient, String action, Function<C, T> request)
+      throws ExplainedException {
+    AwsSession session = sessions.session(profile, region);
+    session.requireCredentials();
     String failurePrefix = "%s in %s failed: ".formatted(action, region);
-    try (C client = session.buildClient(builder, http)) {
+    try (C client = newClient.apply(session)) {
       return request.apply(client);
     } catch (AbortedException interrupted) {
       throw new ExplainedException("Interrupted.", interrupted);

@@ -46,6 +46,14 @@ final class BackupStackTest {
   private static BackupStack stack(String state, Map<String, String> parameters) {
     AwsClients aws = new AwsClients(NoAws.sessions(), "eu-west-1", Optional.empty());
     return new BackupStack(
-        aws, "backups", "id", state, Instant.EPOCH, Instant.EPOCH, parameters, Map.of());
+        aws,
+        "backups",
+        "id",
+        state,
+        Instant.EPOCH,
+        Instant.EPOCH,
+        parameters,
+        Map.of(),
+        new StackResources(aws, "stack"));
   }
 }

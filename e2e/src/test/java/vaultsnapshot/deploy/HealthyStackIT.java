@@ -6,14 +6,18 @@ import com.google.gson.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import mockwebserver3.RecordedRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.Meeting;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.fakes.FakeVault;
+import vaultsnapshot.support.fakes.FaultProxy;
+import vaultsnapshot.support.fakes.LoopbackServer;
 import vaultsnapshot.support.iam.Policies;
 
 /** What status and check say about a healthy stack, and after one change of its rules or alarms. */
@@ -51,6 +55,37 @@ final class HealthyStackIT {
         .matches(
             STACK.name
                 + " +[23]\\d min ago +every hour +passed, 9 h ago +- +never +none +not reported yet");
+  }
+
+  @Test
+  void checkDescribesTheResourcesOnceAndReusesConnections() {
+    check(0);
+
+    List<RecordedRequest> requests = cli.guard.proxy().requests();
+    assertThat(requests)
+        .filteredOn(request -> FakeVault.body(request).contains("=DescribeStackResources"))
+        .hasSize(1);
+    assertThat(requests)
+        .filteredOn(request -> request.getExchangeIndex() == 0)
+        .as("the first request of each connection")
+        .hasSizeLessThan(requests.size() / 2);
+  }
+
+  @Test
+  void statusReadsTheScheduleAndEachAlarmAtTheSameTime() {
+    Meeting meeting = new Meeting(3);
+    FaultProxy proxy = cli.guard.proxy();
+    LoopbackServer.Handler attend =
+        request -> {
+          meeting.attend();
+          return proxy.forward(request);
+        };
+    proxy.fault(1, request -> request.getHeaders().toString().contains("DescribeRule"), attend);
+    proxy.fault(2, request -> request.getTarget().endsWith("DescribeAlarmHistory"), attend);
+
+    cli.run("status").assertExitCode(0);
+
+    assertThat(meeting.tookPlace()).isTrue();
   }
 
   @Test

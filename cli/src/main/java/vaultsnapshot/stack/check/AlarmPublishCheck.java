@@ -5,9 +5,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import software.amazon.awssdk.services.cloudwatch.CloudWatchClient;
 import software.amazon.awssdk.services.cloudwatch.model.AlarmHistoryItem;
 import software.amazon.awssdk.services.cloudwatch.model.HistoryItemType;
@@ -32,10 +30,17 @@ public record AlarmPublishCheck(BackupStack stack) {
     try {
       Collection<String> alarms = stack.readResourceIds("AWS::CloudWatch::Alarm").values();
       String topic = stack.readAlarmTopicArn();
-      Function<CloudWatchClient, List<AlarmHistoryItem>> readAll =
-          client -> alarms.stream().flatMap(name -> readActions(client, name)).toList();
       List<AlarmHistoryItem> actions =
-          stack.aws().call(CloudWatchClient.builder(), "cloudwatch:DescribeAlarmHistory", readAll);
+          stack
+              .aws()
+              .callForEach(
+                  CloudWatchClient.builder(),
+                  "cloudwatch:DescribeAlarmHistory",
+                  alarms,
+                  AlarmPublishCheck::readActions)
+              .stream()
+              .flatMap(List::stream)
+              .toList();
       return lastAttemptIfFailed(actions, topic)
           .map(failure -> failureFinding(failure, topic))
           .stream()
@@ -49,12 +54,13 @@ public record AlarmPublishCheck(BackupStack stack) {
     }
   }
 
-  private static Stream<AlarmHistoryItem> readActions(CloudWatchClient cloudWatch, String alarm) {
+  private static List<AlarmHistoryItem> readActions(CloudWatchClient cloudWatch, String alarm) {
     return cloudWatch
         .describeAlarmHistoryPaginator(
             request -> request.alarmName(alarm).historyItemType(HistoryItemType.ACTION))
         .alarmHistoryItems()
-        .stream();
+        .stream()
+        .toList();
   }
 
   /** All alarms share one topic, so a successful test alert from any alarm clears the problem. */

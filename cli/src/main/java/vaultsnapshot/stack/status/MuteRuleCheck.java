@@ -29,10 +29,13 @@ record MuteRuleCheck(AwsClients aws) {
   /** Takes the alarms' CloudWatch names, by the titles that users see, such as TooOldAlarm. */
   List<StackFinding> check(Map<String, String> namesByTitle) {
     try {
-      return aws.call(
-          CloudWatchClient.builder(),
-          "cloudwatch:ListAlarmMuteRules",
-          cloudWatch -> findingsForActiveRules(cloudWatch, namesByTitle));
+      List<List<AlarmMuteRuleSummary>> rulesOfEachAlarm =
+          aws.callForEach(
+              CloudWatchClient.builder(),
+              "cloudwatch:ListAlarmMuteRules",
+              namesByTitle.values(),
+              MuteRuleCheck::listActiveRules);
+      return findingsFor(List.copyOf(namesByTitle.keySet()), rulesOfEachAlarm);
     } catch (ExplainedException failure) {
       return isUnsupportedOperation(failure)
           ? List.of()
@@ -47,14 +50,16 @@ record MuteRuleCheck(AwsClients aws) {
         && UNKNOWN_OPERATION.matcher(new AwsErrorResponse(error).describe()).find();
   }
 
-  private List<StackFinding> findingsForActiveRules(
-      CloudWatchClient cloudWatch, Map<String, String> namesByTitle) {
+  private List<StackFinding> findingsFor(
+      List<String> titles, List<List<AlarmMuteRuleSummary>> rulesOfEachAlarm) {
     Map<String, List<String>> titlesByRule = new TreeMap<>();
-    namesByTitle.forEach((title, name) -> {
-      for (AlarmMuteRuleSummary rule : listActiveRules(cloudWatch, name)) {
-        titlesByRule.computeIfAbsent(rule.alarmMuteRuleArn(), _ -> new ArrayList<>()).add(title);
+    for (int i = 0; i < titles.size(); i++) {
+      for (AlarmMuteRuleSummary rule : rulesOfEachAlarm.get(i)) {
+        titlesByRule
+            .computeIfAbsent(rule.alarmMuteRuleArn(), _ -> new ArrayList<>())
+            .add(titles.get(i));
       }
-    });
+    }
     return titlesByRule.entrySet().stream()
         .map(rule ->
             new StackFinding(

@@ -1,5 +1,6 @@
 package vaultsnapshot.stack.status;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -11,6 +12,8 @@ import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.s3.Bucket;
+import vaultsnapshot.core.tasks.IoSupplier;
+import vaultsnapshot.recovery.tasks.ParallelCalls;
 import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.status.ClusterMetrics.Datapoint;
 import vaultsnapshot.stack.status.HealthProblem.Severity;
@@ -29,7 +32,7 @@ public record StatusReader(
     Instant now) {
   private static final Duration S3_TIMEOUT = Duration.ofMinutes(3); // For each stack's read.
 
-  public BackupStatus read() throws InterruptedException {
+  public BackupStatus read() throws IOException, InterruptedException {
     try {
       return readOrThrow();
     } catch (ExplainedException failure) {
@@ -37,7 +40,7 @@ public record StatusReader(
     }
   }
 
-  private BackupStatus readOrThrow() throws ExplainedException, InterruptedException {
+  private BackupStatus readOrThrow() throws IOException, InterruptedException {
     stack.requireSupported();
     StorageSettings storage =
         new StorageSettings(stack.bucket(), stack.clusterName(), usesPathStyle);
@@ -51,9 +54,17 @@ public record StatusReader(
       StatusColumn lastBackup = StatusColumn.readOrUnknown(reader::readBackupHealth);
       StatusColumn lastAudit = StatusColumn.readOrUnknown(reader::readAuditHealth);
       // Read the alarms after the bucket, which tells both logs when their function last succeeded.
-      StatusColumn alarms =
-          StatusColumn.readOrUnknown(
-              new AlarmReader(stack, lastBackup, backupLog, auditLog, now)::read);
+      List<IoSupplier<StatusColumn>> independentReaders =
+          List.of(
+              new AlarmReader(stack, lastBackup, backupLog, auditLog, now)::read,
+              new ScheduleReader(stack)::read,
+              this::readRestoreTestHealth);
+      List<StatusColumn> columns =
+          ParallelCalls.map(
+              independentReaders.size(), independentReaders, StatusColumn::readOrUnknown);
+      StatusColumn alarms = columns.get(0);
+      StatusColumn schedule = columns.get(1);
+      StatusColumn restoreTest = columns.get(2);
       // Attach the error now, so that a search for the note below doesn't add it to the column too.
       lastBackup = backupLog.attachErrorTo(lastBackup);
       List<String> notes =
@@ -69,10 +80,10 @@ public record StatusReader(
           stack.aws().region(),
           reader.readStackVersion(),
           lastBackup,
-          StatusColumn.readOrUnknown(new ScheduleReader(stack)::read),
+          schedule,
           auditLog.attachErrorTo(lastAudit),
           StatusColumn.readOrUnknown(reader::readReplicationHealth),
-          StatusColumn.readOrUnknown(this::readRestoreTestHealth),
+          restoreTest,
           alarms,
           notes);
     }
