@@ -48,7 +48,7 @@ public final class PauseOptions {
     if (connection.hostNamesInAddresses().stream()
         .noneMatch(confirmedHost.get()::equalsIgnoreCase)) {
       HostConfirmation.requireOneOf(
-          TargetCluster.readHostNames(connection.logIn()), confirmedHost.get());
+          TargetCluster.readHostNames(connection.sessionForChecks().get()), confirmedHost.get());
     }
   }
 }

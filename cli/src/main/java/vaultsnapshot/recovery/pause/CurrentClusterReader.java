@@ -17,6 +17,7 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecords;
 import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
+import vaultsnapshot.recovery.tasks.IoFunction;
 import vaultsnapshot.vault.LogicalApi;
 
 /**
@@ -26,13 +27,25 @@ import vaultsnapshot.vault.LogicalApi;
  */
 public final class CurrentClusterReader implements IoSupplier<ClusterWithSnapshot>, AutoCloseable {
   private final ClusterConnection connection;
+  private final IoFunction<VaultSession, TargetCluster> targetReader;
   private Optional<TempFile> file = Optional.empty();
   private Optional<ClusterWithSnapshot> cluster = Optional.empty();
 
   private long raftIndex;
 
   public CurrentClusterReader(ClusterConnection connection) {
+    this(connection, TargetCluster::readWithoutContents);
+  }
+
+  /** For a caller that only compares data, and so doesn't need the nodes to be described anew. */
+  public CurrentClusterReader(ClusterConnection connection, TargetCluster knownTarget) {
+    this(connection, _ -> knownTarget);
+  }
+
+  private CurrentClusterReader(
+      ClusterConnection connection, IoFunction<VaultSession, TargetCluster> targetReader) {
     this.connection = connection;
+    this.targetReader = targetReader;
   }
 
   @Override
@@ -60,7 +73,7 @@ public final class CurrentClusterReader implements IoSupplier<ClusterWithSnapsho
     RequiredCapabilities required =
         checksPausePermission ? RequiredCapabilities.PAUSE : RequiredCapabilities.UNDO;
     PermissionCheck check = new PermissionCheck(session, required);
-    TargetCluster target = check.runExplainingDenial(() -> TargetCluster.read(session));
+    TargetCluster target = check.runExplainingDenial(() -> targetReader.apply(session));
     RateLimits limits =
         check.runExplainingDenial(() -> RateLimits.read(LogicalApi.of(session, "")));
     if (checksPausePermission) {

@@ -285,7 +285,8 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
 
   @Override
   public RunResult finalResult(RunResult writeResult) throws IOException, InterruptedException {
-    try (CurrentClusterReader reader = new CurrentClusterReader(inputs.connection())) {
+    try (CurrentClusterReader reader =
+        new CurrentClusterReader(inputs.connection(), cluster.target())) {
       UndoVerdict verdict =
           UndoVerdict.of(inputs.incident(), selection, reader.readIgnoringPausePermission());
       cachedDifferingPaths = Optional.of(changedOrDeletedPaths(verdict.totalDiff()));
