@@ -37,6 +37,7 @@ import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.undo.Incident;
 import vaultsnapshot.recovery.undo.PlannedUndo;
+import vaultsnapshot.support.Parallelism;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.vault.LogicalApi;
@@ -129,7 +130,9 @@ final class PlanAndApplyIT {
             connection, run.preparePause().orElseThrow(), () -> Files.createFile(backup), listener);
 
     RunResult result =
-        run.finalResult(new PlanRunner(run.writePlan(), PollTimer.REAL_TIME, _ -> {}).run(pause));
+        run.finalResult(
+            new PlanRunner(run.writePlan(), PollTimer.REAL_TIME, Parallelism.chosen(), _ -> {})
+                .run(pause));
 
     assertThat(result.status()).isEqualTo(RunResult.Status.COMPLETE);
     assertThat(result.writtenPaths())

@@ -316,7 +316,8 @@ public record PlanExecution(
   public RunResult applyWithoutSnapshot(WritePlan writes, PlanReport report)
       throws IOException, InterruptedException {
     RevertibleWriter writer = writerFor(report, /* source= */ Optional.empty());
-    PlanRunner runner = new PlanRunner(writes, PollTimer.REAL_TIME, _ -> {});
+    PlanRunner runner =
+        new PlanRunner(writes, PollTimer.REAL_TIME, connection.vault().parallelism(), _ -> {});
     boolean shouldProceed =
         writer.prepareAndShouldProceed(() -> confirmsWithoutBackup(report, /* mayAsk= */ true));
     if (!shouldProceed) {
@@ -369,11 +370,12 @@ public record PlanExecution(
     }
   }
 
-  private static PlanRunner runnerWithProgress(ReviewableRun run)
+  private PlanRunner runnerWithProgress(ReviewableRun run)
       throws IOException, InterruptedException {
     return new PlanRunner(
         run.planned().writePlan(),
         PollTimer.REAL_TIME,
+        connection.vault().parallelism(),
         run.sourceSnapshotFile()
             .map(file ->
                 file.progress().countEntries("Writing", Optional.of(run.plan().changes().size())))

@@ -73,6 +73,12 @@ public enum Phase {
     return phases.get(phases.indexOf(this) - 1);
   }
 
+  boolean isDeferred() {
+    return this == DEFERRED_DATA_EARLY
+        || this == DEFERRED_POLICY_TEXTS
+        || this == DEFERRED_DATA_LATE;
+  }
+
   /**
    * Returns whether this phase's steps are skipped after an access change or mount move has failed
    * in their namespace. Such steps are only safe if all earlier access changes have succeeded.

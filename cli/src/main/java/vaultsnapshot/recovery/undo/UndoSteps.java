@@ -26,6 +26,7 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.write.RepairRequests;
+import vaultsnapshot.recovery.write.api.ApiComparer;
 import vaultsnapshot.recovery.write.api.KvVersionLimits;
 import vaultsnapshot.recovery.write.api.MountClient;
 import vaultsnapshot.recovery.write.api.OperatorAccess;
@@ -80,8 +81,8 @@ public final class UndoSteps {
             (uuid, secrets) -> addSecrets(secrets, Objects.requireNonNull(kvSettings.get(uuid))));
     writesOfType(WantedWrite.CancelDeletions.class).forEach(this::addUndeleteSteps);
     writesOfType(WantedWrite.Quota.class)
-        .forEach(
-            quota -> addStep(Phase.SYS_SETTINGS, quota, () -> probes.probe(quota.wantedWrite())));
+        .forEach(quota ->
+            steps.add(stepOf(Phase.SYS_SETTINGS, quota, () -> probes.probe(quota.wantedWrite()))));
     for (DescribedWrite<WantedWrite.OrdinaryItem> item :
         writesOfType(WantedWrite.OrdinaryItem.class)) {
       addItem(item);
@@ -97,7 +98,7 @@ public final class UndoSteps {
   }
 
   private void addSettings(DescribedWrite<WantedWrite.Settings> settings) {
-    addStep(Phase.DATA, settings, () -> probes.probe(settings.wantedWrite()));
+    steps.add(stepOf(Phase.DATA, settings, () -> probes.probe(settings.wantedWrite())));
     if (KvVersionLimits.changesLimits(settings.change().fields())) {
       changedKvConfigs.put(settings.wantedWrite().mount().uuid(), settings.change().path());
     }
@@ -160,6 +161,7 @@ public final class UndoSteps {
                                 probes.requireLiveMount(cancellation.mount()), cancellation)));
                   }
                 })
+            .asSelfContained()
             .withIndependentPaths(Set.of(describedWrite.change().path())));
     // This step runs before any API write can be interrupted, and only sets the advice to undelete.
     // Running undo again may not help: once delete_version_after is reverted, an undo whose period
@@ -193,7 +195,10 @@ public final class UndoSteps {
       steps.addAll(Policies.checkAndWriteSteps(namespace, item.change(), probe, operator.get()));
     } else {
       boolean isBuiltIn = item.wantedWrite().mount().tableEntry().isBuiltIn();
-      addStep(isBuiltIn ? Phase.SYS_SETTINGS : Phase.DATA, item, probe);
+      WriteStep step = stepOf(isBuiltIn ? Phase.SYS_SETTINGS : Phase.DATA, item, probe);
+      boolean isSelfContained =
+          ApiComparer.isSelfContained(item.wantedWrite().wantedOrCurrent().parsedKey());
+      steps.add(isSelfContained ? step.asSelfContained() : step);
     }
   }
 
@@ -220,13 +225,12 @@ public final class UndoSteps {
             .build());
   }
 
-  private void addStep(Phase phase, DescribedWrite<?> write, WriteProbe probe) {
-    steps.add(
-        WriteStep.of(
-            phase,
-            write.wantedWrite().namespace(),
-            List.of(write.change()),
-            WriteProbe.readBackOnError(probe)));
+  private static WriteStep stepOf(Phase phase, DescribedWrite<?> write, WriteProbe probe) {
+    return WriteStep.of(
+        phase,
+        write.wantedWrite().namespace(),
+        List.of(write.change()),
+        WriteProbe.readBackOnError(probe));
   }
 
   private <T extends WantedWrite> List<DescribedWrite<T>> writesOfType(Class<T> kind) {

@@ -1,7 +1,6 @@
 package vaultsnapshot.recovery.write;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -15,6 +14,7 @@ import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.names.PathPrefixes;
 import vaultsnapshot.recovery.snapshot.names.PolicyName;
+import vaultsnapshot.recovery.tasks.ParallelCalls;
 import vaultsnapshot.vault.LogicalApi;
 
 /**
@@ -47,14 +47,15 @@ public final class MissingPolicies {
       }
     }
     plan.changes().forEach(change -> attached.remove(change.path()));
-    List<FullPath> missing = new ArrayList<>();
-    for (FullPath policy : attached) {
-      if (IoSupplier.emptyOnPermanentFailure(
-              () -> api.inNamespace("").read(policy.text()).isEmpty())
-          .orElse(false)) {
-        missing.add(policy);
-      }
-    }
+    List<FullPath> missing =
+        ParallelCalls.filter(api.parallelism(), attached, policy -> isMissing(policy, api));
     return missing.isEmpty() ? List.of() : List.of(PlanNotice.POLICIES_MISSING.noteAbout(missing));
+  }
+
+  private static boolean isMissing(FullPath policy, LogicalApi api)
+      throws IOException, InterruptedException {
+    return IoSupplier.emptyOnPermanentFailure(
+            () -> api.inNamespace("").read(policy.text()).isEmpty())
+        .orElse(false);
   }
 }

@@ -44,6 +44,7 @@ import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
+import vaultsnapshot.support.Parallelism;
 
 /** Runs steps whose items are in memory. Paths that begin with {@code kv/} don't concern access. */
 final class PlanRunnerTest {
@@ -122,7 +123,10 @@ final class PlanRunnerTest {
 
   private PlanRunner runner(WriteStep... steps) {
     return new PlanRunner(
-        plan(steps), new PollTimer(() -> now, time -> now = now.plus(time)), progress::add);
+        plan(steps),
+        new PollTimer(() -> now, time -> now = now.plus(time)),
+        Parallelism.chosen(),
+        progress::add);
   }
 
   private RunResult run(WriteStep... steps) throws Exception {
@@ -517,7 +521,7 @@ final class PlanRunnerTest {
     assertThat(sent).containsExactly("admin", "admins");
   }
 
-  private record UnknownOperator() implements OperatorRights {
+  record UnknownOperator() implements OperatorRights {
     @Override
     public List<WriteStep> markAwaitingPermission(List<WriteStep> steps) {
       return steps;

@@ -20,6 +20,7 @@ import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.tasks.IoConsumer;
+import vaultsnapshot.support.Parallelism;
 import vaultsnapshot.vault.SampleResponse;
 
 /** Checks what a run reports about one item, which it reads from a standby that lags a second. */
@@ -157,6 +158,7 @@ final class StepWriterTest {
         new PlanRunner(
             WritePlan.ofData(steps, List.of(), List.of(), 0, () -> {}),
             new PollTimer(() -> now, time -> now = now.plus(time)),
+            Parallelism.chosen(),
             _ -> {});
     runner.run(PauseWriter.NONE);
     return runner;

@@ -18,6 +18,7 @@ import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.recovery.restore.send.RestoreStage;
+import vaultsnapshot.support.Parallelism;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.fakes.NoAws;
 import vaultsnapshot.support.servers.WorkFolder;
@@ -125,7 +126,7 @@ public final class TestCommandLine {
             Contexts.of(variables, input, new SafeOutput(out), new SafeOutput(err), terminal, clock)
                 .withLayouts(layouts)
                 .withWorkingDirectory(workingDirectory))
-        .run(arguments);
+        .run(Parallelism.addTo(arguments));
   }
 
   public String out() {

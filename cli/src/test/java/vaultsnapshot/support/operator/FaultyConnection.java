@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import mockwebserver3.MockResponse;
 import mockwebserver3.RecordedRequest;
+import vaultsnapshot.support.Meeting;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.FaultProxy;
@@ -120,11 +121,19 @@ public final class FaultyConnection implements AutoCloseable {
 
   /** Delays each request below a path. The result is the most that were in flight at once. */
   public AtomicInteger delay(String folder, long millis) {
+    return delay(request -> pathOf(request).startsWith(folder), millis);
+  }
+
+  public AtomicInteger delayWrites(String folder, long millis) {
+    return delay(request -> isWrite(request) && pathOf(request).startsWith(folder), millis);
+  }
+
+  private AtomicInteger delay(Predicate<RecordedRequest> condition, long millis) {
     AtomicInteger inFlight = new AtomicInteger();
     AtomicInteger most = new AtomicInteger();
     proxy.fault(
         Integer.MAX_VALUE,
-        request -> pathOf(request).startsWith(folder),
+        condition,
         request -> {
           most.accumulateAndGet(inFlight.incrementAndGet(), Math::max);
           Thread.sleep(millis);
@@ -133,6 +142,31 @@ public final class FaultyConnection implements AutoCloseable {
           return response;
         });
     return most;
+  }
+
+  /** Holds the next requests that match, such as {@code GET sys/.*}, until all have arrived. */
+  public Meeting meet(int count, String pattern) {
+    Meeting meeting = new Meeting(count);
+    proxy.fault(
+        count,
+        request -> matches(request, pattern),
+        request -> {
+          meeting.attend();
+          return proxy.forward(request);
+        });
+    return meeting;
+  }
+
+  /** Counts the requests that match, as in {@link #meet}. */
+  public long count(String pattern) {
+    return proxy.requests().stream().filter(request -> matches(request, pattern)).count();
+  }
+
+  /** The pattern may go on with a space and the body. */
+  private static boolean matches(RecordedRequest request, String pattern) {
+    return "%s %s %s"
+        .formatted(request.getMethod(), pathOf(request), FakeVault.body(request))
+        .matches("(?s)" + pattern + "( .*)?");
   }
 
   /** Passes on the path of each write, after Vault has applied it and before the CLI goes on. */

@@ -22,8 +22,8 @@ public interface EngineItems {
    */
   void forEachItem(IoConsumer<ApiItem> receiver) throws IOException, InterruptedException;
 
-  /** Returns true if items can depend on earlier ones, which rules out parallel writes. */
-  default boolean mustBeWrittenInOrder() {
+  /** Returns true to handle the item alone and in its turn, as it and others depend on that. */
+  default boolean mustBeWrittenInOrder(ApiItem item) {
     return false;
   }
 

@@ -27,7 +27,8 @@ record MountItemReader(MountContext context, EngineItems items) {
         calls ->
             items.forEachItem(item -> {
               onRead.accept(item);
-              if (items.mustBeWrittenInOrder()) {
+              if (items.mustBeWrittenInOrder(item)) {
+                calls.awaitAll();
                 action.accept(item);
               } else if (items.mayBreakConcurrentRequests(item)) {
                 deferredItems.add(item);

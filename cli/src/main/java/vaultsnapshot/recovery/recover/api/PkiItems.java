@@ -146,9 +146,10 @@ public final class PkiItems implements EngineItems {
     return reasons.isEmpty() ? List.of() : List.of(new Skip(path, Skip.Category.BLOCKER, reasons));
   }
 
+  /** A role only refers to an issuer, and nothing refers to a role. */
   @Override
-  public boolean mustBeWrittenInOrder() {
-    return true;
+  public boolean mustBeWrittenInOrder(ApiItem item) {
+    return !item.name().startsWith("roles/");
   }
 
   @Override

@@ -32,6 +32,14 @@ public record ApiComparer(MountClient mountClient, ServerProducts products) {
     return supportedKeys != null && supportedKeys.matcher(parsedKey.relativeKey()).matches();
   }
 
+  /**
+   * Returns whether a supported item is a key, role or password policy. Unlike a mount's settings
+   * or the quota configuration, these have no effect on the writes of other items.
+   */
+  public static boolean isSelfContained(ParsedStorageKey parsedKey) {
+    return parsedKey.relativeKey().matches("(?s)(policy|role|password_policy)/.+");
+  }
+
   /** {@code item} is empty for settings that have no storage record, and so have their defaults. */
   public DifferenceAndWrite compare(ParsedStorageKey parsedKey, Optional<StoredItem> item)
       throws IOException, InterruptedException {

@@ -89,6 +89,7 @@ public record Policies(MountClient systemMount, ServerProducts products) {
     return List.of(
         WriteStep.ofCheck(namespace, List.of(change), probe),
         WriteStep.of(Phase.POLICY_TEXTS, namespace, List.of(change), probe)
+            .asSelfContained()
             .withAccessGain(AccessGain.NONE.plusWidening(Set.of(name)))
             .withLockoutRiskIf(
                 operator.namespace().equals(namespace) && operator.policies().contains(name),

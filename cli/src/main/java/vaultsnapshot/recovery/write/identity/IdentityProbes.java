@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import vaultsnapshot.core.tasks.IoRunnable;
@@ -28,7 +29,8 @@ import vaultsnapshot.recovery.snapshot.items.Identity;
  * live state, and returns the request to send, if one is needed.
  *
  * <p>The probes must run in the order of their steps, because they record what is done for later
- * ones: the new ID of a recreated entity or group, and the settings written so far.
+ * ones: the new ID of a recreated entity or group, and the settings written so far. Only probes of
+ * different entities and groups may run at the same time.
  */
 final class IdentityProbes {
   private static final String MEMBER_ENTITY_IDS = "member_entity_ids";
@@ -36,10 +38,10 @@ final class IdentityProbes {
   private final IdentityApi api;
 
   /** The new IDs of recreated entities and groups, by their old IDs. */
-  private final Map<String, String> newIds = new HashMap<>();
+  private final Map<String, String> newIds = new ConcurrentHashMap<>();
 
   /** The settings that each entity or group should have after the steps that have run so far. */
-  private final Map<String, JsonObject> expectedSettings = new HashMap<>();
+  private final Map<String, JsonObject> expectedSettings = new ConcurrentHashMap<>();
 
   IdentityProbes(IdentityApi api) {
     this.api = api;

@@ -42,6 +42,7 @@ import vaultsnapshot.recovery.recover.model.Selection;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
 import vaultsnapshot.recovery.write.api.OperatorAccess;
+import vaultsnapshot.support.Parallelism;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 import vaultsnapshot.vault.LogicalApi;
 
@@ -212,7 +213,8 @@ final class ApiStepsTest {
   }
 
   private RunResult run(RecoverDetails plan) throws IOException, InterruptedException {
-    return new PlanRunner(plan.writePlan(), vault.timer(), progress::add).run(PauseWriter.NONE);
+    return new PlanRunner(plan.writePlan(), vault.timer(), Parallelism.chosen(), progress::add)
+        .run(PauseWriter.NONE);
   }
 
   /** The names of some items say what goes wrong. */

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.text.Json;
@@ -41,10 +42,12 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.write.api.OperatorAccess;
 import vaultsnapshot.recovery.write.api.Policies;
+import vaultsnapshot.support.Parallelism;
 
 /**
  * Reverts random incidents in memory, and checks after each write that nobody has access that they
- * had neither before nor after the incident. {@code -Dseed=7 -Dstates=1} repeats one of them.
+ * had neither before nor after the incident. {@code -Dseed=7 -Dstates=1} repeats one of them. With
+ * {@code -Dparallelism=1}, it also repeats the order of the writes.
  *
  * <p>Access is a policy's name and text, so the limits in docs/recover/failed-writes.md don't
  * apply: there are no deny rules, templates, namespaces or data.
@@ -71,7 +74,7 @@ final class IdentityOrderTest {
     assertThat(refused).as("refused plans").isLessThanOrEqualTo(1 + samples / 10);
   }
 
-  /** One incident, and one run that reverts it. */
+  /** One incident, and one run that reverts it. Like a server, it applies one request at a time. */
   private static final class Round implements IdentityApi, OperatorRights {
     private final long seed;
     private final Random random;
@@ -88,7 +91,7 @@ final class IdentityOrderTest {
     /** A removal never waits for rights, so it would have failed in a real cluster. */
     private boolean isRemovalDenied;
 
-    private Instant now = Instant.EPOCH;
+    private final AtomicReference<Instant> now = new AtomicReference<>(Instant.EPOCH);
     Optional<String> fault = Optional.empty();
 
     Round(long seed) {
@@ -125,8 +128,10 @@ final class IdentityOrderTest {
       if (plan.barePlan().isBlocked()) {
         return false;
       }
-      PollTimer timer = new PollTimer(() -> now, time -> now = now.plus(time));
-      RunResult result = new PlanRunner(plan, timer, _ -> {}).run(PauseWriter.NONE);
+      PollTimer timer =
+          new PollTimer(now::get, time -> now.updateAndGet(before -> before.plus(time)));
+      RunResult result =
+          new PlanRunner(plan, timer, Parallelism.chosen(), _ -> {}).run(PauseWriter.NONE);
       boolean isComplete = result.status() == RunResult.Status.COMPLETE;
       Set<String> wanted = before.access();
       wanted.removeIf(
@@ -148,7 +153,7 @@ final class IdentityOrderTest {
       for (String policy : damaged.rewritten) {
         WriteProbe probe =
             () ->
-                live.rewritten.contains(policy)
+                isRewritten(policy)
                     ? new WriteProbe.NeedsWrite(
                         () -> send(policy, () -> live.rewritten.remove(policy)))
                     : WriteProbe.AS_WANTED;
@@ -188,7 +193,12 @@ final class IdentityOrderTest {
           path, Optional.of(AccessChange.WITHOUT_DETAILS), false);
     }
 
-    private void send(String request, IoRunnable effect) throws IOException, InterruptedException {
+    private synchronized boolean isRewritten(String policy) {
+      return live.rewritten.contains(policy);
+    }
+
+    private synchronized void send(String request, IoRunnable effect)
+        throws IOException, InterruptedException {
       boolean isRejected = requests.size() == rejected;
       requests.add(request + (isRejected ? " (rejected)" : ""));
       if (isRejected) {
@@ -248,12 +258,12 @@ final class IdentityOrderTest {
     }
 
     @Override
-    public Optional<JsonObject> read(String path) {
+    public synchronized Optional<JsonObject> read(String path) {
       return live.read(path);
     }
 
     @Override
-    public List<String> listEntityIds() {
+    public synchronized List<String> listEntityIds() {
       return live.listEntityIds();
     }
 
