@@ -14,7 +14,6 @@ import vaultsnapshot.core.vault.ElectionWait;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.RateLimitWait;
-import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
 import vaultsnapshot.vault.LogicalApi;
@@ -51,7 +50,7 @@ public final class ClusterLogin {
   private static boolean isPaused(LogicalApi api) {
     try {
       return ClientPause.readCurrent(api).isPresent();
-    } catch (VaultException unreadable) {
+    } catch (IOException unreadable) {
       return false;
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();

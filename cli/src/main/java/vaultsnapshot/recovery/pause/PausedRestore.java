@@ -289,7 +289,9 @@ public final class PausedRestore {
         }
         LateWriteCheck.Baseline baseline =
             writeBackupAndMerged(session, options, mergedFile, reportProgress);
-        pause.requireIntact(LogicalApi.of(session, "").withTimeout(RESPONSE_TIMEOUT));
+        pause.requireIntact(
+            LogicalApi.of(session, "").withTimeout(RESPONSE_TIMEOUT),
+            connectionsForQuotas(PREOPENED_CONNECTIONS));
         IoRunnable beforeLastBytes =
             () -> {
               recordAndRequireQuiet(lateWrites.readActivitySince(baseline), mayLoseWrites);
@@ -381,7 +383,8 @@ public final class PausedRestore {
       try {
         reportingServerTimer.sleeper().sleep(delay);
         List<VaultException> denials = new ArrayList<>();
-        state = pause.end(findActiveNodeApi(), denials::add);
+        state =
+            pause.end(findActiveNodeApi(), connectionsForQuotas(/* knownCount= */ 1), denials::add);
         if (denials.isEmpty()) {
           return state;
         }
@@ -415,6 +418,17 @@ public final class PausedRestore {
             .client()
             .findActiveNode(plan.target().addresses());
     return LogicalApi.of(session.withNode(node), "").withTimeout(RESPONSE_TIMEOUT);
+  }
+
+  /**
+   * Returns how many quotas to read at once. Without standbys, every connection leads to the active
+   * node. Otherwise, only the {@code knownCount} open connections are known to.
+   */
+  private int connectionsForQuotas(int knownCount) {
+    int parallelism = anyNodeSession.client().parallelism();
+    return plan.target().standbyAddresses().isEmpty()
+        ? parallelism
+        : Math.min(knownCount, parallelism);
   }
 
   private Instant localNow() {

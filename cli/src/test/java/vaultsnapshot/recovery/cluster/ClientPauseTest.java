@@ -120,7 +120,7 @@ final class ClientPauseTest {
     ClientPause pause = pause("ann");
 
     pause.begin(api);
-    pause.requireIntact(api);
+    pause.requireIntact(api, /* connections= */ 1);
 
     assertThat(rates()).containsOnly(0.0001);
     assertThat(pause.end(api).mayBePaused()).isFalse();
@@ -135,7 +135,7 @@ final class ClientPauseTest {
     cluster.data().remove(SECOND);
     cluster.data().get(CONFIG).getAsJsonArray("rate_limit_exempt_paths").add("other/path");
 
-    assertThatThrownBy(() -> pause.requireIntact(api))
+    assertThatThrownBy(() -> pause.requireIntact(api, /* connections= */ 1))
         .hasMessageContaining("someone else changed the rate limit quotas");
     pause.end(api);
 

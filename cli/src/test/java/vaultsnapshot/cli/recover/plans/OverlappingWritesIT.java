@@ -3,6 +3,7 @@ package vaultsnapshot.cli.recover.plans;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.support.Meeting;
 import vaultsnapshot.support.operator.FaultyConnection;
 import vaultsnapshot.support.operator.OperatedCluster;
@@ -107,6 +109,33 @@ final class OverlappingWritesIT {
       vault.delete(quota);
     }
     forEachItem(i -> assertThat(vault.has("pki/roles/app-" + i)).isTrue());
+  }
+
+  @Test
+  void pauseReadsQuotasAtTheSameTimeButWritesThemInTurn() {
+    forEachItem(
+        i -> vault.write("sys/quotas/rate-limit/q" + i, "{'path':'pki/roles/%s','rate':999}", i));
+    try {
+      String snapshot = vault.snapshot();
+      vault.delete("auth/approle/role/app-0");
+      // The pause's own quotas only exist, and so are only read, while clients are blocked.
+      List<Meeting> reads = new CopyOnWriteArrayList<>();
+      reads.add(connection.meet(2, "GET " + ClientPause.GLOBAL_QUOTA_PATH + "-(health|leader)"));
+      connection.beforeWrite(
+          "sys/storage/raft/snapshot",
+          () -> reads.add(connection.meet(2, "GET sys/quotas/rate-limit/q.")));
+      AtomicInteger mostWrites = connection.delayWrites("sys/quotas/", 2);
+
+      vault
+          .recover(
+              connection.cli(), snapshot, "auth/approle/role/app-0", "--exact", "--parallelism=8")
+          .assertExitCode(0);
+
+      assertThat(reads).as("before and after the restore").hasSize(2).allMatch(Meeting::tookPlace);
+      assertThat(mostWrites).hasValue(1);
+    } finally {
+      forEachItem(i -> vault.delete("sys/quotas/rate-limit/q" + i));
+    }
   }
 
   @Test
