@@ -50,6 +50,9 @@ public final class Json {
    */
   private static final int LONG_NUMBER_LENGTH = 1_000;
 
+  /** Longer numbers stay text, because {@link BigDecimal} needs quadratic time to parse them. */
+  private static final int MAX_CONVERTED_LENGTH = 10_000;
+
   private static final Pattern STRING_OR_NUMBER =
       Pattern.compile(
           "\"(?:[^\"\\\\]|\\\\.)*+\"|-?(?:0|[1-9][0-9]*+)(?:[.][0-9]++)?+(?:[eE][-+]?[0-9]++)?+");
@@ -114,13 +117,20 @@ public final class Json {
                 return Matcher.quoteReplacement(token);
               }
               String name = prefix + numbers.size();
-              numbers.put(name, new JsonPrimitive(new BigDecimal(token)));
+              numbers.put(name, new JsonPrimitive(parseLongNumber(token)));
               return "\"" + name + "\"";
             });
     return numbers.isEmpty()
         ? Optional.empty()
         : parseObject(replaced, STRICT_PARSER)
             .map(object -> restoreLongNumbers(object, numbers).getAsJsonObject());
+  }
+
+  private static Number parseLongNumber(String token) {
+    // Gson reads a quoted number of any length, and doesn't convert it until that is needed.
+    return token.length() > MAX_CONVERTED_LENGTH
+        ? STRICT_PARSER.fromJson('"' + token + '"', Number.class)
+        : new BigDecimal(token);
   }
 
   private static JsonElement restoreLongNumbers(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonObject;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -94,5 +95,18 @@ final class JsonTest {
   void secretIsNoJsonValue() {
     assertThatThrownBy(() -> Json.of("token", List.of(new Secret("s"))))
         .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  /** Converting the digits to binary would take quadratic time. */
+  @Test
+  void hugeNumberStaysText() {
+    String text = "{\"n\":" + "7".repeat(80_000) + "}";
+    JsonObject json = Json.parseObject(text).orElseThrow();
+
+    assertThat(json.get("n").getAsNumber().getClass()).isNotEqualTo(BigDecimal.class);
+    assertThat(json).hasToString(text);
+    assertThat(Json.wholeNumber(json, "n")).isEmpty();
+    assertThat(Json.equalsExactly(json, Json.parseObject(text.replace("7}", "8}")).orElseThrow()))
+        .isFalse();
   }
 }
