@@ -62,7 +62,7 @@ class MachineSettingsTest(unittest.TestCase):
                 with self.subTest(launcher=launcher, options=options):
                     everywhere = dict.fromkeys(VARIABLES, options)
                     field = self.call(launcher, *read, "--field", "password", typed=keys, variables=everywhere)
-                    self.assertEqual("third\n", field.stdout)
+                    self.assertEqual("third", field.stdout)
                     in_one = {VARIABLES[index % len(VARIABLES)]: options}
                     self.assertEqual(as_json, self.call(launcher, *read, "--json", typed=keys, variables=in_one).stdout)
 

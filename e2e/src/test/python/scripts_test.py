@@ -245,7 +245,7 @@ class ReleaseTest(unittest.TestCase):
         result = subprocess.run(
             ["vault-snapshot", "kv", "get", "secret/app/db", "--field", "password", "--snapshot", snapshots / "snapshot.snap"],
             input="\n".join(keys), capture_output=True, text=True, env=environment)
-        self.assertEqual("third\n", result.stdout, result.stderr)
+        self.assertEqual("third", result.stdout, result.stderr)
 
     def test_runtime_trusts_mozillas_cas_only(self):
         """The JDK of this machine can also trust private ones."""

@@ -160,7 +160,7 @@ public record KvCommand(CommandContext context) {
               names = "--field",
               paramLabel = "NAME",
               description =
-                  "Print only this field's value as plain text, followed by a line break. Ignores --format.")
+                  "Print only this field's value as plain text, with a line break after it only on a terminal. Ignores --format.")
           Optional<String> field,
       @Option(
               names = "--format",
@@ -231,11 +231,11 @@ public record KvCommand(CommandContext context) {
       throw new ExplainedException(
           "%s has no field '%s'. Its fields are: %s".formatted(secret.path(), name, names));
     }
-    String value = text(secret.data().get(name)) + "\n";
+    String value = text(secret.data().get(name));
     // A terminal would interpret control characters, but programs need the exact value.
     String printed =
         TerminalProbe.isTerminal(TerminalProbe.STDOUT)
-            ? TerminalText.escapeKeepingLineBreaks(value)
+            ? TerminalText.escapeKeepingLineBreaks(value) + "\n"
             : value;
     context.out().writeBytes(printed.getBytes(StandardCharsets.UTF_8));
   }

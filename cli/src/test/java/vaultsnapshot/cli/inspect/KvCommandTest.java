@@ -52,7 +52,7 @@ final class KvCommandTest {
   void getPrintsOneField() {
     assertThat(cli.run(KEYS, "kv", "get", "secret/app/db", "--snapshot", FILE, "--field=password"))
         .isZero();
-    assertThat(cli.out()).isEqualTo("third\n");
+    assertThat(cli.out()).isEqualTo("third");
   }
 
   @Test
@@ -185,7 +185,7 @@ final class KvCommandTest {
   @ValueSource(strings = {"secret/app/db", "/secret/app/db", "secret/app/db/", " secret/app/db "})
   void pathIsReadAsVaultDoes(String path) {
     assertThat(cli.run(KEYS, "kv", "get", path, "--snapshot", FILE, "--field=password")).isZero();
-    assertThat(cli.out()).isEqualTo("third\n");
+    assertThat(cli.out()).isEqualTo("third");
     assertThat(cli.run(KEYS, "kv", "list", path, "--snapshot", FILE)).isZero();
     assertThat(cli.out()).contains("secret/app/db");
   }

@@ -58,6 +58,12 @@ final class TerminalIT {
         .contains("closed pipe: 0");
   }
 
+  @Test
+  void fieldEndsWithALineBreakOnlyOnATerminal() throws Exception {
+    assertThat(printPassword("%s; echo first; %s | cat; echo second"))
+        .contains("third\r\nfirst", "thirdsecond");
+  }
+
   /** Runs a line of the shell in which {@code %s} stands for the command. */
   private String printPassword(String line) throws Exception {
     Path keys = Files.write(folder.resolve("keys"), KEYS.subList(0, 3));
