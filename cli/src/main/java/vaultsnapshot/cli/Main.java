@@ -12,6 +12,7 @@ import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.cli.context.InterruptHandler;
 import vaultsnapshot.cli.context.StackSelection;
+import vaultsnapshot.cli.terminal.BackgroundOutput;
 import vaultsnapshot.cli.terminal.CheckedStandardOutput;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.PromptRepeater;
@@ -27,8 +28,8 @@ public final class Main {
   public static void main(String... arguments) {
     CheckedStandardOutput output = new CheckedStandardOutput();
     // 1 and 2 are file descriptors. SafeOutput escapes control characters.
-    PrintStream out = new SafeOutput(new PromptRepeater(output, 1));
-    PrintStream err = new SafeOutput(new PromptRepeater(System.err, 2));
+    PrintStream out = new SafeOutput(new PromptRepeater(new BackgroundOutput(output), 1));
+    PrintStream err = new SafeOutput(new PromptRepeater(new BackgroundOutput(System.err), 2));
     boolean isTerminal =
         Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
     if (needsCrypto(List.of(arguments))) {
@@ -50,6 +51,7 @@ public final class Main {
                     ? Layout.StreamLayouts.ofTerminal(System.getenv())
                     : Layout.StreamLayouts.ofNonTerminal());
     int exitCode = InterruptHandler.run(() -> new Commands(context).run(arguments));
+    BackgroundOutput.end(); // A bug may have kept a pause from doing this.
     // Fail if standard output couldn't be written. On a full disk, a truncated secret would
     // otherwise look like a success.
     if (exitCode == ExitCode.SUCCESS && output.failureReason().isPresent()) {

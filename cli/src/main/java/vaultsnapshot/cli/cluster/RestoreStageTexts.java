@@ -73,6 +73,7 @@ public final class RestoreStageTexts {
     return switch (state.status()) {
       case NOT_PAUSED -> "Client requests were not paused.";
       case PAUSE_ENDED -> "The pause of client requests has ended.";
+      case PAUSED_BY_OTHER_RUN -> "Client requests stay paused until another run ends its pause.";
       case MAY_BE_PAUSED ->
           "Client requests may still be paused (rejected with HTTP 429). When a node is active, log in as an administrator and run: "
               + END_PAUSE_COMMAND;

@@ -20,9 +20,11 @@ public final class PauseProgress implements PauseListener {
   private static final Duration PRINT_INTERVAL = Duration.ofSeconds(10);
 
   private final CommandContext context;
+  private final Runnable onPausing;
   private Duration lastShownDuration = Duration.ZERO;
 
-  PauseProgress(CommandContext context) {
+  PauseProgress(CommandContext context, Runnable onPausing) {
+    this.onPausing = onPausing;
     this.context = context;
   }
 
@@ -39,6 +41,9 @@ public final class PauseProgress implements PauseListener {
 
   @Override
   public void onStage(RestoreStage stage) {
+    if (stage == RestoreStage.PAUSING) {
+      onPausing.run();
+    }
     TextKind kind =
         switch (stage) {
           case SENDING, APPLYING, ENDING_PAUSE -> TextKind.PROGRESS;

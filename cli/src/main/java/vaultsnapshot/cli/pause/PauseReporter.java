@@ -9,6 +9,8 @@ import vaultsnapshot.cli.cluster.GitWorkTree;
 import vaultsnapshot.cli.cluster.RestoreStageTexts;
 import vaultsnapshot.cli.cluster.SafetyBackup;
 import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.cli.terminal.BackgroundOutput;
+import vaultsnapshot.cli.terminal.SuspendGuard;
 import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.recovery.cluster.StandbyCheck.StandbyProblem;
 import vaultsnapshot.recovery.pause.PauseListener;
@@ -27,6 +29,7 @@ public final class PauseReporter implements PauseRunner.Listener {
   private boolean isRestoreAdviceSaved;
 
   private Optional<Path> pendingAdviceFor = Optional.empty();
+  private Optional<SuspendGuard> suspendGuard = Optional.empty();
 
   public PauseReporter(CommandContext context, PausePlan plan, RunRecorder recorder) {
     this.context = context;
@@ -60,7 +63,13 @@ public final class PauseReporter implements PauseRunner.Listener {
 
   @Override
   public PauseListener newProgressListener() {
-    return new PauseProgress(context);
+    return new PauseProgress(context, this::keepTerminalFromBlocking);
+  }
+
+  /** Clients are blocked for as long as this command is, whether by Ctrl-S or by Ctrl-Z. */
+  private void keepTerminalFromBlocking() {
+    BackgroundOutput.begin();
+    suspendGuard = Optional.of(new SuspendGuard());
   }
 
   @Override
@@ -71,6 +80,8 @@ public final class PauseReporter implements PauseRunner.Listener {
     } else {
       context.print(endMessage);
     }
+    BackgroundOutput.end();
+    suspendGuard.ifPresent(SuspendGuard::close);
   }
 
   @Override

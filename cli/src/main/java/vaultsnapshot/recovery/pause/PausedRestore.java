@@ -158,6 +158,8 @@ public final class PausedRestore {
       failure = Optional.of(new InterruptedException());
     } catch (IOException | InterruptedException | RuntimeException restoreFailure) {
       failure = Optional.of(restoreFailure);
+    } catch (Error error) { // The pause must end even if the memory runs out.
+      failure = Optional.of(new IllegalStateException(error));
     }
     PauseState pauseState = endPause(pause, failure, reportingServerTimer);
     Duration length = Duration.between(pausedAt, localNow());

@@ -19,7 +19,8 @@ import vaultsnapshot.vault.LogicalApi;
 final class PauseProgressTest {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final PrintStream screen = new PrintStream(out, true, UTF_8);
-  private final PauseProgress progress = new PauseProgress(Contexts.printingTo(screen, Map.of()));
+  private final PauseProgress progress =
+      new PauseProgress(Contexts.printingTo(screen, Map.of()), () -> {});
 
   @Test
   void deniedEndAsksForAnAdministrator() {
