@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import pathlib
 import shutil
@@ -56,6 +57,24 @@ class LauncherTest(LauncherTestCase):
         for command in ([str(self.clone)], *shells):
             with self.subTest(command):
                 self.assertIn("bin/java", self.assert_failed(self.call(*command)))
+
+    @unittest.skipUnless(sys.platform == "linux", "needs ulimit -v")
+    def test_command_runs_in_2_gb_of_address_space(self) -> None:
+        samples = ROOT / "src/test/resources/openable"
+        keys = "\n".join(json.loads((samples / "shares.json").read_text())["unseal_keys_b64"])
+        for launcher in self.launchers:
+            with self.subTest(launcher):
+                result = self.call("sh", "-c", 'ulimit -v 2000000 && exec "$@"', "-", launcher, "kv", "get", "secret/app/db",
+                                   "--snapshot", samples / "snapshot.snap", typed=keys)
+                self.assertIn("third", self.assert_exit_code(0, result))
+
+    @unittest.skipUnless(sys.platform == "linux", "needs ulimit -v")
+    def test_java_that_cannot_start_is_exit_code_3(self) -> None:
+        for launcher in self.launchers:
+            for setting in ("ulimit -v 300000", "export JAVA_TOOL_OPTIONS=-Xmx1k"):
+                with self.subTest(launcher=launcher, setting=setting):
+                    result = self.call("sh", "-c", f'{setting} && exec "$0" --version', launcher)
+                    self.assertIn("Java can't start", self.assert_failed(result))
 
     def test_missing_jar_is_exit_code_3(self) -> None:
         self.archive.with_name("vault-snapshot.jar").unlink()
