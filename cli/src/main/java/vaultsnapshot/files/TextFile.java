@@ -1,12 +1,18 @@
 package vaultsnapshot.files;
 
+import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.CodingErrorAction;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Objects;
+import java.util.Optional;
 import org.apache.commons.io.ByteOrderMark;
 import org.apache.commons.io.input.BOMInputStream;
 
@@ -26,30 +32,51 @@ public final class TextFile {
     return decode(bytes, CodingErrorAction.REPLACE);
   }
 
+  /** Refuses invalid bytes, for a file in which every character counts. */
+  public static String decodeStrictly(byte[] bytes) throws IOException {
+    return decode(bytes, CodingErrorAction.REPORT);
+  }
+
+  /** For a file that is too large to hold. Invalid bytes cause a CharacterCodingException. */
+  public static Reader openStrictly(InputStream file) throws IOException {
+    return open(file, CodingErrorAction.REPORT);
+  }
+
+  /** Reads and decodes a file. Returns nothing if it is larger than the limit, or never ends. */
+  public static Optional<String> readAtMost(Path file, int maxBytes) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes(maxBytes + 1);
+      return bytes.length > maxBytes ? Optional.empty() : Optional.of(decode(bytes));
+    }
+  }
+
   private static String decode(byte[] bytes, CodingErrorAction onInvalidBytes) throws IOException {
-    try (BOMInputStream in =
-        BOMInputStream.builder()
-            .setInputStream(new ByteArrayInputStream(bytes))
-            .setByteOrderMarks(ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
-            .get()) {
-      String text =
-          Charset.forName(Objects.requireNonNullElse(in.getBOMCharsetName(), "UTF-8"))
-              .newDecoder()
-              .onMalformedInput(onInvalidBytes)
-              .decode(ByteBuffer.wrap(in.readAllBytes()))
-              .toString();
-      // Other wide encodings decode without an error, but pad their first character with zeros.
-      if (text.chars().limit(2).anyMatch(character -> character == 0)) {
-        throw new EncodingException();
-      }
-      return text;
+    try (Reader text = open(new ByteArrayInputStream(bytes), onInvalidBytes)) {
+      return text.readAllAsString();
     } catch (CharacterCodingException invalidBytes) {
       throw new EncodingException();
     }
   }
 
-  /** Refuses invalid bytes, for a file in which every character counts. */
-  public static String decodeStrictly(byte[] bytes) throws IOException {
-    return decode(bytes, CodingErrorAction.REPORT);
+  private static Reader open(InputStream file, CodingErrorAction onInvalidBytes)
+      throws IOException {
+    BOMInputStream in =
+        BOMInputStream.builder()
+            .setInputStream(file)
+            .setByteOrderMarks(ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
+            .get();
+    Charset charset = Charset.forName(Objects.requireNonNullElse(in.getBOMCharsetName(), "UTF-8"));
+    Reader text =
+        new BufferedReader(
+            new InputStreamReader(in, charset.newDecoder().onMalformedInput(onInvalidBytes)));
+    // Other wide encodings decode without an error, but pad their first character with zeros.
+    text.mark(2);
+    int first = text.read();
+    int second = text.read();
+    if (first == 0 || second == 0) {
+      throw new EncodingException();
+    }
+    text.reset();
+    return text;
   }
 }

@@ -12,8 +12,12 @@ public final class JsonFile {
   private JsonFile() {}
 
   public static void write(Path file, JsonObject document) throws ExplainedException {
+    write(file, PlanJson.format(document));
+  }
+
+  static void write(Path file, String text) throws ExplainedException {
     try {
-      AtomicFile.writePrivate(file, PlanJson.format(document));
+      AtomicFile.writePrivate(file, text);
     } catch (IOException failure) {
       throw new ExplainedException(
           "Can't write %s: %s".formatted(file, Failures.message(failure)), failure);

@@ -2,9 +2,6 @@ package vaultsnapshot.cli.plan.saved;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -32,7 +29,6 @@ import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.JsonMapper;
-import vaultsnapshot.files.TextFile;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.RunResult;
@@ -45,6 +41,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * anything that {@code show} doesn't display.
  *
  * @param result the run's result, or empty for a saved plan
+ * @param json the file's fields, without the changes
  */
 public record PlanFile(
     PlanReport report,
@@ -52,8 +49,6 @@ public record PlanFile(
     Optional<String> user,
     Optional<Instant> savedOrStartedAt,
     JsonObject json) {
-  private static final int MAX_BYTES = 256 << 20;
-
   private record Header(
       PlanReport.Operation command,
       PlanReport.Cluster cluster,
@@ -68,7 +63,12 @@ public record PlanFile(
 
   /** An error starts with {@code errorPrefix}, such as "--plan". */
   public static PlanFile read(Path file, String errorPrefix) throws InvalidInputException {
-    JsonObject json = readJson(file, errorPrefix);
+    return read(file, PlanDocument.read(file, errorPrefix), errorPrefix);
+  }
+
+  static PlanFile read(Path file, PlanDocument document, String errorPrefix)
+      throws InvalidInputException {
+    JsonObject json = document.json();
     Optional<Long> version = Json.wholeNumber(json, "formatVersion");
     if (version.isPresent() && version.get() > PlanJson.NEWEST_FORMAT) {
       throw invalidFileError(
@@ -81,16 +81,17 @@ public record PlanFile(
           "%s is not a saved plan. Create one with 'recover' or 'undo' and --out FILE"
               .formatted(file));
     }
-    return parseOrRefuse(errorPrefix, () -> of(json));
+    return parseOrRefuse(errorPrefix, () -> of(document));
   }
 
-  private static PlanFile of(JsonObject json) {
+  private static PlanFile of(PlanDocument document) {
+    JsonObject json = document.json();
     Header header = JsonMapper.read(json, Header.class);
     Optional<JsonObject> arguments = Json.object(json, "request");
     if (!hasExpectedSnapshots(header, arguments)) {
       throw new JsonParseException("the snapshots don't fit the request");
     }
-    PlanReport report = parseReport(header, json);
+    PlanReport report = parseReport(header, document);
 
     // Only a saved plan has arguments ("request"), and only a run's record has a result.
     Optional<JsonObject> result =
@@ -118,8 +119,9 @@ public record PlanFile(
     return Json.object(arguments.get(), "liveVersion").isPresent() ? !hasSnapshots : hasSnapshots;
   }
 
-  private static PlanReport parseReport(Header header, JsonObject json) {
-    Plan plan = PlanReader.parsePlan(json);
+  private static PlanReport parseReport(Header header, PlanDocument document) {
+    JsonObject json = document.json();
+    Plan plan = PlanReader.parsePlan(document);
     JsonObject windowJson = Json.objectOrEmpty(Json.objectOrEmpty(json, "request"), "window");
     return new PlanReport(
         header.command(),
@@ -222,36 +224,6 @@ public record PlanFile(
       lines.addAll(renderer.failureLines());
     });
     return lines;
-  }
-
-  static JsonObject readJson(Path file, String errorPrefix) throws InvalidInputException {
-    byte[] bytes;
-    try (InputStream in = Files.newInputStream(file)) {
-      bytes = in.readNBytes(MAX_BYTES + 1);
-    } catch (IOException unreadable) {
-      throw invalidFileError(errorPrefix, "%s doesn't exist or can't be read".formatted(file));
-    }
-    if (bytes.length > MAX_BYTES) {
-      throw invalidFileError(
-          errorPrefix,
-          "%s is larger than %d MiB. Save several smaller plans, each for some of the paths"
-              .formatted(file, MAX_BYTES >> 20));
-    }
-    String text;
-    try {
-      text = TextFile.decodeStrictly(bytes);
-    } catch (IOException wrongEncoding) {
-      throw invalidFileError(
-          errorPrefix,
-          "%s is not UTF-8 text. Copy the original file, or create a new plan with --out"
-              .formatted(file));
-    }
-    return Json.parseObject(text)
-        .orElseThrow(() ->
-            invalidFileError(
-                errorPrefix,
-                "%s is truncated or is not valid JSON. Copy it again, or create a new plan with --out"
-                    .formatted(file)));
   }
 
   static <T> T parseOrRefuse(String errorPrefix, Supplier<T> reader) throws InvalidInputException {

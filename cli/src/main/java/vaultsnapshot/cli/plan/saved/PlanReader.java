@@ -38,6 +38,7 @@ public final class PlanReader {
           .map(Note.Code.class::cast)
           .collect(Collectors.toMap(PlanJson::jsonName, code -> code));
 
+  /** The changes are always empty. Declaring them rejects a value that isn't a list. */
   private record Document(
       List<Change> changes,
       List<Skipped> skipped,
@@ -87,10 +88,10 @@ public final class PlanReader {
   private PlanReader() {}
 
   /** Throws {@link JsonParseException} if a field is missing or invalid. */
-  static Plan parsePlan(JsonObject json) {
-    Document document = JsonMapper.read(json, Document.class);
+  static Plan parsePlan(PlanDocument file) {
+    Document document = JsonMapper.read(file.json(), Document.class);
     return new Plan(
-        document.changes().stream().map(PlanReader::parseChange).toList(),
+        file.mapChanges(change -> parseChange(JsonMapper.read(change, Change.class))),
         parseSkips(document.skipped()),
         parseNotices(document.notices()),
         document.unchanged().orElse(0));

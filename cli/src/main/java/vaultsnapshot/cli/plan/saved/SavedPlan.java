@@ -2,6 +2,7 @@ package vaultsnapshot.cli.plan.saved;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -38,7 +39,7 @@ public record SavedPlan(
 
   private static final String PLAN_OPTION = "--plan";
 
-  private record StoredMacs(List<Mac> changes, Optional<String> excludedMac) {}
+  private record ExclusionsMac(Optional<String> excludedMac) {}
 
   private record Mac(String path, String mac) {}
 
@@ -55,7 +56,11 @@ public record SavedPlan(
     json.addProperty("savedBy", System.getProperty("user.name", ""));
     json.addProperty("savedAt", now.truncatedTo(ChronoUnit.SECONDS).toString());
     json.add("request", arguments);
-    JsonFile.write(file, json);
+    String text = PlanJson.format(json);
+    if (text.getBytes(StandardCharsets.UTF_8).length > PlanDocument.MAX_BYTES) {
+      throw new ExplainedException("Can't save the plan: it is " + PlanDocument.TOO_LARGE + ".");
+    }
+    JsonFile.write(file, text);
   }
 
   /** An existing file must be empty or a plan, so a wrong tab completion can't destroy a key. */
@@ -80,7 +85,7 @@ public record SavedPlan(
 
   private static boolean isPlan(Path file) {
     try {
-      return PlanFile.readJson(file, PLAN_OPTION).has("request");
+      return PlanDocument.read(file, PLAN_OPTION).json().has("request");
     } catch (InvalidInputException notAPlan) {
       return false;
     }
@@ -88,14 +93,15 @@ public record SavedPlan(
 
   public static SavedPlan read(Path file, PlanReport.Operation expected)
       throws InvalidInputException {
-    PlanFile planFile = PlanFile.read(file, PLAN_OPTION);
+    PlanDocument document = PlanDocument.read(file, PLAN_OPTION);
+    PlanFile planFile = PlanFile.read(file, document, PLAN_OPTION);
     if (!planFile.json().has("request")) {
       throw invalidFileError(
           "%s is not a saved plan. Create one with --out FILE; the output of --json can't be applied"
               .formatted(file));
     }
     SavedPlan savedPlan =
-        PlanFile.parseOrRefuse(PLAN_OPTION, () -> of(planFile.report(), planFile.json()));
+        PlanFile.parseOrRefuse(PLAN_OPTION, () -> of(planFile.report(), document));
     if (savedPlan.operation != expected) {
       throw invalidFileError(
           "%s is a plan for '%s'. Apply it with that command"
@@ -105,13 +111,13 @@ public record SavedPlan(
     return savedPlan;
   }
 
-  private static SavedPlan of(PlanReport report, JsonObject json) {
-    StoredMacs storedMacs = JsonMapper.read(json, StoredMacs.class);
+  private static SavedPlan of(PlanReport report, PlanDocument document) {
+    JsonObject json = document.json();
     JsonObject arguments =
         Json.object(json, "request")
             .orElseThrow(() -> new JsonParseException("the request is invalid"));
     Map<FullPath, String> macs = new HashMap<>();
-    for (Mac change : storedMacs.changes()) {
+    for (Mac change : document.mapChanges(entry -> JsonMapper.read(entry, Mac.class))) {
       if (macs.put(new FullPath(change.path()), change.mac()) != null) {
         throw new JsonParseException("a path has two changes");
       }
@@ -127,7 +133,7 @@ public record SavedPlan(
             Json.textList(arguments, "exclude").stream() // Only those from --exclude.
                 .map(FullPath::new)
                 .collect(Collectors.toSet()),
-            storedMacs.excludedMac()),
+            JsonMapper.read(json, ExclusionsMac.class).excludedMac()),
         arguments);
   }
 

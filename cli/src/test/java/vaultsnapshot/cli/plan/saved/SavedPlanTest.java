@@ -8,11 +8,13 @@ import static vaultsnapshot.support.plans.SamplePlans.plan;
 import static vaultsnapshot.support.plans.SamplePlans.report;
 import static vaultsnapshot.support.plans.SamplePlans.rotated;
 
+import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -27,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.plan.PlanReport.Operation;
 import vaultsnapshot.cli.plan.suggest.UndoArguments;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.JsonMapper;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.Plan;
@@ -79,6 +82,18 @@ final class SavedPlanTest {
       assertThat(SavedPlan.read(save(plan), Operation.UNDO).approvedPlan().plan()).isEqualTo(plan);
       assertThat(outdated(save(plan), plan)).isEmpty();
     }
+  }
+
+  @Test
+  void planOverTheLimitIsNotSaved(@TempDir Path directory) {
+    Path file = directory.resolve("plan.json");
+    // Each of these characters takes three bytes.
+    JsonObject request = Json.of("lines", Collections.nCopies(90, "€".repeat(1 << 20)));
+
+    assertThatThrownBy(() ->
+            SavedPlan.write(file, report(Operation.UNDO, plan()), request, MACS, SamplePlans.NOW))
+        .hasMessageContaining("larger than 256 MiB");
+    assertThat(file).doesNotExist();
   }
 
   @Test
