@@ -35,7 +35,7 @@ record CommandPreparation(CommandContext context, ParseResult parseResult) {
     }
     context.aws().enableWarnings(context.clock(), context::warn);
     awsOptions.applyTo(context.aws());
-    context.historyOption().parse(context, parseResult.originalArgs());
+    context.historyOption().parse(context);
     if (needsBucketOfCluster()) {
       // The stack supplies the bucket, and is looked up with the AWS options from above.
       context.stackSelection().loadStack(context);

@@ -20,6 +20,7 @@ import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.backup.BackupException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Amounts;
 
 /**
  * Prints why a command failed, and chooses its exit code.
@@ -28,8 +29,8 @@ import vaultsnapshot.core.errors.InvalidInputException;
  */
 record FailureReporter(CommandContext context, Consumer<String> onFailure) {
 
-  int reportUsageError(ParameterException failure, String... arguments) {
-    ArgumentErrorText text = new ArgumentErrorText(List.of(arguments), failure);
+  int reportUsageError(ParameterException failure) {
+    ArgumentErrorText text = new ArgumentErrorText(context.outputState().typedArguments(), failure);
     report(explainUnmatched(failure).orElseGet(text::message));
     context.printStderr(text.advice());
     return ExitCode.USAGE;
@@ -46,12 +47,19 @@ record FailureReporter(CommandContext context, Consumer<String> onFailure) {
         .or(() -> UnquotedTimes.findSplitTimeError(line, context));
   }
 
-  int reportFailure(Exception failure) {
+  int reportFailure(Throwable failure) {
+    // Picocli and other threads wrap the error.
+    if (Failures.causeChain(failure).stream().anyMatch(OutOfMemoryError.class::isInstance)) {
+      report(
+          "The CLI ran out of memory, with a heap of at most %s. Allow more, as in JAVA_TOOL_OPTIONS=-Xmx8g, or use a machine with more memory."
+              .formatted(Amounts.formatSize(Runtime.getRuntime().maxMemory())));
+      return ExitCode.FAILED;
+    }
     switch (failure) {
       case InterruptedException _, ClosedByInterruptException _ -> reportInterruption(failure);
-      case BackupException backup when backup.isExpected() -> report(messageWithAdvice(failure));
+      case BackupException backup when backup.isExpected() -> report(messageWithAdvice(backup));
       case BackupException _ -> reportBug(failure);
-      case IOException _ -> report(messageWithAdvice(failure));
+      case IOException explained -> report(messageWithAdvice(explained));
       default -> reportBug(failure);
     }
     return switch (failure) {
@@ -62,7 +70,7 @@ record FailureReporter(CommandContext context, Consumer<String> onFailure) {
   }
 
   /** Our own interruptions say what state the cluster is in. The JDK's say nothing useful. */
-  private void reportInterruption(Exception interruption) {
+  private void reportInterruption(Throwable interruption) {
     String message = Objects.requireNonNullElse(interruption.getMessage(), "");
     boolean isFromJdk = message.isEmpty() || message.equals("sleep interrupted");
     String shownMessage = isFromJdk ? "Interrupted." : message;
@@ -77,7 +85,7 @@ record FailureReporter(CommandContext context, Consumer<String> onFailure) {
     return String.join("\n", lines);
   }
 
-  private void reportBug(Exception failure) {
+  private void reportBug(Throwable failure) {
     context.printError("Internal error. Please report it with this stack trace:");
     onFailure.accept("Internal error. Standard error has its stack trace.");
     failure.printStackTrace(context.err());

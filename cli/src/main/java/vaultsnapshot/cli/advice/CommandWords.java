@@ -49,8 +49,8 @@ public final class CommandWords {
     String relative = path.relativeTo(namespace);
     String word = SPECIAL_START.matcher(relative).lookingAt() ? "/" + relative : relative;
     isUnambiguous &=
-        !VaultPathConverter.trimSlashes(word).isEmpty()
-            && FullPath.of(namespace, new VaultPathConverter().convert(word)).equals(path);
+        VaultPathConverter.findProblem(word).isEmpty()
+            && FullPath.of(namespace, VaultPathConverter.normalize(word)).equals(path);
     return add(word);
   }
 

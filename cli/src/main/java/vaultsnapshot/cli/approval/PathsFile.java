@@ -1,22 +1,23 @@
 package vaultsnapshot.cli.approval;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import vaultsnapshot.cli.advice.ShellText;
 import vaultsnapshot.cli.context.VaultPathConverter;
 import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.revert.RevertSelection;
+import vaultsnapshot.cli.terminal.ArgumentRedactor;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.TerminalText;
@@ -26,7 +27,14 @@ import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 
 /** Reads the file of {@code --paths}, which has output lines of {@code diff} or plain paths. */
 public final class PathsFile {
-  private static final int MAX_BYTES = 16 << 20;
+  private static final int MAX_LINES = 1_000_000;
+
+  /**
+   * Matches the invisible characters at both ends of a line. The lookbehind keeps the search from
+   * starting over at each of many spaces, which would take quadratic time.
+   */
+  private static final Pattern MARGINS =
+      Pattern.compile("^[\\h\\uFEFF\\u200B]+|(?<![\\h\\u001A\\u200B])[\\h\\u001A\\u200B]++$");
 
   /**
    * Matches the -, ~ or + at the start of a line of {@code diff}. Dashes count as -, because word
@@ -41,8 +49,6 @@ public final class PathsFile {
   private static final Pattern PATH =
       Pattern.compile(
           "(?:'(?<single>[^']+)'|\\$'(?<escaped>[^']+)'|\"(?<double>[^\"]+)\"|(?<plain>[^\\h'\"\\u2018\\u201c$][^\\h]*))(?<rest>\\h.*)?");
-
-  private static final Pattern ESCAPE = Pattern.compile("\\\\(?:x(\\p{XDigit}{2})|\\\\)");
 
   /** Two spaces or a tab start the next column. One space may be part of the path. */
   private static final Pattern NEXT_COLUMN = Pattern.compile("(\\h\\h|\\t).*");
@@ -78,40 +84,50 @@ public final class PathsFile {
     }
   }
 
-  public static PathFileContent read(Path file) throws InvalidInputException {
-    try (InputStream in = Files.newInputStream(file)) {
-      byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-      if (bytes.length > MAX_BYTES) {
-        throw new InvalidInputException(
-            "--paths",
-            "%s is larger than %d MiB. Split it, or list parent paths instead of single items"
-                .formatted(file, MAX_BYTES >> 20));
-      }
-      String text = TextFile.decode(bytes);
-      List<RequestedPath> listedPaths = parse(text);
-      Set<String> revertPaths = revertPathsIn(text);
-      return new PathFileContent(
-          normalize(listedPaths),
-          revertPaths,
-          listedPaths.stream().map(RequestedPath::path).allMatch(revertPaths::contains),
-          linesOf(text).stream().filter(PathsFile::isAddedItemLine).count());
-    } catch (InvalidInputException invalid) {
-      throw invalid;
+  /** Tells the redactor about the file's paths, because a wrong file may list keys or tokens. */
+  public static PathFileContent read(Path file, ArgumentRedactor redactor)
+      throws InvalidInputException {
+    List<String> lines = linesOf(readText(file));
+    List<RequestedPath> listedPaths = parse(lines);
+    redactor.addSecretsIn(listedPaths.stream().map(RequestedPath::path).toList());
+    Set<String> revertPaths = revertPathsIn(lines);
+    return new PathFileContent(
+        normalize(listedPaths),
+        revertPaths,
+        listedPaths.stream().map(RequestedPath::path).allMatch(revertPaths::contains),
+        lines.stream().filter(PathsFile::isAddedItemLine).count());
+  }
+
+  private static String readText(Path file) throws InvalidInputException {
+    Optional<String> text;
+    try {
+      text = TextFile.readAtMost(file, RevertSelection.MAX_PATHS_FILE_BYTES);
     } catch (TextFile.EncodingException wrongEncoding) {
       throw new InvalidInputException("--paths", file + " " + wrongEncoding.getMessage());
     } catch (IOException unreadable) {
       throw new InvalidInputException(
           "--paths", "the file %s doesn't exist or can't be read".formatted(file));
     }
+    if (text.isEmpty() || text.get().lines().count() > MAX_LINES) {
+      throw new InvalidInputException(
+          "--paths",
+          String.format(
+              Locale.ROOT,
+              "%s is larger than %d MiB, or has more than %,d lines. Split it, or list parent paths instead of single items",
+              file,
+              RevertSelection.MAX_PATHS_FILE_BYTES >> 20,
+              MAX_LINES));
+    }
+    return text.get();
   }
 
   /** Returns the paths of lines like {@code ~ secret/db # written or attempted}, as written. */
-  private static Set<String> revertPathsIn(String text) throws InvalidInputException {
-    String revertLines =
-        text.lines()
-            .filter(line -> line.stripLeading().startsWith("~"))
+  private static Set<String> revertPathsIn(List<String> lines) throws InvalidInputException {
+    List<String> revertLines =
+        lines.stream()
+            .filter(line -> line.startsWith("~"))
             .filter(line -> line.contains(RevertSelection.REVERT_MARKER.strip()))
-            .collect(Collectors.joining("\n"));
+            .toList();
     return revertLines.isEmpty()
         ? Set.of()
         : parse(revertLines).stream().map(RequestedPath::path).collect(Collectors.toSet());
@@ -122,7 +138,7 @@ public final class PathsFile {
     List<RequestedPath> paths = new ArrayList<>();
     for (RequestedPath line : lines) {
       if (!VaultPathConverter.trimSlashes(line.path()).isEmpty()) {
-        String path = new VaultPathConverter().convert(line.path());
+        String path = VaultPathConverter.normalize(line.path());
         // onlyPlace means that a mount is moved back to the path, without recovering its items.
         paths.add(new RequestedPath(path, /* target= */ path, line.onlyPlace()));
       }
@@ -130,10 +146,13 @@ public final class PathsFile {
     return paths;
   }
 
-  /** Skips empty lines, comments, and added items (+), because {@code recover} never deletes. */
   public static List<RequestedPath> parse(String text) throws InvalidInputException {
+    return parse(linesOf(text));
+  }
+
+  /** Skips empty lines, comments, and added items (+), because {@code recover} never deletes. */
+  private static List<RequestedPath> parse(List<String> lines) throws InvalidInputException {
     Set<RequestedPath> paths = new LinkedHashSet<>();
-    List<String> lines = linesOf(text);
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i);
       Matcher sign = SIGN.matcher(line);
@@ -151,6 +170,10 @@ public final class PathsFile {
             "is neither a single path nor a line copied from the output of 'vault-snapshot diff'. Correct or remove the line. If a path contains spaces, put it in straight quotes, as in 'secret/my app'");
       }
       String name = nameIn(path);
+      Optional<String> problem = VaultPathConverter.findProblem(name);
+      if (problem.isPresent() && !VaultPathConverter.trimSlashes(name).isEmpty()) {
+        throw invalidLineError(i, "has a path that " + problem.get());
+      }
       // A diff line such as "~ secret/" means that the mount was moved, so it selects only the
       // mount's place, not its items. A path of entities or groups is never a mount.
       boolean onlyPlace =
@@ -173,7 +196,7 @@ public final class PathsFile {
   private static List<String> linesOf(String text) {
     return text.replaceAll("\\e\\[[\\d;]*[mK]", "")
         .lines()
-        .map(line -> line.replaceAll("^[\\h\\uFEFF\\u200B]+|[\\h\\u001A\\u200B]+$", ""))
+        .map(line -> MARGINS.matcher(line).replaceAll(""))
         .toList();
   }
 
@@ -212,7 +235,7 @@ public final class PathsFile {
 
   private static String nameIn(Matcher path) {
     return path.group("escaped") != null
-        ? unescape(path.group("escaped"))
+        ? ShellText.unescape(path.group("escaped"))
         : Stream.of("single", "double", "plain")
             .map(path::group)
             .filter(Objects::nonNull)
@@ -223,19 +246,5 @@ public final class PathsFile {
   /** Gives only the line number, because the line could contain a secret. */
   private static InvalidInputException invalidLineError(int index, String problem) {
     return new InvalidInputException("--paths", "line %d %s".formatted(index + 1, problem));
-  }
-
-  /** Decodes a shell's {@code $'...'} string, in which each hex escape is one byte of UTF-8. */
-  private static String unescape(String text) {
-    String bytes = new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
-    String unescaped =
-        ESCAPE
-            .matcher(bytes)
-            .replaceAll(escape ->
-                Matcher.quoteReplacement(
-                    escape.group(1) == null
-                        ? "\\"
-                        : Character.toString(Integer.parseInt(escape.group(1), 16))));
-    return new String(unescaped.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
   }
 }

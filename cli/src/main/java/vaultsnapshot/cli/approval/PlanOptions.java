@@ -113,7 +113,7 @@ public final class PlanOptions {
   public void useCompactModeIfAttended(CommandContext context, ParseResult arguments) {
     if (Stream.of("--all", "--yes", "--confirm", "--json", "--dry-run", "--out")
         .noneMatch(arguments::hasMatchedOption)) {
-      context.useCompactModeOnTerminal(arguments.originalArgs());
+      context.useCompactModeOnTerminal();
     }
   }
 

@@ -72,13 +72,18 @@ public interface ReviewableRun extends Replannable<ReviewableRun> {
 
   /** Returns the MACs that show whether a saved plan is out of date. */
   default PlanMacs macs(PlanReport report) {
+    return macs(report, argumentsJson());
+  }
+
+  /** The MACs depend on the arguments as the plan's file has them. */
+  default PlanMacs macs(PlanReport report, JsonObject arguments) {
     Optional<UnsealedSnapshot> source = planned().findSourceSnapshot();
     if (source.isEmpty()) {
-      return PlanMacs.unauthenticated(argumentsJson());
+      return PlanMacs.unauthenticated(arguments);
     }
     return PlanMacs.of(
         source.get().keyring(),
         report.snapshots().stream().map(PlanReport.Snapshot::sha256).toList(),
-        argumentsJson());
+        arguments);
   }
 }

@@ -1,6 +1,5 @@
 package vaultsnapshot.cli.context;
 
-import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -25,11 +24,9 @@ public final class HistoryOption {
   private Optional<String> option = Optional.empty();
 
   private Optional<HistoryLocation> location = Optional.empty();
-  private List<String> commandArguments = List.of();
 
-  /** Validates the option, and stores the command line. Call this before the command runs. */
-  public void parse(CommandContext context, List<String> arguments) throws InvalidInputException {
-    commandArguments = List.copyOf(arguments);
+  /** Validates the option. Call this before the command runs. */
+  public void parse(CommandContext context) throws InvalidInputException {
     if (option.isEmpty()) {
       return;
     }
@@ -42,11 +39,6 @@ public final class HistoryOption {
 
   public Optional<HistoryLocation> location() {
     return location;
-  }
-
-  /** Returns the running command's arguments, for a hint that repeats them with the option. */
-  public List<String> commandArguments() {
-    return commandArguments;
   }
 
   /** Returns the option with a leading space, or an empty string if it wasn't given. */

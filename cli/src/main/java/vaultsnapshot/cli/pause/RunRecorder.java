@@ -13,6 +13,7 @@ import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.PlanReport.Operation;
 import vaultsnapshot.cli.plan.saved.JsonFile;
 import vaultsnapshot.cli.plan.saved.PlanJson;
+import vaultsnapshot.cli.terminal.ArgumentRedactor;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.JsonMapper;
@@ -20,6 +21,7 @@ import vaultsnapshot.core.vault.login.TokenStatus;
 import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.RunResult.Status;
+import vaultsnapshot.recovery.plan.Skip;
 
 /**
  * The JSON record of a run's plan and result, whether or not the run succeeds. {@code --json}
@@ -65,8 +67,14 @@ public final class RunRecorder implements AutoCloseable {
     return operation;
   }
 
+  /** From now on, messages show the paths of the plan's items even if they look like secrets. */
   public void recordPlan(PlanReport plan) {
     report = Optional.of(plan);
+    ArgumentRedactor redactor = context.outputState().redactor();
+    plan.plan().changes().forEach(change -> redactor.reveal(change.path().text()));
+    plan.plan().skipped().stream()
+        .filter(skip -> skip.category() != Skip.Category.ABSENT)
+        .forEach(skip -> redactor.reveal(skip.path().text()));
   }
 
   public void endDryRun() {

@@ -29,7 +29,7 @@ record NonPathDetector(RawCommandLine line, CommandContext context) {
   private static final String SNAPSHOT_OPTION = "--snapshot";
 
   RequestedPath relativePathAt(int index) {
-    return RequestedPath.of(new VaultPathConverter().convert(line.word(index)));
+    return RequestedPath.of(VaultPathConverter.normalize(line.word(index)));
   }
 
   /**

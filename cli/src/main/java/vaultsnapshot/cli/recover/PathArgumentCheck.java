@@ -89,7 +89,7 @@ record PathArgumentCheck(
     for (String separator : List.of("", " ")) {
       String joinedPath = typedLine().wordBefore(index) + separator + typedLine().word(index);
       RequestedPath path =
-          RequestedPath.of(new VaultPathConverter().convert(joinedPath))
+          RequestedPath.of(VaultPathConverter.normalize(joinedPath))
               .withNamespacePrefix(FullPath.namespacePrefix(context().namespace()));
       if (mounts.findMountOf(path.path()).isPresent() && session.hasItemsAt(path, chosen)) {
         return Optional.of(joinedPath);

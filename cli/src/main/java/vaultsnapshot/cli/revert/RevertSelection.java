@@ -1,5 +1,6 @@
 package vaultsnapshot.cli.revert;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,8 +11,10 @@ import java.util.stream.Collectors;
 import vaultsnapshot.cli.advice.CliCommand;
 import vaultsnapshot.cli.advice.CommandWords;
 import vaultsnapshot.cli.advice.ShellText;
+import vaultsnapshot.cli.context.VaultPathConverter;
 import vaultsnapshot.cli.plan.suggest.Exclusions;
 import vaultsnapshot.cli.plan.suggest.SuggestedUndo;
+import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
@@ -26,6 +29,9 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
    * is reverting a run.
    */
   public static final String REVERT_MARKER = "  # written or attempted";
+
+  /** The size of the largest file that {@code --paths} reads. */
+  public static final int MAX_PATHS_FILE_BYTES = 16 << 20;
 
   RevertSelection limitedTo(Set<FullPath> writtenPaths) {
     return new RevertSelection(
@@ -62,15 +68,28 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
         .toList();
   }
 
-  /** The lines have the format of {@code diff}, where {@code ~} marks a changed path. */
-  List<String> pathFileLines() {
-    return changes.stream()
-        .flatMap(change -> change.pathsToWrite().stream())
-        .filter(path -> path.text().startsWith(FullPath.namespacePrefix(namespace)))
-        .distinct()
-        .sorted()
-        .map(path -> "~ " + TerminalText.shellQuote(path.relativeTo(namespace)) + REVERT_MARKER)
-        .toList();
+  /**
+   * Returns lines in the format of {@code diff}, where {@code ~} marks a changed path. Fails if
+   * {@code undo} would refuse to read them.
+   */
+  String pathFileText() throws ExplainedException {
+    List<String> paths =
+        changes.stream()
+            .flatMap(change -> change.pathsToWrite().stream())
+            .filter(path -> path.text().startsWith(FullPath.namespacePrefix(namespace)))
+            .distinct()
+            .sorted()
+            .map(path -> path.relativeTo(namespace))
+            .toList();
+    String text =
+        paths.stream()
+            .map(path -> "~ " + TerminalText.shellQuote(path) + REVERT_MARKER)
+            .collect(Collectors.joining("\n"));
+    if (text.getBytes(StandardCharsets.UTF_8).length > MAX_PATHS_FILE_BYTES
+        || paths.stream().anyMatch(path -> VaultPathConverter.findProblem(path).isPresent())) {
+      throw new ExplainedException("The paths exceed the limits of a --paths file");
+    }
+    return text;
   }
 
   /**

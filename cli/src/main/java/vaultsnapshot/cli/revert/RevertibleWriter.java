@@ -331,7 +331,7 @@ public final class RevertibleWriter {
 
   private void savePaths(RevertSelection written) throws IOException {
     RunDirectory directory = files.getOrCreateDirectory();
-    directory.write(directory.writtenPathsFile(), String.join("\n", written.pathFileLines()));
+    directory.write(directory.writtenPathsFile(), written.pathFileText());
   }
 
   /** Returns whether revert.txt was written. Otherwise, the terminal gets all of its commands. */

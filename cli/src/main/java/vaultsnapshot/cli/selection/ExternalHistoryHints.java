@@ -151,7 +151,7 @@ public final class ExternalHistoryHints {
   /** Adds {@code --history} to the typed command if it accepts that, or else to {@code list}. */
   private static List<String> argumentsWithHistory(
       CommandContext context, HistoryLocation folderLocation) {
-    List<String> typed = context.historyOption().commandArguments();
+    List<String> typed = context.outputState().typedArguments();
     int endOfOptions = typed.contains("--") ? typed.indexOf("--") : typed.size();
     List<String> words = new ArrayList<>();
     for (int i = 0; i < endOfOptions; i++) {

@@ -1,66 +1,101 @@
 package vaultsnapshot.cli.terminal;
 
 import java.io.File;
-import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
-import java.util.regex.Pattern;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import vaultsnapshot.core.config.SecretLookalikes;
 
 /**
- * Finds command-line arguments that look like a Vault token or an unseal key, and hides them in
- * messages. People paste secrets into the wrong place, and many messages repeat a path or file name
- * from the arguments.
+ * Finds what looks like a Vault token or an unseal key in arguments, or in the files that supply
+ * them, and hides it in messages. People paste secrets into the wrong place, and many messages
+ * repeat a path or file name from the arguments.
  */
 public final class ArgumentRedactor {
-  public static final ArgumentRedactor NONE = new ArgumentRedactor(List.of());
-
   /**
    * The minimum length at which a slash-separated part of a secret is also hidden on its own. A
    * secret that was taken for a path can appear in a message as a single path segment.
    */
   private static final int MIN_HIDDEN_PART_LENGTH = 4;
 
-  private final List<Pattern> patterns = new ArrayList<>();
+  /** In lower case, because some paths are converted to it. */
+  private final Set<String> secrets = new HashSet<>();
+
+  /** A file can list thousands of lookalikes, so a message is searched once for each length. */
+  private final Set<Integer> lengths = new TreeSet<>(Comparator.reverseOrder());
 
   public ArgumentRedactor(List<String> arguments) {
-    for (String argument : arguments) {
-      for (String secret : secretsIn(argument)) {
-        Stream.concat(Stream.of(secret), Stream.of(secret.split("/", -1)))
-            .filter(part -> part.length() >= MIN_HIDDEN_PART_LENGTH)
-            .forEach(part ->
-                patterns.add(Pattern.compile(part, Pattern.LITERAL | Pattern.CASE_INSENSITIVE)));
-      }
-    }
+    addSecretsIn(arguments);
   }
 
-  public ArgumentRedactor withSecretsIn(List<String> values) {
-    ArgumentRedactor combined = new ArgumentRedactor(values);
-    combined.patterns.addAll(patterns);
-    return combined;
+  public synchronized void addSecretsIn(List<String> values) {
+    values.stream()
+        .flatMap(value -> secretsIn(value).stream())
+        .flatMap(secret -> Stream.concat(Stream.of(secret), Stream.of(secret.split("/", -1))))
+        .filter(part -> part.length() >= MIN_HIDDEN_PART_LENGTH)
+        .forEach(part -> {
+          secrets.add(part.toLowerCase(Locale.ROOT));
+          lengths.add(part.length());
+        });
+  }
+
+  /** Stops hiding any part of a real item's path, such as a name that is a checksum. */
+  public synchronized void reveal(String path) {
+    for (int length : lengths) {
+      for (int start = 0; start + length <= path.length(); start++) {
+        secrets.remove(lowerCasePart(path, start, length));
+      }
+    }
   }
 
   public static boolean looksSecret(String argument) {
     return !secretsIn(argument).isEmpty();
   }
 
+  /** Returns a text without the secrets that can be recognized in the text itself. */
+  public static String redact(String text) {
+    return new ArgumentRedactor(List.of(text)).hideIn(text);
+  }
+
   private static List<String> secretsIn(String argument) {
+    List<String> lookalikes = SecretLookalikes.findTokensAndKeys(argument);
     // An existing file's name isn't a secret, even if it is a checksum that looks like a key.
-    if (new File(argument).exists()) {
-      return List.of();
-    }
-    return SecretLookalikes.findTokensAndKeys(argument);
+    return lookalikes.isEmpty() || new File(argument).exists() ? List.of() : lookalikes;
   }
 
-  public boolean isEmpty() {
-    return patterns.isEmpty();
+  public synchronized String hideIn(String message) {
+    if (secrets.isEmpty()) {
+      return message;
+    }
+    StringBuilder text = new StringBuilder();
+    int position = 0;
+    while (position < message.length()) {
+      int length = longestSecretAt(message, position);
+      if (length == 0) {
+        text.append(message.charAt(position++));
+      } else {
+        text.append("(hidden: looks like a secret)");
+        position += length;
+      }
+    }
+    return text.toString();
   }
 
-  public String hideIn(String message) {
-    String text = message;
-    for (Pattern pattern : patterns) {
-      text = pattern.matcher(text).replaceAll("(hidden: looks like a secret)");
+  /** Returns the secret's length, or 0 if none starts there. */
+  private int longestSecretAt(String text, int start) {
+    for (int length : lengths) {
+      if (start + length <= text.length() && secrets.contains(lowerCasePart(text, start, length))) {
+        return length;
+      }
     }
-    return text;
+    return 0;
+  }
+
+  private static String lowerCasePart(String text, int start, int length) {
+    return text.substring(start, start + length).toLowerCase(Locale.ROOT);
   }
 }

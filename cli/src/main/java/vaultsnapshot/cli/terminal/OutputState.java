@@ -7,10 +7,12 @@ import java.util.Set;
 
 /**
  * What a command remembers in order to keep its output short: its {@link OutputMode}, what the user
- * already knows and needn't read again, and the lines deferred for a plan's header or details.
+ * already knows and needn't read again, and the lines deferred for a plan's header or details. It
+ * also has the secrets that must not be printed.
  */
 public final class OutputState {
   private OutputMode outputMode = OutputMode.FULL;
+  private final ArgumentRedactor redactor = new ArgumentRedactor(List.of());
 
   // What the user already knows
   private List<String> typedArguments = List.of();
@@ -22,19 +24,33 @@ public final class OutputState {
   private final List<String> deferredDetails = new ArrayList<>();
 
   /** Switches to compact output, which doesn't repeat the values in the command line. */
-  public synchronized void makeCompact(List<String> commandLine) {
+  public synchronized void makeCompact() {
     outputMode = OutputMode.COMPACT;
+  }
+
+  public synchronized void setTypedArguments(List<String> commandLine) {
     typedArguments = List.copyOf(commandLine);
+  }
+
+  /** Returns the command line, in which each {@code @FILE} is still one word. */
+  public synchronized List<String> typedArguments() {
+    return typedArguments;
   }
 
   public synchronized OutputMode outputMode() {
     return outputMode;
   }
 
+  /** Returns the redactor of standard error and the status line. */
+  public ArgumentRedactor redactor() {
+    return redactor;
+  }
+
   /** Returns whether the output is compact, and the user typed the value as an argument. */
   public synchronized boolean isInCommandLine(String value) {
-    return typedArguments.stream()
-        .anyMatch(word -> word.equals(value) || word.endsWith("=" + value));
+    return outputMode == OutputMode.COMPACT
+        && typedArguments.stream()
+            .anyMatch(word -> word.equals(value) || word.endsWith("=" + value));
   }
 
   /** Records that the running cluster, or its earlier snapshots, have this seal key. */

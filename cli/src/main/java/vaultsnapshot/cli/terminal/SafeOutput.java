@@ -3,6 +3,7 @@ package vaultsnapshot.cli.terminal;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.text.TerminalText;
 
@@ -15,7 +16,7 @@ public final class SafeOutput extends PrintStream {
   private final ArgumentRedactor redactor;
 
   public SafeOutput(OutputStream out) {
-    this(out, ArgumentRedactor.NONE);
+    this(out, new ArgumentRedactor(List.of()));
   }
 
   public SafeOutput(OutputStream out, ArgumentRedactor redactor) {

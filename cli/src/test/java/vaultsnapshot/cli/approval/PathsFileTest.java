@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.cli.terminal.ArgumentRedactor;
 import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.support.Seed;
@@ -54,7 +55,7 @@ final class PathsFileTest {
             folder.resolve("undo.txt"),
             "- 'kv/müller'\r\n~ kv/b  data\r\n",
             Charset.forName(charset));
-    assertThat(PathsFile.read(file).paths())
+    assertThat(PathsFile.read(file, new ArgumentRedactor(List.of())).paths())
         .map(RequestedPath::path)
         .containsExactly("kv/müller", "kv/b");
   }
@@ -92,6 +93,13 @@ final class PathsFileTest {
     assertThat(PathsFile.parse("- " + line)).containsExactly(RequestedPath.of("kv/a"));
   }
 
+  /** In quadratic time, this would take days. */
+  @Test
+  void millionsOfSpacesAreSkipped() throws Exception {
+    assertThat(PathsFile.parse("- kv/a" + " ".repeat(8_000_000) + "data"))
+        .containsExactly(RequestedPath.of("kv/a"));
+  }
+
   @Test
   void colorsOfGrepAreIgnored() throws Exception {
     assertThat(PathsFile.parse("- \033[01;31m\033[Ksecret\033[m\033[K/db\n"))
@@ -103,7 +111,7 @@ final class PathsFileTest {
   void eachPathThatDiffPrintsIsReadAgain() throws Exception {
     Random random = new Random(1);
     for (int i = 0; i < 5_000; i++) {
-      String path = randomPath(random);
+      String path = randomPath(random).replaceAll("/+(?=/\\p{javaWhitespace}*\\z)", "");
       assertThat(
               PathsFile.parse(
                   "~ "

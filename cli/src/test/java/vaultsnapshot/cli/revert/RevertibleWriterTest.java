@@ -136,6 +136,18 @@ final class RevertibleWriterTest {
     return new Writes(paths, paths, true, hasEnded);
   }
 
+  @Test
+  void pathsThatUndoWouldRefuseAreNotSaved() throws Exception {
+    String path = "secret/" + "a/".repeat(300) + "b";
+    RevertibleWriter recorder = backupOf(path);
+    recorder.prepareAndShouldProceed(() -> false);
+
+    recorder.end(written(path, true));
+
+    assertThat(files()).contains("before.snap").doesNotContain("paths");
+    assertThat(screen.toString(UTF_8)).contains("The written paths couldn't be saved");
+  }
+
   private RevertibleWriter backupOf(String path) {
     CommandContext context =
         Contexts.of(

@@ -224,7 +224,7 @@ final class ExternalHistoryIT extends HistoryFixture {
     Path file = Path.of(history(), "vault.snap");
     CommandContext context = Contexts.silent(Map.of());
     new CommandLine(context.historyOption()).parseArgs("--history", history());
-    context.historyOption().parse(context, List.of());
+    context.historyOption().parse(context);
 
     assertThatThrownBy(
             () -> {
@@ -310,7 +310,7 @@ final class ExternalHistoryIT extends HistoryFixture {
     }
     CommandContext context = Contexts.silent(Map.of());
     new CommandLine(context.historyOption()).parseArgs("--history", history());
-    context.historyOption().parse(context, List.of());
+    context.historyOption().parse(context);
 
     OlderSnapshots older =
         OlderSnapshots.before(context, SnapshotHistory.open(context), history() + "1.snap")

@@ -2,13 +2,20 @@ package vaultsnapshot.cli.terminal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.support.Seed;
+import vaultsnapshot.support.commands.Contexts;
 
 final class ArgumentRedactorTest {
   @ParameterizedTest
@@ -34,5 +41,19 @@ final class ArgumentRedactorTest {
       assertThat(List.of(key, "secret/Prod/AWS/PaymentService/" + key))
           .allMatch(ArgumentRedactor::looksSecret);
     }
+  }
+
+  @Test
+  void statusLineHidesAKeyEvenIfItIsCutOff() {
+    String key = "q7ZrXk2mP9vLw4TbN8yHc3JdF6sGa1UeR5oKi0WxYz12";
+    ByteArrayOutputStream screen = new ByteArrayOutputStream();
+    PrintStream out = new SafeOutput(screen);
+
+    Contexts.of(Map.of(), InputStream.nullInputStream(), out, out, true, InstantSource.system())
+        .withLayouts(new Layout.StreamLayouts(new Layout(40), new Layout(40), true))
+        .withRedaction(List.of(key))
+        .showProgress("Looking for " + key);
+
+    assertThat(screen.toString(StandardCharsets.UTF_8)).contains("Looking").doesNotContain("q7Zr");
   }
 }

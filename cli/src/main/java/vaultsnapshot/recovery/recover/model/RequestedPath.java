@@ -114,6 +114,9 @@ public record RequestedPath(String path, String target, boolean onlyPlace) {
 
   /** Removes trailing whitespace and a trailing slash, as {@code vault kv get} does. */
   public RequestedPath withoutTrailingSlashOrSpace() {
+    if (path.stripTrailing().endsWith("//")) {
+      return this; // An entity's or group's name. With one slash less, it would select others.
+    }
     return new RequestedPath(
         path.replaceFirst("/?\\s*$", ""), target.replaceFirst("/?\\s*$", ""), onlyPlace);
   }
