@@ -56,6 +56,10 @@ public final class SecretLookalikes {
     return FREE_FORM_SECRET.matcher(value).find() || !findTokensAndKeys(value).isEmpty();
   }
 
+  public static boolean hasToken(String value) {
+    return TOKEN.matcher(value).find();
+  }
+
   /** Stricter than {@link #TOKEN}, which can match a host name, because it allows dots. */
   static boolean isTokenNotHostName(String text) {
     return text.matches("hv[sbr]\\.[\\w-]{20,}");

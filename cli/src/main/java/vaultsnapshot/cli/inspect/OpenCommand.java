@@ -1,7 +1,7 @@
 package vaultsnapshot.cli.inspect;
 
-import java.io.File;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -30,6 +30,8 @@ import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.SnapshotSelector.OnUnreadableFile;
 import vaultsnapshot.cli.selection.UnpackedSnapshot;
 import vaultsnapshot.cli.terminal.ListLimit;
+import vaultsnapshot.cli.terminal.TerminalProbe;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.server.ClientVariables;
 import vaultsnapshot.recovery.server.ServerBinary;
@@ -63,6 +65,7 @@ public final class OpenCommand implements Callable<Integer> {
   private static final Duration MAX_AGE_OF_NEWEST = Duration.ofDays(7);
 
   private final CommandContext context;
+  private final ForwardedInput input;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -72,7 +75,8 @@ public final class OpenCommand implements Callable<Integer> {
       description = {
         SnapshotSelector.ARGUMENT_HELP,
         "COMMAND runs with the temporary server's address and token in its environment,"
-            + " and its exit code is passed through. Without a command, the server runs until"
+            + " and its exit code is passed through. It gets the rest of standard input, except"
+            + " for lines with a key or a token. Without a command, the server runs until"
             + " you press Ctrl-C."
       })
   private List<String> snapshotAndCommand = List.of();
@@ -93,7 +97,8 @@ public final class OpenCommand implements Callable<Integer> {
   private record Arguments(String snapshot, List<String> command) {}
 
   public OpenCommand(CommandContext context) {
-    this.context = context;
+    this.input = new ForwardedInput(context.in());
+    this.context = context.withInput(input);
   }
 
   @Override
@@ -272,21 +277,36 @@ public final class OpenCommand implements Callable<Integer> {
 
   private int runCommand(List<String> command, TemporaryServer server)
       throws IOException, InterruptedException {
+    boolean inheritsInput = TerminalProbe.isTerminal(TerminalProbe.STDIN);
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .inheritIO()
-            .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")));
+            .redirectInput(inheritsInput ? Redirect.INHERIT : Redirect.PIPE);
     builder.environment().clear();
     builder.environment().putAll(new ClientVariables(server).applyTo(context.variables()));
     Process process = builder.start();
+    if (!inheritsInput) {
+      input.startForwardingTo(process.getOutputStream());
+    }
     try {
-      return process.waitFor();
+      int exitCode = process.waitFor();
+      reportWithheldLines();
+      return exitCode;
     } catch (InterruptedException interruption) {
       process.destroy();
       if (!process.waitFor(EXIT_GRACE_SECONDS, TimeUnit.SECONDS)) {
         process.destroyForcibly();
       }
       throw interruption;
+    }
+  }
+
+  private void reportWithheldLines() {
+    List<String> numbers = input.withheldLineNumbers().stream().map(String::valueOf).toList();
+    if (!numbers.isEmpty()) {
+      context.printStderr(
+          "The command didn't get these lines of standard input, because they seem to contain a key or a token: "
+              + InputProblems.joinFirstTen(numbers, ", "));
     }
   }
 }

@@ -6,6 +6,7 @@ import static vaultsnapshot.support.JsonText.json;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.io.Writer;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -222,7 +223,7 @@ final class OpenIT {
   void commandUsesTheOpenedSnapshot() throws IOException {
     Path recorded = OpenableSnapshots.file("vault-1.15.3-awskms.snap").toAbsolutePath();
     String command =
-        "cat; env | grep -E '^(VAULT|BAO)_' | sort; bao kv get -field=password secret/app/db; exit 7";
+        "env | grep -E '^(VAULT|BAO)_' | sort; bao kv get -field=password secret/app/db; exit 7";
     try (FakeKms kms = new FakeKms("vault-1.15.3-awskms.json")) {
       Result done =
           cli(kms.environment()).run("open", recorded.toString(), "--", "sh", "-c", command);
@@ -246,6 +247,49 @@ final class OpenIT {
 
     assertThat(done.out()).as(done.err()).isEqualTo(data + " @@a @ --\n");
     assertThat(done.err()).doesNotContain("no suitable");
+  }
+
+  /** Standard input stays open, so a CLI that waited for its end would never finish. */
+  @Test
+  void commandGetsTheRestOfTheInputWithoutKeysOrTokens() throws IOException {
+    String snapshot = OpenableSnapshots.file("snapshot.snap").toAbsolutePath().toString();
+    List<String> lines = new ArrayList<>(OpenableSnapshots.shares().subList(0, 4));
+    lines.add("Initial Root Token: hvs.CAESIJ3x9Qm4Lk8Zt7Vw2Rb6");
+    // The first word after echo is as long as a key.
+    lines.add("echo secret/production/payments/database/password; exit 7\n");
+    Running running = cli(Map.of()).start("open", snapshot, "--", "sh", "-e");
+
+    try (Writer input = running.process().outputWriter()) {
+      input.write(String.join("\n", lines));
+      input.flush();
+      Result done = running.await().assertExitCode(7);
+
+      assertThat(done.out()).isEqualTo("secret/production/payments/database/password\n");
+      assertThat(done.err()).contains("a key or a token: 4, 5\n").doesNotContain(lines);
+    }
+  }
+
+  @Test
+  void commandGetsTheTerminal() throws Exception {
+    String snapshot = OpenableSnapshots.file("snapshot.snap").toAbsolutePath().toString();
+    String command = "test -t 0 && printf 'Name: ' && read name && echo \"Hello, $name\"";
+    String keys = String.join("\n", OpenableSnapshots.shares());
+
+    String screen =
+        cli(Map.of())
+            .onTerminal(
+                text ->
+                    text.endsWith("1 of 3 (hidden): ")
+                        ? keys
+                        : text.endsWith("Name: ") ? "Ann" : "",
+                "open",
+                snapshot,
+                "--",
+                "sh",
+                "-c",
+                command);
+
+    assertThat(screen).contains("Hello, Ann");
   }
 
   /** The warning comes before the keys, so no server needs to start. */

@@ -1,0 +1,92 @@
+package vaultsnapshot.cli.inspect;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.concurrent.ConcurrentSkipListSet;
+import org.apache.commons.io.input.ProxyInputStream;
+import vaultsnapshot.core.config.SecretLookalikes;
+import vaultsnapshot.recovery.snapshot.seal.KeyLine;
+
+/**
+ * The standard input of {@code open}. The key prompt reads its first lines, and the child process
+ * gets the rest. A script may send more keys than the prompt needs, or all the output of {@code
+ * vault operator init}, so lines with a key or a token are withheld.
+ */
+final class ForwardedInput extends ProxyInputStream {
+  /** A longer line is checked and forwarded in parts, so that it can't fill the memory. */
+  private static final int MAX_PART_BYTES = 64 << 10;
+
+  private final NavigableSet<Long> withheldLineNumbers = new ConcurrentSkipListSet<>();
+  private long endedLineCount;
+
+  ForwardedInput(InputStream in) {
+    super(in);
+  }
+
+  /** Counts the lines. Both the key prompt and this class read one byte at a time. */
+  @Override
+  public int read() throws IOException {
+    int nextByte = super.read();
+    if (nextByte == '\n') {
+      endedLineCount++;
+    }
+    return nextByte;
+  }
+
+  /** Forwards on another thread, because the child process may exit before the input ends. */
+  void startForwardingTo(OutputStream child) {
+    Thread.ofPlatform().daemon().name("forwarded-input").start(() -> forwardTo(child));
+  }
+
+  List<Long> withheldLineNumbers() {
+    return List.copyOf(withheldLineNumbers);
+  }
+
+  private void forwardTo(OutputStream child) {
+    try (child) {
+      while (true) {
+        long lineNumber = endedLineCount + 1;
+        byte[] line = readLine();
+        if (line.length == 0) {
+          return;
+        }
+        if (hasSecret(line)) {
+          withheldLineNumbers.add(lineNumber);
+        } else {
+          child.write(line);
+          child.flush();
+        }
+      }
+    } catch (IOException closed) {
+      // The child process has closed its input or exited, so it wants no more.
+    }
+  }
+
+  /** Keeps the line break. The result is empty at the end of the input. */
+  private byte[] readLine() throws IOException {
+    ByteArrayOutputStream line = new ByteArrayOutputStream();
+    for (int nextByte = read(); nextByte >= 0; nextByte = read()) {
+      line.write(nextByte);
+      if (nextByte == '\n' || line.size() == MAX_PART_BYTES) {
+        break;
+      }
+    }
+    return line.toByteArray();
+  }
+
+  private static boolean hasSecret(byte[] line) {
+    // In UTF-16, as PowerShell writes it, every second byte is 0.
+    String text = new String(line, ISO_8859_1).replace("\0", "");
+    // The prompt tries any text of a key's length, even a command with a long path. So a line must
+    // also look random, or a step of a restore test could be skipped.
+    return SecretLookalikes.hasToken(text)
+        || (KeyLine.hasKey(text.getBytes(ISO_8859_1))
+            && !SecretLookalikes.findTokensAndKeys(text.replaceAll("\\s", "")).isEmpty());
+  }
+}
