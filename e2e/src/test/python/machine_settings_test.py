@@ -67,7 +67,8 @@ class MachineSettingsTest(unittest.TestCase):
                     self.assertEqual(as_json, self.call(launcher, *read, "--json", typed=keys, variables=in_one).stdout)
 
     def test_other_options_stay_in_their_variables_as_typed(self) -> None:
-        java = "#!/bin/sh\necho 'openjdk version \"25\"'; echo \"$*\"\n" + "".join(f'printenv {name} || true\n' for name in VARIABLES)
+        java = "#!/bin/sh\necho 'openjdk version \"25\"'; echo \"$*\"\n"
+        java += "".join(f"printenv {name} || true\n" for name in VARIABLES)
         home = self.folder / "jdk"
         self.write(home / "release", 'JAVA_VERSION="25"\n')
         for name in ("java", "javac"):

@@ -3,6 +3,7 @@ package vaultsnapshot.cli.advice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -15,9 +16,13 @@ import vaultsnapshot.core.errors.InvalidInputException;
  * reveals a missing quote or a stray space. Edits return a copy, which an error can suggest.
  *
  * @param words the words after the command's name, with each {@code @FILE} replaced by its words
+ * @param endOfOptions the index of {@code --}, after which no word is an option, or else the line's
+ *     end. It is stored, because it is needed for each of possibly thousands of words
  */
-public record RawCommandLine(CommandSpec command, List<String> words) {
-  private static final String END_OF_OPTIONS = "--";
+public record RawCommandLine(CommandSpec command, List<String> words, int endOfOptions) {
+  public RawCommandLine(CommandSpec command, List<String> words) {
+    this(command, words, words.contains("--") ? words.indexOf("--") : words.size());
+  }
 
   /** Returns the line from which a command was parsed, even if parsing failed. */
   public static RawCommandLine of(CommandSpec command) {
@@ -46,21 +51,16 @@ public record RawCommandLine(CommandSpec command, List<String> words) {
     return index <= 0 ? "" : words.get(index - 1);
   }
 
-  /** Returns the index of {@code --}, after which no word is an option, or else the line's end. */
-  public int endOfOptions() {
-    return words.contains(END_OF_OPTIONS) ? words.indexOf(END_OF_OPTIONS) : words.size();
-  }
-
   /** Returns the indexes of the words that are neither options nor their values. */
   public List<Integer> positionalIndexes() {
-    List<Integer> indexes = new ArrayList<>();
-    int end = endOfOptions();
-    for (int i = 0; i < words.size(); i++) {
-      if (i > end || (i < end && optionOwning(i).isEmpty())) {
-        indexes.add(i);
-      }
+    return IntStream.range(0, words.size()).filter(this::isPositional).boxed().toList();
+  }
+
+  public boolean isPositional(int index) {
+    if (index < 0 || index >= words.size()) {
+      return false;
     }
-    return indexes;
+    return index > endOfOptions || (index < endOfOptions && optionOwning(index).isEmpty());
   }
 
   /** Returns the option that a word names, or whose value it is. */

@@ -18,6 +18,7 @@ import vaultsnapshot.recovery.snapshot.seal.KeyLine;
  * gets the rest. A script may send more keys than the prompt needs, or all the output of {@code
  * vault operator init}, so lines with a key or a token are withheld.
  */
+@SuppressWarnings("InputStreamSlowMultibyteRead") // Both readers take one byte at a time.
 final class ForwardedInput extends ProxyInputStream {
   /** A longer line is checked and forwarded in parts, so that it can't fill the memory. */
   private static final int MAX_PART_BYTES = 64 << 10;
@@ -29,7 +30,7 @@ final class ForwardedInput extends ProxyInputStream {
     super(in);
   }
 
-  /** Counts the lines. Both the key prompt and this class read one byte at a time. */
+  /** Counts the lines, including those of the key prompt. */
   @Override
   public int read() throws IOException {
     int nextByte = super.read();

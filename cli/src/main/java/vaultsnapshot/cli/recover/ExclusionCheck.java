@@ -43,7 +43,8 @@ final class ExclusionCheck {
     unresolvedPaths.retainAll(plan.typedRequest().selection().exclusions());
     RecoverDetails details = plan.details();
     // If this snapshot lacks all paths, the mount may have moved before it. An older one can tell.
-    boolean lacksAllPaths = details.absentPaths().containsAll(details.selectedPaths());
+    boolean lacksAllPaths =
+        new HashSet<>(details.absentPaths()).containsAll(details.selectedPaths());
     if (!unresolvedPaths.isEmpty() && !lacksAllPaths) {
       throw RecoverArguments.exclusionOutsidePathsError();
     }

@@ -37,13 +37,12 @@ record NonPathDetector(RawCommandLine line, CommandContext context) {
    * b}. As a PATH, that word adds nothing, so it was meant as another exclusion.
    */
   void requireOnePathPerExclude(List<RequestedPath> pathsFromFile) throws InvalidInputException {
-    List<Integer> pathIndexes = line.positionalIndexes();
-    for (int firstIndex : pathIndexes) {
+    for (int firstIndex : line.positionalIndexes()) {
       if (!line.isOptionOrValue(firstIndex - 1, EXCLUDE_OPTION)) {
         continue;
       }
       int end = firstIndex;
-      while (pathIndexes.contains(end) && isCoveredByOtherPath(end, pathsFromFile)) {
+      while (line.isPositional(end) && isCoveredByOtherPath(end, pathsFromFile)) {
         end++;
       }
       if (end > firstIndex) {

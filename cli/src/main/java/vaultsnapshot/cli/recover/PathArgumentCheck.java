@@ -82,8 +82,7 @@ record PathArgumentCheck(
   /** Finds a path that a space has split, as in {@code secret/ app/db} or {@code secret/old db}. */
   private Optional<String> findJoinedPath(SnapshotWithFile chosen, SnapshotMounts mounts, int index)
       throws IOException, InterruptedException {
-    if (mounts.findMountOf(fullPathAt(index)).isPresent()
-        || !typedLine().positionalIndexes().contains(index - 1)) {
+    if (mounts.findMountOf(fullPathAt(index)).isPresent() || !typedLine().isPositional(index - 1)) {
       return Optional.empty();
     }
     for (String separator : List.of("", " ")) {
