@@ -9,6 +9,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.regex.Pattern;
 import org.apache.commons.io.input.ProxyInputStream;
 import vaultsnapshot.core.config.SecretLookalikes;
 import vaultsnapshot.recovery.snapshot.seal.KeyLine;
@@ -22,6 +23,10 @@ import vaultsnapshot.recovery.snapshot.seal.KeyLine;
 final class ForwardedInput extends ProxyInputStream {
   /** A longer line is checked and forwarded in parts, so that it can't fill the memory. */
   private static final int MAX_PART_BYTES = 64 << 10;
+
+  /** Matches one value with at most a label and punctuation, such as "Unseal Key 1: KEY". */
+  private static final Pattern ONLY_A_VALUE =
+      Pattern.compile("\\W*+(?:[\\w -]++[\"']?\\s*+[:=])?\\W*+[\\w+/=.-]++\\W*+");
 
   private final NavigableSet<Long> withheldLineNumbers = new ConcurrentSkipListSet<>();
   private long endedLineCount;
@@ -57,12 +62,14 @@ final class ForwardedInput extends ProxyInputStream {
         if (line.length == 0) {
           return;
         }
-        if (hasSecret(line)) {
+        // In UTF-16, as PowerShell writes it, every second byte is 0.
+        String text = new String(line, ISO_8859_1).replace("\0", "");
+        if (hasSecret(text)) {
           withheldLineNumbers.add(lineNumber);
-        } else {
-          child.write(line);
-          child.flush();
+          line = replacementFor(text, lineNumber).getBytes(ISO_8859_1);
         }
+        child.write(line);
+        child.flush();
       }
     } catch (IOException closed) {
       // The child process has closed its input or exited, so it wants no more.
@@ -81,11 +88,17 @@ final class ForwardedInput extends ProxyInputStream {
     return line.toByteArray();
   }
 
-  private static boolean hasSecret(byte[] line) {
-    // In UTF-16, as PowerShell writes it, every second byte is 0.
-    String text = new String(line, ISO_8859_1).replace("\0", "");
+  /**
+   * A line with more than a key may be a step of a restore test, such as one that compares a
+   * checksum. It must fail rather than vanish, so it becomes a command that doesn't exist.
+   */
+  private static String replacementFor(String line, long number) {
+    return ONLY_A_VALUE.matcher(line).matches() ? "" : "withheld_line_" + number + "\n";
+  }
+
+  private static boolean hasSecret(String text) {
     // The prompt tries any text of a key's length, even a command with a long path. So a line must
-    // also look random, or a step of a restore test could be skipped.
+    // also look random, or a step of a restore test would be withheld.
     return SecretLookalikes.hasToken(text)
         || (KeyLine.hasKey(text.getBytes(ISO_8859_1))
             && !SecretLookalikes.findTokensAndKeys(text.replaceAll("\\s", "")).isEmpty());

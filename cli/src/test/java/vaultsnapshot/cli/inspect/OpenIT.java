@@ -270,6 +270,23 @@ final class OpenIT {
   }
 
   @Test
+  void scriptFailsIfOneOfItsStepsIsWithheld() throws IOException {
+    String snapshot = OpenableSnapshots.file("snapshot.snap").toAbsolutePath().toString();
+    String checksum = "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08";
+    List<String> lines = new ArrayList<>(OpenableSnapshots.shares().subList(0, 3));
+    lines.add("echo wrong | sha256sum | grep -q " + checksum);
+    Running running = cli(Map.of()).start("open", snapshot, "--", "sh", "-e");
+
+    try (Writer input = running.process().outputWriter()) {
+      input.write(String.join("\n", lines));
+    }
+
+    assertThat(running.await().assertExitCode(127).err())
+        .contains("withheld_line_4")
+        .doesNotContain(checksum);
+  }
+
+  @Test
   void commandGetsTheTerminal() throws Exception {
     String snapshot = OpenableSnapshots.file("snapshot.snap").toAbsolutePath().toString();
     String command = "test -t 0 && printf 'Name: ' && read name && echo \"Hello, $name\"";
