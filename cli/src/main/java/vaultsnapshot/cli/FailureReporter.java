@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
+import software.amazon.awssdk.core.exception.SdkException;
 import vaultsnapshot.account.CaBundle;
 import vaultsnapshot.cli.advice.RawCommandLine;
 import vaultsnapshot.cli.context.CommandContext;
@@ -18,6 +19,7 @@ import vaultsnapshot.cli.help.MistypedOptions;
 import vaultsnapshot.cli.selection.UnquotedTimes;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.backup.BackupException;
+import vaultsnapshot.core.errors.AwsSettingsError;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Amounts;
@@ -54,6 +56,13 @@ record FailureReporter(CommandContext context, Consumer<String> onFailure) {
           "The CLI ran out of memory, with a heap of at most %s. Allow more, as in JAVA_TOOL_OPTIONS=-Xmx8g, or use a machine with more memory."
               .formatted(Amounts.formatSize(Runtime.getRuntime().maxMemory())));
       return ExitCode.FAILED;
+    }
+    // Building an AWS client can fail before any request, whose errors are explained elsewhere.
+    Optional<String> awsSettingsError =
+        failure instanceof SdkException sdk ? AwsSettingsError.explain(sdk) : Optional.empty();
+    if (awsSettingsError.isPresent()) {
+      return reportFailure(
+          new InvalidInputException("Configuration error", awsSettingsError.get()));
     }
     switch (failure) {
       case InterruptedException _, ClosedByInterruptException _ -> reportInterruption(failure);
