@@ -138,7 +138,7 @@ record AlarmReader(
     List<LoggedError> errors =
         relatedLogs(title).stream().flatMap(log -> log.findError().stream()).toList();
     if (!errors.isEmpty()) {
-      return "Fix the logged error. To clear the alarm, see its section in docs/operate/alarms.md.";
+      return "Fix the logged error. To clear the alarm, see its entry in docs/operate/alarms.md.";
     }
     if (stack.isTooNewForOverdue(now)
         && Set.of("TooOldAlarm", "AuditMissingAlarm").contains(title)

@@ -84,7 +84,13 @@ final class DiffLinesTest {
 
   @Test
   void eachPrintedLineParsesBackToItsPath() throws IOException {
-    List<String> paths = Stream.generate(this::name).distinct().limit(1_000).toList();
+    // A path that ends in two slashes is refused, because it would select everything under it.
+    List<String> paths =
+        Stream.generate(this::name)
+            .filter(name -> !name.stripTrailing().endsWith("//"))
+            .distinct()
+            .limit(1_000)
+            .toList();
     SnapshotDiff diff =
         new SnapshotDiff(
             Instant.EPOCH,

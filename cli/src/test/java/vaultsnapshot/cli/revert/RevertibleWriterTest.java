@@ -79,7 +79,7 @@ final class RevertibleWriterTest {
     assertThat(backupOf(SECRET).prepareAndShouldProceed(() -> false)).isFalse();
 
     assertThat(files()).isEmpty();
-    assertThat(screen.toString(UTF_8)).contains("this run can't be reverted");
+    assertThat(screen.toString(UTF_8)).contains("a run can't be reverted");
   }
 
   @Test

@@ -272,7 +272,8 @@ public final class KvMetadata {
         times.add(later.createdAt());
       }
       // An expiry isn't a write. Unlike a deletion, it follows the creation by whole seconds.
-      boolean hasExpired = isNew && later.deletionTime().getNano() == later.createdAt().getNano();
+      boolean hasExpired =
+          isNew && Duration.between(later.createdAt(), later.deletionTime()).toNanosPart() == 0;
       if (hasNewDeletionTime && isDeleted && !hasExpired) {
         times.add(later.deletionTime());
       }
