@@ -26,7 +26,11 @@ final class ForwardedInput extends ProxyInputStream {
 
   /** Matches one value with at most a label and punctuation, such as "Unseal Key 1: KEY". */
   private static final Pattern ONLY_A_VALUE =
-      Pattern.compile("\\W*+(?:[\\w -]++[\"']?\\s*+[:=])?\\W*+[\\w+/=.-]++\\W*+");
+      Pattern.compile("\\W*+(?:[\\w -]++[\"']?\\s*+[:=])?\\W*+[\\w+/=.-]++[^\\w(]*+");
+
+  /** Matches a command that runs its standard input as a script, such as "sh -e". */
+  private static final Pattern INTERPRETER =
+      Pattern.compile("(\\S*/)?((ba|da|k|z)?sh|python[\\d.]*)( -\\w*| pipefail)*+");
 
   private final NavigableSet<Long> withheldLineNumbers = new ConcurrentSkipListSet<>();
   private long endedLineCount;
@@ -43,6 +47,14 @@ final class ForwardedInput extends ProxyInputStream {
       endedLineCount++;
     }
     return nextByte;
+  }
+
+  /**
+   * Forwarding consumes the input, even if the command never reads it. Unless the keys or a script
+   * come from there, it may be that of a loop around {@code open}, whose next turns must still run.
+   */
+  boolean isMeantFor(List<String> command) {
+    return endedLineCount > 0 || INTERPRETER.matcher(String.join(" ", command)).matches();
   }
 
   /** Forwards on another thread, because the child process may exit before the input ends. */

@@ -277,7 +277,8 @@ public final class OpenCommand implements Callable<Integer> {
 
   private int runCommand(List<String> command, TemporaryServer server)
       throws IOException, InterruptedException {
-    boolean inheritsInput = TerminalProbe.isTerminal(TerminalProbe.STDIN);
+    boolean inheritsInput =
+        TerminalProbe.isTerminal(TerminalProbe.STDIN) || !input.isMeantFor(command);
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .inheritIO()

@@ -45,6 +45,7 @@ import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.servers.vault.Product;
 import vaultsnapshot.support.servers.vault.SampleData;
 import vaultsnapshot.support.shell.Shell;
+import vaultsnapshot.support.shell.Terminal;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** Opens a snapshot in a temporary server while its cluster runs. */
@@ -284,6 +285,28 @@ final class OpenIT {
     assertThat(running.await().assertExitCode(127).err())
         .contains("withheld_line_4")
         .doesNotContain(checksum);
+  }
+
+  /** With AWS KMS, the CLI reads no keys, so the input may be that of a loop around it. */
+  @Test
+  void inputThatNobodyReadsIsLeftToTheCaller() throws Exception {
+    Path recorded = OpenableSnapshots.file("vault-1.15.3-awskms.snap").toAbsolutePath();
+    String open = CommandLineProcess.inShell(LocalAws.shared()) + " open '" + recorded + "' -- ";
+    String key = OpenableSnapshots.shares().getFirst();
+    String commands =
+        """
+        echo left-to-$((1 + 1)) | { %s true; cat; }
+        printf '%%s\\n' '%s' 'echo script-$((1 + 2))' | %s sh -e
+        """
+            .formatted(open, key, open);
+    try (FakeKms kms = new FakeKms("vault-1.15.3-awskms.json")) {
+      Map<String, String> variables = new HashMap<>(LocalAws.shared().environment());
+      variables.putAll(kms.environment());
+      variables.put("PATH", programs() + ":" + System.getenv("PATH"));
+
+      assertThat(new Terminal(folder, variables).run(commands, _ -> ""))
+          .contains("left-to-2", "script-3");
+    }
   }
 
   @Test
