@@ -27,6 +27,9 @@ public final class SecretLookalikes {
 
   private static final Pattern BASE64_KEY = Pattern.compile("[A-Za-z0-9+/]{43,}+=*+");
 
+  /** As a path, a key loses its leading and repeated slashes, but hardly ever more than five. */
+  private static final Pattern BASE64_KEY_IN_PATH = Pattern.compile("[A-Za-z0-9+/]{38,}+=*+");
+
   /** A long path can consist entirely of Base64 characters, but has fewer capitals than a key. */
   private static final int MIN_KEY_CAPITALS = 6;
 
@@ -45,6 +48,9 @@ public final class SecretLookalikes {
   private static final int MAX_IRREGULARITIES = 4;
 
   private static final int BASE64_KEY_LENGTH = 43;
+
+  /** A run of letters and digits of this length could be a useful share of a key. */
+  private static final int MIN_LONG_PART_LENGTH = 16;
 
   private SecretLookalikes() {}
 
@@ -66,8 +72,27 @@ public final class SecretLookalikes {
   }
 
   public static List<String> findTokensAndKeys(String value) {
+    return findTokensAndKeys(value, BASE64_KEY);
+  }
+
+  /** Also finds a key that has become shorter, because the path was normalized. */
+  public static List<String> findTokensAndKeysInPath(String path) {
+    return findTokensAndKeys(path, BASE64_KEY_IN_PATH);
+  }
+
+  /**
+   * Returns whether a slash-separated part of a lookalike may be part of a key. It can also be an
+   * ordinary name in the path before a key, such as "vault", "k8s" or "OAuth2".
+   */
+  public static boolean mayBePartOfKey(String part) {
+    return part.length() >= MIN_LONG_PART_LENGTH
+        || (part.chars().anyMatch(Character::isUpperCase)
+            && findMatches(IRREGULARITY, part).count() > 1);
+  }
+
+  private static List<String> findTokensAndKeys(String value, Pattern base64Key) {
     Stream<String> base64Keys =
-        findMatches(BASE64_KEY, value)
+        findMatches(base64Key, value)
             .filter(text -> text.chars().filter(Character::isUpperCase).count() >= MIN_KEY_CAPITALS)
             .filter(text -> !isPath(text));
     return Stream.concat(
@@ -80,10 +105,11 @@ public final class SecretLookalikes {
    * a key must read like words, because a key can be pasted into a path.
    */
   private static boolean isPath(String text) {
+    int keyLength = Math.min(text.length(), BASE64_KEY_LENGTH);
     return text.contains("/")
         && text.matches("[^+=]*")
-        && IntStream.rangeClosed(0, text.length() - BASE64_KEY_LENGTH)
-            .mapToObj(start -> text.substring(start, start + BASE64_KEY_LENGTH))
+        && IntStream.rangeClosed(0, text.length() - keyLength)
+            .mapToObj(start -> text.substring(start, start + keyLength))
             .allMatch(SecretLookalikes::readsAsWords);
   }
 

@@ -33,14 +33,23 @@ public final class ArgumentRedactor {
   }
 
   public synchronized void addSecretsIn(List<String> values) {
-    values.stream()
-        .flatMap(value -> secretsIn(value).stream())
-        .flatMap(secret -> Stream.concat(Stream.of(secret), Stream.of(secret.split("/", -1))))
+    values.forEach(value -> secretsIn(value).forEach(this::addSecret));
+  }
+
+  private synchronized void addSecret(String secret) {
+    List<String> parts = Stream.of(secret.split("/", -1)).filter(part -> !part.isEmpty()).toList();
+    addText(secret);
+    // A secret that was taken for a path is printed without its leading and repeated slashes.
+    addText(String.join("/", parts));
+    parts.stream()
         .filter(part -> part.length() >= MIN_HIDDEN_PART_LENGTH)
-        .forEach(part -> {
-          secrets.add(part.toLowerCase(Locale.ROOT));
-          lengths.add(part.length());
-        });
+        .filter(SecretLookalikes::mayBePartOfKey)
+        .forEach(this::addText);
+  }
+
+  private void addText(String text) {
+    secrets.add(text.toLowerCase(Locale.ROOT));
+    lengths.add(text.length());
   }
 
   /** Stops hiding any part of a real item's path, such as a name that is a checksum. */
@@ -56,9 +65,16 @@ public final class ArgumentRedactor {
     return !secretsIn(argument).isEmpty();
   }
 
-  /** Returns a text without the secrets that can be recognized in the text itself. */
-  public static String redact(String text) {
-    return new ArgumentRedactor(List.of(text)).hideIn(text);
+  /** Returns a redactor for the secrets in a normalized Vault path. */
+  public static ArgumentRedactor ofPath(String path) {
+    ArgumentRedactor redactor = new ArgumentRedactor(List.of());
+    SecretLookalikes.findTokensAndKeysInPath(path).forEach(redactor::addSecret);
+    return redactor;
+  }
+
+  /** Returns a normalized Vault path without the secrets that can be recognized in it. */
+  public static String redactPath(String path) {
+    return ofPath(path).hideIn(path);
   }
 
   private static List<String> secretsIn(String argument) {

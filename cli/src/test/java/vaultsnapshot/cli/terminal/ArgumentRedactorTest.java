@@ -18,6 +18,8 @@ import vaultsnapshot.support.Seed;
 import vaultsnapshot.support.commands.Contexts;
 
 final class ArgumentRedactorTest {
+  private static final String HIDDEN = "(hidden: looks like a secret)";
+
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -41,6 +43,26 @@ final class ArgumentRedactorTest {
       assertThat(List.of(key, "secret/Prod/AWS/PaymentService/" + key))
           .allMatch(ArgumentRedactor::looksSecret);
     }
+  }
+
+  @Test
+  void wordsInThePathOfAKeyAreShownElsewhere() {
+    String name = "Zk3Qp9XwL2mN8vB4cT7yH1jR6sD0fG5aE3uI9oK2lPq";
+    String path = "secret/vault/Payments/OAuth2/k8sprod/" + name;
+    ArgumentRedactor redactor = new ArgumentRedactor(List.of(path));
+    String message = "VAULT_TOKEN isn't set. Run vault-snapshot on secret/Payments/OAuth2/k8sprod";
+
+    assertThat(redactor.hideIn(message)).isEqualTo(message);
+    assertThat(List.of(path, name)).map(redactor::hideIn).containsOnly(HIDDEN);
+  }
+
+  @Test
+  void keyIsHiddenInPartsAndWithFewerSlashes() {
+    String key = "/q7Zr/word//Xk2mP9vLw4TbN8yHc3/abcdefghijklMNOP";
+    List<String> forms =
+        List.of(key, key.substring(1).replace("//", "/"), "q7Zr", "abcdefghijklMNOP");
+
+    assertThat(forms).map(new ArgumentRedactor(List.of(key))::hideIn).containsOnly(HIDDEN);
   }
 
   @Test

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.TestCommandLine;
@@ -63,6 +64,25 @@ final class WrongInputIT {
 
     assertThat(result.exitCode()).isNotZero();
     assertThat(result.output()).contains("looks like a secret").doesNotContain(SECRET_PARTS);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "/q7ZrXk2mP9vLw4TbN8yHc3JdF6sGa1UeR5oKi0WxYz=, true",
+    "/q7Zr//Xk2mP9vLw4TbN8yHc3//JdF6sGa1UeR5oKi0W, true",
+    "q7Zr//Xk2mP9vLw4TbN8yHc3JdF6sGa1UeR5oKi0WxY=, false"
+  })
+  void keyThatLosesSlashesAsAPathIsNeitherPrintedNorSaved(String key, boolean isInFile)
+      throws IOException {
+    String input = isInFile ? "--paths=" + file(key) : key;
+    Path plan = folder.resolve("plan.json");
+
+    Result saved = vault.recover(snapshot, input, "secret/app/key", "--overwrite", "--out=" + plan);
+    Result json = vault.recover(snapshot, input, "--json");
+
+    assertThat(List.of(saved.assertExitCode(3).output(), Files.readString(plan), json.output()))
+        .allSatisfy(
+            text -> assertThat(text).contains("looks like a secret").doesNotContain(SECRET_PARTS));
   }
 
   @Test

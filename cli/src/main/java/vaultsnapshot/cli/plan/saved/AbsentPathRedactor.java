@@ -4,7 +4,6 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
-import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.plan.PlanReport;
@@ -26,7 +25,7 @@ public final class AbsentPathRedactor {
         report.plan().skipped().stream()
             .filter(skip -> skip.category() == Skip.Category.ABSENT)
             .map(skip -> skip.path().text())
-            .filter(ArgumentRedactor::looksSecret)
+            .filter(path -> !redact(path).equals(path))
             .collect(Collectors.toSet());
   }
 
@@ -57,7 +56,7 @@ public final class AbsentPathRedactor {
       return entry;
     }
     String message = entry.get("message").getAsString();
-    entry.addProperty("message", new ArgumentRedactor(List.of(path)).hideIn(message));
+    entry.addProperty("message", redactorOf(path).hideIn(message));
     entry.addProperty("path", redact(path));
     if (entry.has("paths")) {
       entry.add("paths", hidePathsIn(entry.get("paths")));
@@ -65,9 +64,13 @@ public final class AbsentPathRedactor {
     return entry;
   }
 
-  /** Keeps the namespace, which would otherwise count as the start of a Base64 key. */
   private String redact(String path) {
+    return redactorOf(path).hideIn(path);
+  }
+
+  /** Keeps the namespace, which would otherwise count as the start of a Base64 key. */
+  private ArgumentRedactor redactorOf(String path) {
     int start = path.startsWith(namespacePrefix) ? namespacePrefix.length() : 0;
-    return path.substring(0, start) + ArgumentRedactor.redact(path.substring(start));
+    return ArgumentRedactor.ofPath(path.substring(start));
   }
 }

@@ -137,7 +137,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
         /* isRisky= */ true,
         skips.stream()
             .map(skip -> relativePath(skip.path()))
-            .map(ArgumentRedactor::redact)
+            .map(ArgumentRedactor::redactPath)
             .map(path -> Row.withoutDetails(Marker.FAILURE, path))
             .toList());
   }
