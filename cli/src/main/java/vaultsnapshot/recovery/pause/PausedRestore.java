@@ -127,7 +127,11 @@ public final class PausedRestore {
       serverTimer = awaitStart(pinnedSession);
     } catch (IOException | InterruptedException failure) {
       return new PauseResult(
-          effect, Optional.of(failure), PauseState.NOT_PAUSED, Duration.ZERO, ClusterActivity.NONE);
+          effect,
+          Optional.of(explainFailureBeforePause(failure)),
+          PauseState.NOT_PAUSED,
+          Duration.ZERO,
+          ClusterActivity.NONE);
     }
     Instant pausedAt = localNow();
     String owner = "%s (token '%s')".formatted(options.user(), tokenName);
@@ -169,6 +173,19 @@ public final class PausedRestore {
             .orElse(0L);
     return new PauseResult(
         effect, failure, pauseState, length, activity.plusUnexplainedWrites(lostInUpload));
+  }
+
+  /** Another run's pause can begin at any moment, and then makes any of the checks fail. */
+  private Exception explainFailureBeforePause(Exception failure) {
+    if (failure instanceof InterruptedException) {
+      return failure;
+    }
+    try {
+      ClientPause.requireNoRivalPause(anyNodeSession.withTimeout(MAX_NODE_REACTION_TIME));
+      return failure;
+    } catch (ExplainedException | InterruptedException betterReason) {
+      return betterReason;
+    }
   }
 
   /** Three snapshots need space: the backup, and the temporary fresh and merged ones. */

@@ -152,6 +152,18 @@ final class ClientPauseTest {
         .hasMessageContainingAll("batch token", "service token");
   }
 
+  @Test
+  void rejectedTokenCheckBlamesAPauseOnlyIfThereIsOne() throws Exception {
+    RateLimits limits = RateLimits.read(api);
+    cluster.rateLimit(".* sys/capabilities-self");
+    assertThatThrownBy(() -> ClientPause.requireTokenCanPause(cluster.session(), limits))
+        .hasMessageContaining("429");
+
+    pause("bob").begin(api);
+    assertThatThrownBy(() -> ClientPause.requireTokenCanPause(cluster.session(), limits))
+        .hasMessageContainingAll("Another run is pausing this cluster", "bob");
+  }
+
   private ClientPause pause(String user) throws IOException, InterruptedException {
     return ClientPause.of(RateLimits.read(api), user, Instant.EPOCH);
   }

@@ -132,6 +132,21 @@ final class PausedRestoreTest {
     assertThat(stages).isEmpty();
   }
 
+  /** A pause lets the first request from each address pass, so any later one can be rejected. */
+  @ParameterizedTest
+  @ValueSource(strings = {".* sys/capabilities-self", ""})
+  void pauseThatBeganAfterPlanningIsNamedAndLeftAlone(String rejectedRequest) throws Exception {
+    PausePlan plan = plan();
+    LogicalApi api = LogicalApi.of(cluster.session(), "");
+    ClientPause.of(RateLimits.read(api), "bob", Instant.EPOCH).begin(api);
+    cluster.rateLimit(rejectedRequest);
+
+    assertThatThrownBy(run(plan, false)::requireSuccess)
+        .hasMessageContainingAll("Another run is pausing this cluster", "bob")
+        .hasMessageNotContaining("end-pause");
+    assertThat(ClientPause.readCurrent(api)).map(ClientPause::startedBy).hasValue("bob");
+  }
+
   /** Another thread writes the backup. */
   @Test
   void nothingIsSentWithoutTheBackup() throws Exception {

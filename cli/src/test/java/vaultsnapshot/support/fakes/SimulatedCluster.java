@@ -81,6 +81,7 @@ public final class SimulatedCluster implements AutoCloseable {
   private volatile boolean showsMetrics = true;
   private volatile boolean auditFails;
   private volatile String deniedRequest = "";
+  private volatile String limitedRequest = "";
   private volatile boolean showsRequests = true;
   private volatile Runnable onRestore = this::applySnapshot;
   private volatile Runnable onDownload = () -> {};
@@ -265,6 +266,11 @@ public final class SimulatedCluster implements AutoCloseable {
     deniedRequest = "";
   }
 
+  /** Like {@link #deny}, but answers as a rate limit quota does. */
+  public void rateLimit(String regex) {
+    limitedRequest = regex;
+  }
+
   public void hideRequests() {
     showsRequests = false;
   }
@@ -343,6 +349,8 @@ public final class SimulatedCluster implements AutoCloseable {
       send(exchange, 503, Json.of("initialized", true, "errors", List.of("Vault is sealed")));
     } else if ((exchange.getRequestMethod() + " " + path).matches(deniedRequest)) {
       send(exchange, 403, Json.of("errors", List.of("permission denied")));
+    } else if ((exchange.getRequestMethod() + " " + path).matches(limitedRequest)) {
+      send(exchange, 429, Json.of("errors", List.of("rate limit quota exceeded")));
     } else if (path.equals("sys/storage/raft/snapshot")) {
       if (get || body.length > 0) {
         transfer(exchange, get);
