@@ -117,8 +117,11 @@ public record RequestedPath(String path, String target, boolean onlyPlace) {
     if (path.stripTrailing().endsWith("//")) {
       return this; // An entity's or group's name. With one slash less, it would select others.
     }
-    return new RequestedPath(
-        path.replaceFirst("/?\\s*$", ""), target.replaceFirst("/?\\s*$", ""), onlyPlace);
+    return new RequestedPath(trimEnd(path), trimEnd(target), onlyPlace);
+  }
+
+  private static String trimEnd(String path) {
+    return path.stripTrailing().replaceFirst("/\\z", "");
   }
 
   public String targetOf(String item) {
