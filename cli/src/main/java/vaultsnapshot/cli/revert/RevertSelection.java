@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import vaultsnapshot.cli.advice.CliCommand;
 import vaultsnapshot.cli.advice.CommandWords;
 import vaultsnapshot.cli.advice.ShellText;
@@ -15,6 +16,7 @@ import vaultsnapshot.cli.context.VaultPathConverter;
 import vaultsnapshot.cli.plan.suggest.Exclusions;
 import vaultsnapshot.cli.plan.suggest.SuggestedUndo;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
@@ -58,6 +60,7 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
     }
     return RevertInstructions.UNDO_INTRODUCTION
         + (hasAfterSnapshot ? "" : ", and also any later edits at its paths")
+        + unlistedPathsAdvice()
         + (steps.isEmpty() ? ":" : ", first %s, and then run:".formatted(String.join(", ", steps)));
   }
 
@@ -69,27 +72,40 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
   }
 
   /**
-   * Returns lines in the format of {@code diff}, where {@code ~} marks a changed path. Fails if
-   * {@code undo} would refuse to read them.
+   * Returns lines in the format of {@code diff}, where {@code ~} marks a changed path. Leaves out
+   * the paths that {@code undo} would refuse, and fails if it would still refuse the file.
    */
   String pathFileText() throws ExplainedException {
-    List<String> paths =
-        changes.stream()
-            .flatMap(change -> change.pathsToWrite().stream())
-            .filter(path -> path.text().startsWith(FullPath.namespacePrefix(namespace)))
-            .distinct()
-            .sorted()
-            .map(path -> path.relativeTo(namespace))
-            .toList();
     String text =
-        paths.stream()
+        writtenPaths()
+            .filter(RevertSelection::canBeListed)
             .map(path -> "~ " + TerminalText.shellQuote(path) + REVERT_MARKER)
             .collect(Collectors.joining("\n"));
-    if (text.getBytes(StandardCharsets.UTF_8).length > MAX_PATHS_FILE_BYTES
-        || paths.stream().anyMatch(path -> VaultPathConverter.findProblem(path).isPresent())) {
+    if (text.isEmpty() || text.getBytes(StandardCharsets.UTF_8).length > MAX_PATHS_FILE_BYTES) {
       throw new ExplainedException("The paths exceed the limits of a --paths file");
     }
     return text;
+  }
+
+  private Stream<String> writtenPaths() {
+    return changes.stream()
+        .flatMap(change -> change.pathsToWrite().stream())
+        .filter(path -> path.text().startsWith(FullPath.namespacePrefix(namespace)))
+        .distinct()
+        .sorted()
+        .map(path -> path.relativeTo(namespace));
+  }
+
+  private static boolean canBeListed(String path) {
+    return VaultPathConverter.findProblem(path).isEmpty();
+  }
+
+  private String unlistedPathsAdvice() {
+    long count = writtenPaths().filter(path -> !canBeListed(path)).count();
+    return count == 0
+        ? ""
+        : " (for %s too long to list, add --path with a parent path)"
+            .formatted(Amounts.pluralize(count, "path"));
   }
 
   /**

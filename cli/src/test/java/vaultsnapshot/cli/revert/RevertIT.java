@@ -64,6 +64,7 @@ import vaultsnapshot.support.servers.vault.BaoSetup;
 final class RevertIT {
   private static final String BACKING_UP = "Backing up the cluster to";
   private static final String OIDC_KEY = "identity/oidc/key/overdue";
+  private static final String DEEP_KEY = "kv/d/" + "a/".repeat(300) + "b";
   @AutoClose private static OperatedCluster vault;
   private static String snapshot;
   private static Instant takenAt;
@@ -80,7 +81,7 @@ final class RevertIT {
         .forEach(name -> vault.write("secret/metadata/" + name, "{'max_versions':1}"));
     Stream.of("single", "deleted", "history", "tagged", "held", "revived")
         .forEach(name -> vault.putSecret(name, "old"));
-    Stream.of("kv/a", "kv/b", "kv/gone", "moved/a")
+    Stream.of("kv/a", "kv/b", "kv/gone", "moved/a", "kv/d/plain", DEEP_KEY)
         .forEach(path -> vault.write(path, "{'value':'old'}"));
     Stream.of("ann", "bob")
         .forEach(name -> vault.write("auth/userpass/users/" + name, "{'password':'old'}"));
@@ -520,6 +521,21 @@ final class RevertIT {
 
     vault.paste(PrintedCommand.allIn(refused.err()).getLast()).assertExitCode(0);
     assertThat(values()).containsExactly("old", "new");
+  }
+
+  @Test
+  void pathOverTheLimitLeavesTheOthersRevertible() {
+    List<String> paths = List.of("kv/d/plain", DEEP_KEY);
+    paths.forEach(path -> vault.write(path, "{'value':'new'}"));
+
+    Result run = overwrite("kv/d/").assertExitCode(0);
+
+    assertThat(List.of(run.output(), instructions()))
+        .allSatisfy(text -> assertThat(text).contains("1 path too long"));
+    revert(run, 0);
+    assertThat(paths).map(path -> vault.read(path, "value")).containsExactly("new", "old");
+    vault.paste(commandOf(run), "--path", "kv/d/a/", "--confirm", "127.0.0.1").assertExitCode(0);
+    assertThat(vault.read(DEEP_KEY, "value")).isEqualTo("new");
   }
 
   @Test
