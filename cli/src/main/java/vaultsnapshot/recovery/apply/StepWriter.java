@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.apply;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -9,7 +10,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.IoRunnable;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.text.TerminalText;
+import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
@@ -28,6 +31,11 @@ public final class StepWriter {
    * would take hours.
    */
   private static final int MAX_FAILURES_TO_WAIT_FOR = 20;
+
+  /** A usual election is over by then. With overlapping steps, some read is bound to meet it. */
+  private static final Duration ELECTION_TIME = Duration.ofSeconds(5);
+
+  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
   private final List<FullPath> paths;
   private final Set<FullPath> allowedPaths;
@@ -64,7 +72,7 @@ public final class StepWriter {
   private boolean tryWrite(List<FullPath> itemPaths, WriteProbe probe)
       throws IOException, InterruptedException {
     try {
-      switch (probe.read()) {
+      switch (readDespiteElection(probe::read)) {
         case WriteProbe.NeedsWrite(IoRunnable write) -> writeAndReadBack(itemPaths, write, probe);
         case WriteProbe.Drifted _ -> throw new ChangedSincePlan();
         case WriteProbe.AsWanted _ -> {}
@@ -78,6 +86,23 @@ public final class StepWriter {
     }
   }
 
+  /** Repeats a read that fails quickly and transiently. A write is never repeated. */
+  private <T> T readDespiteElection(IoSupplier<T> read) throws IOException, InterruptedException {
+    Instant deadline = timer.clock().instant().plus(ELECTION_TIME);
+    while (true) {
+      try {
+        return read.get();
+      } catch (VaultException failure) {
+        if (!failure.canRetry()
+            || outcomes.markedFailedCount() >= MAX_FAILURES_TO_WAIT_FOR
+            || !timer.clock().instant().isBefore(deadline)) {
+          throw failure;
+        }
+      }
+      timer.sleeper().sleep(RETRY_DELAY);
+    }
+  }
+
   /**
    * Marks the items as failed, even if the check for an outage is interrupted.
    *
@@ -88,7 +113,10 @@ public final class StepWriter {
     String reason = WriteFailureTexts.requestFailureMessage(failure);
     try {
       if (failure.canRetry()) {
-        ping.run();
+        readDespiteElection(() -> {
+          ping.run();
+          return true;
+        });
       }
     } catch (ExplainedException outage) {
       reason = WriteFailureTexts.outageMessage(failure);

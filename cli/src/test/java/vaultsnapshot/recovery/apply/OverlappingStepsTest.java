@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -162,6 +163,32 @@ final class OverlappingStepsTest {
     assertThat(pings.tookPlace()).isTrue();
     assertThat(begun).containsOnly("a", "b");
     assertThat(pathsWith(ItemProblem.ERROR, result)).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void stepThatBeginsDuringAnElectionWaitsForIt() throws Exception {
+    AtomicInteger refusals = new AtomicInteger(3);
+    ping =
+        () -> {
+          if (refusals.getAndDecrement() > 0) {
+            throw VaultException.retryable("no active node");
+          }
+        };
+    WriteStep step = policy("a", () -> {});
+    WriteStep reading =
+        WriteStep.of(
+            POLICY_TEXTS,
+            "",
+            step.changes(),
+            () -> {
+              ping.run();
+              return WriteProbe.AS_WANTED;
+            });
+
+    RunResult result = runner(8, reading, policy("b", () -> {})).run(PauseWriter.NONE);
+
+    assertThat(result.unresolved()).isEmpty();
+    assertThat(ended).containsOnly("b");
   }
 
   @Test
