@@ -27,12 +27,18 @@ final class MfaCredentialsProvider implements AwsCredentialsProvider {
   private static final String TERMINAL_DEVICE = "/dev/tty";
   private static final Duration RENEWAL_MARGIN = Duration.ofMinutes(1);
 
+  /** After a wrong code, the requests that were waiting for it fail, instead of each prompting. */
+  private static final Duration SHARED_FAILURE_TIME = Duration.ofSeconds(1);
+
   private final String profile;
   private final String mfaSerial;
   private final AwsCredentialsProvider sourceProvider;
   private final StsClient sts;
   private final AssumeRoleRequest requestWithoutCode;
   private Optional<Credentials> session = Optional.empty();
+  private Optional<Refusal> lastRefusal = Optional.empty();
+
+  private record Refusal(SdkClientException failure, Instant sharedUntil) {}
 
   MfaCredentialsProvider(
       String profile,
@@ -59,6 +65,9 @@ final class MfaCredentialsProvider implements AwsCredentialsProvider {
   }
 
   private Credentials assumeRole() {
+    if (lastRefusal.isPresent() && Instant.now().isBefore(lastRefusal.get().sharedUntil())) {
+      throw lastRefusal.get().failure();
+    }
     // Get the source credentials cached first: they can prompt too, and the MFA code would expire
     // in the meantime.
     sourceProvider.resolveCredentials();
@@ -80,6 +89,7 @@ final class MfaCredentialsProvider implements AwsCredentialsProvider {
                   .formatted(new AwsErrorResponse(stsError).codeOrStatus());
       SdkClientException failure = AwsLoginErrors.profileError(profile, problem);
       failure.addSuppressed(stsError);
+      lastRefusal = Optional.of(new Refusal(failure, Instant.now().plus(SHARED_FAILURE_TIME)));
       throw failure;
     }
   }
