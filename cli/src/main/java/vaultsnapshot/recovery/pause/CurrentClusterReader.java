@@ -7,6 +7,7 @@ import java.util.Optional;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.stream.TempFile;
 import vaultsnapshot.core.tasks.IoSupplier;
+import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.PermissionCheck;
@@ -76,6 +77,12 @@ public final class CurrentClusterReader implements IoSupplier<ClusterWithSnapsho
     TargetCluster target = check.runExplainingDenial(() -> targetReader.apply(session));
     RateLimits limits =
         check.runExplainingDenial(() -> RateLimits.read(LogicalApi.of(session, "")));
+    // A burst could lock out the operator, and the applications at the same address. A user who has
+    // chosen a parallelism knows the quota better.
+    if (limits.canBlockClients()
+        && session.client().parallelism() == VaultClient.DEFAULT_PARALLELISM) {
+      session.client().sender().transport().stopOverlapping();
+    }
     if (checksPausePermission) {
       check.runExplainingDenial(() -> ClientPause.requireTokenCanPause(session, limits));
     }

@@ -91,7 +91,7 @@ public final class HttpTransport implements Closeable {
   /** Which of a DNS name's IP addresses to try first. It changes, so a retry reaches another. */
   private final AtomicInteger firstIpIndex = new AtomicInteger();
 
-  private final int parallelism;
+  private volatile int parallelism;
   private final Semaphore dataRequestPermits;
 
   /** For each address that was tried, whether it has ever responded. */
@@ -237,6 +237,11 @@ public final class HttpTransport implements Closeable {
 
   public int parallelism() {
     return parallelism;
+  }
+
+  /** Asks later callers of {@link #parallelism} to send their requests one at a time. */
+  public void stopOverlapping() {
+    parallelism = 1;
   }
 
   /** Makes the next requests open new connections, which may lead to other nodes. */

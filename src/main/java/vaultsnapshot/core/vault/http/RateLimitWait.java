@@ -29,9 +29,14 @@ public final class RateLimitWait {
   private volatile boolean hasTimedOut;
 
   /**
+   * Concurrent requests compete for a quota, so one may lose several times while it admits others.
+   */
+  private volatile Instant lastAdmission = Instant.EPOCH;
+
+  /**
    * Creates a retry policy that all requests of a client share.
    *
-   * @param maxWait how long one request may keep retrying
+   * @param maxWait how long a request may keep retrying while no rejected request gets through
    * @param rejectsAll the check whether a node's quota lets no request through at all, as during a
    *     pause, so that waiting is pointless. It costs a request, so it is skipped after the first
    *     wait. A pause that begins later then delays a request for up to {@code maxWait}
@@ -58,12 +63,17 @@ public final class RateLimitWait {
   /** Returns whether to retry a request that has just received a 429. */
   boolean decideOnRetry(URI node, Instant firstTryStart, Instant deadline) {
     Instant now = Instant.now();
-    if (!now.isBefore(firstTryStart.plus(maxWait))) {
+    if (!now.isBefore(firstTryStart.plus(maxWait)) && !now.isBefore(lastAdmission.plus(maxWait))) {
       hasTimedOut = true;
     }
     return !hasTimedOut
         && now.plus(nextDelay(firstTryStart)).plus(LAST_TRY_RESERVE).isBefore(deadline)
         && (hasEverWaited.get() || !rejectsAll.test(node));
+  }
+
+  /** Notes that a request that had been rejected has got its response. */
+  void recordAdmission() {
+    lastAdmission = Instant.now();
   }
 
   void sleepBeforeRetry(Instant firstTryStart) throws InterruptedException {

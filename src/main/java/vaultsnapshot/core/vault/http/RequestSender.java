@@ -103,9 +103,12 @@ public record RequestSender(
       throws VaultException, InterruptedException {
     Instant firstTryStart = Instant.now();
     Reader<Optional<T>> optionalReader = emptyIfRateLimited(reader, firstTryStart, () -> true);
-    while (true) {
+    for (boolean isRetry = false; true; isRetry = true) {
       Optional<T> value = sendRetryingOtherNodes(firstAddress, request, optionalReader);
       if (value.isPresent()) {
+        if (isRetry) {
+          rateLimitWait.recordAdmission();
+        }
         return value.get();
       }
       rateLimitWait.sleepBeforeRetry(firstTryStart);

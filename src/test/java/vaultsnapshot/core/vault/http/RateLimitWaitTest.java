@@ -26,6 +26,20 @@ final class RateLimitWaitTest {
   }
 
   @Test
+  void requestKeepsWaitingWhileOthersGetThrough() throws Exception {
+    try (FakeVault server = FakeVault.startWithoutTls();
+        VaultClient client = connect(server)) {
+      server.answer(
+          FakeVault.HEALTH,
+          FakeVault.error(429, "rate limit quota exceeded"),
+          FakeVault.json(200, "{}"));
+      client.send(VaultRequest.of(VaultOperation.HEALTH));
+    }
+
+    assertThat(wait.decideOnRetry(NODE, now.minus(Duration.ofDays(1)), deadline)).isTrue();
+  }
+
+  @Test
   void healthIsRepeatedForAQuotaButNotForAStandby() throws Exception {
     try (FakeVault server = FakeVault.startWithoutTls();
         VaultClient client = connect(server)) {

@@ -112,6 +112,23 @@ final class OverlappingWritesIT {
   }
 
   @Test
+  void quotaThatWouldBlockTheOperatorTurnsOverlapOff() {
+    String quota = "sys/quotas/rate-limit/blocking";
+    vault.write(quota, "{'path':'pki/','rate':9999,'block_interval':'5m'}");
+    try {
+      String snapshot = vault.snapshot();
+      forEachItem(i -> vault.delete("pki/roles/app-" + i));
+      AtomicInteger most = connection.delay("pki/roles/", 2);
+
+      run("undo", snapshot, "", 8);
+
+      assertThat(most).hasValue(1);
+    } finally {
+      vault.delete(quota);
+    }
+  }
+
+  @Test
   void pauseReadsQuotasAtTheSameTimeButWritesThemInTurn() {
     forEachItem(
         i -> vault.write("sys/quotas/rate-limit/q" + i, "{'path':'pki/roles/%s','rate':999}", i));
