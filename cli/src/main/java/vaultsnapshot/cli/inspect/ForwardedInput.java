@@ -34,6 +34,7 @@ final class ForwardedInput extends ProxyInputStream {
 
   private final NavigableSet<Long> withheldLineNumbers = new ConcurrentSkipListSet<>();
   private long endedLineCount;
+  private volatile boolean hasReplacedLine;
 
   ForwardedInput(InputStream in) {
     super(in);
@@ -54,7 +55,16 @@ final class ForwardedInput extends ProxyInputStream {
    * come from there, it may be that of a loop around {@code open}, whose next turns must still run.
    */
   boolean isMeantFor(List<String> command) {
-    return endedLineCount > 0 || INTERPRETER.matcher(String.join(" ", command)).matches();
+    return endedLineCount > 0 || runsInput(command);
+  }
+
+  /** Without "set -e", a shell goes on after a replaced step, and can exit with 0. */
+  boolean hasWithheldStepOf(List<String> command) {
+    return hasReplacedLine && runsInput(command);
+  }
+
+  private static boolean runsInput(List<String> command) {
+    return INTERPRETER.matcher(String.join(" ", command)).matches();
   }
 
   /** Forwards on another thread, because the child process may exit before the input ends. */
@@ -79,6 +89,9 @@ final class ForwardedInput extends ProxyInputStream {
         if (hasSecret(text)) {
           withheldLineNumbers.add(lineNumber);
           line = replacementFor(text, lineNumber).getBytes(ISO_8859_1);
+          if (line.length > 0) {
+            hasReplacedLine = true;
+          }
         }
         child.write(line);
         child.flush();

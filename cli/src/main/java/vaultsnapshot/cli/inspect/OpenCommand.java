@@ -31,6 +31,7 @@ import vaultsnapshot.cli.selection.SnapshotSelector.OnUnreadableFile;
 import vaultsnapshot.cli.selection.UnpackedSnapshot;
 import vaultsnapshot.cli.terminal.ListLimit;
 import vaultsnapshot.cli.terminal.TerminalProbe;
+import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.server.ClientVariables;
@@ -292,6 +293,10 @@ public final class OpenCommand implements Callable<Integer> {
     try {
       int exitCode = process.waitFor();
       reportWithheldLines();
+      if (exitCode == ExitCode.SUCCESS && input.hasWithheldStepOf(command)) {
+        throw new ExplainedException(
+            "The script ran without a withheld line, so its result proves nothing. Pass the script as a file instead.");
+      }
       return exitCode;
     } catch (InterruptedException interruption) {
       process.destroy();

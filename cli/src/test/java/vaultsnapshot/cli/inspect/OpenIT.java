@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.support.Machine;
@@ -270,19 +271,21 @@ final class OpenIT {
     }
   }
 
-  @Test
-  void scriptFailsIfOneOfItsStepsIsWithheld() throws IOException {
+  @ParameterizedTest
+  @CsvSource({"-e, 127", "-s, 3"})
+  void scriptFailsIfOneOfItsStepsIsWithheld(String option, int exitCode) throws IOException {
     String snapshot = OpenableSnapshots.file("snapshot.snap").toAbsolutePath().toString();
     String checksum = "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08";
     List<String> lines = new ArrayList<>(OpenableSnapshots.shares().subList(0, 3));
     lines.add("echo wrong | sha256sum | grep -q " + checksum);
-    Running running = cli(Map.of()).start("open", snapshot, "--", "sh", "-e");
+    lines.add("echo passed");
+    Running running = cli(Map.of()).start("open", snapshot, "--", "sh", option);
 
     try (Writer input = running.process().outputWriter()) {
       input.write(String.join("\n", lines));
     }
 
-    assertThat(running.await().assertExitCode(127).err())
+    assertThat(running.await().assertExitCode(exitCode).err())
         .contains("withheld_line_4")
         .doesNotContain(checksum);
   }
