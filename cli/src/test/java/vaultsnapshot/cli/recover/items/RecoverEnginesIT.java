@@ -472,7 +472,7 @@ final class RecoverEnginesIT {
 
     assertThat(api.list("blank")).containsExactly("a", "a ", "b");
     cli.run(answers(), "kv", "get", "blank/a ", "--field", "name", "--snapshot", file);
-    assertThat(cli.out()).isEqualTo("with\n");
+    assertThat(cli.out()).isEqualTo("with");
   }
 
   @Test
@@ -942,7 +942,7 @@ final class RecoverEnginesIT {
         .as(cli.out() + cli.err())
         .isEqualTo(json("{'password': 'old'}"));
     cli.run(answers(), "kv", "get", "secret/app", "--field", "password", "--snapshot", file);
-    assertThat(cli.out()).isEqualTo("old\n");
+    assertThat(cli.out()).isEqualTo("old");
     TestCommandLine inTheRoot = new TestCommandLine(variables());
     assertThat(inTheRoot.run(answers(), "kv", "list", "--snapshot", file))
         .as(inTheRoot::err)

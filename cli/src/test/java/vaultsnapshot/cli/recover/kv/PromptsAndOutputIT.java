@@ -205,7 +205,7 @@ final class PromptsAndOutputIT {
     void programGetsAFieldAsItIs() {
       cli.run(vault.keys(), "kv", "get", "hostile/app", "--snapshot", file, "--field", "plain");
 
-      assertThat(cli.out()).isEqualTo(VALUE + "\n");
+      assertThat(cli.out()).isEqualTo(VALUE);
     }
 
     @Test
