@@ -277,9 +277,10 @@ final class DeployIT {
             manual.section("1.").commands(),
             manual.section("2.").commands(),
             Page.read("docs/setup/login.md")
-                .section("Rotate the credentials")
+                .section("Store a new secret ID")
                 .commands()
                 .replace("STACK=vault-snapshot", "STACK=another"),
+            Page.read("docs/setup/login.md").section("Retire the old secret ID").commands(),
             // The new secret ID works, and the secret still has its CA.
             "aws secretsmanager get-secret-value --secret-id another --query SecretString --output text | jq 'select(.ca_cert) | {role_id, secret_id}' | vault write auth/approle/login -\n",
             Page.read("docs/operate/uninstall.md").section("3.").commandBlocks().getLast(),

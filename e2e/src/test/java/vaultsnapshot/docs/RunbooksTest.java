@@ -15,6 +15,10 @@ final class RunbooksTest {
   private static final Pattern COPY =
       Pattern.compile("(?ms)<!-- Copy of (\\S+) -->\\n(^ *```sh\\n.*?```$)");
 
+  /** Matches "[steps 1 to 8](other.md)" and "steps 1 to 8 of [Other](other.md)". */
+  private static final Pattern STEPS_OF_ANOTHER_PAGE =
+      Pattern.compile("steps? \\d[\\w ]*(of \\[[\\w ]+)?]\\([^#]");
+
   @Test
   void copiedBlocksMatchTheirSource() throws IOException {
     List<MatchResult> copies = new ArrayList<>();
@@ -27,6 +31,17 @@ final class RunbooksTest {
       assertThat(Page.read("docs/outage/" + copy.group(1)).commandBlocks())
           .as("the blocks of " + copy.group(1))
           .contains(new Page(copy.group(2)).commands());
+    }
+  }
+
+  /** A reader who arrives in the middle of a procedure has missed its warnings. */
+  @Test
+  void runbooksHandOverToWholeProcedures() throws IOException {
+    List<String> pages = new ArrayList<>(Page.allIn("docs/outage"));
+    pages.addAll(List.of("docs/recover/restore.md", "docs/operate/move.md"));
+
+    for (String page : pages) {
+      assertThat(Page.read(page).text()).as(page).doesNotContainPattern(STEPS_OF_ANOTHER_PAGE);
     }
   }
 

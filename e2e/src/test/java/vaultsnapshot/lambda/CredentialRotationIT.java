@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.AutoClose;
@@ -27,7 +26,8 @@ import vaultsnapshot.support.shell.Shell;
 @Tag("both-products")
 final class CredentialRotationIT {
   private final Page page = Page.read("docs/setup/login.md");
-  private final List<String> steps = page.section("Rotate the credentials").commandBlocks();
+  private final String storeNew = page.section("Store a new secret ID").commandBlocks().getLast();
+  private final String retireOld = page.section("Retire the old secret ID").commands();
   private final FunctionSetup deployment = FunctionSetup.create(new JsonObject());
   @AutoClose private final KeyedCluster cluster = new KeyedCluster(Unseal.AUTO, "rotation");
   @AutoClose private final RunningFunction function = deployment.start();
@@ -41,7 +41,7 @@ final class CredentialRotationIT {
     Path beforeRotation = cluster.snapshot();
     cluster.rekey();
 
-    type(steps.get(1) + steps.getLast());
+    type(storeNew + retireOld);
     assertThat(works(oldLogin)).as("after the rotation").isFalse();
     function.answer(backup());
 
@@ -50,7 +50,7 @@ final class CredentialRotationIT {
     assertThat(function.failure(backup())).contains("Rotate the credentials");
 
     // The last step only knows the secret's previous version.
-    type(steps.get(1) + steps.getLast());
+    type(storeNew + retireOld);
     assertThat(works(oldLogin)).as("two versions later").isTrue();
 
     Page destroyAll = page.section("Destroy all secret IDs");
@@ -58,7 +58,7 @@ final class CredentialRotationIT {
         cluster.admin().list(destroyAll.inlineCode("vault list").replace("vault list ", ""))) {
       type(destroyAll.inlineCode("vault write").replace("ACCESSOR", accessor));
     }
-    type(steps.get(1));
+    type(storeNew);
     assertThat(works(oldLogin)).as("after destroying all").isFalse();
     function.answer(backup());
   }

@@ -79,8 +79,9 @@ final class RollbackDrillIT {
         new Runbooks(
             Set.of(
                 REFUSED,
-                "outage/replace-keys.md#suspend-backups",
-                "setup/login.md#rotate-the-credentials",
+                Runbooks.SUSPEND_BACKUPS,
+                Runbooks.RESUME_BACKUPS,
+                Runbooks.STORE_SECRET_ID,
                 Runbooks.REPLACE_KEYS,
                 Runbooks.SEAL_COMMANDS,
                 Runbooks.DESTROY_SECRET_IDS));

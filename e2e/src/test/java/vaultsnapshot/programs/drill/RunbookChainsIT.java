@@ -45,20 +45,19 @@ final class RunbookChainsIT {
   private static final String AFTER_RESTORE = "recover/restore.md#after-the-restore";
   private static final String AFTER_REBUILD = "outage/cluster-lost.md#after-the-restore";
   private static final String SPARE_KEY = "setup/spare-key.md#create-and-test-the-key";
-  private static final String SUSPEND = "outage/replace-keys.md#suspend-backups";
-  private static final String ROTATE = "setup/login.md#rotate-the-credentials";
 
   /** The links that a reader follows whose snapshot has exposed keys. */
   private static final Set<String> WITH_EXPOSED_KEYS =
       Set.of(
           RESTORE_PAGE,
           RESTORE_EXPOSED,
-          SUSPEND,
+          Runbooks.SUSPEND_BACKUPS,
           RESTORE,
           Runbooks.REPLACE_KEYS,
           Runbooks.SEAL_COMMANDS,
           Runbooks.DESTROY_SECRET_IDS,
-          ROTATE,
+          Runbooks.STORE_SECRET_ID,
+          Runbooks.RESUME_BACKUPS,
           AFTER_RESTORE,
           AFTER_REBUILD);
 
@@ -96,7 +95,7 @@ final class RunbookChainsIT {
                   "transit/encrypt/" + RetiredKeys.NEW_TRANSIT_KEY,
                   Json.of("plaintext", "b3JkZXI="))
               .data();
-      follow(outage, retired, pages.steps(ROTATE, 1, 2));
+      follow(outage, retired, pages.section(Runbooks.STORE_SECRET_ID));
       follow(outage, retired, List.of("vault-snapshot backup"));
 
       List<String> fromThePage = pages.section(RESTORE_PAGE);
@@ -151,6 +150,9 @@ final class RunbookChainsIT {
     boolean isStackLost = start.contains("region-lost");
     if (isStackLost) {
       links.add(REBUILD);
+    } else {
+      links.add("outage/cluster-lost.md#return-to-service");
+      links.add("outage/kms-key-lost.md#return-to-service");
     }
     Runbooks pages = new Runbooks(links);
     List<String> blocks = new ArrayList<>();
@@ -246,7 +248,6 @@ final class RunbookChainsIT {
             Set.of(
                 "outage/kms-key-lost.md#steps",
                 AFTER_REBUILD,
-                AFTER_RESTORE,
                 SPARE_KEY,
                 Runbooks.DESTROY_SECRET_IDS));
     try (Outage outage = new Outage(product, "lost-region")) {
@@ -260,10 +261,7 @@ final class RunbookChainsIT {
       }
 
       outage.follow(outage.account.withPolicy("`list` on a replica"));
-      List<String> steps = new ArrayList<>(pages.section("outage/region-lost.md#steps"));
-      // Step 5 says to skip the post-restore steps' test of the lost function.
-      steps.remove("vault-snapshot backup");
-      outage.follow(steps);
+      outage.follow(pages.section("outage/region-lost.md#steps"));
       outage.assertRestored();
 
       outage.follow(outage.account.asAdministrator() + "\ncd project");

@@ -24,6 +24,9 @@ final class Runbooks {
   static final String ATTACK = "outage/attack.md#steps";
   static final String REPLACE_KEYS = "outage/replace-keys.md#steps";
   static final String SEAL_COMMANDS = "outage/replace-keys.md#commands-for-each-seal";
+  static final String SUSPEND_BACKUPS = "outage/replace-keys.md#suspend-backups";
+  static final String RESUME_BACKUPS = "outage/replace-keys.md#resume-backups";
+  static final String STORE_SECRET_ID = "setup/login.md#store-a-new-secret-id";
   static final String DESTROY_SECRET_IDS = "setup/login.md#destroy-all-secret-ids";
 
   private static final Pattern INSTRUCTION =
@@ -88,6 +91,8 @@ final class Runbooks {
     return switch (target) {
       // Cluster lost mentions this page without sending the reader there.
       case ATTACK -> List.of();
+      // That section's link is for readers who cancel the restore.
+      case RESUME_BACKUPS -> open.getLast().equals(SUSPEND_BACKUPS) ? List.of() : section(target);
       case DESTROY_SECRET_IDS -> List.of(destroySecretIds());
       case SEAL_COMMANDS -> {
         String product = Product.chosen() == Product.VAULT ? "Vault" : "OpenBao";
