@@ -95,7 +95,8 @@ final class SimulatedStack {
     this.scenario = scenario;
     // The first numbers of neighbouring seeds are alike.
     random = new Random((scenario.seed() + 1) * 0x9E3779B97F4A7C15L);
-    start = YEAR.plus(Duration.ofMinutes(random.nextInt(365 * 24 * 60)));
+    // Manual backups run on the hour. If a scheduled one did too, either would be the newest.
+    start = YEAR.plus(Duration.ofMinutes(random.nextInt(365 * 24 * 60))).plusSeconds(1);
     now = start;
     nextBackup = start;
     nextAudit = start.plusSeconds(30 + 60 * random.nextInt(24 * 60));
