@@ -66,7 +66,7 @@ public final class OpenCommand implements Callable<Integer> {
   private static final Duration MAX_AGE_OF_NEWEST = Duration.ofDays(7);
 
   private final CommandContext context;
-  private final ForwardedInput input;
+  private final KeyFilteringInput input;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -98,7 +98,7 @@ public final class OpenCommand implements Callable<Integer> {
   private record Arguments(String snapshot, List<String> command) {}
 
   public OpenCommand(CommandContext context) {
-    this.input = new ForwardedInput(context.in());
+    this.input = new KeyFilteringInput(context.in());
     this.context = context.withInput(input);
   }
 

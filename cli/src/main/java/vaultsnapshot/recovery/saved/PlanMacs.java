@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.snapshot.storage.Keyring;
  * <p>Saved files depend on every string that goes into a key (a <em>label</em>) or a MAC (a
  * <em>mark</em>), so never change one. A new format adds a mark to the MAC of the exclusions or of
  * the changes that it affects, so that nobody can remove its fields and pass a file off as an older
- * one. {@link LegacyPlanRules} computes the older formats' MACs, which docs/dev/formats.md lists.
+ * one. {@link LegacyPlanRules} computes the older formats' MACs.
  */
 public final class PlanMacs {
   private final Function<String, byte[]> deriveKey;

@@ -20,7 +20,7 @@ import vaultsnapshot.recovery.snapshot.seal.KeyLine;
  * vault operator init}, so lines with a key or a token are withheld.
  */
 @SuppressWarnings("InputStreamSlowMultibyteRead") // Both readers take one byte at a time.
-final class ForwardedInput extends ProxyInputStream {
+final class KeyFilteringInput extends ProxyInputStream {
   /** A longer line is checked and forwarded in parts, so that it can't fill the memory. */
   private static final int MAX_PART_BYTES = 64 << 10;
 
@@ -36,7 +36,7 @@ final class ForwardedInput extends ProxyInputStream {
   private long endedLineCount;
   private volatile boolean hasReplacedLine;
 
-  ForwardedInput(InputStream in) {
+  KeyFilteringInput(InputStream in) {
     super(in);
   }
 

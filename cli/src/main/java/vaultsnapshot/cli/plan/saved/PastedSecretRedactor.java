@@ -15,11 +15,11 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * Keeps tokens and keys that were passed as paths out of a plan's JSON. It changes only paths that
  * aren't in the snapshot. Their placeholders aren't either, so a saved plan has the same result.
  */
-public final class AbsentPathRedactor {
+public final class PastedSecretRedactor {
   private final String namespacePrefix;
   private final Set<String> secretPaths;
 
-  public AbsentPathRedactor(PlanReport report) {
+  public PastedSecretRedactor(PlanReport report) {
     namespacePrefix = FullPath.namespacePrefix(report.cluster().namespace());
     secretPaths =
         report.plan().skipped().stream()
