@@ -24,16 +24,28 @@ final class KeyFilteringInput extends ProxyInputStream {
   /** A longer line is checked and forwarded in parts, so that it can't fill the memory. */
   private static final int MAX_PART_BYTES = 64 << 10;
 
-  /** Matches one value with at most a label and punctuation, such as "Unseal Key 1: KEY". */
+  /**
+   * Matches one value with at most a label and punctuation, such as "Unseal Key 1: KEY". It doesn't
+   * match "NAME=VALUE", which a script would miss.
+   */
   private static final Pattern ONLY_A_VALUE =
-      Pattern.compile("\\W*+(?:[\\w -]++[\"']?\\s*+[:=])?\\W*+[\\w+/=.-]++[^\\w(]*+");
+      Pattern.compile("\\W*+(?:[\\w -]++[\"']?\\s*+:)?\\W*+[\\w+/.-]++[^\\w(]*+");
 
-  /** Matches a command that runs its standard input as a script, such as "sh -e". */
+  /**
+   * Matches a command that runs its standard input as a script, such as "sh -e". Arguments for the
+   * script follow a shell's "-s", or Python's "-".
+   */
   private static final Pattern INTERPRETER =
-      Pattern.compile("(\\S*/)?((ba|da|k|z)?sh|python[\\d.]*)( -\\w*| pipefail)*+");
+      Pattern.compile(
+          """
+          (?x) (\\S*/)?
+          ( (ba|da|k|z)?sh (\\ -[\\w-]*|\\ pipefail)* (\\ -\\w*s\\w*\\ .*)?
+          | python[\\d.]*  (\\ -\\w*)*                (\\ -\\ .*)?          )
+          """);
 
   private final NavigableSet<Long> withheldLineNumbers = new ConcurrentSkipListSet<>();
   private long endedLineCount;
+  private boolean hasForwardedText;
   private volatile boolean hasReplacedLine;
 
   KeyFilteringInput(InputStream in) {
@@ -88,11 +100,15 @@ final class KeyFilteringInput extends ProxyInputStream {
         String text = new String(line, ISO_8859_1).replace("\0", "");
         if (hasSecret(text)) {
           withheldLineNumbers.add(lineNumber);
-          line = replacementFor(text, lineNumber).getBytes(ISO_8859_1);
-          if (line.length > 0) {
-            hasReplacedLine = true;
+          if (isSurplusKey(text)) {
+            continue;
           }
+          // It may be a step of a restore test, such as one that compares a checksum. That must
+          // fail rather than vanish, so it becomes a command that doesn't exist.
+          hasReplacedLine = true;
+          line = ("withheld_line_" + lineNumber + "\n").getBytes(ISO_8859_1);
         }
+        hasForwardedText |= !text.isBlank();
         child.write(line);
         child.flush();
       }
@@ -113,12 +129,9 @@ final class KeyFilteringInput extends ProxyInputStream {
     return line.toByteArray();
   }
 
-  /**
-   * A line with more than a key may be a step of a restore test, such as one that compares a
-   * checksum. It must fail rather than vanish, so it becomes a command that doesn't exist.
-   */
-  private static String replacementFor(String line, long number) {
-    return ONLY_A_VALUE.matcher(line).matches() ? "" : "withheld_line_" + number + "\n";
+  /** Keys that the prompt didn't need come before the script. */
+  private boolean isSurplusKey(String line) {
+    return !hasForwardedText && ONLY_A_VALUE.matcher(line).matches();
   }
 
   private static boolean hasSecret(String text) {

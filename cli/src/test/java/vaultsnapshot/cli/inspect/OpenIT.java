@@ -272,22 +272,33 @@ final class OpenIT {
   }
 
   @ParameterizedTest
-  @CsvSource({"-e, 127", "-s, 3"})
-  void scriptFailsIfOneOfItsStepsIsWithheld(String option, int exitCode) throws IOException {
+  @CsvSource({
+    "sh -e, echo wrong | sha256sum | grep -q CHECKSUM, 127",
+    "sh -s, echo wrong | sha256sum | grep -q CHECKSUM, 3",
+    "bash -s -- production, echo wrong | sha256sum | grep -q CHECKSUM, 3",
+    "sh -e, EXPECTED=CHECKSUM, 127",
+    "sh -e, export EXPECTED=\"CHECKSUM\", 127",
+    "sh, cat <<END\\nCHECKSUM  -\\nEND, 3"
+  })
+  void scriptFailsIfOneOfItsStepsIsWithheld(String shell, String step, int exitCode)
+      throws IOException {
     String snapshot = OpenableSnapshots.file("snapshot.snap").toAbsolutePath().toString();
     String checksum = "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08";
     List<String> lines = new ArrayList<>(OpenableSnapshots.shares().subList(0, 3));
-    lines.add("echo wrong | sha256sum | grep -q " + checksum);
+    lines.add(step.translateEscapes().replace("CHECKSUM", checksum));
     lines.add("echo passed");
-    Running running = cli(Map.of()).start("open", snapshot, "--", "sh", option);
+    Running running =
+        cli(Map.of())
+            .start(
+                Stream.concat(Stream.of("open", snapshot, "--"), Stream.of(shell.split(" ", -1)))
+                    .toArray(String[]::new));
 
     try (Writer input = running.process().outputWriter()) {
       input.write(String.join("\n", lines));
     }
 
-    assertThat(running.await().assertExitCode(exitCode).err())
-        .contains("withheld_line_4")
-        .doesNotContain(checksum);
+    Result done = running.await().assertExitCode(exitCode);
+    assertThat(done.out() + done.err()).contains("withheld_line_").doesNotContain(checksum);
   }
 
   /** With AWS KMS, the CLI reads no keys, so the input may be that of a loop around it. */
