@@ -78,10 +78,9 @@ public final class CurrentClusterReader implements IoSupplier<ClusterWithSnapsho
     RateLimits limits =
         check.runExplainingDenial(() -> RateLimits.read(LogicalApi.of(session, "")));
     // A burst could lock out the operator, and the applications at the same address. A user who has
-    // chosen a parallelism knows the quota better.
-    if (limits.canBlockClients()
-        && session.client().parallelism() == VaultClient.DEFAULT_PARALLELISM) {
-      session.client().sender().transport().stopOverlapping();
+    // chosen another parallelism knows the quota better.
+    if (session.client().parallelism() == VaultClient.DEFAULT_PARALLELISM) {
+      session.client().sender().transport().stopOverlappingUnder(limits.blockingPathPrefixes());
     }
     if (checksPausePermission) {
       check.runExplainingDenial(() -> ClientPause.requireTokenCanPause(session, limits));

@@ -91,8 +91,9 @@ public final class HttpTransport implements Closeable {
   /** Which of a DNS name's IP addresses to try first. It changes, so a retry reaches another. */
   private final AtomicInteger firstIpIndex = new AtomicInteger();
 
-  private volatile int parallelism;
+  private final int parallelism;
   private final Semaphore dataRequestPermits;
+  private volatile List<String> serialPathPrefixes = List.of();
 
   /** For each address that was tried, whether it has ever responded. */
   private final Map<URI, Boolean> hasRespondedByAddress = new ConcurrentHashMap<>();
@@ -103,7 +104,7 @@ public final class HttpTransport implements Closeable {
   /** {@link OpenResponse} adds each address at which Vault itself, not a gateway, responds. */
   private final Set<URI> knownVaultAddresses = ConcurrentHashMap.newKeySet();
 
-  /** Only data reads, writes and deletes count towards {@code parallelism}. */
+  /** Only {@link VaultOperation.Trait#DATA} requests count towards {@code parallelism}. */
   public HttpTransport(VaultSettings settings, int parallelism) {
     this.parallelism = parallelism;
     this.dataRequestPermits = new Semaphore(parallelism, /* fair= */ true);
@@ -168,12 +169,18 @@ public final class HttpTransport implements Closeable {
     if (!request.operation().isDataRequest()) {
       return sendRespectingPin(request, exchange, pin);
     }
-    dataRequestPermits.acquire();
+    int permits = mustBeSentAlone(request) ? parallelism : 1;
+    dataRequestPermits.acquire(permits);
     try {
       return sendRespectingPin(request, exchange, pin);
     } finally {
-      dataRequestPermits.release();
+      dataRequestPermits.release(permits);
     }
+  }
+
+  private boolean mustBeSentAlone(VaultRequest request) {
+    return serialPathPrefixes.stream()
+        .anyMatch(prefix -> URI.create(request.path()).getPath().startsWith("/v1/" + prefix));
   }
 
   /** A pinned request is sent only once a connection leads to its node. Others need one try. */
@@ -239,9 +246,9 @@ public final class HttpTransport implements Closeable {
     return parallelism;
   }
 
-  /** Asks later callers of {@link #parallelism} to send their requests one at a time. */
-  public void stopOverlapping() {
-    parallelism = 1;
+  /** From now on, sends the data requests under these paths one at a time. */
+  public void stopOverlappingUnder(List<String> pathPrefixes) {
+    serialPathPrefixes = List.copyOf(pathPrefixes);
   }
 
   /** Makes the next requests open new connections, which may lead to other nodes. */

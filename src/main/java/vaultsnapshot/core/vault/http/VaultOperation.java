@@ -50,7 +50,7 @@ public record VaultOperation(
 
   public static final VaultOperation LOGIN = of("login", "auth", "update");
   public static final VaultOperation CAPABILITIES =
-      of("capabilities", "sys/capabilities-self", "update");
+      of("capabilities", "sys/capabilities-self", "update").with(Trait.DATA);
   public static final VaultOperation SNAPSHOT =
       of("snapshot", "sys/storage/raft/snapshot", "read").with(Trait.TRANSFERS_SNAPSHOT);
   public static final VaultOperation LOOK_UP_WRAPPING =

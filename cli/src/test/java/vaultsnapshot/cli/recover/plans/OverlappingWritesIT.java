@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.support.Meeting;
 import vaultsnapshot.support.operator.FaultyConnection;
@@ -111,10 +112,11 @@ final class OverlappingWritesIT {
     forEachItem(i -> assertThat(vault.has("pki/roles/app-" + i)).isTrue());
   }
 
-  @Test
-  void quotaThatWouldBlockTheOperatorTurnsOverlapOff() {
+  @ParameterizedTest
+  @ValueSource(strings = {"", "pki/", "pki/roles/app*"})
+  void quotaThatWouldBlockTheOperatorTurnsOverlapOff(String quotaPath) {
     String quota = "sys/quotas/rate-limit/blocking";
-    vault.write(quota, "{'path':'pki/','rate':9999,'block_interval':'5m'}");
+    vault.write(quota, "{'path':'%s','rate':9999,'block_interval':'5m'}", quotaPath);
     try {
       String snapshot = vault.snapshot();
       forEachItem(i -> vault.delete("pki/roles/app-" + i));
@@ -123,6 +125,23 @@ final class OverlappingWritesIT {
       run("undo", snapshot, "", 8);
 
       assertThat(most).hasValue(1);
+    } finally {
+      vault.delete(quota);
+    }
+  }
+
+  @Test
+  void blockingQuotaOfAnotherMountSlowsNothingDown() {
+    String quota = "sys/quotas/rate-limit/blocking";
+    vault.write(quota, "{'path':'auth/approle/','rate':9999,'block_interval':'5m'}");
+    try {
+      String snapshot = vault.snapshot();
+      forEachItem(i -> vault.delete("pki/roles/app-" + i));
+      Meeting writes = connection.meet(2, "(POST|PUT) pki/roles/.*");
+
+      run("undo", snapshot, "", 8);
+
+      assertThat(writes.tookPlace()).isTrue();
     } finally {
       vault.delete(quota);
     }
