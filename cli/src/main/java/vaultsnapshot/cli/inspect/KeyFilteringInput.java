@@ -45,7 +45,7 @@ final class KeyFilteringInput extends ProxyInputStream {
 
   private final NavigableSet<Long> withheldLineNumbers = new ConcurrentSkipListSet<>();
   private long endedLineCount;
-  private boolean hasForwardedText;
+  private boolean hasScriptBegun;
   private volatile boolean hasReplacedLine;
 
   KeyFilteringInput(InputStream in) {
@@ -108,7 +108,7 @@ final class KeyFilteringInput extends ProxyInputStream {
           hasReplacedLine = true;
           line = ("withheld_line_" + lineNumber + "\n").getBytes(ISO_8859_1);
         }
-        hasForwardedText |= !text.isBlank();
+        hasScriptBegun |= !text.isBlank() && !text.stripLeading().startsWith("#");
         child.write(line);
         child.flush();
       }
@@ -131,7 +131,7 @@ final class KeyFilteringInput extends ProxyInputStream {
 
   /** Keys that the prompt didn't need come before the script. */
   private boolean isSurplusKey(String line) {
-    return !hasForwardedText && ONLY_A_VALUE.matcher(line).matches();
+    return !hasScriptBegun && ONLY_A_VALUE.matcher(line).matches();
   }
 
   private static boolean hasSecret(String text) {

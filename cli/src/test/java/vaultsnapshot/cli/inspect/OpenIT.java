@@ -256,6 +256,7 @@ final class OpenIT {
   void commandGetsTheRestOfTheInputWithoutKeysOrTokens() throws IOException {
     String snapshot = OpenableSnapshots.file("snapshot.snap").toAbsolutePath().toString();
     List<String> lines = new ArrayList<>(OpenableSnapshots.shares().subList(0, 4));
+    lines.add("# From the safe");
     lines.add("Initial Root Token: hvs.CAESIJ3x9Qm4Lk8Zt7Vw2Rb6");
     // The first word after echo is as long as a key.
     lines.add("echo secret/production/payments/database/password; exit 7\n");
@@ -267,7 +268,7 @@ final class OpenIT {
       Result done = running.await().assertExitCode(7);
 
       assertThat(done.out()).isEqualTo("secret/production/payments/database/password\n");
-      assertThat(done.err()).contains("a key or a token: 4, 5\n").doesNotContain(lines);
+      assertThat(done.err()).contains("a key or a token: 4, 6\n").doesNotContain(lines);
     }
   }
 
