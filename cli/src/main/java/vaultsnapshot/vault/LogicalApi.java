@@ -89,6 +89,11 @@ public record LogicalApi(
     return sender.transport().parallelism();
   }
 
+  /** Affects all clients of this run. The prefix includes its namespace. */
+  public void stopOverlappingUnder(String fullPathPrefix) {
+    sender.transport().stopOverlappingUnder(fullPathPrefix);
+  }
+
   public LogicalApi withTimeout(Duration newTimeout) {
     return new LogicalApi(sender, node, token, namespace, newTimeout, headers);
   }

@@ -7,7 +7,6 @@ import java.util.Optional;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.stream.TempFile;
 import vaultsnapshot.core.tasks.IoSupplier;
-import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.PermissionCheck;
@@ -75,13 +74,9 @@ public final class CurrentClusterReader implements IoSupplier<ClusterWithSnapsho
         checksPausePermission ? RequiredCapabilities.PAUSE : RequiredCapabilities.UNDO;
     PermissionCheck check = new PermissionCheck(session, required);
     TargetCluster target = check.runExplainingDenial(() -> targetReader.apply(session));
-    RateLimits limits =
-        check.runExplainingDenial(() -> RateLimits.read(LogicalApi.of(session, "")));
-    // A burst could lock out the operator, and the applications at the same address. A user who has
-    // chosen another parallelism knows the quota better.
-    if (session.client().parallelism() == VaultClient.DEFAULT_PARALLELISM) {
-      session.client().sender().transport().stopOverlappingUnder(limits.blockingPathPrefixes());
-    }
+    LogicalApi root = LogicalApi.of(session, "");
+    RateLimits limits = check.runExplainingDenial(() -> RateLimits.read(root));
+    limits.quotasByApiPath().values().forEach(quota -> RateLimits.avoidTripping(quota, root));
     if (checksPausePermission) {
       check.runExplainingDenial(() -> ClientPause.requireTokenCanPause(session, limits));
     }

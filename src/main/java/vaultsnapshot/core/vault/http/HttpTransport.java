@@ -93,7 +93,7 @@ public final class HttpTransport implements Closeable {
 
   private final int parallelism;
   private final Semaphore dataRequestPermits;
-  private volatile List<String> serialPathPrefixes = List.of();
+  private final Set<String> serialPathPrefixes = ConcurrentHashMap.newKeySet();
 
   /** For each address that was tried, whether it has ever responded. */
   private final Map<URI, Boolean> hasRespondedByAddress = new ConcurrentHashMap<>();
@@ -246,9 +246,9 @@ public final class HttpTransport implements Closeable {
     return parallelism;
   }
 
-  /** From now on, sends the data requests under these paths one at a time. */
-  public void stopOverlappingUnder(List<String> pathPrefixes) {
-    serialPathPrefixes = List.copyOf(pathPrefixes);
+  /** From now on, sends the data requests under this path one at a time. */
+  public void stopOverlappingUnder(String pathPrefix) {
+    serialPathPrefixes.add(pathPrefix);
   }
 
   /** Makes the next requests open new connections, which may lead to other nodes. */

@@ -49,14 +49,16 @@ public final class SystemComparer {
     return compareItem(systemMount, name, quotaComparer(stored, path), live);
   }
 
-  /** The fallback only retries without a quota's {@code inheritable}, so it suits any item. */
+  /** The write's two precautions only concern a quota's fields, so it suits any item. */
   private static DifferenceAndWrite compareItem(
       MountClient systemMount, String name, JsonComparer comparer, Optional<JsonObject> live) {
     return comparer.compare(
         live,
         /* stateIfDifferent= */ State.WOULD_OVERWRITE,
-        body ->
-            RateLimits.writeWithQuotaFallback(systemMount.api(), systemMount.path() + name, body));
+        body -> {
+          RateLimits.avoidTripping(body, systemMount.api());
+          RateLimits.writeWithQuotaFallback(systemMount.api(), systemMount.path() + name, body);
+        });
   }
 
   /** In the API, a quota has one path field instead of three, and durations in seconds. */

@@ -131,6 +131,25 @@ final class OverlappingWritesIT {
   }
 
   @Test
+  void blockingQuotaThatTheRunBringsBackTurnsOverlapOff() {
+    String quota = "sys/quotas/rate-limit/blocking";
+    vault.write(quota, "{'rate':9999,'block_interval':'5m'}");
+    try {
+      String snapshot = vault.snapshot();
+      vault.delete(quota);
+      forEachItem(i -> vault.delete("sys/policies/acl/app-" + i));
+      AtomicInteger mostWrites = connection.delayWrites("sys/policies/acl/", 2);
+
+      run("undo", snapshot, "", 8);
+
+      assertThat(vault.has(quota)).isTrue();
+      assertThat(mostWrites).hasValue(1);
+    } finally {
+      vault.delete(quota);
+    }
+  }
+
+  @Test
   void blockingQuotaOfAnotherMountSlowsNothingDown() {
     String quota = "sys/quotas/rate-limit/blocking";
     vault.write(quota, "{'path':'auth/approle/','rate':9999,'block_interval':'5m'}");
