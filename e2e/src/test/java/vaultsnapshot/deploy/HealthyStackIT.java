@@ -3,6 +3,7 @@ package vaultsnapshot.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.FaultProxy;
 import vaultsnapshot.support.fakes.LoopbackServer;
 import vaultsnapshot.support.iam.Policies;
+import vaultsnapshot.support.manual.Page;
 
 /** What status and check say about a healthy stack, and after one change of its rules or alarms. */
 final class HealthyStackIT {
@@ -47,14 +49,20 @@ final class HealthyStackIT {
   }
 
   @Test
-  void statusIsOneLine() {
-    assertThat(cli.run("status").assertExitCode(0).out().lines())
-        .hasSize(2)
-        .last()
-        .asString()
-        .matches(
-            STACK.name
-                + " +[23]\\d min ago +every hour +passed, 9 h ago +- +never +none +not reported yet");
+  void statusIsTheReadmesOneLine() throws IOException {
+    String example =
+        Page.read("README.md")
+            .section("Deploy")
+            .blocks("text")
+            .replaceFirst("(?s).*(?=CLUSTER)", "")
+            .replace("production", STACK.name)
+            .replace("X.Y.Z", "not reported yet");
+
+    String table = cli.run("status").assertExitCode(0).out();
+
+    assertThat(table).hasLineCount(2);
+    assertThat(table.replaceFirst("[23]\\d min ago", "23 min ago"))
+        .isEqualToNormalizingWhitespace(example);
   }
 
   @Test

@@ -7,8 +7,8 @@ import java.util.Set;
 
 /**
  * What a command remembers in order to keep its output short: its {@link OutputMode}, what the user
- * already knows and needn't read again, and the lines deferred for a plan's header or details. It
- * also has the secrets that must not be printed.
+ * already knows and needn't read again, and the lines that it prints later, in a plan's header or
+ * details. It also has the secrets that must not be printed.
  */
 public final class OutputState {
   private OutputMode outputMode = OutputMode.FULL;

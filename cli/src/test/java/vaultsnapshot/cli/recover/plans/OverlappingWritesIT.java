@@ -7,6 +7,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -23,6 +24,7 @@ import vaultsnapshot.support.operator.OperatedCluster;
 @Tag("both-products")
 final class OverlappingWritesIT {
   private static final int COUNT = 10;
+  private static final String BLOCKING_QUOTA = "sys/quotas/rate-limit/blocking";
 
   @AutoClose private static OperatedCluster vault;
 
@@ -44,6 +46,11 @@ final class OverlappingWritesIT {
       vault.write("transit/keys/app-" + i + "/config", "{'deletion_allowed':true}");
       vault.alias(vault.identity("entity", "app-" + i, "{}"), accessor, "app-" + i);
     });
+  }
+
+  @AfterEach
+  void removeBlockingQuota() {
+    vault.delete(BLOCKING_QUOTA);
   }
 
   @ParameterizedTest
@@ -115,55 +122,40 @@ final class OverlappingWritesIT {
   @ParameterizedTest
   @ValueSource(strings = {"", "pki/", "pki/roles/app*"})
   void quotaThatWouldBlockTheOperatorTurnsOverlapOff(String quotaPath) {
-    String quota = "sys/quotas/rate-limit/blocking";
-    vault.write(quota, "{'path':'%s','rate':9999,'block_interval':'5m'}", quotaPath);
-    try {
-      String snapshot = vault.snapshot();
-      forEachItem(i -> vault.delete("pki/roles/app-" + i));
-      AtomicInteger most = connection.delay("pki/roles/", 2);
+    addBlockingQuota(quotaPath);
+    String snapshot = vault.snapshot();
+    forEachItem(i -> vault.delete("pki/roles/app-" + i));
+    AtomicInteger most = connection.delay("pki/roles/", 2);
 
-      run("undo", snapshot, "", 8);
+    run("undo", snapshot, "", 8);
 
-      assertThat(most).hasValue(1);
-    } finally {
-      vault.delete(quota);
-    }
+    assertThat(most).hasValue(1);
   }
 
   @Test
   void blockingQuotaThatTheRunBringsBackTurnsOverlapOff() {
-    String quota = "sys/quotas/rate-limit/blocking";
-    vault.write(quota, "{'rate':9999,'block_interval':'5m'}");
-    try {
-      String snapshot = vault.snapshot();
-      vault.delete(quota);
-      forEachItem(i -> vault.delete("sys/policies/acl/app-" + i));
-      AtomicInteger mostWrites = connection.delayWrites("sys/policies/acl/", 2);
+    addBlockingQuota("");
+    String snapshot = vault.snapshot();
+    vault.delete(BLOCKING_QUOTA);
+    forEachItem(i -> vault.delete("sys/policies/acl/app-" + i));
+    AtomicInteger mostWrites = connection.delayWrites("sys/policies/acl/", 2);
 
-      run("undo", snapshot, "", 8);
+    run("undo", snapshot, "", 8);
 
-      assertThat(vault.has(quota)).isTrue();
-      assertThat(mostWrites).hasValue(1);
-    } finally {
-      vault.delete(quota);
-    }
+    assertThat(vault.has(BLOCKING_QUOTA)).isTrue();
+    assertThat(mostWrites).hasValue(1);
   }
 
   @Test
   void blockingQuotaOfAnotherMountSlowsNothingDown() {
-    String quota = "sys/quotas/rate-limit/blocking";
-    vault.write(quota, "{'path':'auth/approle/','rate':9999,'block_interval':'5m'}");
-    try {
-      String snapshot = vault.snapshot();
-      forEachItem(i -> vault.delete("pki/roles/app-" + i));
-      Meeting writes = connection.meet(2, "(POST|PUT) pki/roles/.*");
+    addBlockingQuota("auth/approle/");
+    String snapshot = vault.snapshot();
+    forEachItem(i -> vault.delete("pki/roles/app-" + i));
+    Meeting writes = connection.meet(2, "(POST|PUT) pki/roles/.*");
 
-      run("undo", snapshot, "", 8);
+    run("undo", snapshot, "", 8);
 
-      assertThat(writes.tookPlace()).isTrue();
-    } finally {
-      vault.delete(quota);
-    }
+    assertThat(writes.tookPlace()).isTrue();
   }
 
   @Test
@@ -206,6 +198,10 @@ final class OverlappingWritesIT {
         .isZero();
     // One search each: the address, the early checks, the plan, the writes and the verdict.
     assertThat(connection.count("GET sys/seal-status")).isEqualTo(5);
+  }
+
+  private static void addBlockingQuota(String path) {
+    vault.write(BLOCKING_QUOTA, "{'path':'%s','rate':9999,'block_interval':'5m'}", path);
   }
 
   private void run(String command, String snapshot, String prefix, int parallelism) {
