@@ -118,5 +118,9 @@ public final class ParallelCalls {
       pendingCount--;
       IoSupplier.await(finishedCall);
     }
+    // poll() ignores Ctrl-C, and so does take() if a call ends at the same moment.
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
   }
 }

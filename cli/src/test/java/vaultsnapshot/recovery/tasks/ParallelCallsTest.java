@@ -52,4 +52,24 @@ final class ParallelCallsTest {
         .hasMessage("input 1");
     assertThat(received).containsExactly(0);
   }
+
+  @Test
+  void noCallBeginsAfterAnInterrupt() {
+    List<String> added = new ArrayList<>();
+
+    assertThatThrownBy(() ->
+            ParallelCalls.run(calls -> {
+              Thread.currentThread().interrupt();
+              calls.add(() -> {});
+              added.add("call");
+            }))
+        .isInstanceOf(InterruptedException.class);
+    assertThat(added).isEmpty();
+  }
+
+  @Test
+  void interruptIsThrownEvenIfNothingIsLeftToWaitFor() {
+    assertThatThrownBy(() -> ParallelCalls.run(_ -> Thread.currentThread().interrupt()))
+        .isInstanceOf(InterruptedException.class);
+  }
 }
