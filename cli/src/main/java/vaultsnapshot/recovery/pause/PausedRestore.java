@@ -380,7 +380,12 @@ public final class PausedRestore {
     }
   }
 
-  /** Ends the pause, and keeps retrying after Ctrl-C, a lost connection, an election or a 403. */
+  /**
+   * Ends the pause, and keeps retrying after Ctrl-C, a lost connection, an election or a 403.
+   *
+   * <p>Ctrl-C at this point doesn't stop a successful run. Some later writes complete the pause,
+   * such as the quotas of a mount that was moved aside, and a second run wouldn't plan them again.
+   */
   private PauseState endPause(
       ClientPause pause, Optional<Exception> failure, PollTimer reportingServerTimer) {
     boolean interrupted =

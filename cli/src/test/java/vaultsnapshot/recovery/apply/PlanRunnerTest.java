@@ -488,6 +488,20 @@ final class PlanRunnerTest {
   }
 
   @Test
+  void pauseCountsAsWrittenIfCtrlCFollowsIt() {
+    PlanRunner runner = runner(step(DATA, "kv/a"), WriteStep.ofPause(change("user")));
+
+    assertThatThrownBy(() ->
+            runner.run(onSent -> {
+              onSent.run();
+              Thread.currentThread().interrupt();
+              return RunResult.of(RunResult.Status.COMPLETE);
+            }))
+        .hasMessageContaining("1 of 2");
+    assertThat(lines(runner.result())).containsExactly("user written", "kv/a UNTOUCHED");
+  }
+
+  @Test
   void itemIsPartlyWrittenIfItsStepAfterThePauseFails() throws Exception {
     RunResult result =
         runner(WriteStep.ofPause(change("user")), step(DATA, "user", Fault.REJECTED))
