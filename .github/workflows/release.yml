@@ -29,7 +29,7 @@ jobs:
           java-version: "25"
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
-          python-version: "3.13"
+          python-version-file: .python-version
       - name: Install the emulator for ARM
         run: sudo apt-get update && sudo apt-get install --yes qemu-user-static libc6-arm64-cross
       - name: Build the archives

@@ -24,7 +24,7 @@ jobs:
           cache: maven
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
-          python-version: "3.13"
+          python-version-file: .python-version
       - run: ./test --lint
       - run: ./test
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
@@ -50,7 +50,7 @@ jobs:
           cache: maven
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
-          python-version: "3.13"
+          python-version-file: .python-version
       # The runner has Docker, and its conda installs Vault and PostgreSQL.
       - name: Test
         run: PATH="$PATH:$CONDA/bin" .ci/run
@@ -79,7 +79,7 @@ jobs:
           cache: maven
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
-          python-version: "3.13"
+          python-version-file: .python-version
       # continue-on-error covers a step that times out, but not a job that is cancelled by its own timeout.
       - run: ./demo && ./test
         timeout-minutes: 30

@@ -27,7 +27,7 @@ jobs:
           cache: maven
       - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
         with:
-          python-version: "3.13"
+          python-version-file: .python-version
       # The runner's conda installs Vault and PostgreSQL.
       - name: Test
         run: PATH="$PATH:$CONDA/bin" tools/long-tests --part "$PART"

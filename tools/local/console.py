@@ -19,7 +19,7 @@ PROGRESS_INTERVAL_SECONDS = 20
 LOG_TAIL_LINES = 40
 # Maven prints this advice after errors.
 MAVEN_ADVICE = ("[ERROR] [Help ", "-e switch", "-X switch", "For more information about", "mvn spotless:apply")
-# Maven 3.8 appends this to the line that gives the cause.
+# Maven appends this to the line that gives the cause.
 MAVEN_HELP_LINK = re.compile(r" -> \[Help \d+]$")
 
 # Signals interrupt only the main thread. It stops the commands of the others.

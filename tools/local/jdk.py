@@ -50,7 +50,7 @@ def environment(with_servers=False):
         if not shutil.which("unzip"):
             raise prerequisites.missing("unzip")
     if with_servers:
-        runtimes.provide_python(prerequisites.PYTHON_3_12_OR_3_13)
+        runtimes.provide_python()
     return variables
 
 

@@ -20,12 +20,9 @@ WRAPPER = TOOLS / "maven"
 CACHED_JDK = INSTALL_FOLDER / "jdk" / "home"
 CACHED_PYTHON = INSTALL_FOLDER / "python" / "python3"
 # parent/pom.xml requires the same version.
-OLDEST_MAVEN = (3, 8)
-
-# These are ranges of minor versions of Python 3.
-ANY_PYTHON = range(9, 100)
-# The pinned packages need Python 3.12 or 3.13.
-PYTHON_3_12_OR_3_13 = range(12, 14)
+OLDEST_MAVEN = (3, 10)
+# The version in .python-version. LocalStack, SAM CLI and checkov can't be installed with a newer one yet.
+PYTHON_VERSION = "3.14"
 
 
 def missing(*programs: str) -> ScriptError:
@@ -39,25 +36,25 @@ def has_maven(environment: dict[str, str]) -> bool:
     return found is not None and (int(found[1]), int(found[2])) >= OLDEST_MAVEN
 
 
-def find_python(versions: range) -> str | None:
-    """Returns a Python that can create virtual environments."""
-    return next((python for python in _pythons() if is_python(python, versions)), None)
+def find_python() -> str | None:
+    """Returns a Python that can create the virtual environments of the servers and linters."""
+    return next(filter(is_python, _pythons()), None)
 
 
-def is_python(program: str, versions: range) -> bool:
-    minor = _output(program, "-c", "import sys, venv, ensurepip; print(sys.version_info.minor)").strip()
-    return minor.isdigit() and int(minor) in versions
+def is_python(program: str | pathlib.Path) -> bool:
+    version = _output(str(program), "-c", "import sysconfig, venv, ensurepip; print(sysconfig.get_python_version())")
+    return version.strip() == PYTHON_VERSION
 
 
 def _pythons() -> Iterator[str]:
-    for minor in (13, 12, 14, 11, 10, 9):
-        found = shutil.which(f"python3.{minor}")
-        if found:
-            yield found
-        # pyenv's commands on PATH work only for activated versions.
-        pyenv = os.environ.get("PYENV_ROOT", homes.expand("~/.pyenv"))
-        yield from sorted(glob.glob(f"{pyenv}/versions/3.{minor}.*/bin/python3.{minor}"))
-        yield from glob.glob(f"/opt/homebrew/bin/python3.{minor}")
+    name = f"python{PYTHON_VERSION}"
+    found = shutil.which(name)
+    if found:
+        yield found
+    # pyenv's commands on PATH work only for activated versions.
+    pyenv = os.environ.get("PYENV_ROOT", homes.expand("~/.pyenv"))
+    yield from sorted(glob.glob(f"{pyenv}/versions/{PYTHON_VERSION}.*/bin/{name}"))
+    yield f"/opt/homebrew/bin/{name}"
     yield sys.executable
     # A virtual environment looks for the standard library beside the path that created it.
     yield str(CACHED_PYTHON.resolve())

@@ -13,8 +13,8 @@ from collections.abc import Callable
 
 from . import INSTALL_FOLDER, installers, locks, prerequisites
 from .console import ScriptError, say
+from .prerequisites import PYTHON_VERSION
 
-PYTHON_VERSION = "3.13"
 # Debian and Fedora keep the system's CAs here in Java's format.
 SYSTEM_TRUST_STORES = ("/etc/ssl/certs/java/cacerts", "/etc/pki/java/cacerts")
 
@@ -29,10 +29,10 @@ def install_jdk(version: int, works: Callable[[pathlib.Path], bool]) -> pathlib.
     return home
 
 
-def provide_python(versions: range) -> str:
-    """Returns an installed Python of these minor versions, or installs one."""
-    return prerequisites.find_python(versions) or str(_install(
-        f"Python {PYTHON_VERSION}", prerequisites.CACHED_PYTHON, lambda python: prerequisites.is_python(str(python), versions), {
+def provide_python() -> str:
+    """Returns the Python for the servers and linters, and installs it if needed."""
+    return prerequisites.find_python() or str(_install(
+        f"Python {PYTHON_VERSION}", prerequisites.CACHED_PYTHON, prerequisites.is_python, {
             "conda-forge": lambda folder: installers.conda_create(folder / "conda", f"python={PYTHON_VERSION}") / "bin/python3",
             "uv": _python_from_uv}).resolve())
 

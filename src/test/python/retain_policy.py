@@ -4,8 +4,6 @@ LocalStack only implements Retain, and would empty and delete the snapshot bucke
 PYTHONPATH.
 """
 
-from __future__ import annotations
-
 # Only LocalStack's Python environment has these modules.
 from localstack.runtime import hooks  # type: ignore[import-not-found]
 from localstack.services.cloudformation.engine.v2 import change_set_model_preproc  # type: ignore[import-not-found]

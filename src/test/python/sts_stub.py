@@ -3,8 +3,6 @@
 Arguments: the secret access key, the Region, and the caller's ARN. Prints the port.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from http.server import BaseHTTPRequestHandler, HTTPServer

@@ -1,7 +1,5 @@
 """Tests what a new user meets in a fresh clone, also on a machine that lacks some programs."""
 
-from __future__ import annotations
-
 import os
 import pathlib
 import runpy
@@ -42,7 +40,7 @@ class FreshCloneTest(unittest.TestCase):
     @unittest.skipUnless(shutil.which("unzip"), "the wrapper needs unzip")
     def test_wrapper_runs_maven(self) -> None:
         result = self.call(str(prerequisites.WRAPPER / "mvn"), "--version", JAVA_HOME=str(jdk.find_jdk()))
-        self.assertIn("Apache Maven 3.9", result.stdout, result.stderr)
+        self.assertIn("Apache Maven 3.10", result.stdout, result.stderr)
 
     def test_jar_of_an_interrupted_build_is_replaced(self) -> None:
         self.copy_poms()

@@ -1,7 +1,5 @@
 """Tests that the launchers start on any host, or say why they can't."""
 
-from __future__ import annotations
-
 import json
 import os
 import pathlib
@@ -13,7 +11,7 @@ import unittest
 from launchers import ROOT, STRANGER, LauncherTestCase
 
 VERSION = r"^vault-snapshot \S+\n$"
-# What Maven 3.8.7 prints if its mirror refuses a library.
+# What Maven prints if its mirror refuses a library.
 REFUSED_LIBRARY = """\
 [INFO] BUILD FAILURE
 [ERROR] Failed to execute goal on project app: Could not transfer artifact example:library:jar:1: status: 403 -> [Help 1]
@@ -170,7 +168,7 @@ class LauncherTest(LauncherTestCase):
         (self.archive.parent / "runtime").symlink_to(home)
 
     def use_maven(self, script: str) -> None:
-        maven = self.script("bin/mvn", f'[ "$2" = --version ] && exec echo Apache Maven 3.8.7\n{script}')
+        maven = self.script("bin/mvn", f'[ "$2" = --version ] && exec echo Apache Maven 3.10.3\n{script}')
         self.variables["PATH"] = f"{maven.parent}:{self.variables['PATH']}"
 
     def assert_failed(self, result: subprocess.CompletedProcess[str]) -> str:

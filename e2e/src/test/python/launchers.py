@@ -1,7 +1,5 @@
 """Stand-ins for a built clone and a release archive, which any user can run. Run ./vault-snapshot once before."""
 
-from __future__ import annotations
-
 import os
 import pathlib
 import pwd

@@ -1,7 +1,5 @@
 """Tests that a machine's settings for Java, Git and unpacking change no result. Run ./vault-snapshot once before."""
 
-from __future__ import annotations
-
 import json
 import os
 import pathlib

@@ -1,7 +1,5 @@
 """Tests the set-up on a machine without a suitable JDK or Python. Only uv is really downloaded; a directory mirrors the rest."""
 
-from __future__ import annotations
-
 import hashlib
 import io
 import json
@@ -40,7 +38,7 @@ class RuntimesTest(unittest.TestCase):
         mock.patch.object(platform, "system", lambda: "Linux").start()
         self.script("packages/lib/jvm/bin/javac", "")
         self.script("packages/lib/jvm/lib/security/cacerts", "")
-        self.script("packages/bin/python3", "echo 13")
+        self.script("packages/bin/python3", "echo 3.14")
         self.jdk = self.folder / "packages/lib/jvm"
         (self.jdk / "release").write_text('JAVA_VERSION="25"\n')
         self.mirror_temurin()
@@ -51,7 +49,7 @@ class RuntimesTest(unittest.TestCase):
             for _ in range(2):
                 self.assertEqual(str(self.cache / "jdk/home"), jdk.environment(with_servers=True)["JAVA_HOME"])
         calls = [line.split("--override-channels ")[1] for line in (self.folder / "calls").read_text().splitlines()]
-        self.assertEqual(["--channel conda-forge openjdk=25", "--channel conda-forge python=3.13"], calls)
+        self.assertEqual(["--channel conda-forge openjdk=25", "--channel conda-forge python=3.14"], calls)
         self.assertIn(f"Installing it into {self.cache}/jdk", self.output.getvalue())
         self.assertIn("tools/with-jdk sam build", self.output.getvalue())
 
@@ -85,21 +83,21 @@ class RuntimesTest(unittest.TestCase):
 
     @unittest.skipUnless(sys.platform == "linux", "the mirror has only a Python for Linux")
     def test_uv_installs_python(self) -> None:
-        self.script("python/bin/python3.13", "echo 13")
-        (self.folder / "python/lib/python3.13").mkdir(parents=True)
-        (self.folder / "python/lib/python3.13/_sysconfigdata__linux.py").write_text(
+        self.script("python/bin/python3.14", "echo 3.14")
+        (self.folder / "python/lib/python3.14").mkdir(parents=True)
+        (self.folder / "python/lib/python3.14/_sysconfigdata__linux.py").write_text(
             "# system configuration generated and used by the sysconfig module\nbuild_time_vars = {}\n")
         sha256, url = self.publish(self.folder / "python", "python")
-        (self.folder / "index.json").write_text(json.dumps({f"cpython-3.13.0-linux-{platform.machine()}-gnu": {
+        (self.folder / "index.json").write_text(json.dumps({f"cpython-3.14.0-linux-{platform.machine()}-gnu": {
             "name": "cpython", "arch": {"family": platform.machine()}, "os": "linux", "libc": "gnu",
-            "major": 3, "minor": 13, "patch": 0, "url": url, "sha256": sha256}}))
+            "major": 3, "minor": 14, "patch": 0, "url": url, "sha256": sha256}}))
         with mock.patch.dict(os.environ, UV_PYTHON_DOWNLOADS_JSON_URL=str(self.folder / "index.json")):
-            python = runtimes.provide_python(prerequisites.PYTHON_3_12_OR_3_13)
+            python = runtimes.provide_python()
         self.assertIn(self.cache / "python", pathlib.Path(python).parents)
 
     def test_with_jdk_sets_java_home_and_path(self) -> None:
         java = self.script("packages/lib/jvm/bin/java", "")
-        self.script("mvn", "echo Apache Maven 3.9.0")
+        self.script("mvn", "echo Apache Maven 3.10.0")
         (self.folder / "java").symlink_to(java)
         result = subprocess.run([sys.executable, ROOT / "tools/with-jdk", "/bin/sh", "-c", 'echo "$JAVA_HOME"; command -v javac'],
                                 env={"HOME": str(self.folder), "PATH": str(self.folder)}, capture_output=True, text=True)

@@ -1,7 +1,5 @@
 """Tests that a run finds its token and keeps its backup under sudo, nohup and a service's user, against a real OpenBao."""
 
-from __future__ import annotations
-
 import http.client
 import http.server
 import json

@@ -56,7 +56,7 @@ class ScriptsTest(unittest.TestCase):
         jar = max((ROOT / "target").glob("*-cli.jar"), key=os.path.getmtime)
         write_script(self.folder / "bin/mvn", f"""case "$*" in
             *package) sleep 3; cp '{jar}' target/ ;;
-            *) echo Apache Maven 3.9.99 ;;
+            *) echo Apache Maven 3.10.99 ;;
             esac""")
         environment = {**os.environ, "PATH": f"{self.folder / 'bin'}{os.pathsep}{os.environ['PATH']}"}
 
@@ -68,7 +68,7 @@ class ScriptsTest(unittest.TestCase):
 
     def test_each_shipped_source_outdates_the_jar(self):
         project = self.copy_project()
-        write_script(self.folder / "bin/mvn", "echo Apache Maven 3.9.99")
+        write_script(self.folder / "bin/mvn", "echo Apache Maven 3.10.99")
         environment = {**os.environ, "JAVA_HOME": str(self.fake_jdk("")), "PATH": f"{self.folder / 'bin'}:{os.environ['PATH']}"}
         jar = project / "target/vault-snapshot-lambda-1-cli.jar"
         jar.parent.mkdir()
@@ -100,7 +100,7 @@ class ScriptsTest(unittest.TestCase):
     def test_only_the_command_gets_credentials(self):
         project = self.copy_project()
         tools = self.fake_jdk('echo "$VAULT_TOKEN" "$@"')
-        write_script(tools / "mvn", f"env >> '{project}/maven-environment'; [ $2 = --version ] && exec echo Apache Maven 3.9.0\n"
+        write_script(tools / "mvn", f"env >> '{project}/maven-environment'; [ $2 = --version ] && exec echo Apache Maven 3.10.0\n"
                                     "touch target/vault-snapshot-lambda-1-cli.jar")
         secrets = dict.fromkeys(("VAULT_TOKEN", "BAO_TOKEN", "AWS_SECRET_ACCESS_KEY"), "canary")
         environment = {**os.environ, **secrets, "JAVA_HOME": str(tools), "PATH": f"{tools}:{os.environ['PATH']}"}

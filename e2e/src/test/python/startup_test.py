@@ -1,7 +1,5 @@
 """Tests how ./vault-snapshot starts the JVM. Run it once before, because the tests use its jar."""
 
-from __future__ import annotations
-
 import os
 import pathlib
 import runpy
