@@ -50,6 +50,8 @@ def add_libraries(root: pathlib.Path, binaries: Iterable[pathlib.Path]) -> None:
         needed.update(re.findall(rf"{re.escape(name)} .*=> (\S+)", installed)[:1])
     for library in sorted(path for path in needed if not path.startswith(str(root))):
         add_file(root, library)
+    # Without its cache, the loader misses libraries outside the standard folders, such as those of a newer GCC.
+    add_file(root, "/etc/ld.so.cache")
 
 
 def import_into_docker(root: pathlib.Path, image: str, environment: Mapping[str, str], *instructions: str) -> None:
