@@ -87,12 +87,13 @@ final class MangledCommandsIT {
   }
 
   /**
-   * Returns the plan without its ages and Raft indexes, or nothing if the line was refused. A run
-   * that isn't a dry run ends at its question, and so lacks the dry run's last line.
+   * Returns the plan without its ages, Raft indexes and measured downtime, or nothing if the line
+   * was refused. A run that isn't a dry run ends at its question, and so lacks the dry run's last
+   * line.
    */
   private Optional<String> planOf(List<String> words) {
     Result result = cluster.run(words);
-    return Optional.of(result.out().replaceAll("\\d+ \\w+ ago|Raft index \\d+", ""))
+    return Optional.of(result.out().replaceAll("\\d+ \\w+ ago|Raft index \\d+|about \\d+ s", ""))
         .filter(plan -> plan.contains("Plan:") || plan.startsWith("Snapshot "));
   }
 
