@@ -19,8 +19,8 @@ UNCHECKED = (
         "__init__", "console", "docker", "java_runtime", "jdk", "pinned_jdk", "pinned_libraries", "program", "results",
         "template_check")),
 )
-# ./vault-snapshot imports these modules. It must also start with the system's Python: from cron, or on any host in an outage.
-LAUNCHER_VERSION = "per-file-target-version={'**/tools/local/*.py'='py39'}"
+# ./vault-snapshot imports from tools/local, and must also start with the system's Python: from cron, or on any host in an outage.
+OLD_PYTHON_SETTING = "per-file-target-version={'**/tools/local/*.py'='py39'}"
 
 
 def commands(root: pathlib.Path = ROOT) -> dict[str, list[str]]:
@@ -29,7 +29,7 @@ def commands(root: pathlib.Path = ROOT) -> dict[str, list[str]]:
     python = str(INSTALL_FOLDER / "python-linters" / "bin" / "python")
     return {
         "ruff": [python, "-m", "ruff", "check", "--no-cache", "--isolated", "--target-version=py314", "--line-length=130",
-                 "--select=E,F,W,B,I,UP,ANN", "--config", f"src=['{root}/tools']", "--config", LAUNCHER_VERSION, *files],
+                 "--select=E,F,W,B,I,UP,ANN", "--config", f"src=['{root}/tools']", "--config", OLD_PYTHON_SETTING, *files],
         "mypy": ["env", f"MYPYPATH={root}/tools", python, "-m", "mypy", "--strict", "--allow-untyped-calls",
                  "--follow-imports=silent", "--scripts-are-modules", f"--cache-dir={root}/target/mypy", *files],
     }
