@@ -86,12 +86,12 @@ public record LogicalApi(
 
   /** Returns how many requests may be in flight at once. Further requests wait for their turn. */
   public int parallelism() {
-    return sender.transport().parallelism();
+    return ConcurrencyLimit.of(sender).parallelism();
   }
 
   /** Affects all clients of this run. The prefix includes its namespace. */
   public void stopOverlappingUnder(String fullPathPrefix) {
-    sender.transport().stopOverlappingUnder(fullPathPrefix);
+    ConcurrencyLimit.of(sender).stopOverlappingUnder(fullPathPrefix);
   }
 
   public LogicalApi withTimeout(Duration newTimeout) {

@@ -29,8 +29,7 @@ final class ParallelismTest {
             new VaultClient(
                 TestVaultClient.settings(
                     List.of(SharedCertificates.CA.certificate()), List.of(server.address())),
-                limit,
-                Instant.now().plusSeconds(600))) {
+                Instant.now().plusSeconds(600)).withThrottle(new ConcurrencyLimit(limit))) {
       server.answer(
           "/v1/item",
           _ -> {

@@ -19,6 +19,7 @@ import vaultsnapshot.core.vault.http.ActiveNodePin;
 import vaultsnapshot.core.vault.http.HttpTransport;
 import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.core.vault.http.RequestSender;
+import vaultsnapshot.core.vault.http.RequestThrottle;
 import vaultsnapshot.core.vault.http.TrustedHosts;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultOperation;
@@ -38,12 +39,6 @@ import vaultsnapshot.core.vault.login.LoginApi;
  */
 public final class VaultClient implements AutoCloseable {
   /**
-   * The default number of concurrent requests. More could exceed a Vault rate limit quota and
-   * trigger its block_interval, or exceed a gateway's connection limit.
-   */
-  public static final int DEFAULT_PARALLELISM = 8;
-
-  /**
    * If a load balancer picks one of three nodes at random for each request, this many {@code
    * sys/leader} requests detect it with 99.9% probability.
    */
@@ -52,20 +47,15 @@ public final class VaultClient implements AutoCloseable {
   private final RequestSender sender;
   private final Function<Login.Aws, JsonObject> awsSigner;
 
-  /** Supports every auth method except {@code aws}. */
-  public VaultClient(VaultSettings settings, Instant deadline) {
-    this(settings, DEFAULT_PARALLELISM, deadline);
-  }
-
   /** Has no signer for the {@code aws} auth method, so such a login is sent unsigned and fails. */
-  public VaultClient(VaultSettings settings, int parallelism, Instant deadline) {
-    this(newSender(settings, parallelism, deadline), _ -> new JsonObject());
+  public VaultClient(VaultSettings settings, Instant deadline) {
+    this(newSender(settings, deadline), _ -> new JsonObject());
   }
 
   /** Also supports the {@code aws} auth method, whose signed body {@code awsSigner} creates. */
   public VaultClient(
       VaultSettings settings, Function<Login.Aws, JsonObject> awsSigner, Instant deadline) {
-    this(newSender(settings, DEFAULT_PARALLELISM, deadline), awsSigner);
+    this(newSender(settings, deadline), awsSigner);
   }
 
   private VaultClient(RequestSender sender, Function<Login.Aws, JsonObject> awsSigner) {
@@ -73,13 +63,13 @@ public final class VaultClient implements AutoCloseable {
     this.awsSigner = awsSigner;
   }
 
-  private static RequestSender newSender(
-      VaultSettings settings, int parallelism, Instant deadline) {
+  private static RequestSender newSender(VaultSettings settings, Instant deadline) {
     return new RequestSender(
-        new HttpTransport(settings, parallelism),
+        new HttpTransport(settings),
         new TrustedHosts(settings),
         deadline,
         RateLimitWait.none(),
+        RequestThrottle.NONE,
         Optional.empty());
   }
 
@@ -93,6 +83,11 @@ public final class VaultClient implements AutoCloseable {
     return new VaultClient(sender.withRateLimitWait(wait), awsSigner);
   }
 
+  /** Without this, a client sends every request at once. The copy shares its connections. */
+  public VaultClient withThrottle(RequestThrottle throttle) {
+    return new VaultClient(sender.withThrottle(throttle), awsSigner);
+  }
+
   /** With a pin, the copy sends its requests only to the pinned node. Empty removes the pin. */
   public VaultClient withPin(Optional<ActiveNodePin> pin) {
     return new VaultClient(sender.withPin(pin), awsSigner);
@@ -100,11 +95,6 @@ public final class VaultClient implements AutoCloseable {
 
   public List<URI> addresses() {
     return sender.settings().addresses();
-  }
-
-  /** Returns how many data reads, writes and deletes may be in flight at once. */
-  public int parallelism() {
-    return sender.transport().parallelism();
   }
 
   /** Returns the sender, on which the CLI builds its own requests. */

@@ -317,7 +317,7 @@ public record PlanExecution(
       throws IOException, InterruptedException {
     RevertibleWriter writer = writerFor(report, /* source= */ Optional.empty());
     PlanRunner runner =
-        new PlanRunner(writes, PollTimer.REAL_TIME, connection.vault().parallelism(), _ -> {});
+        new PlanRunner(writes, PollTimer.REAL_TIME, connection.parallelism(), _ -> {});
     boolean shouldProceed =
         writer.prepareAndShouldProceed(() -> confirmsWithoutBackup(report, /* mayAsk= */ true));
     if (!shouldProceed) {
@@ -375,7 +375,7 @@ public record PlanExecution(
     return new PlanRunner(
         run.planned().writePlan(),
         PollTimer.REAL_TIME,
-        connection.vault().parallelism(),
+        connection.parallelism(),
         run.sourceSnapshotFile()
             .map(file ->
                 file.progress().countEntries("Writing", Optional.of(run.plan().changes().size())))

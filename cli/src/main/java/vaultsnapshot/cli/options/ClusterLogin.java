@@ -16,6 +16,7 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
+import vaultsnapshot.vault.ConcurrencyLimit;
 import vaultsnapshot.vault.LogicalApi;
 import vaultsnapshot.vault.VaultVariables;
 
@@ -34,7 +35,7 @@ public final class ClusterLogin {
   public static VaultClient newRetryingClient(CommandContext context, int parallelism)
       throws InvalidInputException {
     VaultClient vault =
-        new VaultClient(requireSettings(context), parallelism, Deadlines.forTransfer());
+        newClient(context).withThrottle(new ConcurrencyLimit(parallelism));
     Secret token = token(context);
     Runnable onRateLimit =
         () ->

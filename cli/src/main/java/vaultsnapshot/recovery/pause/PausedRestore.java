@@ -449,7 +449,7 @@ public final class PausedRestore {
    * node. Otherwise, only the {@code knownCount} open connections are known to.
    */
   private int connectionsForQuotas(int knownCount) {
-    int parallelism = anyNodeSession.client().parallelism();
+    int parallelism = LogicalApi.of(anyNodeSession, "").parallelism();
     return plan.target().standbyAddresses().isEmpty()
         ? parallelism
         : Math.min(knownCount, parallelism);

@@ -11,12 +11,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.tasks.IoSupplier;
-import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.vault.ConcurrencyLimit;
 
 /** Runs calls on a small thread pool, because requests mostly wait for the server. */
 public final class ParallelCalls {
   /** The default number of concurrent calls, most of which are requests to Vault. */
-  public static final int DEFAULT_THREADS = VaultClient.DEFAULT_PARALLELISM;
+  public static final int DEFAULT_THREADS = ConcurrencyLimit.DEFAULT_PARALLELISM;
 
   private final ExecutorService executor;
   private final CompletionService<Boolean> completionService;

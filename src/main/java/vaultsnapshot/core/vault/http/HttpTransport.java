@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.hc.client5.http.ClientProtocolException;
@@ -91,10 +90,6 @@ public final class HttpTransport implements Closeable {
   /** Which of a DNS name's IP addresses to try first. It changes, so a retry reaches another. */
   private final AtomicInteger firstIpIndex = new AtomicInteger();
 
-  private final int parallelism;
-  private final Semaphore dataRequestPermits;
-  private final Set<String> serialPathPrefixes = ConcurrentHashMap.newKeySet();
-
   /** For each address that was tried, whether it has ever responded. */
   private final Map<URI, Boolean> hasRespondedByAddress = new ConcurrentHashMap<>();
 
@@ -104,10 +99,7 @@ public final class HttpTransport implements Closeable {
   /** {@link OpenResponse} adds each address at which Vault itself, not a gateway, responds. */
   private final Set<URI> knownVaultAddresses = ConcurrentHashMap.newKeySet();
 
-  /** Only {@link VaultOperation.Trait#DATA} requests count towards {@code parallelism}. */
-  public HttpTransport(VaultSettings settings, int parallelism) {
-    this.parallelism = parallelism;
-    this.dataRequestPermits = new Semaphore(parallelism, /* fair= */ true);
+  public HttpTransport(VaultSettings settings) {
     this.settings = settings;
     this.connectTimeout = toTimeout(settings.timeouts().connect());
     this.connections =
@@ -163,29 +155,11 @@ public final class HttpTransport implements Closeable {
     return exchange;
   }
 
-  /** Sends the request and waits for the response headers. */
+  /**
+   * Sends the request and waits for the response headers. A pinned request is sent only once a
+   * connection leads to its node. Others need one try.
+   */
   OpenResponse send(VaultRequest request, Exchange exchange, Optional<ActiveNodePin> pin)
-      throws IOException, InterruptedException {
-    if (!request.operation().isDataRequest()) {
-      return sendRespectingPin(request, exchange, pin);
-    }
-    int permits = mustBeSentAlone(request) ? parallelism : 1;
-    dataRequestPermits.acquire(permits);
-    try {
-      return sendRespectingPin(request, exchange, pin);
-    } finally {
-      dataRequestPermits.release(permits);
-    }
-  }
-
-  private boolean mustBeSentAlone(VaultRequest request) {
-    return serialPathPrefixes.stream()
-        .anyMatch(prefix -> URI.create(request.path()).getPath().startsWith("/v1/" + prefix));
-  }
-
-  /** A pinned request is sent only once a connection leads to its node. Others need one try. */
-  private OpenResponse sendRespectingPin(
-      VaultRequest request, Exchange exchange, Optional<ActiveNodePin> pin)
       throws IOException, InterruptedException {
     URI address = exchange.address();
     for (int i = 0; i < MAX_BALANCER_TRIES; i++) {
@@ -240,15 +214,6 @@ public final class HttpTransport implements Closeable {
 
   public boolean wasCertificateRequested(URI address) {
     return addressesAskingForCertificate.contains(address);
-  }
-
-  public int parallelism() {
-    return parallelism;
-  }
-
-  /** From now on, sends the data requests under this path one at a time. */
-  public void stopOverlappingUnder(String pathPrefix) {
-    serialPathPrefixes.add(pathPrefix);
   }
 
   /** Makes the next requests open new connections, which may lead to other nodes. */

@@ -12,6 +12,7 @@ import org.apache.hc.core5.http.HttpEntity;
 import org.apache.hc.core5.http.HttpHeaders;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.tasks.DeadlineCall;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.vault.http.VaultException.Outcome;
 
 /**
@@ -31,21 +32,26 @@ public record RequestSender(
     TrustedHosts trustedHosts,
     Instant deadline,
     RateLimitWait rateLimitWait,
+    RequestThrottle throttle,
     Optional<ActiveNodePin> pin) {
   public VaultSettings settings() {
     return trustedHosts.settings();
   }
 
   public RequestSender withDeadline(Instant replacement) {
-    return new RequestSender(transport, trustedHosts, replacement, rateLimitWait, pin);
+    return new RequestSender(transport, trustedHosts, replacement, rateLimitWait, throttle, pin);
   }
 
   public RequestSender withRateLimitWait(RateLimitWait replacement) {
-    return new RequestSender(transport, trustedHosts, deadline, replacement, pin);
+    return new RequestSender(transport, trustedHosts, deadline, replacement, throttle, pin);
   }
 
   public RequestSender withPin(Optional<ActiveNodePin> replacement) {
-    return new RequestSender(transport, trustedHosts, deadline, rateLimitWait, replacement);
+    return new RequestSender(transport, trustedHosts, deadline, rateLimitWait, throttle, replacement);
+  }
+
+  public RequestSender withThrottle(RequestThrottle replacement) {
+    return new RequestSender(transport, trustedHosts, deadline, rateLimitWait, replacement, pin);
   }
 
   /**
@@ -254,9 +260,10 @@ public record RequestSender(
   private <T> Reply<T> sendOnce(
       URI address, VaultRequest request, Exchange exchange, Reader<T> reader)
       throws VaultException, InterruptedException {
+    IoSupplier<OpenResponse> attempt = () -> transport.send(request, exchange, pin);
     try {
       return DeadlineCall.run(
-          () -> toReply(transport.send(request, exchange, pin), reader), deadline, exchange::abort);
+          () -> toReply(throttle.sendInTurn(request, attempt), reader), deadline, exchange::abort);
     } catch (IOException failure) {
       VaultException explained =
           failure instanceof VaultException vaultFailure

@@ -95,10 +95,6 @@ public record VaultOperation(
     return traits.contains(Trait.NODE_SPECIFIC);
   }
 
-  boolean isDataRequest() {
-    return traits.contains(Trait.DATA);
-  }
-
   /** Returns the maximum wait for the response headers. */
   Duration timeout(VaultSettings settings) {
     if (traits.contains(Trait.DISCOVERY)) {
