@@ -27,9 +27,10 @@ final class ParallelismTest {
     try (FakeVault server = FakeVault.start();
         VaultClient client =
             new VaultClient(
-                TestVaultClient.settings(
-                    List.of(SharedCertificates.CA.certificate()), List.of(server.address())),
-                Instant.now().plusSeconds(600)).withThrottle(new ConcurrencyLimit(limit))) {
+                    TestVaultClient.settings(
+                        List.of(SharedCertificates.CA.certificate()), List.of(server.address())),
+                    Instant.now().plusSeconds(600))
+                .withThrottle(new ConcurrencyLimit(limit))) {
       server.answer(
           "/v1/item",
           _ -> {

@@ -23,8 +23,8 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.apply.WritePlan;
-import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.PollTimer;
+import vaultsnapshot.recovery.cluster.QuotaCheck;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.pause.PauseRunner;
 import vaultsnapshot.recovery.pause.PauseWriter;
@@ -124,8 +124,8 @@ public record PlanExecution(
     if (savedPlan.isPresent()) {
       savedPlan.get().requireCluster(cluster);
     }
-    if (shouldCheckForPause()) {
-      ClientPause.requireNotPaused(connection.api().inNamespace(""));
+    if (shouldCheckQuotas()) {
+      QuotaCheck.run(connection.api().inNamespace(""));
     }
     pauseOptions.requireMatchingHost(connection);
     return cluster;
@@ -143,7 +143,7 @@ public record PlanExecution(
    * The check is a request, so {@code recover} skips it if the token's uses may be limited. A
    * paused cluster rejects its next request anyway, only with a less clear error.
    */
-  private boolean shouldCheckForPause() throws IOException, InterruptedException {
+  private boolean shouldCheckQuotas() throws IOException, InterruptedException {
     return runRecorder.operation() == PlanReport.Operation.UNDO
         || !backupDecider.tokenMayHaveUseLimit();
   }

@@ -34,8 +34,7 @@ public final class ClusterLogin {
   /** Creates a retrying client that sends at most {@code parallelism} data requests at once. */
   public static VaultClient newRetryingClient(CommandContext context, int parallelism)
       throws InvalidInputException {
-    VaultClient vault =
-        newClient(context).withThrottle(new ConcurrencyLimit(parallelism));
+    VaultClient vault = newClient(context).withThrottle(new ConcurrencyLimit(parallelism));
     Secret token = token(context);
     Runnable onRateLimit =
         () ->

@@ -68,6 +68,12 @@ public record OpenResponse(
     }
   }
 
+  /** Returns a copy whose error doesn't suggest that a pause has caused a 429. */
+  OpenResponse outsidePause() {
+    return new OpenResponse(
+        request.outsidePause(), address, httpRequest, response, knownVaultAddresses);
+  }
+
   /** Takes a description of the response, such as "a web page". */
   public VaultException notFromVaultError(String description) {
     boolean isKnown = knownVaultAddresses.contains(address);

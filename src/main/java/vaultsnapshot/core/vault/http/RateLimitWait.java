@@ -33,6 +33,8 @@ public final class RateLimitWait {
    */
   private volatile Instant lastAdmission = Instant.EPOCH;
 
+  private volatile boolean isPauseRuledOut;
+
   /**
    * Creates a retry policy that all requests of a client share.
    *
@@ -56,6 +58,15 @@ public final class RateLimitWait {
     return new RateLimitWait(maxWait, _ -> false, () -> {});
   }
 
+  /** Notes that the cluster's quotas were read, and that none belongs to a pause. */
+  public void ruleOutPause() {
+    isPauseRuledOut = true;
+  }
+
+  boolean isPauseRuledOut() {
+    return isPauseRuledOut;
+  }
+
   boolean hasEverWaited() {
     return hasEverWaited.get();
   }
@@ -68,7 +79,16 @@ public final class RateLimitWait {
     }
     return !hasTimedOut
         && now.plus(nextDelay(firstTryStart)).plus(LAST_TRY_RESERVE).isBefore(deadline)
-        && (hasEverWaited.get() || !rejectsAll.test(node));
+        && (hasEverWaited.get() || !detectsPause(node));
+  }
+
+  private boolean detectsPause(URI node) {
+    boolean isPaused = rejectsAll.test(node);
+    if (isPaused) {
+      // Another run has begun a pause since the quotas were read.
+      isPauseRuledOut = false;
+    }
+    return isPaused;
   }
 
   /** Notes that a request that had been rejected has got its response. */

@@ -47,7 +47,8 @@ public record RequestSender(
   }
 
   public RequestSender withPin(Optional<ActiveNodePin> replacement) {
-    return new RequestSender(transport, trustedHosts, deadline, rateLimitWait, throttle, replacement);
+    return new RequestSender(
+        transport, trustedHosts, deadline, rateLimitWait, throttle, replacement);
   }
 
   public RequestSender withThrottle(RequestThrottle replacement) {
@@ -129,7 +130,11 @@ public record RequestSender(
           response.isRateLimited()
               && isRepeatable.getAsBoolean()
               && rateLimitWait.decideOnRetry(response.address(), firstTryStart, deadline);
-      return willRetry ? Optional.empty() : Optional.of(reader.read(response));
+      if (willRetry) {
+        return Optional.empty();
+      }
+      return Optional.of(
+          reader.read(rateLimitWait.isPauseRuledOut() ? response.outsidePause() : response));
     };
   }
 

@@ -14,6 +14,7 @@ import vaultsnapshot.core.config.Secret;
  *
  * @param path the path including {@code /v1}, percent-encoded
  * @param toRedact the values in the body or the headers that are redacted from error messages
+ * @param mayMeetPause whether a pause could be the cause of a 429, which selects the advice
  */
 public record VaultRequest(
     VaultOperation operation,
@@ -22,7 +23,8 @@ public record VaultRequest(
     TokenOrigin tokenOrigin,
     Map<String, String> headers,
     Optional<JsonObject> body,
-    List<Secret> toRedact) {
+    List<Secret> toRedact,
+    boolean mayMeetPause) {
   private static final String REDACTED = "(redacted)";
   private static final Pattern UNICODE_ESCAPE = Pattern.compile("\\\\+u([0-9a-fA-F]{4})");
 
@@ -42,7 +44,14 @@ public record VaultRequest(
 
   public static VaultRequest of(VaultOperation operation, String path) {
     return new VaultRequest(
-        operation, path, Optional.empty(), TokenOrigin.USER, Map.of(), Optional.empty(), List.of());
+        operation,
+        path,
+        Optional.empty(),
+        TokenOrigin.USER,
+        Map.of(),
+        Optional.empty(),
+        List.of(),
+        /* mayMeetPause= */ true);
   }
 
   public VaultRequest withToken(Secret value) {
@@ -50,22 +59,37 @@ public record VaultRequest(
   }
 
   public VaultRequest withToken(Secret value, TokenOrigin origin) {
-    return new VaultRequest(operation, path, Optional.of(value), origin, headers, body, toRedact);
+    return new VaultRequest(
+        operation, path, Optional.of(value), origin, headers, body, toRedact, mayMeetPause);
   }
 
   public VaultRequest withHeaders(Map<String, String> values) {
-    return new VaultRequest(operation, path, token, tokenOrigin, values, body, toRedact);
+    return new VaultRequest(
+        operation, path, token, tokenOrigin, values, body, toRedact, mayMeetPause);
   }
 
   /** Sets the body, and replaces the values to redact from errors with {@code bodySecrets}. */
   public VaultRequest withBody(JsonObject json, Secret... bodySecrets) {
     return new VaultRequest(
-        operation, path, token, tokenOrigin, headers, Optional.of(json), List.of(bodySecrets));
+        operation,
+        path,
+        token,
+        tokenOrigin,
+        headers,
+        Optional.of(json),
+        List.of(bodySecrets),
+        mayMeetPause);
   }
 
   VaultRequest alsoRedacting(List<Secret> moreSecrets) {
     List<Secret> allSecrets = Stream.concat(toRedact.stream(), moreSecrets.stream()).toList();
-    return new VaultRequest(operation, path, token, tokenOrigin, headers, body, allSecrets);
+    return new VaultRequest(
+        operation, path, token, tokenOrigin, headers, body, allSecrets, mayMeetPause);
+  }
+
+  VaultRequest outsidePause() {
+    return new VaultRequest(
+        operation, path, token, tokenOrigin, headers, body, toRedact, /* mayMeetPause= */ false);
   }
 
   /**

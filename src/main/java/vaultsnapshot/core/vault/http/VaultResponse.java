@@ -82,6 +82,9 @@ public record VaultResponse(
     if (isNonVaultError()) {
       return toException(VaultErrorHints.nonApiAdvice(request.operation(), address, status, body));
     }
+    if (status == 429 && !request.mayMeetPause()) {
+      return toException(VaultErrorHints.ORDINARY_QUOTA_ADVICE);
+    }
     // Select the hint from the unredacted errors too, because redacting a short secret, such as
     // "of", can remove the words that a hint is matched on.
     String rawErrors = String.join("; ", Json.textList(json().orElse(Json.of()), "errors"));

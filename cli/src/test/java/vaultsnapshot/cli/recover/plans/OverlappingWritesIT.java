@@ -132,6 +132,19 @@ final class OverlappingWritesIT {
     assertThat(most).hasValue(1);
   }
 
+  @ParameterizedTest
+  @CsvSource({"undo, 2", "recover, 2", "recover, 8"})
+  void blockingQuotaIsAvoidedUpToTheDefaultParallelism(String command, int parallelism) {
+    addBlockingQuota("pki/");
+    String snapshot = vault.snapshot();
+    forEachItem(i -> vault.delete("pki/roles/app-" + i));
+    AtomicInteger most = connection.delay("pki/roles/", 20);
+
+    run(command, snapshot, "pki/roles/", parallelism);
+
+    assertThat(most).hasValue(1);
+  }
+
   @Test
   void blockingQuotaThatTheRunBringsBackTurnsOverlapOff() {
     addBlockingQuota("");
