@@ -15,7 +15,6 @@ import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.discovery.NodeStatusReader;
 import vaultsnapshot.core.vault.discovery.SealStatus;
 import vaultsnapshot.core.vault.http.RequestSender;
-import vaultsnapshot.core.vault.http.UnclearChangeException;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultOperation;
 import vaultsnapshot.core.vault.http.VaultRequest;
@@ -26,6 +25,21 @@ public record NodeApi(RequestSender sender) {
 
   public static NodeApi of(VaultClient vault) {
     return new NodeApi(vault.sender());
+  }
+
+  /** Returns whether the server's binary includes the web UI at {@code /ui}. */
+  public boolean hasWebUi(URI node) throws VaultException, InterruptedException {
+    VaultResponse response = sender.send(node, VaultRequest.of(VaultOperation.WEB_PAGE, "/ui/"));
+    // A server built without the UI also responds with 200, and a page that explains how to get it.
+    return response.status() == 200 && !response.body().contains("is not available in this binary");
+  }
+
+  /**
+   * Returns the address at which to reach a node. That is the reported one, unless the node reports
+   * a configured gateway without its path prefix: then it is the gateway's first address.
+   */
+  public URI reachableAddressOf(URI reportedAddress) {
+    return sender.trustedHosts().routesTo(reportedAddress).getFirst();
   }
 
   /** Works even if the node isn't initialized, unsealed or a member of the cluster. */
@@ -107,7 +121,8 @@ public record NodeApi(RequestSender sender) {
                 settings.clientCertificate().flatMap(client -> toPem(client.chain())),
             "leader_client_key", key.map(Secret::value));
     Secret[] secrets = key.stream().toArray(Secret[]::new);
-    sender.sendChange(newNode, VaultRequest.of(CliOperations.JOIN).withBody(body, secrets));
+    ClusterChange.send(
+        sender, newNode, VaultRequest.of(CliOperations.JOIN).withBody(body, secrets));
   }
 
   private static Optional<String> toPem(List<X509Certificate> certificates) {
@@ -119,6 +134,6 @@ public record NodeApi(RequestSender sender) {
    * Unless the exception is an {@link UnclearChangeException}, a failure has changed nothing.
    */
   public void bootstrap(URI node) throws IOException, InterruptedException {
-    sender.sendChange(node, VaultRequest.of(CliOperations.BOOTSTRAP).withBody(Json.of()));
+    ClusterChange.send(sender, node, VaultRequest.of(CliOperations.BOOTSTRAP).withBody(Json.of()));
   }
 }

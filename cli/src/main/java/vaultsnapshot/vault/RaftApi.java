@@ -10,7 +10,6 @@ import java.util.function.BooleanSupplier;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.RequestSender;
-import vaultsnapshot.core.vault.http.UnclearChangeException;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultException.Outcome;
 import vaultsnapshot.core.vault.http.VaultOperation;
@@ -54,7 +53,7 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
    */
   public void removePeer(String nodeId) throws IOException, InterruptedException {
     JsonObject body = Json.of("server_id", nodeId);
-    sender.sendChange(node, request(CliOperations.REMOVE_PEER).withBody(body));
+    ClusterChange.send(sender, node, request(CliOperations.REMOVE_PEER).withBody(body));
   }
 
   /**

@@ -2,15 +2,25 @@ package vaultsnapshot.vault;
 
 import java.io.IOException;
 import java.util.Optional;
+import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.discovery.NodeStatusReader;
 import vaultsnapshot.core.vault.http.ActiveNodePin;
 import vaultsnapshot.core.vault.http.OpenResponse;
 import vaultsnapshot.core.vault.http.RequestSender;
+import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultOperation;
 import vaultsnapshot.core.vault.http.VaultRequest;
 
 /** Ties a session's requests to one active node. */
 public final class SessionPinning {
+  /**
+   * If a load balancer picks one of three nodes at random for each request, this many {@code
+   * sys/leader} requests detect it with 99.9% probability.
+   */
+  private static final int BALANCER_PROBE_COUNT = 7;
+
   private SessionPinning() {}
 
   /**
@@ -43,6 +53,30 @@ public final class SessionPinning {
     try (OpenResponse unread = sender.send(session.node().address(), request, open -> open)) {
       warmUpPool(session, count - 1);
       unread.readAndClose();
+    }
+  }
+
+  /**
+   * Returns whether a load balancer routes each request separately, so that requests on one
+   * connection reach standbys as well as the active node. A load balancer that chooses a node once
+   * for each connection doesn't count, because the client keeps using its connection to the active
+   * node.
+   */
+  public static boolean detectsPerRequestBalancing(VaultClient vault, ActiveNode node)
+      throws VaultException, InterruptedException {
+    vault.recheckActiveNode(node);
+    try {
+      for (int i = 0; i < BALANCER_PROBE_COUNT; i++) {
+        if (!new NodeStatusReader(vault.sender()).readLeaderStatus(node.address()).isLeader()) {
+          return true;
+        }
+      }
+      return false;
+    } catch (VaultException.CannotServe reachedOtherNode) {
+      // A sealed, uninitialized or removed node responded, so this request reached another node
+      // than the active one. Don't retry: that would hide a load balancer that routes each request
+      // separately, and a pause could then lose writes.
+      return true;
     }
   }
 

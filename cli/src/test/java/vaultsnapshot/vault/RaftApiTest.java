@@ -16,7 +16,6 @@ import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.secret.Pem;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.core.vault.http.UnclearChangeException;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.login.VaultToken;
 import vaultsnapshot.support.clients.TestVaultClient;

@@ -1,10 +1,9 @@
 package vaultsnapshot.core.text;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/** Formats counts, sizes and ages in a consistent, human-readable form. */
+/** Formats counts and sizes in a consistent, human-readable form. */
 public final class Amounts {
   private static final List<String> UNITS = List.of("kB", "MB", "GB", "TB");
 
@@ -31,17 +30,5 @@ public final class Amounts {
       unit++;
     }
     return String.format(Locale.ROOT, "%.1f %s", amount, UNITS.get(unit));
-  }
-
-  /** Returns how long ago something happened, such as "3 hours ago". */
-  public static String ago(Duration age) {
-    if (age.toMinutes() < 1) {
-      return "just now";
-    }
-    if (age.toHours() < 2) {
-      return pluralize(age.toMinutes(), "minute") + " ago";
-    }
-    return (age.toDays() < 2 ? pluralize(age.toHours(), "hour") : pluralize(age.toDays(), "day"))
-        + " ago";
   }
 }

@@ -22,9 +22,6 @@ import vaultsnapshot.core.vault.http.RequestSender;
 import vaultsnapshot.core.vault.http.RequestThrottle;
 import vaultsnapshot.core.vault.http.TrustedHosts;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.core.vault.http.VaultOperation;
-import vaultsnapshot.core.vault.http.VaultRequest;
-import vaultsnapshot.core.vault.http.VaultResponse;
 import vaultsnapshot.core.vault.login.LoginApi;
 
 /**
@@ -38,12 +35,6 @@ import vaultsnapshot.core.vault.login.LoginApi;
  * {@link SnapshotDownload#abort}, and several threads may share a {@code LogicalApi}.
  */
 public final class VaultClient implements AutoCloseable {
-  /**
-   * If a load balancer picks one of three nodes at random for each request, this many {@code
-   * sys/leader} requests detect it with 99.9% probability.
-   */
-  private static final int BALANCER_PROBE_COUNT = 7;
-
   private final RequestSender sender;
   private final Function<Login.Aws, JsonObject> awsSigner;
 
@@ -153,52 +144,8 @@ public final class VaultClient implements AutoCloseable {
     return node.withIndexAtLeast(status.appliedIndex());
   }
 
-  /**
-   * Returns whether a load balancer routes each request separately, so that requests on one
-   * connection reach standbys as well as the active node. A load balancer that chooses a node once
-   * for each connection doesn't count, because the client keeps using its connection to the active
-   * node.
-   */
-  public boolean detectsPerRequestBalancing(ActiveNode node)
-      throws VaultException, InterruptedException {
-    recheckActiveNode(node);
-    try {
-      for (int i = 0; i < BALANCER_PROBE_COUNT; i++) {
-        if (!new NodeStatusReader(sender).readLeaderStatus(node.address()).isLeader()) {
-          return true;
-        }
-      }
-      return false;
-    } catch (VaultException.CannotServe reachedOtherNode) {
-      // A sealed, uninitialized or removed node responded, so this request reached another node
-      // than the active one. Don't retry: that would hide a load balancer that routes each request
-      // separately, and a pause could then lose writes.
-      return true;
-    }
-  }
-
   public boolean isTrusted(URI address) {
     return sender.trustedHosts().isTrusted(address);
-  }
-
-  /**
-   * Returns the address at which to reach a node. That is the reported one, unless the node reports
-   * a configured gateway without its path prefix: then it is the gateway's first address.
-   */
-  public URI reachableAddressOf(URI reportedAddress) {
-    return sender.trustedHosts().routesTo(reportedAddress).getFirst();
-  }
-
-  /** Returns whether the server's binary includes the web UI at {@code /ui}. */
-  public boolean hasWebUi(URI node) throws VaultException, InterruptedException {
-    VaultResponse response = sender.send(node, VaultRequest.of(VaultOperation.WEB_PAGE, "/ui/"));
-    // A server built without the UI also responds with 200, and a page that explains how to get it.
-    return response.status() == 200 && !response.body().contains("is not available in this binary");
-  }
-
-  /** Sends a request to the first configured address. Returns the response, whatever its status. */
-  public VaultResponse send(VaultRequest request) throws VaultException, InterruptedException {
-    return sender.send(addresses().getFirst(), request);
   }
 
   /**

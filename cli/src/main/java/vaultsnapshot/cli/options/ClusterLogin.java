@@ -10,13 +10,13 @@ import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.secret.Login;
 import vaultsnapshot.core.tasks.IoSupplier;
-import vaultsnapshot.core.vault.ElectionWait;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.RateLimitWait;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
 import vaultsnapshot.vault.ConcurrencyLimit;
+import vaultsnapshot.vault.LeaderWait;
 import vaultsnapshot.vault.LogicalApi;
 import vaultsnapshot.vault.VaultVariables;
 
@@ -84,11 +84,11 @@ public final class ClusterLogin {
 
   public static <T> T awaitLeader(CommandContext context, IoSupplier<T> search)
       throws IOException, InterruptedException {
-    return ElectionWait.REAL_TIME.searchFromCli(
+    return LeaderWait.REAL_TIME.search(
         search,
         () ->
             context.printStderr(
                 "The cluster seems to have no leader. Waiting up to %d s for an election."
-                    .formatted(ElectionWait.CLI_TIMEOUT.toSeconds())));
+                    .formatted(LeaderWait.TIMEOUT.toSeconds())));
   }
 }

@@ -45,7 +45,7 @@ public final class ActiveNodeRoute {
     if (SessionPinning.isPinned(session) || target.standbyAddresses().isEmpty()) {
       return Optional.of(session);
     }
-    return session.client().detectsPerRequestBalancing(session.node())
+    return SessionPinning.detectsPerRequestBalancing(session.client(), session.node())
         ? Optional.empty()
         : Optional.of(SessionPinning.pinned(session));
   }

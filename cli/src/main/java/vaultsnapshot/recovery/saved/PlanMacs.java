@@ -7,11 +7,11 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Function;
-import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiffs;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
+import vaultsnapshot.recovery.snapshot.storage.Hmac;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
 
 /**
@@ -103,6 +103,6 @@ public final class PlanMacs {
   }
 
   private String hmacHex(String text) {
-    return HexFormat.of().formatHex(Sha256.hmac(key, text.getBytes(UTF_8)));
+    return HexFormat.of().formatHex(Hmac.sha256(key, text.getBytes(UTF_8)));
   }
 }

@@ -236,7 +236,7 @@ public final class TemporaryServer implements AutoCloseable {
   }
 
   public boolean hasWebUi(Instant deadline) throws IOException, InterruptedException {
-    return session.client().withDeadline(deadline).hasWebUi(address());
+    return NodeApi.of(session.client().withDeadline(deadline)).hasWebUi(address());
   }
 
   /** Waits until the server ends by itself, which it only does after an error. */

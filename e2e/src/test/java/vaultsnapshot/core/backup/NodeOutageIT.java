@@ -43,6 +43,7 @@ import vaultsnapshot.support.servers.proxies.HaProxy.Mode;
 import vaultsnapshot.support.servers.vault.BaoSetup;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.servers.vault.LocalNode;
+import vaultsnapshot.vault.SessionPinning;
 
 /**
  * Backs up and recovers three nodes behind HAProxy without health checks, while one of them can't
@@ -326,9 +327,8 @@ final class NodeOutageIT {
                 TestVaultClient.settings(
                     List.of(cluster.ca().certificate()), List.of(balancer.address())))) {
       probeNoticedSealedNode =
-          client
-              .client()
-              .detectsPerRequestBalancing(TestVaultClient.activeNode(balancer.address()));
+          SessionPinning.detectsPerRequestBalancing(
+              client.client(), TestVaultClient.activeNode(balancer.address()));
     }
   }
 

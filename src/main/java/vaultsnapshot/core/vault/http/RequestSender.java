@@ -86,23 +86,6 @@ public record RequestSender(
   }
 
   /**
-   * Sends a request that changes the cluster. Throws {@link UnclearChangeException} if it failed
-   * but may have been processed, because it must then not simply be repeated.
-   */
-  public void sendChange(URI address, VaultRequest request)
-      throws IOException, InterruptedException {
-    try {
-      send(address, request).requireSuccess();
-    } catch (VaultException failure) {
-      throw failure.outcome() == Outcome.UNKNOWN
-          ? new UnclearChangeException(
-              failure,
-              "The change may have been made despite the error. Check the node's log and 'vault-snapshot raft peers' before you repeat it")
-          : failure;
-    }
-  }
-
-  /**
    * Sends a request. Unless {@code reader} throws, it must close the response, or return an object
    * through which the caller closes it.
    */

@@ -33,7 +33,7 @@ final class RateLimitWaitTest {
           FakeVault.HEALTH,
           FakeVault.error(429, "rate limit quota exceeded"),
           FakeVault.json(200, "{}"));
-      client.send(VaultRequest.of(VaultOperation.HEALTH));
+      client.sender().send(server.address(), VaultRequest.of(VaultOperation.HEALTH));
     }
 
     assertThat(wait.decideOnRetry(NODE, now.minus(Duration.ofDays(1)), deadline)).isTrue();
@@ -49,7 +49,9 @@ final class RateLimitWaitTest {
           FakeVault.json(429, "{\"initialized\":true,\"standby\":true}"),
           FakeVault.json(200, "{}"));
 
-      assertThat(client.send(VaultRequest.of(VaultOperation.HEALTH)).body()).contains("standby");
+      assertThat(
+              client.sender().send(server.address(), VaultRequest.of(VaultOperation.HEALTH)).body())
+          .contains("standby");
       assertThat(server.requests()).map(RecordedRequest::getConnectionIndex).containsExactly(0, 0);
     }
   }

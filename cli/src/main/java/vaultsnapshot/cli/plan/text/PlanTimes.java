@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Optional;
 import vaultsnapshot.cli.advice.ShellText;
 import vaultsnapshot.cli.plan.PlanReport;
-import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.cli.terminal.AgeText;
 import vaultsnapshot.recovery.plan.TimeWindow;
 
 /** Formats the times in a plan. All are in UTC. */
@@ -41,7 +41,7 @@ public final class PlanTimes {
     Duration age = Duration.between(time, now);
     return age.toMinutes() < 1
         ? formatWithZone(time)
-        : formatWithZone(time) + ", " + Amounts.ago(age);
+        : formatWithZone(time) + ", " + AgeText.ago(age);
   }
 
   /** Describes an interval that starts on the day in a plan's header. */

@@ -14,7 +14,6 @@ import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
-import vaultsnapshot.core.vault.http.UnclearChangeException;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
 import vaultsnapshot.recovery.cluster.NetworkSpeed;
@@ -22,6 +21,7 @@ import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.vault.NodeApi;
 import vaultsnapshot.vault.SessionPinning;
+import vaultsnapshot.vault.UnclearChangeException;
 
 /**
  * Replaces all data of a cluster with a snapshot. It never repeats an upload that a node may have

@@ -13,7 +13,6 @@ import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.http.HttpTransport;
-import vaultsnapshot.core.vault.http.UnclearChangeException;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultException.Outcome;
 import vaultsnapshot.recovery.cluster.NetworkSpeed;
@@ -21,6 +20,7 @@ import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.vault.RaftApi;
 import vaultsnapshot.vault.SessionPinning;
+import vaultsnapshot.vault.UnclearChangeException;
 
 /**
  * Uploads a snapshot to the active node, and finds out whether a failed upload changed anything.

@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import org.apache.commons.codec.digest.DigestUtils;
-import vaultsnapshot.core.archive.Sha256;
+import vaultsnapshot.recovery.snapshot.storage.Hmac;
 
 /** The salted hashes under which a cluster stores its tokens and accessors. */
 final class SaltedTokenIds {
@@ -18,7 +18,7 @@ final class SaltedTokenIds {
   static String hashOf(byte[] salt, String value) {
     if (value.contains(".")) {
       return "h"
-          + HexFormat.of().formatHex(Sha256.hmac(salt, value.getBytes(StandardCharsets.UTF_8)));
+          + HexFormat.of().formatHex(Hmac.sha256(salt, value.getBytes(StandardCharsets.UTF_8)));
     }
     MessageDigest sha1 = DigestUtils.getSha1Digest();
     sha1.update(salt);

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvVersionReader;
+import vaultsnapshot.recovery.snapshot.storage.Hmac;
 
 /**
  * What one storage record holds of one item, such as a secret or a role. An item can span several
@@ -196,7 +196,7 @@ public final class ItemRecord {
   }
 
   private static String hmac(String key, String text) {
-    return HexFormat.of().formatHex(Sha256.hmac(key.getBytes(UTF_8), text.getBytes(UTF_8)));
+    return HexFormat.of().formatHex(Hmac.sha256(key.getBytes(UTF_8), text.getBytes(UTF_8)));
   }
 
   /**

@@ -9,10 +9,10 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.storage.AesGcm;
 import vaultsnapshot.recovery.snapshot.storage.Hkdf;
+import vaultsnapshot.recovery.snapshot.storage.Hmac;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
@@ -122,7 +122,7 @@ public final class KvPathCipher {
     byte[] keys = deriveKeys(parentPath, 2 * KEY_BYTES);
     byte[] aesKey = Arrays.copyOf(keys, KEY_BYTES);
     byte[] nonceKey = Arrays.copyOfRange(keys, KEY_BYTES, keys.length);
-    byte[] nonce = Arrays.copyOf(Sha256.hmac(nonceKey, part), AesGcm.NONCE_BYTES);
+    byte[] nonce = Arrays.copyOf(Hmac.sha256(nonceKey, part), AesGcm.NONCE_BYTES);
     byte[] ciphertext = AesGcm.encryptWithNonce(aesKey, nonce, part, new byte[0]);
     return KEY_VERSION + ":" + Base64.getEncoder().encodeToString(ciphertext);
   }

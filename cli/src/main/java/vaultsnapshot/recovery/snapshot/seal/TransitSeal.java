@@ -125,7 +125,7 @@ record TransitSeal(Map<String, String> variables, Consumer<String> onKeyUse) imp
             .withToken(settings.token())
             .withBody(Json.of(field, value.value()), value);
     try (VaultClient server = new VaultClient(settings.server(), Instant.now().plus(TIMEOUT))) {
-      return server.send(request);
+      return server.sender().send(server.addresses().getFirst(), request);
     } catch (VaultException unreachable) {
       throw new UnavailableKeyException(
           withTransitVariableNames(unreachable.getMessage()) + ".", unreachable);

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.archive.DamagedArchiveException;
-import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.errors.ExplainedException;
 
 /** The keys that encrypt a cluster's storage. Each {@code vault operator rotate} adds one. */
@@ -136,7 +135,7 @@ public final class Keyring implements AutoCloseable {
 
   /** Derives from the oldest encryption key, so that the result survives a rotation. */
   public byte[] deriveKey(String purpose) {
-    return Sha256.hmac(
+    return Hmac.sha256(
         keysByTerm.getOrDefault(Collections.min(keysByTerm.keySet()), new byte[0]),
         purpose.getBytes(StandardCharsets.UTF_8));
   }

@@ -10,7 +10,6 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
 
 /**
@@ -32,7 +31,7 @@ public final class KeysForTestCopy {
 
   /** Takes the copy's combined unseal key, or with auto-unseal its still sealed recovery key. */
   public KeysForTestCopy(String clusterId, byte[] shamirOrRecoveryKey) {
-    salt = Sha256.hmac(clusterId.getBytes(UTF_8), shamirOrRecoveryKey);
+    salt = Hmac.sha256(clusterId.getBytes(UTF_8), shamirOrRecoveryKey);
   }
 
   /** Returns the key that replaces one of the source's. The caller zeroes it. */

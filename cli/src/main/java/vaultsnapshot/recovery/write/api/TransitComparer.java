@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.compare.Difference;
@@ -23,6 +22,7 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
+import vaultsnapshot.recovery.snapshot.storage.Hmac;
 
 /**
  * Compares and writes a transit key with all its versions. The API restores a missing key exactly
@@ -144,7 +144,7 @@ public final class TransitComparer {
     long version = numberOrZero(storedKey, "latest_version");
     byte[] input = "vault-snapshot".getBytes(UTF_8);
     Base64.Encoder base64 = Base64.getEncoder();
-    String hmac = "vault:v" + version + ":" + base64.encodeToString(Sha256.hmac(hmacKey, input));
+    String hmac = "vault:v" + version + ":" + base64.encodeToString(Hmac.sha256(hmacKey, input));
     // The whole body is sensitive, so it is passed again as the part to redact from errors.
     JsonObject body = Json.of("input", base64.encodeToString(input), "hmac", hmac);
     JsonObject response =

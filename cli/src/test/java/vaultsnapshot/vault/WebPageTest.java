@@ -1,4 +1,4 @@
-package vaultsnapshot.core.vault;
+package vaultsnapshot.vault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,6 +22,6 @@ final class WebPageTest {
 
   private boolean hasWebPage(String page) throws Exception {
     node.answer("/ui/", LoopbackServer.text(200, page));
-    return client.client().hasWebUi(node.address());
+    return NodeApi.of(client.client()).hasWebUi(node.address());
   }
 }

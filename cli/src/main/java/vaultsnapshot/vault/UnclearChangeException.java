@@ -1,6 +1,7 @@
-package vaultsnapshot.core.vault.http;
+package vaultsnapshot.vault;
 
 import java.io.IOException;
+import vaultsnapshot.core.vault.http.VaultException;
 
 /** Thrown if a request may have changed the cluster, but Vault sent no clear response. */
 public final class UnclearChangeException extends IOException {

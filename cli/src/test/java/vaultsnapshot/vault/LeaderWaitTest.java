@@ -1,4 +1,4 @@
-package vaultsnapshot.core.vault;
+package vaultsnapshot.vault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,13 +8,14 @@ import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.support.Closeables;
 import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.LoopbackServer;
 import vaultsnapshot.support.fakes.RefusingPort;
 
-final class ElectionWaitTest {
+final class LeaderWaitTest {
   private static final String FORWARDED = "/v1/sys/storage/raft/configuration";
 
   @AutoClose private final Closeables servers = new Closeables();
@@ -24,8 +25,8 @@ final class ElectionWaitTest {
   private int notes;
   private Runnable duringWait = () -> {};
 
-  private final ElectionWait wait =
-      new ElectionWait(
+  private final LeaderWait wait =
+      new LeaderWait(
           () -> Instant.EPOCH.plus(waited),
           _ -> {
             waited = waited.plusSeconds(15);
@@ -119,7 +120,7 @@ final class ElectionWaitTest {
   }
 
   private URI choose(URI... addresses) throws Exception {
-    return wait.searchFromCli(client(addresses)::chooseDataAddress, () -> notes++).address();
+    return wait.search(client(addresses)::chooseDataAddress, () -> notes++).address();
   }
 
   private VaultClient client(URI... addresses) {
