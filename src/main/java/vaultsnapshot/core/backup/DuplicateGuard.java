@@ -21,26 +21,36 @@ record DuplicateGuard(BackupContext context, BackupState state) {
   /** Holds an earlier attempt's receipt, or another run's snapshot with this name, or neither. */
   record EarlierResults(Optional<Receipt> receipt, Optional<BucketObject> sameNameSnapshot) {}
 
+  /** Holds the snapshot whose receipt is this run's result, or else what occupies its name. */
+  private record Lookup(
+      Optional<SnapshotName> ownSnapshot, Optional<BucketObject> sameNameSnapshot) {}
+
   /** Looks for an earlier attempt's snapshot, and rebuilds a lost receipt, without Vault. */
   EarlierResults findOrRebuildEarlierResults() throws IOException, InterruptedException {
-    StageTimer timer = state.stageTimer();
+    Lookup found = state.stageTimer().time(BackupStage.LOOKUP, this::lookUp);
+    if (found.ownSnapshot().isEmpty()) {
+      return new EarlierResults(/* receipt= */ Optional.empty(), found.sameNameSnapshot());
+    }
+    Receipt receipt = findOrRebuildReceipt(found.ownSnapshot().get());
+    return new EarlierResults(Optional.of(receipt), /* sameNameSnapshot= */ Optional.empty());
+  }
+
+  private Lookup lookUp() throws IOException, InterruptedException {
     // An event over a day old was sent by hand, so a new snapshot is named after the current time.
     // But it may have been resent to rebuild a receipt, which has the event's original time.
     SnapshotName originalName = context.nameAtStaleEventTime().orElse(context.snapshotName());
-    boolean isReceiptLost = timer.time(BackupStage.LOOKUP, () -> isReceiptLost(originalName));
-    if (isReceiptLost) {
-      return new EarlierResults(Optional.of(findOrRebuildReceipt(originalName)), Optional.empty());
+    if (isReceiptLost(originalName)) {
+      return new Lookup(Optional.of(originalName), /* sameNameSnapshot= */ Optional.empty());
     }
 
-    Optional<BucketObject> sameNameSnapshot =
-        timer.time(BackupStage.LOOKUP, () -> context.catalog().head(context.snapshotName()));
+    Optional<BucketObject> sameNameSnapshot = context.catalog().head(context.snapshotName());
     // Lambda retries a failed event with the same request ID. A snapshot with this ID therefore
     // comes from an earlier attempt at this backup, and its cluster needs no check.
     if (sameNameSnapshot.flatMap(BucketObject::runId).equals(Optional.of(context.requestId()))) {
-      return new EarlierResults(
-          Optional.of(findOrRebuildReceipt(context.snapshotName())), Optional.empty());
+      return new Lookup(
+          Optional.of(context.snapshotName()), /* sameNameSnapshot= */ Optional.empty());
     }
-    return new EarlierResults(/* receipt= */ Optional.empty(), sameNameSnapshot);
+    return new Lookup(/* ownSnapshot= */ Optional.empty(), sameNameSnapshot);
   }
 
   /** Stores the snapshot, unless another run already has, or does meanwhile. */

@@ -54,6 +54,11 @@ final class StageTimer {
         });
   }
 
+  /** Attributes a failure to a stage that is being prepared, instead of to the completed one. */
+  void prepare(BackupStage nextStage) {
+    stageToReport = nextStage;
+  }
+
   private void complete(BackupStage completedStage, Instant start) {
     stageToReport = runningStage.orElse(completedStage);
     Duration duration = Duration.between(start, clock.instant());

@@ -78,7 +78,7 @@ final class Transfer {
   /** Verifies and uploads the snapshot while it is being downloaded. */
   private CommittedSnapshot transferByStreaming() throws IOException, InterruptedException {
     try (Download download = startDownload();
-        SnapshotUpload upload = startUpload(download)) {
+        SnapshotUpload upload = startUpload(download, BackupStage.TRANSFER)) {
       VerifiedSnapshot snapshot =
           timeWithDeadline(
               BackupStage.TRANSFER,
@@ -99,6 +99,7 @@ final class Transfer {
 
   /** Downloads the snapshot to a file first. If the upload fails, only the upload is repeated. */
   private CommittedSnapshot transferThroughFile() throws IOException, InterruptedException {
+    stageTimer.prepare(BackupStage.DOWNLOAD);
     try (TempFile file = TempFile.createIn(context.services().temporaryDirectory())) {
       StagedSnapshot staged = state.runWithRetries(() -> downloadTo(file));
       stageTimer.timeAction(BackupStage.REVOKE, this::endSession);
@@ -125,7 +126,7 @@ final class Transfer {
 
   private CommittedSnapshot uploadFile(StagedSnapshot staged)
       throws IOException, InterruptedException {
-    try (SnapshotUpload upload = startUpload(staged.download())) {
+    try (SnapshotUpload upload = startUpload(staged.download(), BackupStage.UPLOAD)) {
       timeWithDeadline(BackupStage.UPLOAD, () -> sendFileParts(staged, upload), () -> {});
       return commit(upload, staged.verified());
     }
@@ -197,7 +198,9 @@ final class Transfer {
     }
   }
 
-  private SnapshotUpload startUpload(Download download) throws IOException, InterruptedException {
+  private SnapshotUpload startUpload(Download download, BackupStage stage)
+      throws IOException, InterruptedException {
+    stageTimer.prepare(stage);
     Optional<RetentionDays> retentionDays = context.s3Settings().retentionDays();
     Map<String, String> metadata =
         ObjectMetadata.forNewSnapshot(

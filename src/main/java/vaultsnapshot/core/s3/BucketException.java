@@ -52,6 +52,11 @@ public class BucketException extends ExplainedException {
         && !S3ErrorHints.rejectsCredentials(new AwsErrorResponse(error));
   }
 
+  /** Returns whether another request for the same key was in progress. S3 then stores nothing. */
+  boolean isConflict() {
+    return status() == 409;
+  }
+
   /** Returns the HTTP status of S3's response, or 0 if there was none. */
   public int status() {
     return getCause() instanceof AwsServiceException error ? error.statusCode() : 0;

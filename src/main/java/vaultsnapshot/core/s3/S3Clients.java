@@ -2,6 +2,7 @@ package vaultsnapshot.core.s3;
 
 import java.time.Duration;
 import javax.xml.stream.XMLStreamException;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
@@ -10,6 +11,7 @@ import software.amazon.awssdk.retries.StandardRetryStrategy;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import vaultsnapshot.core.config.StorageSettings;
+import vaultsnapshot.core.errors.AwsErrorResponse;
 
 /** Builds S3 clients. The SDK finds region, credentials and endpoint itself. */
 public final class S3Clients {
@@ -57,6 +59,13 @@ public final class S3Clients {
                     retries.toBuilder()
                         // Retry on invalid XML, which usually is a page from a proxy.
                         .retryOnExceptionOrCauseInstanceOf(XMLStreamException.class)
+                        .retryOnException(S3Clients::isIncompleteBody)
                         .build()));
+  }
+
+  /** S3 stores nothing of a request whose body was cut off on its way, and responds with 400. */
+  private static boolean isIncompleteBody(Throwable failure) {
+    return failure instanceof AwsServiceException error
+        && new AwsErrorResponse(error).codeOrStatus().equals("IncompleteBody");
   }
 }

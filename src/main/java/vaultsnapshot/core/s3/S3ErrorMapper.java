@@ -85,6 +85,7 @@ public record S3ErrorMapper(
         || switch (code) {
           // These errors are transient, although S3 can send them with status 200 or 400.
           case "InternalError", "SlowDown", "ServiceUnavailable", "RequestTimeout" -> true;
+          case "IncompleteBody" -> true;
           // These errors ruin only the current upload, so a new upload can succeed.
           case "BadDigest", "InvalidDigest", "XAmzContentChecksumMismatch" -> true;
           case "NoSuchUpload", "InvalidPart", "PreconditionFailed", "OperationAborted" -> true;

@@ -33,6 +33,7 @@ import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.catalog.ReceiptStatus;
 import vaultsnapshot.core.config.Version;
 import vaultsnapshot.core.event.BackupRequest;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.backup.BackupFixture;
 import vaultsnapshot.support.fakes.FakeBucket;
 import vaultsnapshot.support.fakes.FakeVault;
@@ -289,6 +290,53 @@ final class BackupTest {
     assertThat(backup.downloads()).isEqualTo(1);
     assertThat(backup.pauses()).isEmpty();
     assertNothingIsLeft();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"stream, transfer", "tmp, upload"})
+  void deniedStartOfTheUploadNamesItsStage(String staging, String stage) {
+    bucket.refusing(9, FakeBucket.CREATE_UPLOAD, 403, "AccessDenied");
+    assertThat(backup.with("STAGING", staging).failure(EVENT))
+        .hasMessageStartingWith("Backup failed in stage '%s'", stage);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"stream", "tmp"})
+  void eachStageIsLoggedOnce(String staging) throws Exception {
+    backup.with("STAGING", staging).run(EVENT);
+    assertThat(backup.log().lines().flatMap(line -> Json.parseObject(line).stream()))
+        .flatMap(line -> Json.text(line, "stage").stream().toList())
+        .contains("lookup", "retention")
+        .doesNotHaveDuplicates();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "PUT .*json .*, 409, ConditionalRequestConflict",
+    "PUT .*json .*, 400, IncompleteBody",
+    "PUT .*partNumber.*, 400, IncompleteBody"
+  })
+  void transientRefusalRepeatsOnlyItsRequest(String request, int status, String code)
+      throws Exception {
+    bucket.refusing(2, request, status, code);
+    Receipt receipt = backup.run(EVENT);
+    assertThat(bucket.content(SNAPSHOT)).isEqualTo(LARGE);
+    assertThat(bucket.content(RECEIPT)).asString().isEqualTo(receipt.toJson());
+    assertThat(backup.downloads()).isEqualTo(1);
+  }
+
+  @Test
+  void partThatStaysIncompleteRepeatsTheTransfer() throws Exception {
+    vault.serveSnapshot(SMALL);
+    bucket.refusing(5, FakeBucket.UPLOAD_PART, 400, "IncompleteBody");
+    assertThat(backup.run(EVENT).run().attempts()).isEqualTo(2);
+  }
+
+  @Test
+  void lastingConflictOverTheReceiptFailsTheRun() {
+    bucket.refusing(99, "PUT .*json .*", 409, "ConditionalRequestConflict");
+    assertThat(backup.failure(EVENT))
+        .hasMessageContainingAll("ConditionalRequestConflict", "Only its receipt");
   }
 
   @Test
