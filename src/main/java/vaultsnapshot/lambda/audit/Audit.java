@@ -27,7 +27,6 @@ import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.text.JsonMapper;
 import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.lambda.audit.AuditRecord.AuditEntry;
-import vaultsnapshot.lambda.audit.AuditRecord.AuditedSpareKey;
 import vaultsnapshot.lambda.audit.AuditRecord.Loss;
 import vaultsnapshot.lambda.audit.ReadBackCheck.Contents;
 import vaultsnapshot.lambda.audit.ReadBackCheck.TrackedSnapshot;
@@ -100,9 +99,8 @@ public final class Audit {
     Optional<ReplicationStatus> replication = checkReplication(listing, previous);
     List<Loss> losses = checkRetention(listing, earlierAudits);
     snapshots = new TagCheck(catalog, listing, now(), problems, log).run(snapshots);
-    List<AuditedSpareKey> knownSpareKeys = previous.map(AuditRecord::spareKeys).orElse(List.of());
     SpareKeyCheck spareKeyCheck =
-        new SpareKeyCheck(catalog.bucket(), replicaArn.isPresent(), knownSpareKeys, problems);
+        new SpareKeyCheck(catalog.bucket(), replicaArn, previous, problems);
     spareKeyCheck.checkStoredSpareKeys(now());
     ReadBackCheck.Result readBack = readBack(snapshots, previous);
 

@@ -40,20 +40,32 @@ final class SpareKeyCheck {
   private static final String RUN_SPARE_KEY = "Run 'vault-snapshot spare-key'";
 
   private final SpareKeyStore store;
-  private final boolean hasReplica;
+  private final Optional<String> replicaArn;
   private final ProblemList problems;
   private final Map<String, AuditedSpareKey> entries = new TreeMap<>();
   private final Map<String, SpareKey> intactSpareKeys = new TreeMap<>();
 
-  /** The S3 keys of the spare keys that S3 hasn't replicated although it reports no failure. */
+  /** The S3 keys of the spare keys that the replica lacks although S3 reports no failure. */
   private final Set<String> unreplicatedS3Keys = new TreeSet<>();
 
   SpareKeyCheck(
-      Bucket bucket, boolean hasReplica, List<AuditedSpareKey> previous, ProblemList problems) {
+      Bucket bucket,
+      Optional<String> replicaArn,
+      Optional<AuditRecord> previous,
+      ProblemList problems) {
     this.store = new SpareKeyStore(bucket);
-    this.hasReplica = hasReplica;
+    this.replicaArn = replicaArn;
     this.problems = problems;
-    previous.forEach(spareKey -> entries.put(spareKey.key(), spareKey));
+    // A spare key that the last audit didn't see counts as stored after a change of the replica,
+    // because the manual says to create one at that point.
+    Optional<String> formerReplica =
+        previous
+            .flatMap(AuditRecord::copy)
+            .map(ReplicationStatus::replica)
+            .filter(arn -> !replicaArn.equals(Optional.of(arn)));
+    for (AuditedSpareKey spareKey : previous.map(AuditRecord::spareKeys).orElse(List.of())) {
+      entries.put(spareKey.key(), spareKey.afterLeaving(formerReplica));
+    }
   }
 
   /**
@@ -81,7 +93,8 @@ final class SpareKeyCheck {
     }
     String sha256 = Sha256.hex(text.get().getBytes(StandardCharsets.UTF_8));
     String expectedSha256 = previous.map(AuditedSpareKey::sha256).orElse(sha256);
-    entries.put(s3Key, new AuditedSpareKey(s3Key, expectedSha256, Optional.empty()));
+    Optional<String> formerReplica = previous.flatMap(AuditedSpareKey::formerReplica);
+    entries.put(s3Key, new AuditedSpareKey(s3Key, expectedSha256, Optional.empty(), formerReplica));
     if (!sha256.equals(expectedSha256)) {
       problems.add(
           ProblemCode.SPARE_KEY_CHANGED,
@@ -106,6 +119,10 @@ final class SpareKeyCheck {
           "S3 will delete this spare key, because it has the tag '%s'. %s To keep the file, remove the tag: aws s3api delete-object-tagging --bucket %s --key %s"
               .formatted(RetentionTier.TAG_KEY, PURPOSE_MESSAGE, bucketName, quotedS3Key(s3Key)));
     }
+    if (formerReplica.isPresent() && !formerReplica.equals(replicaArn)) {
+      unreplicatedS3Keys.add(s3Key);
+      return;
+    }
     State replication =
         bucket
             .head(s3Key)
@@ -129,7 +146,7 @@ final class SpareKeyCheck {
       entries.remove(s3Key);
       return;
     }
-    entries.put(s3Key, new AuditedSpareKey(s3Key, spareKey.sha256(), Optional.of(missingSince)));
+    entries.put(s3Key, spareKey.withMissingSince(missingSince));
     problems.add(
         ProblemCode.SPARE_KEY_MISSING,
         s3Key,
@@ -175,7 +192,7 @@ final class SpareKeyCheck {
           store.prefix(),
           "Create a new spare key, because the cluster's recovery keys may have changed, and the existing spare key works only with the old ones. %s %s now, and enter the current recovery keys."
               .formatted(PURPOSE_MESSAGE, RUN_SPARE_KEY));
-    } else if (hasReplica
+    } else if (replicaArn.isPresent()
         && !newestSeal.hasMultiRegionKey()
         && unreplicatedS3Keys.containsAll(matching.keySet())) {
       problems.add(

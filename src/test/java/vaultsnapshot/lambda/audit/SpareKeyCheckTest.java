@@ -13,6 +13,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.archive.SealFingerprint;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SpareKey;
@@ -25,6 +27,7 @@ final class SpareKeyCheckTest {
   private static final Instant START = Instant.parse("2026-11-04T06:00:00Z");
   private static final String STATUS = "x-amz-replication-status";
   private static final Optional<String> REPLICA = Optional.of("arn:aws:s3:::replica");
+  private static final Optional<String> OTHER_REPLICA = Optional.of("arn:aws:s3:::other");
   private static final byte[] SPARE = RecordedSnapshots.read("awskms-spare-key.json");
 
   @AutoClose private final FakeBucket bucket = new FakeBucket();
@@ -105,6 +108,50 @@ final class SpareKeyCheckTest {
     assertThat(audit()).isEmpty();
   }
 
+  /** S3 still reports the status COMPLETED, which is about the former replica. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void spareKeyInAFormerReplicaIsReported(boolean hasAuditWithoutReplica) throws Exception {
+    replica = REPLICA;
+    bucket.header(KEY, STATUS, "COMPLETED");
+    assertThat(audit()).isEmpty();
+    if (hasAuditWithoutReplica) {
+      replica = Optional.empty();
+      assertThat(audit()).isEmpty();
+    }
+
+    replica = OTHER_REPLICA;
+    assertThat(audit()).singleElement().asString().contains("replica bucket has no spare key");
+    assertThat(audit()).hasSize(1);
+
+    putReplicated("prod/spare-keys/second.json", SPARE);
+    assertThat(audit()).isEmpty();
+  }
+
+  @Test
+  void spareKeyThatFollowsTheNewReplicaAtOnceRaisesNoAlarm() throws Exception {
+    replica = REPLICA;
+    bucket.header(KEY, STATUS, "COMPLETED");
+    audit();
+
+    replica = OTHER_REPLICA;
+    putReplicated("prod/spare-keys/second.json", SPARE);
+    assertThat(audit()).isEmpty();
+    assertThat(audit()).isEmpty();
+  }
+
+  @Test
+  void formerReplicaStillHasItsSpareKey() throws Exception {
+    replica = REPLICA;
+    bucket.header(KEY, STATUS, "COMPLETED");
+    audit();
+    replica = OTHER_REPLICA;
+    audit();
+
+    replica = REPLICA;
+    assertThat(audit()).isEmpty();
+  }
+
   @Test
   void replicationMayTakeSixHours() throws Exception {
     replica = REPLICA;
@@ -136,7 +183,7 @@ final class SpareKeyCheckTest {
     SpareKey spareKey = SpareKey.fromJson(KEY, text);
     ProblemList problems = new ProblemList(silentLog(START));
     SpareKeyCheck check =
-        new SpareKeyCheck(bucket.catalog().bucket(), /* hasReplica= */ true, List.of(), problems);
+        new SpareKeyCheck(bucket.catalog().bucket(), REPLICA, Optional.empty(), problems);
 
     check.checkStoredSpareKeys(START);
     check.checkMatchesNewestSnapshot(
