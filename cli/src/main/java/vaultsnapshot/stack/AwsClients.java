@@ -173,7 +173,7 @@ public record AwsClients(AwsSessions sessions, String region, Optional<String> p
     }
   }
 
-  public static boolean isDenial(AwsServiceException error) {
+  private static boolean isDenial(AwsServiceException error) {
     return error.statusCode() == 403
         || new AwsErrorResponse(error).codeOrStatus().startsWith("AccessDenied");
   }

@@ -23,6 +23,8 @@ import vaultsnapshot.support.servers.aws.LocalAws;
 /** What status and check say if a healthy cluster's alarms wouldn't reach anybody. */
 final class AlarmDeliveryIT {
   private static final String EMAIL = "ops@example.com";
+  private static final String MUTE_RULE =
+      "arn:aws:cloudwatch:eu-central-1:123456789012:alarm-mute-rule:quiet";
 
   @AutoClose
   private static final StandInStack STACK = StatusIT.healthy(Map.of("AlarmEmail", EMAIL));
@@ -64,7 +66,10 @@ final class AlarmDeliveryIT {
   }
 
   private void answerForTooOldAlarm(String operation, MockResponse answer) {
-    String alarm = STACK.physicalId("ClusterTooOldAlarm");
+    answerForAlarm(STACK.physicalId("ClusterTooOldAlarm"), operation, answer);
+  }
+
+  private void answerForAlarm(String alarm, String operation, MockResponse answer) {
     cli.guard
         .proxy()
         .fault(
@@ -72,6 +77,11 @@ final class AlarmDeliveryIT {
             request ->
                 request.getTarget().endsWith(operation) && FakeVault.body(request).contains(alarm),
             _ -> answer);
+  }
+
+  private static MockResponse muteRules() {
+    return CloudWatchAnswer.of(
+        Map.of("AlarmMuteRuleSummaries", List.of(Map.of("AlarmMuteRuleArn", MUTE_RULE))));
   }
 
   private String run(String command, int exitCode) {
@@ -134,14 +144,26 @@ final class AlarmDeliveryIT {
   @Test
   void muteRuleIsUnhealthyAndFailsTheCheck() {
     confirm(cli, true);
-    String rule = "arn:aws:cloudwatch:eu-central-1:123456789012:alarm-mute-rule:quiet";
-    answerForTooOldAlarm(
-        "ListAlarmMuteRules",
-        CloudWatchAnswer.of(
-            Map.of("AlarmMuteRuleSummaries", List.of(Map.of("AlarmMuteRuleArn", rule)))));
-    String message = rule + " suppresses alerts from TooOldAlarm.";
+    answerForTooOldAlarm("ListAlarmMuteRules", muteRules());
+    String message = MUTE_RULE + " suppresses alerts from TooOldAlarm.";
     assertThat(run("status", 1)).contains(message);
     assertThat(run("check", 1)).containsOnlyOnce(message);
+  }
+
+  @Test
+  void silencingAuditProblemsAlarmMattersOnlyIfItWasGivenAnAction() {
+    try (StandInStack stack = StandInStack.withAlarm("AuditProblemsAlarm")) {
+      String alarm = stack.physicalId("AuditProblemsAlarm");
+      String check = "check --cluster " + stack.name;
+      answerForAlarm(alarm, "ListAlarmMuteRules", muteRules());
+      stack.cloudWatch.disableAlarmActions(request -> request.alarmNames(alarm));
+      assertThat(cli.run(check).assertExitCode(1).out())
+          .contains("AuditProblemsAlarm sends no alerts", "suppresses alerts from AuditProblems");
+
+      stack.putAlarm("AuditProblemsAlarm", List.of());
+      stack.cloudWatch.disableAlarmActions(request -> request.alarmNames(alarm));
+      assertThat(cli.run(check).assertExitCode(0).out()).doesNotContain("AuditProblemsAlarm");
+    }
   }
 
   @Test
@@ -167,18 +189,29 @@ final class AlarmDeliveryIT {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "cloudwatch:DescribeAlarms",
         "cloudwatch:ListAlarmMuteRules",
         "cloudwatch:DescribeAlarmHistory",
         "sns:ListSubscriptionsByTopic"
       })
-  void deniedLookupIsUnknown(String action) {
+  void deniedLookupIsUnknownAndFailsTheCheck(String action) {
     try (GuardedCommands limited = StatusIT.commands(Policies.allBut(action))) {
       confirm(limited, true);
       assertThat(limited.run("status --cluster " + STACK.name).assertExitCode(1).out())
           .contains("  unknown", action);
-      assertThat(limited.run("check --cluster " + STACK.name).assertExitCode(0).out())
+      assertThat(limited.run("check --cluster " + STACK.name).assertExitCode(1).out())
           .containsOnlyOnce(action)
-          .doesNotContain("No problems found");
+          .containsPattern("warning +.*" + action);
+    }
+  }
+
+  @Test
+  void unreadableTopicFailsOnlyTheCheck() {
+    try (GuardedCommands limited = StatusIT.commands(Policies.allBut("sns:GetTopicAttributes"))) {
+      confirm(limited, true);
+      assertThat(limited.run("check --cluster " + STACK.name).assertExitCode(1).out())
+          .containsPattern("warning +alarm topic .*sns:GetTopicAttributes");
+      limited.run("status --cluster " + STACK.name).assertExitCode(0);
     }
   }
 

@@ -153,21 +153,23 @@ final class HealthyStackIT {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "s3:ListBucket",
-        "events:DescribeRule",
-        "cloudwatch:DescribeAlarms",
-        "cloudwatch:GetMetricData",
-        "cloudformation:DescribeStackResources"
-      })
+  @ValueSource(strings = {"s3:ListBucket", "events:DescribeRule", "cloudwatch:GetMetricData"})
   void whatCantBeReadIsUnknown(String action) {
-    try (GuardedCommands limited =
-        StatusIT.commands(Policies.allBut(action, "sns:GetTopicAttributes"))) {
+    try (GuardedCommands limited = StatusIT.commands(Policies.allBut(action))) {
       assertThat(limited.run("status").assertExitCode(1).out()).contains("  unknown", action);
       assertThat(limited.run("check --cluster " + STACK.name).assertExitCode(0).out())
           .containsPattern("note: .*" + action)
           .doesNotContain("No problems found");
+    }
+  }
+
+  @Test
+  void checkFailsIfTheAlarmsCantBeFound() {
+    String action = "cloudformation:DescribeStackResources";
+    try (GuardedCommands limited = StatusIT.commands(Policies.allBut(action))) {
+      assertThat(limited.run("status").assertExitCode(1).out()).contains("  unknown", action);
+      assertThat(limited.run("check --cluster " + STACK.name).assertExitCode(1).out())
+          .containsPattern("warning +alarms .*" + action);
     }
   }
 

@@ -33,6 +33,8 @@ record AlarmReader(
   /** This alarm has no action on purpose: NewAuditProblemsAlarm sends the email instead. */
   private static final String ALARM_WITHOUT_ACTION = "AuditProblemsAlarm";
 
+  static final String CHECK_NAME = "alarms";
+
   StatusColumn read() throws ExplainedException {
     Map<String, String> namesByTitle = new LinkedHashMap<>();
     // An alarm's title is its logical ID, except that the alerts and the docs call
@@ -53,6 +55,7 @@ record AlarmReader(
     List<String> labels = new ArrayList<>();
     List<HealthProblem> problems = new ArrayList<>();
     List<StackFinding> findings = new ArrayList<>();
+    Map<String, String> alertingNamesByTitle = new LinkedHashMap<>(namesByTitle);
     for (Map.Entry<String, String> resource : namesByTitle.entrySet()) {
       String title = resource.getKey();
       MetricAlarm alarm = alarms.get(resource.getValue());
@@ -70,7 +73,10 @@ record AlarmReader(
         String advice = firingAdvice(title, alarm, hasFailedRun);
         problems.add(new HealthProblem(severity, title + " is firing. " + advice));
       }
-      if (alarm.alarmActions().isEmpty() && !title.equals(ALARM_WITHOUT_ACTION)) {
+      if (alarm.alarmActions().isEmpty() && title.equals(ALARM_WITHOUT_ACTION)) {
+        // Disabling or muting it suppresses no alert.
+        alertingNamesByTitle.remove(title);
+      } else if (alarm.alarmActions().isEmpty()) {
         labels.add(title + " muted");
         findings.add(
             cantAlert(
@@ -87,7 +93,7 @@ record AlarmReader(
                         TerminalText.shellQuote(alarm.alarmName()))));
       }
     }
-    for (StackFinding finding : checkDelivery(namesByTitle)) {
+    for (StackFinding finding : checkDelivery(alertingNamesByTitle)) {
       findings.add(finding);
       switch (finding.result()) {
         case FAILED -> labels.add("no mail");
@@ -100,7 +106,7 @@ record AlarmReader(
   }
 
   private static StackFinding cantAlert(String text) {
-    return new StackFinding(Result.FAILED, "alarms", text);
+    return new StackFinding(Result.FAILED, CHECK_NAME, text);
   }
 
   private List<StackFinding> checkDelivery(Map<String, String> namesByTitle) {
@@ -109,14 +115,7 @@ record AlarmReader(
     findings.addAll(new AlarmPublishCheck(stack).check());
     findings.addAll(
         new AlarmTopicCheck(stack).checkSubscription(/* checksUnsubscribeLink= */ false));
-    // These checks return a note only if a permission is missing. It is then unknown whether alerts
-    // reach anybody, which a column reports as a finding's WARNING.
-    return findings.stream()
-        .map(finding ->
-            finding.result() == Result.NOTE
-                ? new StackFinding(Result.WARNING, finding.check(), finding.text())
-                : finding)
-        .toList();
+    return findings;
   }
 
   private Map<String, MetricAlarm> readAlarms(Collection<String> names) throws ExplainedException {

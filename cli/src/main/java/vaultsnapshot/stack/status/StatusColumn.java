@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import vaultsnapshot.core.errors.AwsErrorResponse;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.tasks.IoSupplier;
-import vaultsnapshot.stack.check.StackCheck;
 import vaultsnapshot.stack.check.StackCheck.Result;
 import vaultsnapshot.stack.check.StackCheck.StackFinding;
 import vaultsnapshot.stack.status.HealthProblem.Severity;
@@ -93,16 +93,28 @@ public record StatusColumn(
         .toList();
   }
 
-  public List<StackFinding> failedFindings() {
-    return findings.stream().filter(finding -> finding.result() == Result.FAILED).toList();
+  /**
+   * For the column of the alarms, returns why they alert nobody, or why that is unknown. Each of
+   * these findings fails {@code check}.
+   */
+  public List<StackFinding> findingsForCheck() {
+    Stream<StackFinding> unreadAlarms =
+        directProblems.stream()
+            .filter(problem -> problem.severity() == Severity.UNKNOWN)
+            .map(problem ->
+                new StackFinding(
+                    Result.WARNING,
+                    AlarmReader.CHECK_NAME,
+                    "Couldn't check whether the alarms can alert you. " + problem.message()));
+    return Stream.concat(unreadAlarms, findings.stream().filter(StackFinding::isProblem)).toList();
   }
 
   StatusColumn withoutFindingsPrintedByCheck() {
-    List<StackFinding> others =
-        findings.stream()
-            .filter(finding -> finding.result() != Result.FAILED)
-            .filter(finding -> !StackCheck.isAlarmDeliveryFinding(finding))
-            .toList();
-    return new StatusColumn(label, time, directProblems, others, error);
+    return new StatusColumn(
+        label,
+        time,
+        directProblems.stream().filter(problem -> problem.severity() != Severity.UNKNOWN).toList(),
+        findings.stream().filter(finding -> !finding.isProblem()).toList(),
+        error);
   }
 }
