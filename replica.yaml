@@ -7,7 +7,7 @@ Parameters:
   RetentionDays:
     Type: String
     Description: How many days to keep hourly, daily, weekly and monthly snapshots. Use the value of the main stack.
-    Default: 2,14,60,400
+    Default: 7,30,90,400
     AllowedPattern: '^[1-9][0-9]{0,4}(,[1-9][0-9]{0,4}){3}$'
     ConstraintDescription: "Use four numbers, separated by commas."
   ObjectLockMode:

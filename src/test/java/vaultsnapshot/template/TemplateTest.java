@@ -79,7 +79,7 @@ final class TemplateTest {
             "ENCRYPTION_KEY",
             "ONLY_ADMINISTRATORS_DELETE");
     assertThat(StorageSettings.read(new Environment(audit, problems)).retentionDays())
-        .contains(new RetentionDays(2, 14, 60, 400));
+        .contains(new RetentionDays(7, 30, 90, 400));
     assertThat(problems.messages()).isEmpty();
   }
 

@@ -82,23 +82,36 @@ public record DeletionFinder(SnapshotCatalog catalog) {
       Map<SnapshotName, DeletedObject> deleted,
       SnapshotListing listing,
       Map<SnapshotName, RetentionDays> candidates) {
+    return periodsOf(deleted, listing, candidates).stream()
+        .filter(period -> wasDeletedDuring(period, deleted))
+        .map(period -> period.snapshotName().key())
+        .sorted()
+        .toList();
+  }
+
+  private static boolean wasDeletedDuring(
+      RetentionPeriod period, Map<SnapshotName, DeletedObject> deleted) {
+    DeletedObject object = deleted.get(period.snapshotName());
+    return object != null && object.deletedAt().isBefore(period.end());
+  }
+
+  /** Returns the retention period of each candidate, under the setting that applies to it. */
+  public static List<RetentionPeriod> periodsOf(
+      Map<SnapshotName, DeletedObject> deleted,
+      SnapshotListing listing,
+      Map<SnapshotName, RetentionDays> candidates) {
     // A snapshot's retention depends on its neighbors, so put the deleted ones back in the listing.
     List<ListedSnapshot> original = new ArrayList<>(listing.snapshots());
     original.removeIf(listed -> deleted.containsKey(listed.name()));
     deleted.forEach((name, object) -> original.add(asListedSnapshot(name, object)));
 
     // Calculate the whole listing once for each distinct setting, and use it for its candidates.
-    List<String> keys = new ArrayList<>();
+    List<RetentionPeriod> periods = new ArrayList<>();
     for (RetentionDays days : Set.copyOf(candidates.values())) {
-      for (RetentionPeriod period : Retention.periodsOf(original, days)) {
-        DeletedObject object = deleted.get(period.snapshotName());
-        if (object != null
-            && days.equals(candidates.get(period.snapshotName()))
-            && object.deletedAt().isBefore(period.end())) {
-          keys.add(period.snapshotName().key());
-        }
-      }
+      Retention.periodsOf(original, days).stream()
+          .filter(period -> days.equals(candidates.get(period.snapshotName())))
+          .forEach(periods::add);
     }
-    return keys.stream().sorted().toList();
+    return periods;
   }
 }

@@ -110,12 +110,13 @@ record LostSnapshotSearch(
    * Returns whether a lifecycle rule, rather than a person, may have deleted a missing snapshot.
    */
   private boolean mayHaveExpired(RetentionPeriod period, Optional<String> recordedTag) {
-    if (isTooYoungForLifecycleRule(period)) {
-      return false;
-    }
     // The last audit recorded the tag that lets S3 delete a snapshot, if it expected that deletion.
+    // The snapshot may be younger than the hourly period, if it was tagged before an increase.
     if (period.isExpiryTag(recordedTag)) {
       return true;
+    }
+    if (isTooYoungToBeTagged(period)) {
+      return false;
     }
 
     // A snapshot's period can change when S3 deletes the one before or after it, so allow a day.
@@ -130,8 +131,8 @@ record LostSnapshotSearch(
     return !expiry.isAfter(keepsSnapshot ? now : nowWithSlack);
   }
 
-  /** Whatever its tag, S3 expires no object that is younger than the rule's expiration days. */
-  private boolean isTooYoungForLifecycleRule(RetentionPeriod period) {
+  /** No backup tags a snapshot that is younger than the hourly or manual period. */
+  private boolean isTooYoungToBeTagged(RetentionPeriod period) {
     RetentionDays minPossibleDays = previousRecord.map(this::minPossibleDays).orElse(currentDays);
     return RetentionTag.keptUntil(period.expiryTag(), period.snapshot().storedAt(), minPossibleDays)
         .isAfter(now);

@@ -160,17 +160,18 @@ public record BucketCheck(Bucket bucket) {
               .filter(rule -> rule.tags().equals(Map.of(RetentionTier.TAG_KEY, tag)))
               .toList();
       Optional<Integer> found = shortestDays(tierRules, LifecycleRule::expirationDays);
-      Optional<Integer> expectedDays = days.map(tier::daysToKeep).or(() -> found);
+      Optional<Integer> expectedDays = days.map(tier::daysToKeep);
       if (found.isEmpty()) {
         // Only earlier versions of the function set the other tiers' tags.
         if (tier == RetentionTier.HOURLY || tier == RetentionTier.MANUAL) {
           differences.put("no-expiration:" + tag, "no rule expires " + tag + " snapshots");
         }
-      } else if (!found.equals(expectedDays)) {
+      } else if (expectedDays.isPresent() && found.get() > expectedDays.get()) {
+        // Fewer days delete nothing early, because the function only tags expired snapshots.
         differences.put(
             "expiration-days:" + tag + ":" + found.get(),
             "%s snapshots expire after %s days, expected %s"
-                .formatted(tag, found.get(), expectedDays.orElseThrow()));
+                .formatted(tag, found.get(), expectedDays.get()));
       }
       if (found.isPresent() && !anyCoversPrefix(tierRules, LifecycleRule::expirationDays)) {
         differences.put("partial-expiration:" + tag, "only some " + tag + " snapshots expire");

@@ -258,6 +258,24 @@ final class RetentionTest {
     assertThat(history.audit()).isEmpty();
   }
 
+  /** An existing bucket keeps its rule, which deletes the snapshots that were already tagged. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void increaseRaisesNoAlarm(boolean keepsRules) throws Exception {
+    BackupHistory history = new BackupHistory(0, "2,14,60,400");
+    history.backUp(Duration.ofHours(4), 16);
+    history.backUp(history.now, Optional.empty());
+    history.pass(Duration.ofHours(4));
+    history.backUp(history.now, Optional.empty());
+    history.pass(Duration.ofHours(4));
+    history.setDays("7,30,90,400");
+    if (keepsRules) {
+      history.bucket.deployRules("2,14,60,400");
+    }
+    history.backUp(Duration.ofHours(4), 20);
+    assertThat(history.audit()).isEmpty();
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 5, 9})
   void expiryUnderShorterPeriodsIsNoDeletionWithoutARecord(int daysSinceIncrease) throws Exception {

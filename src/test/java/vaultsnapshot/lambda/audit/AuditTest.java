@@ -110,7 +110,7 @@ final class AuditTest {
     assertThat(problems.get(snapshot("20261101T060000Z"))).contains("abort-multipart-upload");
     assertThat(problems.get(snapshot("20991231T000000Z"))).contains("ignore this snapshot");
     assertThat(problems.get("prod/")).contains("storage class GLACIER");
-    assertThat(problems.get("bucket: lifecycle")).contains("expire after 3 days, expected 14");
+    assertThat(problems.get("bucket: lifecycle")).contains("expire after 30 days, expected 14");
     assertThat(log.toString(UTF_8)).contains("Audit found a problem", snapshot(DAILY));
     assertThat(bucket.requests("(PUT|POST|DELETE) .*").stream().skip(requests))
         .as("the mark and the record")
@@ -128,7 +128,7 @@ final class AuditTest {
     bucket.beginUpload(snapshot("20261101T060000Z"), time(MONTHLY));
     bucket.put("prod/20991231T000000Z.snap", new byte[] {1}, Map.of());
     bucket.storedAt("prod/20991231T000000Z.snap", NOW);
-    bucket.expiring(2, 3, 60, 400);
+    bucket.expiring(2, 30, 60, 400);
   }
 
   /** Returns the record of an audit that found a deletion and many other problems. */
@@ -158,10 +158,11 @@ final class AuditTest {
   private static JsonObject recordOfRelease10(JsonObject current) throws IOException {
     Matcher checksums = Pattern.compile("\\(the SHA-256 .*?Don't").matcher(current.toString());
     assertThat(checksums.find()).isTrue();
-    // That release reported younger uploads, and in other words.
+    // That release reported younger uploads, in other words, and lifecycle rules with fewer days.
     String stored =
         Files.readString(Repository.file("src/test/resources/audit-record-0.10.json"))
             .replace(FakeBucket.UPLOAD_START, time(MONTHLY).toString())
+            .replace("expire after 3 days", "expire after 30 days")
             .replaceFirst(
                 "Add the lifecycle rule \\w+ to the bucket, or run", "To delete them, run");
     return Json.parseObject(checksums.pattern().matcher(stored).replaceAll(checksums.group()))
@@ -217,11 +218,11 @@ final class AuditTest {
 
   @Test
   void furtherFaultOfASettingIsNewButAPartialFixIsNot() throws Exception {
-    bucket.expiring(2, 3, 60, 400);
+    bucket.expiring(2, 30, 60, 400);
     assertThat(audit(NOW).newProblems()).isEqualTo(1);
-    bucket.expiring(2, 3, 50, 400);
+    bucket.expiring(2, 30, 90, 400);
     assertThat(audit(NOW.plusSeconds(60)).newProblems()).isEqualTo(1);
-    bucket.expiring(2, 14, 50, 400);
+    bucket.expiring(2, 14, 90, 400);
     AuditReport report = audit(NOW.plusSeconds(120));
     assertThat(report.problems()).hasSize(1);
     assertThat(report.newProblems()).isZero();

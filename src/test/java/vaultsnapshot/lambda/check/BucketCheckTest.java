@@ -119,12 +119,18 @@ final class BucketCheckTest {
   }
 
   @Test
-  void differentRetentionDaysAreReported() throws Exception {
-    settings = FakeBucket.settings("14,14,14,400");
+  void ruleWithMoreDaysThanTheSettingIsReported() throws Exception {
+    settings = FakeBucket.settings("7,14,14,14");
     assertThat(check("bucket: lifecycle").result()).isEqualTo(WARNING);
     assertThat(check("bucket: lifecycle").finding())
-        .contains("monthly snapshots expire after 14 days, expected 400")
+        .contains("hourly snapshots expire after 14 days, expected 7")
         .doesNotContain("daily");
+  }
+
+  @Test
+  void ruleWithFewerDaysThanTheSettingPasses() throws Exception {
+    settings = FakeBucket.settings("15,30,90,400");
+    assertThat(check("bucket: lifecycle").result()).isEqualTo(PASSED);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package vaultsnapshot.recovery.listing;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -8,7 +9,9 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import vaultsnapshot.core.catalog.DeletionFinder;
+import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.ObjectMetadata;
+import vaultsnapshot.core.catalog.Retention.RetentionPeriod;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotListing;
 import vaultsnapshot.core.catalog.SnapshotName;
@@ -26,7 +29,7 @@ import vaultsnapshot.recovery.tasks.ParallelCalls;
  * snapshot was stored with. Only the environment variable RETENTION_DAYS can shorten it.
  */
 public record EarlyDeletionSearch(SnapshotCatalog catalog) {
-  /** The default of the stack parameter RetentionDays, for snapshots with unknown settings. */
+  /** For snapshots with unknown settings: the shortest default that RetentionDays has had. */
   private static final RetentionDays DEFAULT_RETENTION = new RetentionDays(2, 14, 60, 400);
 
   /** Returns the S3 keys of the snapshots that were deleted early, oldest first. */
@@ -36,7 +39,7 @@ public record EarlyDeletionSearch(SnapshotCatalog catalog) {
       return List.of();
     }
     SnapshotListing listing = catalog.readListing();
-    return DeletionFinder.selectDeletedEarly(deleted, listing, readRetentions(deleted, listing));
+    return selectDeletedEarly(deleted, deleted, listing);
   }
 
   /**
@@ -54,32 +57,82 @@ public record EarlyDeletionSearch(SnapshotCatalog catalog) {
     }
     SnapshotListing listing = catalog.readListing();
     listing.snapshots().forEach(listed -> missing.remove(listed.name()));
-    return DeletionFinder.selectDeletedEarly(deleted, listing, readRetentions(missing, listing));
+    return selectDeletedEarly(missing, deleted, listing);
   }
 
-  private Map<SnapshotName, RetentionDays> readRetentions(
-      Map<SnapshotName, DeletedObject> deleted, SnapshotListing listing)
+  private List<String> selectDeletedEarly(
+      Map<SnapshotName, DeletedObject> candidates,
+      Map<SnapshotName, DeletedObject> deleted,
+      SnapshotListing listing)
       throws IOException, InterruptedException {
-    Map<SnapshotName, RetentionDays> retentions = new ConcurrentHashMap<>();
     Optional<RetentionDays> configured = catalog.bucket().settings().retentionDays();
+    Map<SnapshotName, RetentionDays> retentions = new HashMap<>();
     if (configured.isPresent()) {
-      for (SnapshotName name : deleted.keySet()) {
-        retentions.put(name, configured.get());
-      }
-      return retentions;
+      candidates.keySet().forEach(name -> retentions.put(name, configured.get()));
+    } else {
+      retentions.putAll(applyIncreases(readStoredRetentions(candidates), deleted, listing));
     }
-    Optional<RetentionDays> newest = new MetadataReader(catalog).readNewestRetentionDays(listing);
-    // Read the retention settings from each deleted snapshot's own metadata, because any other
-    // snapshot could be forged. The newest snapshot's settings can only lengthen the periods.
+    return DeletionFinder.selectDeletedEarly(deleted, listing, retentions);
+  }
+
+  /** Reads each deleted snapshot's own metadata, because any other snapshot could be forged. */
+  private Map<SnapshotName, RetentionDays> readStoredRetentions(
+      Map<SnapshotName, DeletedObject> candidates) throws IOException, InterruptedException {
+    Map<SnapshotName, RetentionDays> retentions = new ConcurrentHashMap<>();
     ParallelCalls.run(calls -> {
-      for (Map.Entry<SnapshotName, DeletedObject> each : deleted.entrySet()) {
-        calls.add(() -> {
-          RetentionDays stored = readStoredRetention(each.getValue()).orElse(DEFAULT_RETENTION);
-          retentions.put(each.getKey(), newest.map(stored::maxPerTier).orElse(stored));
-        });
+      for (Map.Entry<SnapshotName, DeletedObject> each : candidates.entrySet()) {
+        calls.add(() ->
+            retentions.put(
+                each.getKey(), readStoredRetention(each.getValue()).orElse(DEFAULT_RETENTION)));
       }
     });
     return retentions;
+  }
+
+  /**
+   * Lengthens the periods that had not ended when RetentionDays was raised. A backup has tagged the
+   * other snapshots under their stored settings, and S3 deletes them despite the increase.
+   */
+  private Map<SnapshotName, RetentionDays> applyIncreases(
+      Map<SnapshotName, RetentionDays> stored,
+      Map<SnapshotName, DeletedObject> deleted,
+      SnapshotListing listing)
+      throws IOException, InterruptedException {
+    Optional<RetentionDays> newest = new MetadataReader(catalog).readNewestRetentionDays(listing);
+    if (newest.isEmpty()) {
+      return stored;
+    }
+    Map<SnapshotName, RetentionDays> shorter = new HashMap<>(stored);
+    shorter.values().removeIf(days -> days.isAtLeast(newest.get()));
+    List<RetentionPeriod> periods = DeletionFinder.periodsOf(deleted, listing, shorter);
+
+    Map<SnapshotName, RetentionDays> retentions = new ConcurrentHashMap<>(stored);
+    ParallelCalls.run(calls -> {
+      for (RetentionPeriod period : periods) {
+        calls.add(() ->
+            readRetentionAt(period.end(), listing)
+                // An increase that was taken back since then protects nothing.
+                .map(newest.get()::minPerTier)
+                .ifPresent(days ->
+                    retentions.merge(period.snapshotName(), days, RetentionDays::maxPerTier)));
+      }
+    });
+    return retentions;
+  }
+
+  /** Returns the setting of the last remaining backup up to this time, if it can be read. */
+  private Optional<RetentionDays> readRetentionAt(Instant time, SnapshotListing listing)
+      throws IOException, InterruptedException {
+    Optional<ListedSnapshot> last =
+        listing.scheduledOrAllIfNone().stream()
+            .filter(listed -> !listed.storedAt().isAfter(time))
+            .findFirst();
+    if (last.isEmpty()) {
+      return Optional.empty();
+    }
+    return IoSupplier.emptyOnPermanentFailure(() -> catalog.head(last.get().name()))
+        .flatMap(found -> found)
+        .flatMap(ObjectMetadata::retentionDays);
   }
 
   /** The request needs s3:GetObjectVersion, which read-only credentials can lack. */

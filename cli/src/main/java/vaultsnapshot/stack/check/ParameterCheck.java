@@ -38,7 +38,9 @@ record ParameterCheck(BackupStack stack) {
           configuredValues
               .getOrDefault(name, TemplateDefaults.defaultValue(name))
               .replace("\\", "");
-      if (deployedValue.equals(expectedValue)) {
+      boolean hasFormerDefault =
+          !configuredValues.containsKey(name) && TemplateDefaults.wasDefault(name, deployedValue);
+      if (deployedValue.equals(expectedValue) || hasFormerDefault) {
         continue;
       }
       String text =
