@@ -12,7 +12,6 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -20,16 +19,13 @@ import vaultsnapshot.core.aws.AwsEndpoints;
 import vaultsnapshot.core.aws.NativeCrypto;
 import vaultsnapshot.core.backup.Backup;
 import vaultsnapshot.core.backup.BackupException;
+import vaultsnapshot.core.backup.BackupResult;
 import vaultsnapshot.core.backup.BackupServices;
 import vaultsnapshot.core.backup.ProgressListener;
-import vaultsnapshot.core.catalog.LastCopies;
 import vaultsnapshot.core.catalog.ObjectMetadata.TakenBy;
 import vaultsnapshot.core.catalog.Receipt;
-import vaultsnapshot.core.catalog.SizeDrop;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
-import vaultsnapshot.core.catalog.SnapshotComparison;
 import vaultsnapshot.core.config.Environment;
-import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.config.SamLocal;
 import vaultsnapshot.core.config.Settings;
 import vaultsnapshot.core.errors.InputProblems;
@@ -125,20 +121,14 @@ public final class SnapshotHandler implements RequestStreamHandler {
   static String backUp(BackupServices services, BackupRequest request, InvocationContext invocation)
       throws InvalidInputException, BackupException, InterruptedException {
     InvocationDeadlines deadlines = invocation.deadlines();
-    Receipt receipt =
+    BackupResult result =
         new Backup(services).run(request, deadlines.workDeadline(), deadlines.cleanUpDeadline());
+    Receipt receipt = result.receipt();
     // Publish the metrics even if an earlier attempt at this event had already stored the snapshot.
     // That attempt may have failed before it published them.
-    SnapshotCatalog catalog = services.catalog().withDeadline(deadlines.cleanUpDeadline());
-    List<SnapshotComparison> comparisons =
-        SizeDrop.compareWithBaselines(receipt, catalog, invocation.log());
     invocation
         .metrics()
-        .writeBackupStored(receipt.clusterChange().isPresent(), SizeDrop.maxPercent(comparisons));
-    Optional<RetentionDays> days = catalog.bucket().settings().retentionDays();
-    if (days.isPresent() && !services.settings().isSamLocal()) {
-      new LastCopies(catalog, days.get()).keepBaselines(comparisons, invocation.log());
-    }
+        .writeBackupStored(receipt.clusterChange().isPresent(), result.sizeDropPercent());
     invocation.logEnd(
         field("status", receipt.status().label()),
         field("key", receipt.object().key()),

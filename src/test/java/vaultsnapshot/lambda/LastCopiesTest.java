@@ -84,6 +84,21 @@ final class LastCopiesTest {
     assertThat(tags(BEFORE, "11-20T17:30")).containsExactly(WEEKLY_END, "hourly");
   }
 
+  /** At irregular times, a snapshot is the baseline of several that are an hour younger. */
+  @Test
+  void backupAndExpiryCompareTheSameSnapshots() throws Exception {
+    backUp(BEFORE);
+    secrets = 80;
+    backUp("11-20T17:30", AFTER);
+    secrets = 60;
+    bucket.refusing(1, FakeBucket.PUT_TAGS, 403, "AccessDenied");
+    backUp("11-20T18:10");
+    assertThat(tag(BEFORE)).isEqualTo(NO_TAG);
+
+    backUp("11-21T00:00", "11-23T00:00");
+    assertThat(tag(BEFORE)).isEqualTo(WEEKLY_END);
+  }
+
   @Test
   void newLeaderKeepsOnlyTheLastSnapshotBeforeIt() throws Exception {
     backUp("11-20T16:00", "11-20T16:30", BEFORE);

@@ -1,19 +1,14 @@
 package vaultsnapshot.core.backup;
 
-import static vaultsnapshot.core.telemetry.LogField.field;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.catalog.ListedSnapshot;
-import vaultsnapshot.core.catalog.ObjectMetadata.TakenBy;
 import vaultsnapshot.core.catalog.Receipt;
-import vaultsnapshot.core.catalog.RetentionTagger;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.event.BackupRequest;
-import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.secret.ClusterSecret;
 import vaultsnapshot.core.tasks.IoSupplier;
@@ -47,18 +42,21 @@ public final class Backup {
    * snapshot with the event's name exists but comes from another cluster, because then this cluster
    * has no backup.
    */
-  public Receipt run(BackupRequest request, Instant deadline, Instant cleanUpDeadline)
+  public BackupResult run(BackupRequest request, Instant deadline, Instant cleanUpDeadline)
       throws BackupException, InterruptedException {
     BackupContext context = new BackupContext(services, request, deadline, cleanUpDeadline);
     BackupState state = new BackupState(context);
     try {
       DuplicateGuard.EarlierResults earlier =
           new DuplicateGuard(context, state).findOrRebuildEarlierResults();
-      if (earlier.receipt().isEmpty()) {
-        return backUp(context, state, earlier.sameNameSnapshot());
-      }
-      tagOldSnapshots(context, state.stageTimer());
-      return earlier.receipt().get();
+      Receipt receipt =
+          earlier.receipt().isPresent()
+              ? earlier.receipt().get()
+              : backUp(context, state, earlier.sameNameSnapshot());
+      // An earlier attempt at this event may have failed before it applied the retention.
+      RetentionStage retention = new RetentionStage(context);
+      return new BackupResult(
+          receipt, state.stageTimer().time(BackupStage.RETENTION, () -> retention.run(receipt)));
     } catch (IOException | RuntimeException failure) {
       throw state.toException(failure);
     } catch (InterruptedException interruption) {
@@ -76,10 +74,7 @@ public final class Backup {
     try (VaultClient vault = services.connect(secret, context.deadline())) {
       Transfer transfer = new Transfer(context, state, vault, secret.login(), previousSnapshot);
       IoSupplier<Receipt> store = () -> writeReceipt(context, state, transfer.run());
-      Receipt receipt =
-          new DuplicateGuard(context, state).storeOnce(sameNameSnapshot, vault, store);
-      tagOldSnapshots(context, timer);
-      return receipt;
+      return new DuplicateGuard(context, state).storeOnce(sameNameSnapshot, vault, store);
     }
   }
 
@@ -113,34 +108,6 @@ public final class Backup {
     } catch (IOException | RuntimeException failure) {
       warnings.warnPreviousSnapshotUnreadable(failure);
       return Optional.empty();
-    }
-  }
-
-  /** Tags old snapshots for expiration. The backup succeeds even if this fails. */
-  private void tagOldSnapshots(BackupContext context, StageTimer timer)
-      throws InterruptedException {
-    if (services.settings().isSamLocal()) {
-      log.info("A local run lets no snapshots expire.");
-      return;
-    }
-    if (context.s3Settings().retentionDays().isEmpty()) {
-      warnings.logRetentionUnknown();
-    }
-    try {
-      int taggedCount =
-          timer.time(
-              BackupStage.RETENTION, () -> new RetentionTagger(context.catalog()).tagExpired());
-      if (taggedCount > 0) {
-        log.info("Old snapshots tagged, so that they expire", field("count", taggedCount));
-      }
-    } catch (BucketException failure) {
-      if (services.takenBy() == TakenBy.CLI && failure.status() == 403) {
-        warnings.warnCliTaggingDenied(failure);
-      } else {
-        warnings.warnTaggingFailed(failure);
-      }
-    } catch (IOException | RuntimeException failure) {
-      warnings.warnTaggingFailed(failure);
     }
   }
 }

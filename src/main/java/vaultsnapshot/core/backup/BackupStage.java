@@ -33,7 +33,7 @@ enum BackupStage {
   RECEIPT,
   /** Reads and verifies a stored snapshot, to rebuild its receipt. */
   READ_BACK,
-  /** Tags the snapshots whose retention period has expired. */
+  /** Tags the snapshots that have expired, and those that must be kept longer. */
   RETENTION;
 
   String label() {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -95,26 +96,51 @@ public record LastCopies(SnapshotCatalog catalog, RetentionDays days) {
   /** Compares a snapshot with those whose baseline it was. It must not be the newest. */
   private int readDaysToKeep(ListedSnapshot snapshot, SnapshotListing listing)
       throws IOException, InterruptedException {
-    List<ListedSnapshot> later =
-        listing.snapshots().subList(0, listing.snapshots().indexOf(snapshot)).reversed();
-    Instant anHourLater = snapshot.name().timestamp().plus(SizeDrop.ABOUT_AN_HOUR);
-    ListedSnapshot next = later.getFirst();
-    ListedSnapshot scheduledAnHourLater =
-        later.stream()
-            .filter(each -> !each.name().isManual())
-            .filter(each -> !each.name().timestamp().isBefore(anHourLater))
-            .findFirst()
-            .orElse(next);
-
-    // One comparison usually suffices, because a loss still shows an hour later.
     Optional<Receipt> receipt = readIntactReceipt(snapshot);
-    SnapshotComparison acrossAnHour = compare(snapshot, receipt, scheduledAnHourLater);
-    if (!acrossAnHour.hasNewLeader() || scheduledAnHourLater.equals(next)) {
-      return acrossAnHour.daysToKeep(days);
+    int daysToKeep = 0;
+    for (Successor successor : findSuccessors(snapshot, listing).reversed()) {
+      SnapshotComparison comparison = compare(snapshot, receipt, successor.snapshot());
+      daysToKeep =
+          Math.max(daysToKeep, successor.baseline().relevantPartOf(comparison).daysToKeep(days));
+      // The latest successor usually suffices, because a loss still shows an hour later. Only the
+      // earlier ones tell whether a new leader directly followed the snapshot.
+      if (!comparison.hasNewLeader()) {
+        break;
+      }
     }
-    return Math.max(
-        acrossAnHour.ignoringLeader().daysToKeep(days),
-        compare(snapshot, receipt, next).daysToKeep(days));
+    return daysToKeep;
+  }
+
+  /** A later snapshot, and the role that the expiring one has among its baselines. */
+  private record Successor(ListedSnapshot snapshot, Baseline baseline) {}
+
+  /** Returns the snapshots that have this one as a baseline, oldest first. Sends no request. */
+  private static List<Successor> findSuccessors(ListedSnapshot snapshot, SnapshotListing listing)
+      throws InterruptedException {
+    List<SnapshotName> names = listing.snapshots().stream().map(ListedSnapshot::name).toList();
+    Baseline.History history = name -> names.subList(names.indexOf(name) + 1, names.size());
+    int nextIndex = names.indexOf(snapshot.name()) - 1;
+    List<Successor> successors = new ArrayList<>();
+    for (int i = nextIndex; i >= 0; i--) {
+      ListedSnapshot later = listing.snapshots().get(i);
+      // There can be many manual snapshots, and the next scheduled one shows their losses too.
+      if (later.name().isManual() && i != nextIndex) {
+        continue;
+      }
+      List<Baseline> baselines = Baseline.findAll(later.name(), names.get(i + 1), history);
+      if (baselines.stream().allMatch(baseline -> isNewer(baseline.name(), snapshot.name()))) {
+        // The baselines of still later snapshots are newer too.
+        break;
+      }
+      baselines.stream()
+          .filter(baseline -> baseline.name().equals(snapshot.name()))
+          .forEach(baseline -> successors.add(new Successor(later, baseline)));
+    }
+    return successors;
+  }
+
+  private static boolean isNewer(SnapshotName name, SnapshotName other) {
+    return SnapshotName.OLDEST_FIRST.compare(name, other) > 0;
   }
 
   private SnapshotComparison compare(

@@ -161,7 +161,7 @@ public final class BackupFixture implements AutoCloseable {
   public Receipt run(BackupRequest request)
       throws IOException, BackupException, InterruptedException {
     Instant deadline = Instant.now().plus(timeLimit);
-    return new Backup(services()).run(request, deadline, deadline.plusSeconds(20));
+    return new Backup(services()).run(request, deadline, deadline.plusSeconds(20)).receipt();
   }
 
   /** Runs a backup as the CLI does. */
@@ -169,7 +169,8 @@ public final class BackupFixture implements AutoCloseable {
       throws IOException, BackupException, InterruptedException {
     Instant deadline = Instant.now().plus(timeLimit);
     return new Backup(dependencies(_ -> TakenBy.CLI))
-        .run(request, deadline, deadline.plusSeconds(20));
+        .run(request, deadline, deadline.plusSeconds(20))
+        .receipt();
   }
 
   /** Runs a backup that must fail. */

@@ -81,7 +81,9 @@ public final class ManualBackup {
               /* staleEventTime= */ Optional.empty(),
               Optional.of(label),
               UUID.randomUUID().toString());
-      return new Backup(services).run(request, deadline, deadline.plus(Deadlines.CLEANUP_TIMEOUT));
+      return new Backup(services)
+          .run(request, deadline, deadline.plus(Deadlines.CLEANUP_TIMEOUT))
+          .receipt();
     }
   }
 }
