@@ -97,6 +97,11 @@ public final class FakeVault implements AutoCloseable {
         .answer(LEADER, RecordedResponses.answer("sealed-leader"));
   }
 
+  /** Gives all requests for the health, seal and leader status the same response. */
+  public FakeVault answerStatusRequests(MockResponse response) {
+    return answer(HEALTH, response).answer(SEAL_STATUS, response).answer(LEADER, response);
+  }
+
   /** Changes the Raft index that the leader has applied. */
   public FakeVault applied(long index) {
     return answer(LEADER, leader(true, address().toString(), index, index));

@@ -17,6 +17,9 @@ import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.support.Machine;
 import vaultsnapshot.support.commands.CommandLineProcess;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
+import vaultsnapshot.support.fakes.FakeVault;
+import vaultsnapshot.support.fakes.LoopbackServer;
+import vaultsnapshot.support.servers.LocalCa;
 import vaultsnapshot.support.servers.proxies.Relay;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.servers.vault.LocalNode;
@@ -27,6 +30,8 @@ final class DnsNameIT {
 
   private static Result withLeaderLast;
   private static Result withSealedNodeFirst;
+  private static Result withUnavailableGatewayFirst;
+  private static Result withClosingServerFirst;
 
   @BeforeAll
   static void listPeers(@TempDir Path folder) throws IOException {
@@ -70,6 +75,15 @@ final class DnsNameIT {
       first.kill();
       first.start();
       withSealedNodeFirst = cli.run("raft", "peers");
+
+      LocalCa ca = cluster.ca();
+      try (FakeVault broken = FakeVault.start(ca.sslContext(ca.serverCertificate()))) {
+        relays.getFirst().switchTo(broken.address());
+        broken.answerStatusRequests(LoopbackServer.text(503, "No server is available"));
+        withUnavailableGatewayFirst = cli.run("raft", "peers");
+        broken.answerStatusRequests(LoopbackServer.lostAnswer());
+        withClosingServerFirst = cli.run("raft", "peers");
+      }
     } finally {
       relays.forEach(Relay::close);
     }
@@ -83,6 +97,16 @@ final class DnsNameIT {
   @Test
   void sealedNodeIsSkipped() {
     assertWorks(withSealedNodeFirst);
+  }
+
+  @Test
+  void addressThatReturns503IsSkipped() {
+    assertWorks(withUnavailableGatewayFirst);
+  }
+
+  @Test
+  void addressThatClosesTheConnectionIsSkipped() {
+    assertWorks(withClosingServerFirst);
   }
 
   private static void assertWorks(Result peers) {

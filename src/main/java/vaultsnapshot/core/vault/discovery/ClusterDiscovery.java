@@ -185,6 +185,12 @@ public final class ClusterDiscovery {
       searchBehindBalancers(survey);
     }
     if (!survey.hasLeader()) {
+      // That search may have found the first standby that names a leader.
+      Set<URI> newLeaders = collectTrustedLeaders(survey);
+      newLeaders.removeAll(reportedLeaders);
+      skippedLeaders.addAll(askUnlessUnreachable(newLeaders, survey));
+    }
+    if (!survey.hasLeader()) {
       Set<URI> unasked = new LinkedHashSet<>(skippedAddresses);
       unasked.addAll(skippedLeaders);
       askNodes(unasked, survey);
@@ -229,11 +235,14 @@ public final class ClusterDiscovery {
   private void searchBehindBalancers(NodeSurvey survey) throws InterruptedException {
     for (URI address : addresses) {
       VaultException firstFailure = survey.failures().get(address);
-      // A node that can't serve responds at once, and others behind its address may be fine.
-      boolean couldNotServe = firstFailure instanceof VaultException.CannotServe;
+      boolean couldNotServe =
+          firstFailure != null && NodeStatusReader.mayWorkOnNewConnection(firstFailure);
       boolean failedTransiently = firstFailure != null && firstFailure.canRetry();
+      if (survey.hasTimedOut(address)) {
+        // Asking again could take another timeout, but a later search needn't ask the same server.
+        transport.preferNextIpAddress();
+      }
       if (transport.seemsUnreachable(address) || (failedTransiently && !couldNotServe)) {
-        // Each attempt at such an address could take a full timeout.
         continue;
       }
       try {

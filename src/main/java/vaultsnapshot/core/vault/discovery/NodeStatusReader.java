@@ -1,10 +1,15 @@
 package vaultsnapshot.core.vault.discovery;
 
 import com.google.gson.JsonObject;
+import java.io.InterruptedIOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.ActiveNodePin;
 import vaultsnapshot.core.vault.http.HttpTransport;
@@ -62,16 +67,48 @@ public record NodeStatusReader(RequestSender sender) {
   }
 
   /**
-   * Runs a request, and retries it on new connections while a load balancer routes it to sealed,
-   * uninitialized or removed nodes. A request that is pinned to one node isn't retried.
+   * Returns whether it is worth asking again on a new connection, which may lead to another server
+   * behind the same load balancer or DNS name. Status requests change nothing, so that is safe even
+   * if a node has processed the first.
+   */
+  static boolean mayWorkOnNewConnection(VaultException failure) {
+    if (failure instanceof VaultException.CannotServe) {
+      return true;
+    }
+    return failure.canRetry()
+        && !(failure instanceof VaultException.RateLimited)
+        && Failures.causeChain(failure).stream().noneMatch(NodeStatusReader::showsUnreachableHost);
+  }
+
+  /**
+   * Each further try could take a full timeout. Besides, the HTTP client reports that it can't
+   * connect only after it has tried all IP addresses of a name.
+   */
+  private static boolean showsUnreachableHost(Throwable cause) {
+    return cause instanceof InterruptedIOException
+        || cause instanceof ConnectException
+        || cause instanceof NoRouteToHostException
+        || cause instanceof UnknownHostException;
+  }
+
+  /**
+   * Runs a request, and retries it on new connections while they lead to servers that can't serve
+   * it. A request that is pinned to one node isn't retried.
    */
   private <T> T retryUntilNodeServes(StatusRequest<T> statusRequest)
       throws VaultException, InterruptedException {
+    Instant searchDeadline = Instant.now().plus(MAX_SEARCH_TIME);
     for (int i = 1; i < HttpTransport.MAX_BALANCER_TRIES && sender.pin().isEmpty(); i++) {
       Instant start = Instant.now();
       try {
         return statusRequest.send();
-      } catch (VaultException.CannotServe cannotServe) {
+      } catch (VaultException failure) {
+        // A node that can't serve says so at once, but a gateway may take seconds for each error.
+        boolean isTooSlow =
+            !(failure instanceof VaultException.CannotServe) && start.isAfter(searchDeadline);
+        if (!mayWorkOnNewConnection(failure) || isTooSlow) {
+          throw failure;
+        }
         sender.transport().waitAndDropConnections(start);
       }
     }
@@ -144,8 +181,10 @@ public record NodeStatusReader(RequestSender sender) {
     }
     try {
       return readLeaderStatus(address);
-    } catch (VaultException.CannotServe lastFailure) {
-      return standby.orElseThrow(() -> lastFailure);
+    } catch (VaultException lastFailure) {
+      return standby
+          .filter(_ -> mayWorkOnNewConnection(lastFailure))
+          .orElseThrow(() -> lastFailure);
     }
   }
 

@@ -221,6 +221,11 @@ public final class HttpTransport implements Closeable {
     connections.closeIdle(TimeValue.ZERO_MILLISECONDS);
   }
 
+  /** Makes new connections try the next IP address of a DNS name first. */
+  public void preferNextIpAddress() {
+    firstIpIndex.incrementAndGet();
+  }
+
   /** Gives the next request a chance to reach another node than the last try did. */
   public void waitAndDropConnections(Instant lastTryStart) throws InterruptedException {
     rotateIpAndSleep(lastTryStart);
@@ -233,7 +238,7 @@ public final class HttpTransport implements Closeable {
    * round-robin load balancer with steady traffic can all reach the same standby.
    */
   private void rotateIpAndSleep(Instant lastTryStart) throws InterruptedException {
-    firstIpIndex.incrementAndGet();
+    preferNextIpAddress();
     long millis = Duration.between(lastTryStart, Instant.now()).toMillis();
     Thread.sleep(
         ThreadLocalRandom.current().nextLong(Math.clamp(millis, 1, MAX_JITTER.toMillis())));

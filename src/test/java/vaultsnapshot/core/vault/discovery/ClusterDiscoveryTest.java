@@ -12,18 +12,22 @@ import static vaultsnapshot.support.fakes.LoopbackServer.text;
 
 import java.io.IOException;
 import java.net.URI;
+import java.util.List;
 import java.util.stream.Stream;
 import mockwebserver3.MockResponse;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.support.Closeables;
 import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.FakeVault;
+import vaultsnapshot.support.fakes.LoopbackServer;
 import vaultsnapshot.support.fakes.RecordedResponses;
 import vaultsnapshot.support.fakes.RefusingPort;
+import vaultsnapshot.support.servers.proxies.Relay;
 
 final class ClusterDiscoveryTest {
   @AutoClose private final Closeables closeables = new Closeables();
@@ -101,6 +105,43 @@ final class ClusterDiscoveryTest {
     assertThat(balancer.requests(LEADER).stream().map(r -> r.getConnectionIndex()).distinct())
         .as("each connection can lead to another node")
         .hasSizeGreaterThanOrEqualTo(2);
+  }
+
+  static Stream<MockResponse> quickFailures() {
+    return Stream.of(
+        text(503, "No server is available"),
+        FakeVault.error(503, "local node not active"),
+        LoopbackServer.lostAnswer());
+  }
+
+  @ParameterizedTest
+  @MethodSource("quickFailures")
+  void leaderIsFoundBesideABrokenServer(MockResponse failure) throws Exception {
+    FakeVault broken = closeables.add(FakeVault.start()).answerStatusRequests(failure);
+    FakeVault leader = closeables.add(FakeVault.startLeader());
+    URI shared = balancerOf(broken, broken, leader);
+
+    assertThat(client(shared).client().findActiveNodeOrDiagnose().address()).isEqualTo(shared);
+  }
+
+  @ParameterizedTest
+  @MethodSource("quickFailures")
+  void standbyBesideABrokenServerLeadsToTheLeader(MockResponse failure) throws Exception {
+    FakeVault broken = closeables.add(FakeVault.start()).answerStatusRequests(failure);
+    FakeVault leader = closeables.add(FakeVault.startLeader());
+    FakeVault standby = closeables.add(FakeVault.start()).asStandbyOf(leader.address());
+
+    assertThat(client(balancerOf(broken, broken, standby)).findActiveNode().address())
+        .isEqualTo(leader.address());
+  }
+
+  @Test
+  void rateLimitedAddressIsNotAskedAgain() {
+    FakeVault node =
+        closeables.add(FakeVault.start()).answerStatusRequests(FakeVault.error(429, "quota"));
+
+    assertThatThrownBy(client(node.address())::findActiveNode).hasMessageContaining("rate limit");
+    assertThat(node.requests()).hasSize(1);
   }
 
   @Test
@@ -255,6 +296,11 @@ final class ClusterDiscoveryTest {
 
   private TestVaultClient client(URI... addresses) {
     return closeables.add(TestVaultClient.of(addresses));
+  }
+
+  private URI balancerOf(FakeVault... servers) {
+    List<URI> addresses = Stream.of(servers).map(FakeVault::address).toList();
+    return closeables.add(Relay.balancing(addresses)).address();
   }
 
   private static MockResponse leaderStatus(boolean isLeader, String leader, long index) {
