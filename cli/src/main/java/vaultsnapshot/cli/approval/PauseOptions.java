@@ -6,7 +6,6 @@ import picocli.CommandLine.Option;
 import vaultsnapshot.cli.options.HostConfirmation;
 import vaultsnapshot.cli.pause.PauseTexts;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.pause.PausePlan;
 
 /** The options that accept a pause's downtime, and the risk of losing concurrent writes. */
@@ -47,8 +46,7 @@ public final class PauseOptions {
     }
     if (connection.hostNamesInAddresses().stream()
         .noneMatch(confirmedHost.get()::equalsIgnoreCase)) {
-      HostConfirmation.requireOneOf(
-          TargetCluster.readHostNames(connection.sessionForChecks().get()), confirmedHost.get());
+      HostConfirmation.requireOneOf(connection.readReportedHostNames(), confirmedHost.get());
     }
   }
 }

@@ -17,7 +17,6 @@ import vaultsnapshot.cli.plan.suggest.SuggestedRecover;
 import vaultsnapshot.cli.plan.suggest.Suggester;
 import vaultsnapshot.cli.selection.UnpackedSnapshot;
 import vaultsnapshot.core.text.JsonMapper;
-import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Plan;
@@ -96,8 +95,7 @@ record ReviewableRecover(Inputs inputs, PlannedRecover planned) implements Revie
     // A plan with neither has only follow-up steps, as after an interrupted pause. It needs a
     // "yes", but --confirm also does, because a script that repeats the pause passes only that.
     if (!needsYes && options.confirmedHost().isPresent()) {
-      TargetCluster cluster = TargetCluster.read(inputs.connection().logIn());
-      return new Confirmations(/* needsYes= */ false, cluster.hostNames());
+      return new Confirmations(/* needsYes= */ false, inputs.connection().readReportedHostNames());
     }
 
     // With the wrong VAULT_ADDR, one cluster's users would get another's secrets. A --confirm was

@@ -8,10 +8,12 @@ import static vaultsnapshot.cli.recover.kv.KvCluster.password;
 import static vaultsnapshot.cli.recover.kv.KvCluster.write;
 
 import com.google.gson.JsonObject;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -196,6 +198,35 @@ final class RecoverSecretsIT {
       PrintedCommand advice = PrintedCommand.allIn(unconfirmed.err()).getLast();
       cli.answer(vault.keys(), advice.arguments().toArray(String[]::new)).assertExitCode(0);
       assertThat(password(live, "shared/data/app")).isEqualTo("staging");
+    }
+  }
+
+  /** Only the nodes can resolve the leader's name, as with {@code kubectl port-forward}. */
+  @Test
+  void secretOfAnotherClusterIsRecoveredThroughATunnelToAStandby() {
+    KvEngines.mount(api, "tunnel", "2");
+    write(api, "tunnel/data/app", "staging");
+    String file = vault.snapshot("tunnel");
+    URI advertised = URI.create("https://vault-0.invalid:8200");
+    try (LocalCluster production =
+        LocalCluster.builder().nodes(2).advertising(advertised).start()) {
+      BaoApi live = production.admin();
+      KvEngines.mount(live, "tunnel", "2");
+      String standby = production.standbys().getFirst().address().toString();
+      Map<String, String> variables = production.variables(Map.of("VAULT_ADDR", standby));
+      Function<String, Result> recoverWith =
+          option ->
+              new TestCommandLine(variables)
+                  .answer(
+                      vault.keys(), "recover", "tunnel/app", "--snapshot", file, "--yes", option);
+
+      assertThat(recoverWith.apply("--no-backup").assertExitCode(2).output())
+          .contains("--confirm vault-0.invalid");
+      assertThat(recoverWith.apply("--confirm=127.0.0.1").assertExitCode(2).output())
+          .contains("expected 'vault-0.invalid'");
+      recoverWith.apply("--confirm=vault-0.invalid").assertExitCode(0);
+
+      assertThat(password(live, "tunnel/data/app")).isEqualTo("staging");
     }
   }
 
