@@ -65,10 +65,14 @@ public record ServerVersion(boolean isOpenBao, Optional<Version> number) {
 
   /** Replaces the number, unless the string isn't a version number. */
   public ServerVersion withNumber(String version) {
-    if (!version.matches("\\d+(\\.\\d+)+([-+].+)?")) {
+    if (!isNumber(version)) {
       return this;
     }
     return new ServerVersion(isOpenBao, Optional.of(Version.parse(version)));
+  }
+
+  public static boolean isNumber(String version) {
+    return version.matches("\\d+(\\.\\d+)+([-+].+)?");
   }
 
   /** An older version may be unable to read newer data. Returns false for different products. */

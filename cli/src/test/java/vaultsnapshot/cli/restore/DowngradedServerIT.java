@@ -37,6 +37,11 @@ final class DowngradedServerIT {
         .contains("The backup records a newer version")
         .doesNotContain("You can get the newer keys and passwords back", "roll back the upgrade");
     assertThat(plan(afterDowngrade)).contains("You can get the newer keys and passwords back");
+
+    // The rollback command of a restore names a file like afterDowngrade.
+    vault.restore(beforeUpgrade);
+    restart();
+    assertThat(plan(afterDowngrade)).contains("this cluster runs the older Vault");
   }
 
   private void restart() {

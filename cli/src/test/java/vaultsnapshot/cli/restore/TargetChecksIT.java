@@ -179,9 +179,8 @@ final class TargetChecksIT {
   private static Case version(Way way) {
     return switch (way) {
       case PLAIN ->
-          refused(
-              () -> plain(oldVault, ofNewVault),
-              "runs Vault 1.19.0, which is older. Upgrade the cluster");
+          new TestedElsewhere(
+              "It depends on the version's source: VersionChecksTest and DowngradedServerIT.");
       case REWRITTEN ->
           refused(
               () -> rewritten(oldVault, ofNewVault),

@@ -10,13 +10,18 @@ import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.cluster.RestoreWarningTexts;
+import vaultsnapshot.core.archive.SnapshotMeta;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.restore.check.ClusterComparison;
 import vaultsnapshot.recovery.restore.check.IncomingSnapshot;
 import vaultsnapshot.recovery.restore.check.TargetCheck;
+import vaultsnapshot.recovery.restore.check.TargetWarning;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.MountTableSize;
+import vaultsnapshot.recovery.snapshot.seal.SealServices;
+import vaultsnapshot.support.fakes.NoAws;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 import vaultsnapshot.support.snapshots.CraftedSnapshot;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
@@ -63,23 +68,56 @@ final class VersionChecksTest {
         .contains("runs the older Vault 1.8.12");
   }
 
+  @Test
+  void unchangedSnapshotIsRefusedOnlyForAReportedVersion() throws Exception {
+    assertThatThrownBy(() -> checkUnchanged(Optional.of("1.15.3")))
+        .hasMessageContaining("Upgrade the cluster first");
+    assertThat(checkUnchanged(Optional.empty()))
+        .singleElement()
+        .isInstanceOf(TargetWarning.Downgrade.class);
+  }
+
+  /** Returns the warnings of Vault 1.14 for an unchanged snapshot with data of Vault 1.15. */
+  private List<TargetWarning> checkUnchanged(Optional<String> reportedVersion) throws Exception {
+    TargetCluster target = target(vault("1.14.0"), "1.14.0");
+    SnapshotMeta meta = new SnapshotMeta(1, "", 1, 1, 1, Set.of());
+    ClusterComparison comparison =
+        new ClusterComparison(
+            target,
+            Optional.empty(),
+            reportedVersion,
+            meta,
+            CraftedSnapshot.ofVault().origin(),
+            /* forcesNewCluster= */ false);
+    IncomingSnapshot incoming =
+        new IncomingSnapshot.SameSeal(
+            comparison,
+            () -> MountTableSize.afterAdding(OpenableSnapshots.openBao(), List.of()),
+            new SealServices(NoAws.sealCredentials(), _ -> {}),
+            /* isTargetSealProven= */ true);
+    return TargetCheck.runAll(cluster.session(), target, incoming);
+  }
+
+  private TargetCluster target(ServerVersion newest, String running) throws Exception {
+    TargetCluster simulated = cluster.target();
+    return new TargetCluster(
+        new ActiveNode(simulated.advertisedAddress(), "id", running, 0, "shamir", 1, 1),
+        simulated.advertisedAddress(),
+        Map.of(),
+        Set.of(),
+        simulated.hostNames(),
+        simulated.contents(),
+        simulated.seal(),
+        simulated.keyFingerprints(),
+        newest,
+        Set.of(),
+        simulated.plugins());
+  }
+
   /** Returns the warnings for a rewritten snapshot. */
   private List<String> check(ServerVersion newest, String running, ServerVersion snapshot)
       throws Exception {
-    TargetCluster simulated = cluster.target();
-    TargetCluster target =
-        new TargetCluster(
-            new ActiveNode(simulated.advertisedAddress(), "id", running, 0, "shamir", 1, 1),
-            simulated.advertisedAddress(),
-            Map.of(),
-            Set.of(),
-            simulated.hostNames(),
-            simulated.contents(),
-            simulated.seal(),
-            simulated.keyFingerprints(),
-            newest,
-            Set.of(),
-            simulated.plugins());
+    TargetCluster target = target(newest, running);
     UnsealedSnapshot fresh = OpenableSnapshots.openBao();
     IncomingSnapshot incoming =
         new IncomingSnapshot.Rewritten(
