@@ -30,6 +30,12 @@ final class TimeOfDayTest {
     assertThatThrownBy(() -> times.convert("09:14")).hasMessageContaining("is in the future");
   }
 
+  @Test
+  void refusalOfTheEndOfTodayNamesTheDateAlone() {
+    assertThatThrownBy(() -> times.convert("23:59Z"))
+        .hasMessageContaining("the date alone, as in 2026-12-24.");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {

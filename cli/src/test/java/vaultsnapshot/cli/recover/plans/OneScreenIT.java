@@ -167,7 +167,7 @@ final class OneScreenIT {
     assertThat(unwrapped(type("restore " + seoul, Map.of("TZ", "Asia/Seoul"), List.of())))
         .contains("is in the future", "+09:00", "exit 2");
     assertThat(run("restore", seoul, "--confirm=127.0.0.1").assertExitCode(2).output())
-        .contains(seoul + " is in the future", "vault-snapshot list");
+        .contains(seoul + " is in the future", "the date alone", "vault-snapshot list");
     run("restore", Instant.now().plusSeconds(240).toString(), "--dry-run").assertExitCode(0);
     assertThat(run("undo", seoul, "--dry-run").assertExitCode(2).output())
         .contains("FROM", "is in the future");
