@@ -55,7 +55,7 @@ final class GzipHeader {
     }
   }
 
-  private static String formatHint(int firstByte) {
+  static String formatHint(int firstByte) {
     return switch (firstByte) {
       case '{' -> ". It looks like JSON, such as an error message from the server or a proxy";
       case '<' -> ". It looks like HTML or XML, such as a page from a proxy or load balancer";

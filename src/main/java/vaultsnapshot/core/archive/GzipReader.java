@@ -49,9 +49,7 @@ final class GzipReader implements AutoCloseable {
    */
   int readAtMost(long maxBytes) throws IOException {
     if (atEnd()) {
-      throw DamagedArchiveException.truncated(
-          "its content ended early, in %s, because the server stopped writing it. The server's log says why"
-              .formatted(input.currentPart()));
+      throw endedEarlyError();
     }
     int byteCount = (int) Math.min(maxBytes, limit - position);
     position += byteCount;
@@ -63,11 +61,26 @@ final class GzipReader implements AutoCloseable {
   }
 
   void readFully(byte[] block) throws IOException {
-    for (int filledBytes = 0; filledBytes < block.length; ) {
+    if (readUpTo(block) < block.length) {
+      throw endedEarlyError();
+    }
+  }
+
+  /** Fills the block, unless the content ends first. Returns the number of bytes read. */
+  int readUpTo(byte[] block) throws IOException {
+    int filledBytes = 0;
+    while (filledBytes < block.length && !atEnd()) {
       int byteCount = readAtMost(block.length - filledBytes);
       System.arraycopy(buffer, position - byteCount, block, filledBytes, byteCount);
       filledBytes += byteCount;
     }
+    return filledBytes;
+  }
+
+  DamagedArchiveException endedEarlyError() {
+    return DamagedArchiveException.truncated(
+        "its content ended early, in %s, because the server stopped writing it. The server's log says why"
+            .formatted(input.currentPart()));
   }
 
   /** Checks the gzip trailer, and that nothing follows it. Call it at the end of the content. */

@@ -48,6 +48,7 @@ final class TarReader {
   private final GzipReader gzip;
   private final Map<String, String> sha256ByMember = new LinkedHashMap<>();
   private Instant lastMemberTime = Instant.EPOCH;
+  private boolean isAtStart = true;
 
   TarReader(GzipReader gzip) {
     this.gzip = gzip;
@@ -202,7 +203,30 @@ final class TarReader {
 
   private byte[] readBlock() throws IOException {
     byte[] block = new byte[BLOCK_BYTES];
-    gzip.readFully(block);
+    int length = gzip.readUpTo(block);
+    if (isAtStart) {
+      isAtStart = false;
+      requireTarArchive(new String(block, 0, length, StandardCharsets.ISO_8859_1));
+    }
+    if (length < BLOCK_BYTES) {
+      throw gzip.endedEarlyError();
+    }
     return block;
+  }
+
+  /**
+   * Tells other content, such as a gateway's gzipped error page, from a snapshot that is cut off or
+   * damaged. A tar header fills a block, and pads its fields with zeros.
+   */
+  private static void requireTarArchive(String firstBlock) throws DamagedArchiveException {
+    boolean mayBeHeader = firstBlock.length() == BLOCK_BYTES && firstBlock.contains("\0");
+    boolean startsLikeSnapshot =
+        firstBlock.startsWith(ArchiveReader.META_FILE)
+            || ArchiveReader.META_FILE.startsWith(firstBlock);
+    if (!mayBeHeader && !startsLikeSnapshot) {
+      throw new DamagedArchiveException(
+          "it isn't a snapshot, but a gzip file without a tar archive"
+              + GzipHeader.formatHint(firstBlock.charAt(0)));
+    }
   }
 }

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import vaultsnapshot.support.snapshots.ArchiveBuilder;
 import vaultsnapshot.support.snapshots.ArchiveBuilder.Member;
+import vaultsnapshot.support.snapshots.OtherToolsFiles;
 import vaultsnapshot.support.snapshots.Verification;
 
 final class BadArchivesTest {
@@ -35,6 +36,10 @@ final class BadArchivesTest {
     }
   }
 
+  private static byte[] gzip(String text) {
+    return OtherToolsFiles.gzip(text.getBytes(UTF_8));
+  }
+
   static Stream<Arguments> streams() {
     return Stream.of(
         arguments("empty response", new byte[0], "it is empty"),
@@ -46,6 +51,8 @@ final class BadArchivesTest {
             "HTML",
             "<html>".getBytes(UTF_8),
             "the bytes 3c 68 instead of 1f 8b). It looks like HTML"),
+        arguments("short gzipped page", gzip("<html>"), "it isn't a snapshot"),
+        arguments("long gzipped page", gzip("<p>502</p>".repeat(99)), "it isn't a snapshot"),
         arguments(
             "truncated content", Arrays.copyOf(SNAPSHOT, 5000), "after 5000 bytes, in state.bin"),
         arguments("missing gzip trailer", truncate(8), "in the gzip trailer"),
