@@ -14,8 +14,10 @@ import java.util.stream.Stream;
  * Evidence that a history holds two clusters' snapshots, so that the newest one says nothing about
  * the other cluster's backups. Unlike a drop of the Raft index, it also shows if one job has
  * stopped.
+ *
+ * @param ofOtherClusters the last file of each series from other nodes, newest first; never empty
  */
-public record SecondCluster(HistoryFile newest, HistoryFile ofOtherCluster) {
+public record SecondCluster(HistoryFile newest, List<HistoryFile> ofOtherClusters) {
   /** Limits the requests. A stopped job is overlooked once the other has stored this many files. */
   private static final int MAX_FILES_TO_COMPARE = 1_000;
 
@@ -27,24 +29,26 @@ public record SecondCluster(HistoryFile newest, HistoryFile ofOtherCluster) {
       return Optional.empty();
     }
 
-    Optional<HistoryFile> other =
-        NodeAddressMismatch.find(history.tierComparison(), newest.get())
-            .map(NodeAddressMismatch::earlierSnapshot);
-    if (other.isEmpty()) {
-      other = findInParallelSeries(history, newest.get());
-    }
-    return other.map(file -> new SecondCluster(newest.get(), file));
+    Optional<NodeAddressMismatch> mismatch =
+        NodeAddressMismatch.find(history.tierComparison(), newest.get());
+    List<HistoryFile> others =
+        mismatch.isPresent()
+            ? List.of(mismatch.get().earlierSnapshot())
+            : findInParallelSeries(history, newest.get());
+    return others.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new SecondCluster(newest.get(), others));
   }
 
   /**
-   * Looks for a series that overlaps the newest snapshot's in time, but shares no node with it. A
+   * Looks for series that overlap the newest snapshot's in time, but share no node with it. A
    * cluster whose nodes were replaced has new ones only after the old ones.
    */
-  private static Optional<HistoryFile> findInParallelSeries(
-      StoredHistory history, HistoryFile newest) throws IOException, InterruptedException {
+  private static List<HistoryFile> findInParallelSeries(StoredHistory history, HistoryFile newest)
+      throws IOException, InterruptedException {
     String ownName = seriesOf(newest.name());
     if (history.fileNames().stream().allMatch(name -> seriesOf(name).equals(ownName))) {
-      return Optional.empty();
+      return List.of();
     }
 
     Map<String, List<HistoryFile>> newestFirstBySeries =
@@ -56,7 +60,7 @@ public record SecondCluster(HistoryFile newest, HistoryFile ofOtherCluster) {
             .collect(Collectors.groupingBy(file -> seriesOf(file.name())));
     List<HistoryFile> own = newestFirstBySeries.get(ownName);
     if (own == null) {
-      return Optional.empty();
+      return List.of();
     }
 
     Set<String> ownNodes = nodesOf(own);
@@ -64,7 +68,8 @@ public record SecondCluster(HistoryFile newest, HistoryFile ofOtherCluster) {
         .filter(series -> Collections.disjoint(nodesOf(series), ownNodes))
         .map(List::getFirst)
         .filter(last -> !last.takenAt().isBefore(own.getLast().takenAt()))
-        .min(HistoryFile.NEWEST_FIRST);
+        .sorted(HistoryFile.NEWEST_FIRST)
+        .toList();
   }
 
   /** The file names of a series differ only in their numbers, whichever folders they are in. */
@@ -82,26 +87,42 @@ public record SecondCluster(HistoryFile newest, HistoryFile ofOtherCluster) {
         .collect(Collectors.toSet());
   }
 
-  /** Returns a history for each of the two clusters that a name or a tier folder can single out. */
+  /**
+   * Returns a history for each series, or none unless a name or a tier folder singles out each. A
+   * user who followed only some suggestions would leave a cluster's backups unchecked.
+   */
   public List<HistoryLocation> narrowerHistories(HistoryLocation history) {
-    return Stream.concat(
-            narrow(history, newest, ofOtherCluster).stream(),
-            narrow(history, ofOtherCluster, newest).stream())
+    List<Optional<HistoryLocation>> histories =
+        lastFiles()
+            .map(wanted -> narrow(history, wanted, filesFromOtherNodesThan(wanted)))
+            .toList();
+    return histories.stream().allMatch(Optional::isPresent)
+        ? histories.stream().flatMap(Optional::stream).distinct().toList()
+        : List.of();
+  }
+
+  private Stream<HistoryFile> lastFiles() {
+    return Stream.concat(Stream.of(newest), ofOtherClusters.stream());
+  }
+
+  private List<HistoryFile> filesFromOtherNodesThan(HistoryFile wanted) {
+    return lastFiles()
+        .filter(file -> Collections.disjoint(file.nodeAddresses(), wanted.nodeAddresses()))
         .toList();
   }
 
   private static Optional<HistoryLocation> narrow(
-      HistoryLocation history, HistoryFile wanted, HistoryFile unwanted) {
+      HistoryLocation history, HistoryFile wanted, List<HistoryFile> unwanted) {
     // The prefix ends before the first number, or it would leave out later snapshots. Only a
     // century stays long enough, and tells vault-2027 from vault-qa-2027.
     String prefix = fileNameOf(wanted.name()).replaceFirst("(?s)^(\\D*(20(?=\\d\\d))?).*", "$1");
-    if (!fileNameOf(unwanted.name()).startsWith(prefix)) {
+    if (unwanted.stream().noneMatch(file -> fileNameOf(file.name()).startsWith(prefix))) {
       return Optional.of(new HistoryLocation(history.folder(), prefix));
     }
 
     return SubfolderFilter.DATES_ONLY
         .skippedAncestorOf(wanted.name())
-        .filter(tier -> !unwanted.name().startsWith(tier))
+        .filter(tier -> unwanted.stream().noneMatch(file -> file.name().startsWith(tier)))
         .map(tier -> new HistoryLocation(history.folder() + tier, history.fileNamePrefix()));
   }
 }

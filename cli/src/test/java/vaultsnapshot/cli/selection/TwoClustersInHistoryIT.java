@@ -32,6 +32,27 @@ final class TwoClustersInHistoryIT extends HistoryFixture {
     run(0, "verify", running + "99.snap", "--max-age", "26h");
   }
 
+  /** No prefix selects all future vault-N.snap without the other cluster's files. */
+  @Test
+  void nothingIsSuggestedUnlessEachSeriesCanBeSelected() throws IOException {
+    storeFromFirstNodes("vault-old-1.snap", 60);
+    storeFromOtherNodes("vault-1.snap", 50);
+    storeFromFirstNodes("vault-old-2.snap", 40);
+    storeFromOtherNodes("vault-2.snap", 1);
+
+    assertThat(exitCodesOfSuggestions(run(3, "verify", "--max-age", "26h"))).isEmpty();
+  }
+
+  @Test
+  void eachSeriesIsSuggested() throws IOException {
+    storeFromOtherNodes("qa-1.snap", 50);
+    storeFromFirstNodes("prod-1.snap", 40);
+    storeFromFirstNodes("manual-1.snap", 30);
+    storeFromOtherNodes("qa-2.snap", 1);
+
+    assertThat(run(3, "verify", "--max-age", "26h").err()).contains("qa-*", "prod-*", "manual-*");
+  }
+
   @Test
   void tierFromOtherNodesFails() throws IOException {
     storeFromFirstNodes("own.snap", 40);
