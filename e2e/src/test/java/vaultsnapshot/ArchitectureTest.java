@@ -280,8 +280,7 @@ final class ArchitectureTest {
             "MergeVerification",
             "PauseRunner",
             "PausedRestore",
-            "TemporaryServer",
-            "UploadWatch");
+            "TemporaryServer");
   }
 
   @Test
@@ -327,6 +326,7 @@ final class ArchitectureTest {
             "Failures",
             "LiveSecret",
             "MountRepair",
+            "PauseGate",
             "S3ErrorHints",
             "S3ErrorMapper",
             "SecretStore");

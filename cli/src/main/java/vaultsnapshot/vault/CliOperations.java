@@ -46,8 +46,6 @@ public final class CliOperations {
       VaultOperation.of("plugins", "sys/plugins/catalog", "read");
   public static final VaultOperation RUNNING_REQUESTS =
       VaultOperation.of("in-flight requests", "sys/in-flight-req", "read").with(NODE_SPECIFIC);
-  public static final VaultOperation METRICS =
-      VaultOperation.of("metrics", "sys/metrics", "read").with(NODE_SPECIFIC);
   public static final VaultOperation TRANSIT_SEAL = VaultOperation.of("transit seal", "", "update");
 
   // These three take any path, not only a secret's.

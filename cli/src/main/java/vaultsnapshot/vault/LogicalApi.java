@@ -24,6 +24,7 @@ import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.RequestSender;
+import vaultsnapshot.core.vault.http.RequestThrottle;
 import vaultsnapshot.core.vault.http.VaultErrorHints;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultOperation;
@@ -92,6 +93,12 @@ public record LogicalApi(
   /** Affects all clients of this run. The prefix includes its namespace. */
   public void stopOverlappingUnder(String fullPathPrefix) {
     ConcurrencyLimit.of(sender).stopOverlappingUnder(fullPathPrefix);
+  }
+
+  /** Returns a copy whose requests never wait for their turn, whatever the parallelism is. */
+  public LogicalApi withoutThrottle() {
+    RequestSender unthrottled = sender.withThrottle(RequestThrottle.NONE);
+    return new LogicalApi(unthrottled, node, token, namespace, timeout, headers);
   }
 
   public LogicalApi withTimeout(Duration newTimeout) {

@@ -12,7 +12,7 @@ import vaultsnapshot.core.vault.http.VaultOperation;
 import vaultsnapshot.core.vault.http.VaultRequest;
 import vaultsnapshot.core.vault.http.VaultResponse;
 
-/** Reads the active node's state, such as its mounts, metrics, in-flight requests and clock. */
+/** Reads the active node's state, such as its mounts, in-flight requests and clock. */
 public record StatusApi(VaultSession session) {
   /** Returns the response's {@code data}, or empty if refused, as for an unknown path or a 403. */
   public Optional<JsonObject> readUnlessRefused(VaultOperation operation)
@@ -44,12 +44,6 @@ public record StatusApi(VaultSession session) {
       requests.put(id, method + " " + path);
     }
     return Optional.of(requests);
-  }
-
-  /** Returns the node's {@code sys/metrics}, or empty if this token may not see them. */
-  public Optional<JsonObject> readMetrics() throws VaultException, InterruptedException {
-    VaultResponse response = session.send(CliOperations.METRICS);
-    return isRefused(response) ? Optional.empty() : response.requireSuccess().json();
   }
 
   /** Returns the time of the node's clock, in whole seconds. */

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;
-import vaultsnapshot.recovery.pause.ClusterActivity;
 import vaultsnapshot.recovery.pause.PauseListener;
 import vaultsnapshot.recovery.pause.PauseResult;
 import vaultsnapshot.recovery.pause.PauseRunner;
@@ -84,11 +83,12 @@ final class RecordingListener
   public void onPostponed(Duration time) {}
 
   @Override
-  public void onAttemptAborted(ClusterActivity activity) {}
+  public void onAttemptAborted(List<String> rotatedPaths) {}
 
   @Override
   public void onStillPaused(Duration time) {}
 
   @Override
-  public void onCannotEndPauseYet(Optional<Exception> first, IOException reason) {}
+  public void onCannotEndPauseYet(
+      Optional<Exception> first, IOException reason, Optional<String> blockingQuota) {}
 }

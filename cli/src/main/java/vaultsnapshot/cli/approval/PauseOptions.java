@@ -20,7 +20,7 @@ public final class PauseOptions {
   @Option(
       names = "--allow-lost-writes",
       description =
-          "If the recovery needs downtime, go ahead even if it would overwrite concurrent writes (default: retry, then stop).")
+          "If the recovery needs downtime, go ahead even if it could overwrite concurrent writes (default: stop without changes).")
   private boolean mayLoseWrites;
 
   public Optional<String> confirmedHost() {

@@ -21,7 +21,7 @@ public final class RestoreStageTexts {
   private static final String END_PAUSE_COMMAND = CommandRenderer.standalone().inline("end-pause");
 
   public static final String END_PAUSE_DENIED_WARNING =
-      "Your token isn't allowed to end the pause, so clients may still get HTTP 429. Leave this command running, because it retries for up to 5 minutes. Now ask an administrator to run: "
+      "Your token isn't allowed to end the pause, so clients may still get errors. Leave this command running, because it retries for up to 5 minutes. Now ask an administrator to run: "
           + END_PAUSE_COMMAND;
 
   private RestoreStageTexts() {}
@@ -32,13 +32,15 @@ public final class RestoreStageTexts {
           "Pausing client requests (downtime starts now). If this command is killed, Vault may keep rejecting requests until you run: "
               + END_PAUSE_COMMAND;
       case RETRYING_PAUSE ->
-          "Vault may have written new data since the recovery began. Starting over automatically, so that this data isn't overwritten.";
+          "Starting the recovery over, because continuing would overwrite these passwords.";
       case SENDING -> "Restoring. Don't interrupt this.";
       case APPLYING -> "The node accepted the snapshot. Waiting for the node to apply it.";
       case STILL_APPLYING ->
           "Still waiting for the node. A large snapshot can take several minutes. If the node's log has"
               + " 'stopping raft active node' with no 'applying snapshot' after it, Vault has deadlocked"
               + " and needs a restart: see docs/outage/restore-hangs.md";
+      case FINISHING_BEFORE_EXIT ->
+          "The node already has the data, so this command completes the pause before it exits. That takes at most 25 s.";
       case ENDING_PAUSE -> "Resuming client requests.";
       case WAITING_FOR_NODE ->
           "Client requests can't be resumed until a node is active. Waiting for up to 5"
@@ -75,7 +77,7 @@ public final class RestoreStageTexts {
       case PAUSE_ENDED -> "The pause of client requests has ended.";
       case PAUSED_BY_OTHER_RUN -> "Client requests stay paused until another run ends its pause.";
       case MAY_BE_PAUSED ->
-          "Client requests may still be paused (rejected with HTTP 429). When a node is active, log in as an administrator and run: "
+          "Client requests may still be paused. When a node is active, log in as an administrator and run: "
               + END_PAUSE_COMMAND;
     };
   }
@@ -83,7 +85,7 @@ public final class RestoreStageTexts {
   /** Never suggests deleting {@link RateLimits#CONFIG_PATH}, which {@code end-pause} needs. */
   private static String stuckPauseAdvice(List<String> paths, String vaultOrBao) {
     String advice =
-        "The pause hasn't fully ended, so clients may still get HTTP 429. The CLI couldn't reset %s. Don't edit %s, which may still hold your original settings. With an administrator's token, run: %s"
+        "The pause hasn't fully ended, so clients may still get errors. The CLI couldn't reset %s. Don't edit %s, which may still hold your original settings. With an administrator's token, run: %s"
             .formatted(
                 TerminalText.escapeLine(String.join(", ", paths)),
                 RateLimits.CONFIG_PATH,
@@ -100,6 +102,14 @@ public final class RestoreStageTexts {
         : advice
             + "\nIf that fails too, delete the quotas with these commands, run 'end-pause' again, and then recreate your own quotas with their original rates:"
             + deleteCommands;
+  }
+
+  /** For a pause that the CLI can't end, because it reaches no node. */
+  public static String unblockByHandAdvice(List<String> blockingQuotas, String vaultOrBao) {
+    return "To let the clients in now, run this with the active node's own address in VAULT_ADDR. Your own quotas stay off until the pause has ended."
+        + blockingQuotas.stream()
+            .map(path -> "\n  %s delete %s".formatted(vaultOrBao, path))
+            .collect(Collectors.joining());
   }
 
   public static String namespaceSealWarning(NamespaceWithSeal namespace) {

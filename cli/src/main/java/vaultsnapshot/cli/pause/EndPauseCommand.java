@@ -2,6 +2,8 @@ package vaultsnapshot.cli.pause;
 
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -16,12 +18,18 @@ import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.options.YesOption;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.PauseState;
+import vaultsnapshot.recovery.cluster.StandbyCheck;
+import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.cluster.UnpausePlan;
+import vaultsnapshot.recovery.snapshot.items.Quotas;
 import vaultsnapshot.vault.LogicalApi;
 import vaultsnapshot.vault.VaultVariables;
 
@@ -35,6 +43,9 @@ import vaultsnapshot.vault.VaultVariables;
     description =
         "An interrupted 'recover' or 'undo' can leave rate limit quotas that block all clients. This command shows who started that run and when, lists the quotas to reset, and resets them after you confirm. Requires VAULT_ADDR and an administrator's token.")
 public final class EndPauseCommand implements Callable<Integer> {
+  private static final String GLOBAL_QUOTA_PATH = "sys/" + Quotas.PAUSE_QUOTA_PREFIX;
+
+  /** Only a pause of version 0.2 or earlier has no quotas that keep this command working. */
   private static final String RATE_LIMITED_ADVICE =
       """
       Can't unblock clients, because the rate limit quota rejects this command too (HTTP 429). The quota allows only one request per IP address. To remove it:
@@ -44,10 +55,12 @@ public final class EndPauseCommand implements Callable<Integer> {
       3. Run 'vault-snapshot end-pause' again.
       If you already had a global rate limit quota, the CLI lowered it instead of adding one. In that case, delete your quota in step 2, and recreate it afterwards.\
       """
-          .formatted(ClientPause.GLOBAL_QUOTA_PATH);
+          .formatted(GLOBAL_QUOTA_PATH);
 
   private static final String LOGIN_ADVICE =
-      "A pause rejects logins too (HTTP 429), except for the first request from each IP address. If you have no such token, log in with a password from a machine that hasn't contacted Vault since the downtime began, and not through a proxy or load balancer. Each machine has one attempt";
+      "A pause rejects logins too, except for the first one with a password from each IP address. If you have no such token, log in with a password from a machine that hasn't contacted Vault since the downtime began, and not through a proxy or load balancer. Each machine has one attempt";
+
+  private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(15);
 
   private final CommandContext context;
 
@@ -67,7 +80,7 @@ public final class EndPauseCommand implements Callable<Integer> {
     environment.problems().throwIfAny("Configuration error");
     try (VaultClient vault = ClusterLogin.newClient(context)) {
       try {
-        return confirmAndEndPause(LogicalApi.of(ClusterLogin.openSession(context, vault), ""));
+        return confirmAndEndPause(ClusterLogin.openSession(context, vault));
       } catch (VaultException.PermissionDenied denied) {
         throw new ExplainedException(
             "Vault denied the request (HTTP 403), because your token has expired or can't manage sys/quotas/. Set VAULT_TOKEN to an administrator's existing token. "
@@ -75,20 +88,28 @@ public final class EndPauseCommand implements Callable<Integer> {
                 + ".",
             denied);
       } catch (VaultException failure) {
-        if (!probeForRateLimit(vault)) {
-          throw failure;
+        if (probeForRateLimit(vault)) {
+          context.printError(RATE_LIMITED_ADVICE);
+          return ExitCode.FAILED;
         }
-        context.printError(RATE_LIMITED_ADVICE);
-        return ExitCode.FAILED;
+        if (failure.outcome() != VaultException.Outcome.REFUSED) {
+          context.printStderr(PauseTexts.EJECTION_ADVICE);
+        }
+        throw failure;
       }
     }
   }
 
-  private int confirmAndEndPause(LogicalApi api) throws IOException, InterruptedException {
+  private int confirmAndEndPause(VaultSession session) throws IOException, InterruptedException {
+    LogicalApi api = LogicalApi.of(session, "");
+    boolean isOpenBao = api.isOpenBao();
     Optional<ClientPause> active = ClientPause.readCurrent(api);
+    if (active.isEmpty() && isOpenBao) {
+      active = StandbyCheck.findLeftoverPause(session);
+    }
     if (active.isEmpty()) {
       context.print(
-          "The cluster at %s is not paused: no 'recover' or 'undo' is blocking client requests. If one node still returns HTTP 429 and the others don't, restart that node."
+          "The cluster at %s is not paused: no 'recover' or 'undo' is blocking client requests. If one node still rejects them and the others don't, restart that node."
               .formatted(api.node()));
       return ExitCode.SUCCESS;
     }
@@ -96,18 +117,37 @@ public final class EndPauseCommand implements Callable<Integer> {
     context.print(
         "Clients of %s are blocked by temporary rate limit quotas from 'recover' or 'undo' (started by %s at %s). If that command is still running, let it finish. Otherwise, these changes will unblock the clients:"
             .formatted(api.node(), pause.startedBy(), pause.startedAt()));
-    pause.planEnd(api).steps().stream()
+    URI ownAddress = TargetCluster.readAdvertisedAddress(session);
+    UnpausePlan plan = pause.planEnd(api);
+    plan.steps().stream()
         .filter(UnpausePlan.Step::changesActiveNode)
         .map(EndPauseCommand::describe)
         .forEach(context::print);
+    if (isOpenBao) {
+      context.print("  each quota: write it again, so that the standbys reload it");
+    }
     if (!yes.askFinalConfirmation(context, "End the pause?")) {
       context.print("Nothing was changed. Client requests may still be paused.");
       return ExitCode.FAILED;
     }
 
-    boolean isOpenBao = api.isOpenBao();
-    PauseState state = pause.end(api);
-    context.print(RestoreStageTexts.describePauseState(state, isOpenBao ? "bao" : "vault"));
+    String vaultOrBao = isOpenBao ? "bao" : "vault";
+    PauseState state;
+    try {
+      state =
+          ActiveNodeRoute.runDespiteGateway(
+              session,
+              List.of(ownAddress),
+              SEARCH_TIMEOUT,
+              node -> pause.end(LogicalApi.of(node, "")));
+    } catch (VaultException failure) {
+      if (!plan.blockingQuotas().isEmpty()) {
+        context.printStderr(
+            RestoreStageTexts.unblockByHandAdvice(plan.blockingQuotas(), vaultOrBao));
+      }
+      throw failure;
+    }
+    context.print(RestoreStageTexts.describePauseState(state, vaultOrBao));
     if (pause.originalLimits().isEmpty()) { // The original settings are lost.
       context.print(quotaRecoveryAdvice());
     }
@@ -123,7 +163,7 @@ public final class EndPauseCommand implements Callable<Integer> {
 
   private String quotaRecoveryAdvice() {
     return """
-    Your original quota settings, including rate_limit_exempt_paths, couldn't be put back automatically. Recover them from a snapshot taken before the downtime:%s
+    The pause's copy of your quota settings is gone, so the CLI couldn't put back rate_limit_exempt_paths. To recover all quota settings, use a snapshot taken before the downtime:%s
     This overwrites any later quota changes. The interrupted command may have left a suitable snapshot in its working directory, named *-before-restore.snap.\
     """
         .formatted(
@@ -140,8 +180,13 @@ public final class EndPauseCommand implements Callable<Integer> {
               "make it unlimited, because its original rate is unknown (set your own rate again afterwards)";
           case REVERT ->
               step.body().has("rate")
-                  ? "reset it to %s requests per %s s"
-                      .formatted(step.body().get("rate"), step.body().get("interval"))
+                  ? "reset it to %s requests per %s s, for %s"
+                      .formatted(
+                          step.body().get("rate"),
+                          step.body().get("interval"),
+                          Json.text(step.body(), "path")
+                              .filter(path -> !path.isEmpty())
+                              .orElse("all paths"))
                   : "reset the exempt paths";
         };
     return "  %s: %s"
@@ -153,7 +198,7 @@ public final class EndPauseCommand implements Callable<Integer> {
     for (URI address : vault.addresses()) {
       try {
         LogicalApi api = LogicalApi.of(vault, address, ClusterLogin.token(context), "");
-        if (api.readResponse(ClientPause.GLOBAL_QUOTA_PATH).status() == 429) {
+        if (api.readResponse(GLOBAL_QUOTA_PATH).status() == 429) {
           return true;
         }
       } catch (VaultException unreachable) {

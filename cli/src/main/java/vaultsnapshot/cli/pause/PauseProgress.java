@@ -11,7 +11,6 @@ import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.InFlightRequests;
-import vaultsnapshot.recovery.pause.ClusterActivity;
 import vaultsnapshot.recovery.pause.PauseListener;
 import vaultsnapshot.recovery.restore.send.RestoreStage;
 
@@ -20,10 +19,12 @@ public final class PauseProgress implements PauseListener {
   private static final Duration PRINT_INTERVAL = Duration.ofSeconds(10);
 
   private final CommandContext context;
+  private final String vaultOrBao;
   private final Runnable onPausing;
   private Duration lastShownDuration = Duration.ZERO;
 
-  PauseProgress(CommandContext context, Runnable onPausing) {
+  PauseProgress(CommandContext context, String vaultOrBao, Runnable onPausing) {
+    this.vaultOrBao = vaultOrBao;
     this.onPausing = onPausing;
     this.context = context;
   }
@@ -33,8 +34,6 @@ public final class PauseProgress implements PauseListener {
       // Avoid the word "Restoring", which would suggest that all data is being reverted.
       case SENDING -> "Writing the recovered data. Don't interrupt this.";
       case APPLYING -> "The node accepted the data. Waiting for the node to apply it.";
-      case RETRYING_PAUSE ->
-          "Starting the recovery over, because continuing would overwrite these writes.";
       default -> RestoreStageTexts.describeStage(stage);
     };
   }
@@ -67,13 +66,15 @@ public final class PauseProgress implements PauseListener {
   @Override
   public void onPostponed(Duration time) {
     context.print(
-        "Waiting %s for upcoming password rotations and lease expirations to finish. The downtime hasn't started yet."
+        "Waiting %s for upcoming password rotations to finish. The downtime hasn't started yet."
             .formatted(PlanRenderer.formatDuration(time)));
   }
 
   @Override
-  public void onAttemptAborted(ClusterActivity activity) {
-    context.print(PauseActivityTexts.abortedAttemptMessage(activity));
+  public void onAttemptAborted(List<String> rotatedPaths) {
+    context.print(
+        "Vault may have rotated these passwords during the downtime:"
+            + PauseTexts.asLines(rotatedPaths));
   }
 
   @Override
@@ -86,7 +87,8 @@ public final class PauseProgress implements PauseListener {
   }
 
   @Override
-  public void onCannotEndPauseYet(Optional<Exception> restoreFailure, IOException reason) {
+  public void onCannotEndPauseYet(
+      Optional<Exception> restoreFailure, IOException reason, Optional<String> blockingQuota) {
     // Only an IOException has a message for users. Other failures are interrupts or bugs.
     restoreFailure
         .filter(IOException.class::isInstance)
@@ -95,6 +97,9 @@ public final class PauseProgress implements PauseListener {
     if (reason instanceof VaultException.PermissionDenied) {
       context.warn(RestoreStageTexts.END_PAUSE_DENIED_WARNING);
     } else {
+      blockingQuota
+          .map(quota -> RestoreStageTexts.unblockByHandAdvice(List.of(quota), vaultOrBao))
+          .ifPresent(context::printStderr);
       onStage(RestoreStage.WAITING_FOR_NODE);
     }
   }

@@ -12,12 +12,16 @@ import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.terminal.BackgroundOutput;
 import vaultsnapshot.cli.terminal.SuspendGuard;
 import vaultsnapshot.cli.terminal.TextKind;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.StandbyCheck.StandbyProblem;
+import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.pause.PauseListener;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.pause.PauseResult;
 import vaultsnapshot.recovery.pause.PauseRunner;
 import vaultsnapshot.recovery.pause.PostPauseCheck;
+import vaultsnapshot.recovery.restore.send.RestoreEffect;
 
 /** Tells the user how a pause ended, and saves the run's record next to the pause's backup. */
 public final class PauseReporter implements PauseRunner.Listener {
@@ -63,7 +67,7 @@ public final class PauseReporter implements PauseRunner.Listener {
 
   @Override
   public PauseListener newProgressListener() {
-    return new PauseProgress(context, this::keepTerminalFromBlocking);
+    return new PauseProgress(context, plan.target().vaultOrBao(), this::keepTerminalFromBlocking);
   }
 
   /** Clients are blocked for as long as this command is, whether by Ctrl-S or by Ctrl-Z. */
@@ -80,8 +84,21 @@ public final class PauseReporter implements PauseRunner.Listener {
     } else {
       context.print(endMessage);
     }
+    if (mayBeEjected(result)) {
+      context.printStderr(PauseTexts.EJECTION_ADVICE);
+    }
     BackgroundOutput.end();
     suspendGuard.ifPresent(SuspendGuard::close);
+  }
+
+  /** Returns whether a request has failed in the pause, on its way through a gateway. */
+  private boolean mayBeEjected(PauseResult result) {
+    TargetCluster target = plan.target();
+    return result.effect() == RestoreEffect.UNCHANGED
+        && !result.pauseState().equals(PauseState.NOT_PAUSED)
+        && !target.activeNode().address().equals(target.advertisedAddress())
+        && result.failure().orElse(null) instanceof VaultException failure
+        && failure.canRetry();
   }
 
   @Override
@@ -116,7 +133,7 @@ public final class PauseReporter implements PauseRunner.Listener {
     plan.namespacesWithSeal()
         .forEach(
             namespace -> context.printStderr(RestoreStageTexts.namespaceSealWarning(namespace)));
-    PauseActivityTexts.overwrittenWriteWarnings(result.activity()).forEach(context::print);
+    PauseTexts.lostWriteWarnings(plan, result).forEach(context::print);
   }
 
   @Override

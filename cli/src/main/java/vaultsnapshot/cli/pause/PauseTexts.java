@@ -3,6 +3,7 @@ package vaultsnapshot.cli.pause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import vaultsnapshot.cli.cluster.RestoreStageTexts;
 import vaultsnapshot.cli.cluster.RestoreWarningTexts;
 import vaultsnapshot.cli.plan.PlanReport;
@@ -16,14 +17,23 @@ import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.pause.PauseItem;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.pause.PauseResult;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
 /** The messages about a pause, in which clients are blocked while data is written. */
 public final class PauseTexts {
+  static final String EJECTION_ADVICE =
+      "If VAULT_ADDR is a load balancer, it may have taken the nodes out, because they respond with 500 during a pause. In that case, set VAULT_ADDR to the active node's own address, and run this command again.";
 
   private PauseTexts() {}
 
   public static PlanReport.Downtime downtime(PausePlan plan) {
     List<String> lines = new ArrayList<>(PauseScheduleTexts.planWarnings(plan.schedule()));
+    if (!plan.passwordLoginMounts().isEmpty()) {
+      lines.add(
+          TerminalText.escapeLine(
+              "Password logins stay open at %s, but may have to be repeated after the downtime."
+                  .formatted(InputProblems.joinFirstTen(plan.passwordLoginMounts(), ", "))));
+    }
     if (!plan.auditDevices().isEmpty()) {
       lines.add(
           TerminalText.escapeLine(
@@ -56,10 +66,29 @@ public final class PauseTexts {
             path "sys/in-flight-req" { capabilities = ["read"] }\
           """);
     }
+    return Optional.empty();
+  }
 
-    return plan.schedule().wouldAbortEveryAttempt()
-        ? Optional.of(PauseScheduleTexts.refusalMessage(plan.schedule()))
-        : Optional.empty();
+  /** Says what {@code --allow-lost-writes} has allowed in this pause. */
+  static List<String> lostWriteWarnings(PausePlan plan, PauseResult result) {
+    List<String> lines = new ArrayList<>();
+    if (result.usedFallback()) {
+      lines.add(
+          "The CLI couldn't block all client requests on %s, so the first request from each address passed. To find such writes, check your audit log."
+              .formatted(plan.target().version()));
+    }
+    if (!result.revertedRotations().isEmpty()) {
+      lines.add(
+          "The recovery may have overwritten these rotated passwords, so rotate them again:"
+              + asLines(result.revertedRotations()));
+    }
+    return lines;
+  }
+
+  static String asLines(List<String> paths) {
+    return paths.stream()
+        .map(path -> "\n  " + TerminalText.escapeLine(path))
+        .collect(Collectors.joining());
   }
 
   static String describeEnd(PauseResult result, String vaultOrBao) {
@@ -88,6 +117,11 @@ public final class PauseTexts {
     if (plan.items().stream().anyMatch(PauseItem::needsUnlockOrRotation)) {
       lines.add(
           "Failed logins may have locked out the recovered users and roles, so check sys/locked-users after the recovery. Also rotate any recovered static roles, because their passwords may be outdated.");
+    }
+    for (NamespacedMount moved : plan.snapshotMerge().movedAsideMounts()) {
+      lines.add(
+          "A mount was moved to %s. If it has rate limit quotas, check that they have that path."
+              .formatted(TerminalText.escapeLine(moved.fullPathText())));
     }
     if (plan.standbysServeReads()) {
       lines.add(

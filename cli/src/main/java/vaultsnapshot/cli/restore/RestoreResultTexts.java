@@ -32,7 +32,7 @@ final class RestoreResultTexts {
       "If this cluster's address differs from the old one's, set the backup stack's parameter VaultAddr and deploy, or the next backup fails.";
 
   private static final String END_PAUSE_STEP =
-      "If clients get HTTP 429, the snapshot may have been taken while 'recover' or 'undo' was blocking them with rate limit quotas. To unblock them, run:";
+      "If clients get HTTP 500 or 429, the snapshot may have been taken while 'recover' or 'undo' was blocking them with rate limit quotas. To unblock them, run:";
 
   private RestoreResultTexts() {}
 

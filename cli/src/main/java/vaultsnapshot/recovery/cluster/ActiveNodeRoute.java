@@ -1,9 +1,17 @@
 package vaultsnapshot.recovery.cluster;
 
 import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.discovery.ClusterDiscovery;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.tasks.IoFunction;
 import vaultsnapshot.vault.SessionPinning;
 
 /** Makes sure that the requests of a pause or a restore reach the active node, and no standby. */
@@ -37,6 +45,54 @@ public final class ActiveNodeRoute {
           target);
     }
     return pinned.orElse(session);
+  }
+
+  /**
+   * Runs an idempotent task on the node that is active now. If VAULT_ADDR fails, it runs the task
+   * again at the node's own address. A load balancer that takes nodes out after a 5xx does so
+   * throughout a pause, and then also blocks the requests that would end it.
+   *
+   * @param ownAddresses the addresses that the nodes advertise. Untrusted ones are skipped
+   */
+  public static <T> T runDespiteGateway(
+      VaultSession session,
+      List<URI> ownAddresses,
+      Duration searchTimeout,
+      IoFunction<VaultSession, T> task)
+      throws IOException, InterruptedException {
+    try {
+      ActiveNode node = session.withTimeout(searchTimeout).client().findActiveNode();
+      return task.apply(session.withNode(node));
+    } catch (VaultException failure) {
+      if (failure.outcome() == VaultException.Outcome.REFUSED) {
+        throw failure; // Vault itself has responded.
+      }
+      ActiveNode node =
+          findWithoutGateway(session.withTimeout(searchTimeout), ownAddresses)
+              .orElseThrow(() -> failure);
+      return task.apply(session.withNode(node));
+    }
+  }
+
+  private static Optional<ActiveNode> findWithoutGateway(
+      VaultSession session, List<URI> ownAddresses) throws InterruptedException {
+    VaultClient vault = session.client();
+    List<URI> candidates =
+        ownAddresses.stream()
+            .filter(address -> vault.isTrusted(address) && !vault.addresses().contains(address))
+            .distinct()
+            .toList();
+    if (candidates.isEmpty()) {
+      return Optional.empty();
+    }
+
+    try {
+      // From this machine, an advertised address can lead to another cluster.
+      return Optional.of(new ClusterDiscovery(candidates, vault.sender()).findActiveNode())
+          .filter(node -> node.clusterId().equals(session.node().clusterId()));
+    } catch (VaultException unreachable) {
+      return Optional.empty();
+    }
   }
 
   /** Without standbys, no pin is needed. Empty if a load balancer routes each request anew. */

@@ -3,7 +3,6 @@ package vaultsnapshot.recovery.cluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,12 +71,6 @@ public record InFlightRequests(VaultSession session, PollTimer timer) {
       }
       timer.sleeper().sleep(Duration.ofMillis(200));
     }
-  }
-
-  /** Lists twice, to filter out the requests that the pause rejects, which appear briefly. */
-  public List<String> listStillInFlight() throws VaultException, InterruptedException {
-    Map<String, String> running = listExceptHarmless().orElseGet(HashMap::new);
-    return running.isEmpty() ? List.of() : printableRequests(retainStillRunning(running));
   }
 
   /** Removes the requests that are no longer in flight from the given map, and returns that map. */

@@ -2,75 +2,85 @@ package vaultsnapshot.recovery.cluster;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.items.ParkedPath;
 import vaultsnapshot.recovery.snapshot.items.Quotas;
 
 /**
- * The rate limit quotas that a pause writes. They have distinctive names and rates, so that they
- * can be recognized even if the state that the pause stored in the cluster is lost.
+ * The rate limit quotas that a pause writes. They have distinctive names, paths and rates, so that
+ * they can be recognized even if the state that the pause stored in the cluster is lost.
+ *
+ * <p>A quota is identified by its API path, and has the fields that the API shows.
  */
 final class PauseQuotas {
-  /** Added if the cluster has no global quota. The other added quotas' API paths begin with it. */
-  static final String GLOBAL_QUOTA_PATH = "sys/" + Quotas.PAUSE_QUOTA_PREFIX;
+  /**
+   * The one global quota of a pause without a gate. The other added quotas' paths begin with it.
+   */
+  static final String FALLBACK = "sys/" + Quotas.PAUSE_QUOTA_PREFIX;
+
+  /** The global quotas that are written at once. Any two of them are the gate. */
+  static final List<String> GATE = numbered("gate", 8);
+
+  /**
+   * Only two, because Vault answers a third write with 500, which load balancers may hold against
+   * it.
+   */
+  static final List<String> REHEARSAL = numbered("rehearsal", 2);
+
+  /**
+   * The endpoints needed to end a pause, by the high-rate quota that keeps each reachable. Exempt
+   * paths aren't enough, because any write to {@code sys/quotas/config} can clear them. A single
+   * quota for all of {@code sys/} would let clients write.
+   */
+  static final Map<String, String> OPEN_ENDPOINTS =
+      new TreeMap<>(
+          Map.of(
+              FALLBACK + "-open-quotas", "sys/quotas/*",
+              FALLBACK + "-open-health", "sys/health",
+              FALLBACK + "-open-leader", "sys/leader",
+              FALLBACK + "-open-seal-status", "sys/seal-status",
+              FALLBACK + "-open-token", "auth/token/lookup-self"));
+
+  /** What a stored pause may have added if it lists no quotas, as up to version 0.17. */
+  static final List<String> UNLISTED =
+      Stream.of("", "-health", "-leader", "-quotas", "-seal-status", "-token")
+          .map(FALLBACK::concat)
+          .toList();
+
+  private static final Pattern ADDED_PATTERN =
+      Pattern.compile(FALLBACK + "-(gate|rehearsal|open|login)-[\\w-]+");
 
   private static final double LOWEST_RATE = 0.0001;
   private static final long DAY_SECONDS = 86_400;
   private static final double HIGHEST_RATE = 1_000_001;
 
-  /**
-   * The endpoints needed to end a pause, by the API path of the high-rate quota that keeps each
-   * reachable. Exempt paths aren't enough, because any write to {@code sys/quotas/config} can clear
-   * them. A single quota for all of {@code sys/} would let clients write.
-   */
-  static final Map<String, String> UNPAUSE_ENDPOINTS =
-      new TreeMap<>(
-          Map.of(
-              GLOBAL_QUOTA_PATH + "-quotas", "sys/quotas/*",
-              GLOBAL_QUOTA_PATH + "-health", "sys/health",
-              GLOBAL_QUOTA_PATH + "-leader", "sys/leader",
-              GLOBAL_QUOTA_PATH + "-seal-status", "sys/seal-status",
-              GLOBAL_QUOTA_PATH + "-token", "auth/token/lookup-self"));
-
   private PauseQuotas() {}
 
-  /**
-   * Returns the high-rate quotas that keep {@link #UNPAUSE_ENDPOINTS} reachable, by API path. Vault
-   * allows only one quota per endpoint, so an existing one is raised instead of adding another.
-   */
-  static Map<String, JsonObject> unpauseQuotas(RateLimits original) {
-    Map<String, JsonObject> quotas = original.quotasByApiPath();
-    Map<String, JsonObject> raised = new TreeMap<>();
-    UNPAUSE_ENDPOINTS.forEach((apiPath, endpoint) -> {
-      if (quotas.values().stream().noneMatch(quota -> limitedPathOf(quota).equals(endpoint))) {
-        raised.put(apiPath, withHighestRate(Json.of("path", endpoint)));
-      }
-    });
-    quotas.forEach((apiPath, quota) -> {
-      if (coversUnpauseEndpoint(quota)) {
-        raised.put(apiPath, withHighestRate(quota));
-      }
-    });
-    return raised;
+  private static List<String> numbered(String purpose, int count) {
+    return IntStream.rangeClosed(1, count)
+        .mapToObj(number -> "%s-%s-%s".formatted(FALLBACK, purpose, number))
+        .toList();
   }
 
-  /** Returns all other quotas at the lowest rate, by API path. Adds a global one if none exists. */
-  static Map<String, JsonObject> blockingQuotas(RateLimits original) {
-    Map<String, JsonObject> quotas = original.quotasByApiPath();
-    Map<String, JsonObject> lowered = new TreeMap<>();
-    quotas.forEach((apiPath, quota) -> {
-      if (!coversUnpauseEndpoint(quota)) {
-        lowered.put(apiPath, withLowestRate(quota));
-      }
-    });
-    if (quotas.values().stream().noneMatch(quota -> limitedPathOf(quota).isEmpty())) {
-      lowered.put(GLOBAL_QUOTA_PATH, withLowestRate(Json.of()));
-    }
-    return lowered;
+  static List<String> forLogins(int mountCount) {
+    return numbered("login", mountCount);
+  }
+
+  /** Returns each quota that a pause may add, if it keeps this many mounts' logins open. */
+  static List<String> allAdded(int loginMountCount) {
+    return Stream.of(
+            GATE, List.of(FALLBACK), REHEARSAL, forLogins(loginMountCount), OPEN_ENDPOINTS.keySet())
+        .flatMap(Collection::stream)
+        .toList();
   }
 
   static JsonObject withHighestRate(JsonObject original) {
@@ -81,33 +91,66 @@ final class PauseQuotas {
     return quota;
   }
 
-  private static JsonObject withLowestRate(JsonObject original) {
+  /** Even this rate lets the first request from each client address pass. */
+  static JsonObject withLowestRate(JsonObject original) {
     JsonObject quota = original.deepCopy();
     quota.addProperty("rate", LOWEST_RATE);
     quota.addProperty("interval", DAY_SECONDS);
     // Without a block_interval, Vault forgets a client address after four minutes and lets another
-    // request through. Updating a quota clears its blocks.
+    // request through.
     quota.addProperty("block_interval", DAY_SECONDS);
-    if (limitedPathOf(quota).isEmpty() && quota.has("inheritable")) {
-      // The global quota blocks clients in namespaces only if it is inheritable.
-      quota.addProperty("inheritable", true);
-    }
     return quota;
   }
 
+  static JsonObject parked(String apiPath, JsonObject original) {
+    boolean isInheritable = Json.bool(original, "inheritable").orElse(false);
+    ParkedPath path =
+        new ParkedPath(RateLimits.nameOf(apiPath), isInheritable, limitedPathOf(original));
+
+    JsonObject quota = original.deepCopy();
+    quota.addProperty("path", path.text());
+    // Vault refuses both fields for such a path. It never changes an existing quota's role.
+    quota.remove("inheritable");
+    quota.remove("role");
+    return quota;
+  }
+
+  /** Returns the quota as it was before it was parked, or empty if it isn't parked. */
+  static Optional<JsonObject> unparked(JsonObject current) {
+    Optional<ParkedPath> path = ParkedPath.parse(limitedPathOf(current));
+    if (path.isEmpty()) {
+      return Optional.empty();
+    }
+
+    JsonObject quota = current.deepCopy();
+    quota.addProperty("path", path.get().originalPath());
+    if (quota.has("inheritable")) {
+      quota.addProperty("inheritable", path.get().isInheritable());
+    }
+    return Optional.of(quota);
+  }
+
+  /** Returns whether a pause has added this quota, or has changed it and not yet reverted it. */
+  static boolean showsPause(String apiPath, JsonObject quota) {
+    return isAddedByPause(apiPath) || isLowered(quota) || unparked(quota).isPresent();
+  }
+
   static boolean isAddedByPause(String apiPath) {
-    return apiPath.equals(GLOBAL_QUOTA_PATH) || isAddedUnpauseQuota(apiPath);
+    return UNLISTED.contains(apiPath) || ADDED_PATTERN.matcher(apiPath).matches();
   }
 
-  static boolean isAddedUnpauseQuota(String apiPath) {
-    return UNPAUSE_ENDPOINTS.containsKey(apiPath);
+  /** Returns whether this is one of the global quotas that a pause adds. */
+  static boolean isAddedToBlock(String apiPath) {
+    return apiPath.equals(FALLBACK) || GATE.contains(apiPath);
   }
 
+  /** Up to version 0.17, a pause lowered the user's quotas instead of parking them. */
   static boolean isLowered(JsonObject quota) {
     return hasRate(quota, LOWEST_RATE)
         && Json.wholeNumber(quota, "interval").equals(Optional.of(DAY_SECONDS));
   }
 
+  /** Up to version 0.17, a pause raised the user's quotas on the endpoints that end it. */
   static boolean isRaised(JsonObject quota) {
     return hasRate(quota, HIGHEST_RATE);
   }
@@ -121,12 +164,7 @@ final class PauseQuotas {
     return new JsonPrimitive(rate).equals(quota.get("rate"));
   }
 
-  private static boolean coversUnpauseEndpoint(JsonObject quota) {
-    return UNPAUSE_ENDPOINTS.containsValue(limitedPathOf(quota))
-        || limitedPathOf(quota).startsWith("sys/quotas/");
-  }
-
-  private static String limitedPathOf(JsonObject quota) {
+  static String limitedPathOf(JsonObject quota) {
     return Json.text(quota, "path").orElse("");
   }
 }

@@ -22,7 +22,6 @@ public enum RequiredCapabilities {
       RequiredCapabilities.SNAPSHOT_RULES
           + """
           sys/in-flight-req: read
-          sys/metrics: read
           sys/locked-users: read
           sys/locked-users/*: update
           sys/mounts/*: read update
@@ -75,7 +74,7 @@ public enum RequiredCapabilities {
 
   /** Must match each path in this table that exists only in the root namespace. */
   private static final Pattern ROOT_ONLY_PATH =
-      Pattern.compile("sys/(storage|ha-status|config|plugins|quotas|in-flight-req|metrics|audit)");
+      Pattern.compile("sys/(storage|ha-status|config|plugins|quotas|in-flight-req|audit)");
 
   private final String rulesText;
 

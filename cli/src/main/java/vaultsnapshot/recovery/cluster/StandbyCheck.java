@@ -47,6 +47,30 @@ public record StandbyCheck(VaultSession session, TargetCluster target, PollTimer
     }
   }
 
+  /**
+   * Looks for a pause that only an OpenBao standby knows. A standby keeps a pause's quotas after
+   * its restore. If somebody then overwrites the stored state, the active node has no trace of it.
+   */
+  public static Optional<ClientPause> findLeftoverPause(VaultSession session)
+      throws IOException, InterruptedException {
+    for (URI address : TargetCluster.readReportedAddresses(session).values()) {
+      if (address.equals(session.node().address()) || !session.client().isTrusted(address)) {
+        continue;
+      }
+      VaultSession standby = session.withNode(session.node().withAddress(address));
+      try {
+        Optional<ClientPause> pause =
+            ClientPause.readCurrent(LogicalApi.of(standby, "").withTimeout(RESPONSE_TIMEOUT));
+        if (pause.isPresent()) {
+          return pause;
+        }
+      } catch (VaultException unreachable) {
+        // The caller's advice covers a node that still rejects requests.
+      }
+    }
+    return Optional.empty();
+  }
+
   /** Expects no values, so it sends no reads and doesn't notice a stale or paused standby. */
   public List<StandbyProblem> findUncheckable() throws IOException, InterruptedException {
     return findProblems(List.of());
@@ -88,8 +112,8 @@ public record StandbyCheck(VaultSession session, TargetCluster target, PollTimer
   private static boolean servesExpectedValues(LogicalApi api, List<ExpectedValue> expectedValues)
       throws VaultException, InterruptedException {
     for (ExpectedValue expected : expectedValues) {
-      // Send each read twice to detect a standby that is still paused, because a pause lets one
-      // request from each client address pass.
+      // Send each read twice to detect a standby that is still paused, because a pause without a
+      // gate lets one request from each client address pass.
       for (int i = 0; i < 2; i++) {
         Optional<JsonObject> response = api.inNamespace(expected.namespace()).read(expected.path());
         if (response.isEmpty()

@@ -1,6 +1,6 @@
 /**
  * Reads and controls a running cluster: its nodes, plugins, rate limit quotas and in-flight
- * requests. Start reading at {@code TargetCluster}. {@code ClientPause} blocks clients with quotas,
+ * requests. Start reading at {@code TargetCluster}. {@code PauseGate} blocks clients with quotas,
  * and {@code RequiredCapabilities} lists what a token needs.
  */
 @NullMarked

@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A period in which the server may write by itself, as for a lease expiry or a rotation. */
+/** A period in which the server may rotate a password. */
 record BusyTime(Instant from, Instant to) {
   /** Finds the first gap that is at least {@code length} long, and starts between the limits. */
   static Optional<Instant> startOfFirstGap(

@@ -8,7 +8,7 @@ import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.stream.TempFile;
 import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.vault.VaultSession;
-import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.cluster.PauseTokenCheck;
 import vaultsnapshot.recovery.cluster.PermissionCheck;
 import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
@@ -78,7 +78,7 @@ public final class CurrentClusterReader implements IoSupplier<ClusterWithSnapsho
     RateLimits limits = check.runExplainingDenial(() -> RateLimits.read(root));
     limits.quotasByApiPath().values().forEach(quota -> RateLimits.avoidTripping(quota, root));
     if (checksPausePermission) {
-      check.runExplainingDenial(() -> ClientPause.requireTokenCanPause(session, limits));
+      check.runExplainingDenial(() -> PauseTokenCheck.require(session, limits));
     }
     // A plan reads the snapshot many times, so it is unpacked, with an index.
     file = Optional.of(TempFile.createIn(connection.temporaryDirectory()));

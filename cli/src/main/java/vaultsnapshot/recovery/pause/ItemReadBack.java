@@ -90,7 +90,7 @@ public final class ItemReadBack {
           "%s was written to Vault's storage, but reading it through the API returns 404. Unless a client just deleted it, the recovery failed. %s."
               .formatted(path, STORAGE_LAYOUT_ADVICE));
     }
-    if (response.status() == 400 || response.status() == 500) {
+    if (response.status() == 400 || (response.status() == 500 && !response.isRefusedByPause())) {
       return Optional.of(
           "%s was written to Vault's storage, but the server can't read it: %s"
               .formatted(path, response.toException(/* advice= */ "").getMessage()));

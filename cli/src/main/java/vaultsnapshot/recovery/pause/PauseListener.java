@@ -15,10 +15,11 @@ public interface PauseListener {
 
   void onWaitingForRequests(List<String> requests);
 
-  /** Called when the pause is postponed, to let lease expiries and rotations finish first. */
+  /** Called when the pause is postponed, to let password rotations finish first. */
   void onPostponed(Duration duration);
 
-  void onAttemptAborted(ClusterActivity activity);
+  /** Called when an attempt is given up, because these static roles may have rotated. */
+  void onAttemptAborted(List<String> rotatedPaths);
 
   /** Reports the downtime so far, repeatedly, and possibly from several threads at once. */
   void onStillPaused(Duration duration);
@@ -29,6 +30,9 @@ public interface PauseListener {
    *
    * @param restoreFailure the failure that stopped the restore, if there was one and it wasn't
    *     reported yet
+   * @param blockingQuota the API path of the quota whose deletion lets the clients in, unless they
+   *     were never blocked
    */
-  void onCannotEndPauseYet(Optional<Exception> restoreFailure, IOException reason);
+  void onCannotEndPauseYet(
+      Optional<Exception> restoreFailure, IOException reason, Optional<String> blockingQuota);
 }

@@ -3,6 +3,7 @@ package vaultsnapshot.recovery.pause;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
 import vaultsnapshot.recovery.cluster.InFlightRequests;
@@ -44,6 +45,8 @@ public record PausePlan(
     List<NamespaceWithSeal> namespacesWithSeal,
     List<TargetWarning> warnings,
     PauseSchedule schedule) {
+  private static final Set<String> PASSWORD_METHODS = Set.of("userpass", "ldap", "okta", "radius");
+
   /** Plans the pause, and runs its preflight checks against the cluster. */
   public static PausePlan prepare(
       ClusterWithSnapshot cluster, UnsealedSnapshot source, PauseContent content)
@@ -73,7 +76,7 @@ public record PausePlan(
         NetworkSpeed.measure(
             cluster.session(), cluster.sizeBytes() + merge.addedBytes(), timer.clock());
     PauseSchedule schedule = PauseSchedule.of(cluster, pinnedSession, network, timer);
-    UploadCheck.run(pinnedSession, network, schedule.metricsWaitTime()).ifPresent(warnings::add);
+    UploadCheck.run(pinnedSession, network).ifPresent(warnings::add);
     return new PausePlan(
         cluster,
         mounts,
@@ -99,7 +102,7 @@ public record PausePlan(
     return clusterVersion.isOlderThan(snapshotVersion) ? clusterVersion : snapshotVersion;
   }
 
-  /** Lets the last attempt restore the snapshot even if that loses clients' writes. */
+  /** Lets the pause go on without a gate, and its last attempt despite a rotation. */
   public PausePlan withLostWritesAllowed() {
     return new PausePlan(
         cluster,
@@ -122,6 +125,20 @@ public record PausePlan(
   public boolean isDeniedInFlightRequests() {
     ServerVersion version = target().version();
     return !canListInFlightRequests && !version.isOlderThan(version.withNumber("1.10.0"));
+  }
+
+  /**
+   * Returns the auth methods that the gate leaves open, for an administrator who must end a killed
+   * pause without a token. Only a token of the root namespace can do that. They come from the
+   * snapshot, because the policy for a pause can't read {@code sys/auth}.
+   */
+  public List<String> passwordLoginMounts() {
+    return cluster.mounts().all().stream()
+        .filter(mount -> mount.namespace().isEmpty() && mount.tableEntry().isAuthMethod())
+        .filter(mount -> PASSWORD_METHODS.contains(mount.tableEntry().type()))
+        .map(NamespacedMount::fullPathText)
+        .sorted()
+        .toList();
   }
 
   public TargetCluster target() {

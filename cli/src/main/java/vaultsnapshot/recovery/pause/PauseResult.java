@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.pause;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import vaultsnapshot.core.tasks.IoSupplier;
@@ -13,17 +14,20 @@ import vaultsnapshot.recovery.restore.send.RestoreEffect;
  *
  * @param failure the first failure, if any. Cleanup failures never replace it
  * @param duration the time from the first request of the pause to its last one
- * @param activity what the cluster did during the last attempt. After a successful restore, it
- *     includes writes only if the user allowed losing them, or if they came after the last check
+ * @param usedFallback whether the gate didn't work, and the user allowed a pause that lets the
+ *     first request from each address pass
+ * @param revertedRotations the paths of the static roles whose rotation the restore may have
+ *     reverted, which the user has allowed
  */
 public record PauseResult(
     RestoreEffect effect,
     Optional<Exception> failure,
     PauseState pauseState,
     Duration duration,
-    ClusterActivity activity) {
-  public boolean hasLostWrites() {
-    return !activity.isQuiet();
+    boolean usedFallback,
+    List<String> revertedRotations) {
+  public boolean mayHaveLostWrites() {
+    return usedFallback || !revertedRotations.isEmpty();
   }
 
   public void requireSuccess() throws IOException, InterruptedException {

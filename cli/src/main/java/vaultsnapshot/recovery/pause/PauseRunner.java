@@ -3,6 +3,8 @@ package vaultsnapshot.recovery.pause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +12,7 @@ import vaultsnapshot.core.stream.TempFile;
 import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
 import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.cluster.StandbyCheck;
 import vaultsnapshot.recovery.plan.ItemProblem;
@@ -18,6 +21,7 @@ import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.restore.send.RestoreEffect;
+import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
@@ -25,10 +29,13 @@ import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
 
 /** Pauses the clients, restores a snapshot with the plan's records, and checks the items. */
 public final class PauseRunner implements PauseWriter {
+  private static final Duration SEARCH_TIMEOUT = Duration.ofMinutes(1);
+
   private final ClusterConnection connection;
   private final PausePlan plan;
   private final IoSupplier<Path> backupFileCreator;
   private final Listener listener;
+  private final DeferredInterrupt interrupt = new DeferredInterrupt(InstantSource.system());
 
   /** Receives the progress events of a pause, in the order in which these methods are declared. */
   public interface Listener {
@@ -66,18 +73,22 @@ public final class PauseRunner implements PauseWriter {
 
   @Override
   public RunResult write(Runnable onMayHaveChanged) throws IOException, InterruptedException {
+    RunResult result;
     try (TempFile reencryptedFile = TempFile.createIn(connection.temporaryDirectory())) {
       plan.snapshotMerge().reencryptIfNeeded(reencryptedFile);
-      return pauseAndCheck(onMayHaveChanged);
+      result = pauseAndCheck(onMayHaveChanged);
     }
+    interrupt.resume();
+    return result;
   }
 
   private RunResult pauseAndCheck(Runnable onMayHaveChanged)
       throws IOException, InterruptedException {
     VaultSession session = connection.logIn();
     requireAsPlanned(session);
+    PauseListener progress = listener.newProgressListener();
     PausedRestore restore =
-        new PausedRestore(session, plan, listener.newProgressListener(), PollTimer.REAL_TIME);
+        new PausedRestore(session, plan, progress, PollTimer.REAL_TIME, interrupt);
     ItemReadBack readBack = ItemReadBack.readBaseline(session, plan.itemsToVerify());
     Path backup = backupFileCreator.get();
     PauseResult result =
@@ -96,7 +107,16 @@ public final class PauseRunner implements PauseWriter {
     try {
       result.requireSuccess();
       listener.onChecking();
-      PostPauseCheck check = PostPauseCheck.finishAndVerify(session, plan, readBack);
+      PostPauseCheck check =
+          interrupt.complete(
+              DeferredInterrupt.Step.FINISH,
+              () -> progress.onStage(RestoreStage.FINISHING_BEFORE_EXIT),
+              () ->
+                  ActiveNodeRoute.runDespiteGateway(
+                      session,
+                      plan.target().addresses(),
+                      SEARCH_TIMEOUT,
+                      active -> PostPauseCheck.finishAndVerify(active, plan, readBack)));
       listener.onChecked(check, result);
       return resultOf(check, result);
     } catch (IOException | InterruptedException | RuntimeException failure) {
@@ -137,13 +157,11 @@ public final class PauseRunner implements PauseWriter {
       }
     }
     List<Note> notices = new ArrayList<>();
-    if (result.hasLostWrites()) {
+    if (result.mayHaveLostWrites()) {
       notices.add(PlanNotice.LOST_WRITES.note());
     }
-    boolean hasUnacceptedLoss = result.hasLostWrites() && !plan.schedule().mayLoseWrites();
     // A standby counts if it is still paused or outdated, but not if it couldn't be checked.
-    if (hasUnacceptedLoss
-        || result.pauseState().mayBePaused()
+    if (result.pauseState().mayBePaused()
         || check.standbyProblems().stream().anyMatch(StandbyCheck.StandbyProblem::isStale)) {
       notices.add(PlanNotice.CLUSTER_NEEDS_ATTENTION.note());
     }

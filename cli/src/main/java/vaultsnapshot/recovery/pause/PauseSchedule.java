@@ -7,24 +7,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.core.vault.VaultSession;
-import vaultsnapshot.recovery.cluster.ClientPause;
-import vaultsnapshot.recovery.cluster.MetricsInterval;
 import vaultsnapshot.recovery.cluster.NetworkSpeed;
 import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.cluster.ServerClock;
-import vaultsnapshot.recovery.cluster.WriteDetector;
 
 /**
- * When a pause begins and how long it lasts, based on upcoming lease expiries and password
- * rotations. All times use the server's clock.
+ * When a pause begins and how long it lasts. All times use the server's clock.
  *
- * <p>An attempt is aborted if the cluster writes during it. The Raft index shows harmless lease
- * expiries as writes too, while the request counters of {@code sys/metrics} can tell them apart.
- * But those cover only whole intervals, so an attempt that uses them waits for intervals to end.
+ * <p>The gate doesn't stop the server from rotating passwords, and the restore would revert such a
+ * rotation. So the pause begins in a gap between them. Lease expiries need no gap, because the
+ * server repeats them after the restore.
  *
  * @param downloadTime how long the snapshot took to download during planning
- * @param countersProblem empty if the counters work, or weren't tested as no expiry is expected
- * @param mayLoseWrites whether the last attempt restores even if that loses clients' writes
+ * @param mayLoseWrites whether the pause goes on if it can't rule out a lost write
  */
 public record PauseSchedule(
     Instant plannedAt,
@@ -33,22 +28,12 @@ public record PauseSchedule(
     int quotaCount,
     LeaseExpiries expiries,
     List<Rotation> rotations,
-    Optional<WriteDetector.UnusableReason> countersProblem,
     boolean mayLoseWrites) {
-  private static final Duration BEGIN_MARGIN = Duration.ofSeconds(1);
-
-  /** The estimated time that the server needs to check and lower one rate limit quota. */
-  private static final Duration TIME_PER_QUOTA = Duration.ofMillis(50);
-
-  /** The estimated round trips from the last check of the quotas until no client request runs. */
-  private static final int REQUESTS_TO_BEGIN = 18;
-
-  private static final int REQUESTS_TO_BEGIN_PER_QUOTA = 4;
+  /** How often the pause takes a snapshot, if a rotation comes between each and its restore. */
+  public static final int MAX_ATTEMPTS = 3;
 
   /** The estimated round trips of one attempt, and of ending the pause, besides those per quota. */
   private static final int REQUESTS_PER_STAGE = 20;
-
-  private static final int MAX_ATTEMPTS = 3;
 
   private static final Duration MIN_RESTORE_TIME = Duration.ofSeconds(5);
 
@@ -62,7 +47,7 @@ public record PauseSchedule(
   /** The estimated time until the user confirms the plan, which is when the pause can start. */
   private static final Duration PLAN_REVIEW_TIME = Duration.ofMinutes(1);
 
-  /** The limit on waiting for a gap in expiries and rotations, besides the gap's own length. */
+  /** The limit on waiting for a gap between rotations, besides the gap's own length. */
   private static final Duration MAX_POSTPONEMENT = Duration.ofMinutes(2);
 
   static PauseSchedule of(
@@ -71,139 +56,34 @@ public record PauseSchedule(
       NetworkSpeed network,
       PollTimer localTimer)
       throws IOException, InterruptedException {
-    LeaseExpiries expiries = LeaseExpiries.of(cluster.snapshot());
-    List<Rotation> rotations = Rotation.findAll(cluster.snapshot(), cluster.mounts());
-    PollTimer serverTimer = ServerClock.estimate(pinnedSession, localTimer);
-    Instant now = serverTimer.clock().instant();
-    Duration downloadTime = cluster.downloadTime();
-    int quotaCount = cluster.rateLimits().quotasByApiPath().size();
-    boolean mayLoseWrites = false;
-    Optional<WriteDetector.UnusableReason> problem = Optional.empty();
-    PauseSchedule untested =
-        new PauseSchedule(
-            now, downloadTime, network, quotaCount, expiries, rotations, problem, mayLoseWrites);
-    if (!untested.expectsExpiries()) {
-      return untested;
-    }
-    problem = WriteDetector.findUnusableReason(pinnedSession, serverTimer);
     return new PauseSchedule(
-        now, downloadTime, network, quotaCount, expiries, rotations, problem, mayLoseWrites);
+        ServerClock.estimate(pinnedSession, localTimer).clock().instant(),
+        cluster.downloadTime(),
+        network,
+        cluster.rateLimits().quotasByApiPath().size(),
+        LeaseExpiries.of(cluster.snapshot()),
+        Rotation.findAll(cluster.snapshot(), cluster.mounts()),
+        /* mayLoseWrites= */ false);
   }
 
   PauseSchedule withLostWritesAllowed() {
     return new PauseSchedule(
-        plannedAt, downloadTime, network, quotaCount, expiries, rotations, countersProblem, true);
-  }
-
-  public boolean expectsExpiries() {
-    return expiries.mayCauseWriteBetween(
-        plannedAt, plannedAt.plus(PLAN_REVIEW_TIME).plus(writeFreeTime()));
-  }
-
-  /** The snapshot has no rotation time for these static roles, and the counters may miss them. */
-  public List<String> pathsWithUnknownRotation() {
-    return rotations.stream()
-        .filter(each -> each.scheduledAt().isEmpty())
-        .map(Rotation::path)
-        .toList();
-  }
-
-  /** Returns whether the counters of {@code sys/metrics} can tell expiries from other writes. */
-  public boolean areCountersUsable() {
-    return countersProblem.isEmpty() && pathsWithUnknownRotation().isEmpty();
-  }
-
-  /** Returns whether leases expire too often to leave a gap, and the counters can't help. */
-  public boolean wouldAbortEveryAttempt() {
-    return expectsExpiries()
-        && !areCountersUsable()
-        && findGapStart(expiries.revocationWindows(), writeFreeTime(), plannedAt).isEmpty();
+        plannedAt, downloadTime, network, quotaCount, expiries, rotations, true);
   }
 
   public boolean cannotAvoidRotation() {
-    Instant confirmedAt = plannedAt.plus(PLAN_REVIEW_TIME);
-    return findGapStart(rotationWindows(confirmedAt), rotationFreeTime(), confirmedAt).isEmpty();
+    return findGapStart(plannedAt.plus(PLAN_REVIEW_TIME)).isEmpty();
   }
 
-  public int maxAttempts() {
-    return wouldAbortEveryAttempt() ? 1 : MAX_ATTEMPTS;
-  }
-
-  private boolean expectsMetricsWait() {
-    return expectsExpiries() && areCountersUsable();
-  }
-
-  /**
-   * Returns whether an attempt uses the counters of {@code sys/metrics} to tell lease expiries from
-   * other writes. That takes longer, so if no expiry is expected, only the last attempt uses them,
-   * in case the cluster writes for a reason that the snapshot didn't show.
-   */
-  boolean attemptUsesCounters(int attempt, Instant start) {
-    boolean mayLeaseExpire =
-        expectsExpiries() || expiries.mayCauseWriteBetween(start, start.plus(writeFreeTime()));
-    return areCountersUsable() && (mayLeaseExpire || attempt == maxAttempts());
-  }
-
-  /**
-   * Returns the earliest start time at which no password rotation disturbs the pause and, if the
-   * metrics counters are unusable, preferably no lease expiry either. It returns {@code now} if
-   * there is no such time soon.
-   */
+  /** Returns the start of the next gap between rotations, or {@code now} if there is none soon. */
   Instant earliestStart(Instant now) {
-    Optional<Instant> rotationFreeStart =
-        findGapStart(rotationWindows(now), rotationFreeTime(), now);
-    if (areCountersUsable()) {
-      return rotationFreeStart.orElse(now);
-    }
-    return findGapStart(
-            Stream.concat(rotationWindows(now), expiries.revocationWindows()), writeFreeTime(), now)
-        .or(() -> rotationFreeStart)
-        .orElse(now);
+    return findGapStart(now).orElse(now);
   }
 
-  /**
-   * Estimates how long the clients will get errors if the first attempt succeeds. It adds up the
-   * restore, the attempt, ending the pause, and beginning it. With counters, the pause begins
-   * early, to be ready for a metrics interval. Otherwise beginning it takes a round trip per quota.
-   */
+  /** Estimates how long the clients will get errors if the first attempt succeeds. */
   public Duration expectedDowntime() {
-    Duration length =
-        MIN_RESTORE_TIME
-            .plus(attemptTime())
-            .plus(network.timeForRoundTrips(REQUESTS_PER_STAGE + 2 * quotaCount)); // To end it.
-    return expectsMetricsWait()
-        ? length.plus(timeToBegin()).plus(metricsWaitTime())
-        : length.plus(network.timeForRoundTrips(quotaCount));
-  }
-
-  /** How long the first attempt may delay its last bytes, until a metrics interval ends. */
-  Duration metricsWaitTime() {
-    return expectsMetricsWait() ? MetricsInterval.LENGTH : Duration.ZERO;
-  }
-
-  /**
-   * Returns how long before the start of a metrics interval the pause must begin, so that clients
-   * are blocked by then. If the pause misses that start, clients stay blocked while it waits for
-   * the next interval.
-   */
-  Duration timeToBegin() {
-    return BEGIN_MARGIN
-        .plus(TIME_PER_QUOTA.multipliedBy(quotaCount + ClientPause.MAX_UNPAUSE_QUOTAS))
-        .plus(
-            network.timeForRoundTrips(
-                REQUESTS_TO_BEGIN + REQUESTS_TO_BEGIN_PER_QUOTA * quotaCount));
-  }
-
-  /** Estimates the downtime of all attempts. A retry with counters waits for two intervals. */
-  public Duration longestDowntime() {
-    Duration length = expectedDowntime();
-    for (int attempt = 2; attempt <= maxAttempts(); attempt++) {
-      length = length.plus(attemptTime());
-      if (attemptUsesCounters(attempt, plannedAt)) {
-        length = length.plus(MetricsInterval.LENGTH.multipliedBy(2));
-      }
-    }
-    return length;
+    Duration timeToEnd = network.timeForRoundTrips(REQUESTS_PER_STAGE + quotaCount);
+    return attemptTime().plus(MIN_RESTORE_TIME).plus(timeToEnd);
   }
 
   /** Estimates how long one attempt needs to download a snapshot, rewrite it and upload it. */
@@ -214,27 +94,17 @@ public record PauseSchedule(
         .plus(network.timeForRoundTrips(REQUESTS_PER_STAGE + quotaCount));
   }
 
-  /** The time from the start of the pause to the restore, plus a margin. A write in it is lost. */
-  private Duration writeFreeTime() {
-    return attemptTime().plusSeconds(2);
-  }
-
-  /** How long no password may rotate. Using the counters adds up to two metrics intervals. */
+  /** The time from the pause's first request to the restore, plus a margin. */
   private Duration rotationFreeTime() {
-    return expectsMetricsWait()
-        ? writeFreeTime().plus(MetricsInterval.LENGTH.multipliedBy(2))
-        : writeFreeTime();
+    Duration timeToCloseGate = network.timeForRoundTrips(REQUESTS_PER_STAGE + 2 * quotaCount);
+    return timeToCloseGate.plus(attemptTime()).plusSeconds(2);
   }
 
-  private Stream<BusyTime> rotationWindows(Instant now) {
-    // A gap may start up to its own length after MAX_POSTPONEMENT, so look two lengths ahead.
-    Instant end = now.plus(MAX_POSTPONEMENT).plus(rotationFreeTime().multipliedBy(2));
-    return rotations.stream().flatMap(rotation -> rotation.windowsUntil(end));
-  }
-
-  private static Optional<Instant> findGapStart(
-      Stream<BusyTime> busyTimes, Duration length, Instant now) {
-    return BusyTime.startOfFirstGap(
-        busyTimes, length, now, now.plus(MAX_POSTPONEMENT).plus(length));
+  private Optional<Instant> findGapStart(Instant now) {
+    Duration length = rotationFreeTime();
+    Instant latestStart = now.plus(MAX_POSTPONEMENT).plus(length);
+    Stream<BusyTime> windows =
+        rotations.stream().flatMap(rotation -> rotation.windowsUntil(latestStart.plus(length)));
+    return BusyTime.startOfFirstGap(windows, length, now, latestStart);
   }
 }

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
@@ -28,8 +28,9 @@ import vaultsnapshot.files.DiskSync;
 import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.InFlightRequests;
-import vaultsnapshot.recovery.cluster.MetricsInterval;
+import vaultsnapshot.recovery.cluster.PauseGate;
 import vaultsnapshot.recovery.cluster.PauseState;
+import vaultsnapshot.recovery.cluster.PauseTokenCheck;
 import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.cluster.ServerClock;
@@ -49,30 +50,25 @@ import vaultsnapshot.vault.SnapshotApi;
 /**
  * Pauses the clients, takes a snapshot, adds the lost data to it, and restores it.
  *
- * <p>The restore undoes all writes since the snapshot, and the pause doesn't stop every write. But
- * Vault ignores an uploaded snapshot until the checksums at its end arrive. So those last bytes are
- * sent only if no request is running, and the cluster has written nothing but lease expiries. See
- * {@link LateWriteCheck}. {@link UploadWatch} reports the writes that come even later.
+ * <p>The restore undoes all writes since the snapshot, so a {@link PauseGate} stops the clients'
+ * writes. Vault ignores an uploaded snapshot until the checksums at its end arrive. Those last
+ * bytes are sent only if the gate has been closed throughout, and no password has rotated.
  */
 public final class PausedRestore {
-  /** How long a node may take to begin an uploaded restore, or to respond in the leader search. */
-  private static final Duration MAX_NODE_REACTION_TIME = Duration.ofSeconds(5);
-
-  /** The upload, the check for late writes and the polling of metrics run at the same time. */
-  private static final int PREOPENED_CONNECTIONS = 3;
+  /** The gate's writes must leave at the same time, so none should have to connect first. */
+  private static final int PREOPENED_CONNECTIONS = 8;
 
   /** Extra disk space for the data written since planning, and for the recovered data. */
   private static final long SPARE_BYTES = 32L << 20;
 
   private static final Duration DOWNLOAD_TIMEOUT = Duration.ofHours(1);
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration END_PAUSE_TIMEOUT = Duration.ofMinutes(5);
 
   /**
-   * How long to keep trying to end the pause after Ctrl-C. The process exits 25 s after the signal,
-   * and must report by then whether clients are still paused.
+   * A rotation this far ahead counts as possibly done. The server keeps rotating passwords until
+   * the restore begins, and its clock isn't known exactly.
    */
-  private static final Duration TIMEOUT_AFTER_INTERRUPT = Duration.ofSeconds(10);
+  private static final Duration ROTATION_MARGIN = Duration.ofSeconds(2);
 
   /**
    * A session whose requests can reach any node, for example through a load balancer. It is used to
@@ -84,10 +80,28 @@ public final class PausedRestore {
   private final PausePlan plan;
   private final PauseListener listener;
   private final PollTimer localTimer;
+  private final DeferredInterrupt interrupt;
   private RestoreEffect effect = RestoreEffect.UNCHANGED;
 
-  /** What the last check for late writes found. Volatile: the HTTP client's thread runs it. */
-  private volatile ClusterActivity activity = ClusterActivity.NONE;
+  /** The static roles that the last check found rotated. The HTTP client's thread runs it. */
+  private volatile List<String> rotatedPaths = List.of();
+
+  /**
+   * What the pause needs, and gets while the clients can still work.
+   *
+   * @param session a session that reaches only the active node
+   * @param witness a session whose requests fail once that node has stopped being active, even if
+   *     it is active again
+   */
+  private record Preparation(
+      VaultSession session,
+      VaultSession witness,
+      AutopilotTickGuard guard,
+      InstantSource serverClock,
+      String tokenName) {}
+
+  /** Describes the pause's snapshot, which certainly has all writes up to {@code raftIndex}. */
+  private record Baseline(long raftIndex, List<Rotation> rotations) {}
 
   /**
    * The local settings for a pause.
@@ -99,80 +113,110 @@ public final class PausedRestore {
    */
   public record Options(String user, Path backup, Path temporaryDirectory) {}
 
-  public PausedRestore(
-      VaultSession session, PausePlan plan, PauseListener listener, PollTimer localTimer) {
+  PausedRestore(
+      VaultSession session,
+      PausePlan plan,
+      PauseListener listener,
+      PollTimer localTimer,
+      DeferredInterrupt interrupt) {
     this.anyNodeSession = session;
     this.plan = plan;
     this.listener = listener;
     this.localTimer = localTimer;
+    this.interrupt = interrupt;
   }
 
   /** The pause is always ended afterwards, unless no node can be reached. */
-  public PauseResult run(Options options) {
-    PollTimer serverTimer;
-    String tokenName;
-    AutopilotTickGuard guard;
-    VaultSession pinnedSession;
+  PauseResult run(Options options) {
+    Preparation prepared;
     try {
-      requireSpace(options);
-      tokenName = ClientPause.requireTokenCanPause(anyNodeSession, plan.cluster().rateLimits());
-      pinnedSession = pinToActiveNode();
-      guard =
-          AutopilotTickGuard.observe(
-              pinnedSession,
-              plan.target(),
-              plan.schedule().network(),
-              listener::onDeadlockGuardUnavailable,
-              localTimer);
-      serverTimer = awaitStart(pinnedSession);
+      prepared = prepare(options);
     } catch (IOException | InterruptedException failure) {
       return new PauseResult(
           effect,
           Optional.of(explainFailureBeforePause(failure)),
           PauseState.NOT_PAUSED,
           Duration.ZERO,
-          ClusterActivity.NONE);
+          /* usedFallback= */ false,
+          rotatedPaths);
     }
+
     Instant pausedAt = localNow();
-    String owner = "%s (token '%s')".formatted(options.user(), tokenName);
-    ClientPause pause = ClientPause.of(plan.cluster().rateLimits(), owner, pausedAt);
+    String owner = "%s (token '%s')".formatted(options.user(), prepared.tokenName());
+    List<String> loginMounts = plan.passwordLoginMounts();
+    ClientPause pause =
+        ClientPause.of(plan.cluster().rateLimits(), loginMounts.size(), owner, pausedAt);
+    PauseGate gate =
+        new PauseGate(
+            apiOf(withoutWait(prepared)), pause, plan.target().version(), localTimer.clock());
     Runnable reportProgress = () -> listener.onStillPaused(Duration.between(pausedAt, localNow()));
-    PollTimer reportingServerTimer =
-        new PollTimer(
-            serverTimer.clock(),
-            duration -> {
-              reportProgress.run();
-              localTimer.sleeper().sleep(duration);
-            });
+
     Optional<Exception> failure = Optional.empty();
-    Optional<UploadWatch> upload = Optional.empty();
     try {
       listener.onStage(RestoreStage.PAUSING);
-      // Use the session that waits when it is rate limited, because the cluster's own quotas can
-      // refuse the first request. That request exempts the paths that the pause needs.
-      pause.begin(LogicalApi.of(pinnedSession, "").withTimeout(RESPONSE_TIMEOUT));
-      // From here on, don't wait and retry when a request is rate limited. The quota that refuses
-      // it is the pause's own, so waiting wouldn't help.
-      VaultSession session = pinnedSession.withRateLimitWait(RateLimitWait.none());
-      upload =
-          Optional.of(
-              restoreWithRetries(
-                  session, pause, guard, options, reportingServerTimer, reportProgress));
-    } catch (ClosedByInterruptException | InterruptedIOException interrupted) {
+      // This session waits when it is rate limited, because the cluster's own quotas can refuse the
+      // first request. That request exempts the paths that the pause needs.
+      pause.store(apiOf(prepared.session()));
+      gate.close(loginMounts, plan.schedule().mayLoseWrites());
+      new InFlightRequests(withoutWait(prepared), reportingTimer(reportProgress))
+          .awaitCompletion(listener::onWaitingForRequests);
+      restoreWithRetries(prepared, gate, options, reportProgress);
+    } catch (ClosedByInterruptException | InterruptedIOException | InterruptedException ctrlC) {
+      interrupt.remember();
       failure = Optional.of(new InterruptedException());
-    } catch (IOException | InterruptedException | RuntimeException restoreFailure) {
+    } catch (IOException | RuntimeException restoreFailure) {
       failure = Optional.of(restoreFailure);
     } catch (Error error) { // The pause must end even if the memory runs out.
       failure = Optional.of(new IllegalStateException(error));
     }
-    PauseState pauseState = endPause(pause, failure, reportingServerTimer);
+
+    Optional<String> blockingQuota = gate.blockingQuota();
+    PauseEnder ender =
+        new PauseEnder(
+            anyNodeSession, plan.target(), listener, reportingTimer(reportProgress), interrupt);
+    PauseState pauseState =
+        ender.end(
+            blockingQuota.map(pause::deletingFirst).orElse(pause), blockingQuota, effect, failure);
     Duration length = Duration.between(pausedAt, localNow());
-    long lostInUpload =
-        upload
-            .map(watch -> watch.countLostWrites(options.backup(), plan.cluster().snapshot()))
-            .orElse(0L);
-    return new PauseResult(
-        effect, failure, pauseState, length, activity.plusUnexplainedWrites(lostInUpload));
+    return new PauseResult(effect, failure, pauseState, length, gate.usesFallback(), rotatedPaths);
+  }
+
+  private Preparation prepare(Options options) throws IOException, InterruptedException {
+    requireSpace(options);
+    String tokenName = PauseTokenCheck.require(anyNodeSession, plan.cluster().rateLimits());
+    VaultSession session = pinToActiveNode();
+    AutopilotTickGuard guard =
+        AutopilotTickGuard.observe(
+            session,
+            plan.target(),
+            plan.schedule().network(),
+            listener::onDeadlockGuardUnavailable,
+            localTimer);
+    InstantSource serverClock = awaitStart(session);
+
+    // A pin includes the time at which the node became active, so a single node needs one too.
+    VaultSession witness =
+        SessionPinning.isPinned(session) ? session : SessionPinning.pinned(session);
+    requireStillActive(witness);
+    return new Preparation(session, witness, guard, serverClock, tokenName);
+  }
+
+  /** Once the pause is stored, only its own quotas refuse a request, so waiting wouldn't help. */
+  private static VaultSession withoutWait(Preparation prepared) {
+    return prepared.session().withRateLimitWait(RateLimitWait.none());
+  }
+
+  private static LogicalApi apiOf(VaultSession session) {
+    return LogicalApi.of(session, "").withTimeout(RESPONSE_TIMEOUT);
+  }
+
+  private PollTimer reportingTimer(Runnable reportProgress) {
+    return new PollTimer(
+        localTimer.clock(),
+        duration -> {
+          reportProgress.run();
+          localTimer.sleeper().sleep(duration);
+        });
   }
 
   /** Another run's pause can begin at any moment, and then makes any of the checks fail. */
@@ -181,7 +225,7 @@ public final class PausedRestore {
       return failure;
     }
     try {
-      ClientPause.requireNoRivalPause(anyNodeSession.withTimeout(MAX_NODE_REACTION_TIME));
+      ClientPause.requireNoRivalPause(anyNodeSession.withTimeout(RESPONSE_TIMEOUT));
       return failure;
     } catch (ExplainedException | InterruptedException betterReason) {
       return betterReason;
@@ -227,28 +271,19 @@ public final class PausedRestore {
     return pinnedSession;
   }
 
-  /** Waits for the start while clients can still work. Returns a timer on the server's clock. */
-  private PollTimer awaitStart(VaultSession pinnedSession)
+  /** Waits for the start while clients can still work. Returns the server's clock. */
+  private InstantSource awaitStart(VaultSession pinnedSession)
       throws IOException, InterruptedException {
     recheckCluster(pinnedSession);
-    PollTimer serverTimer = ServerClock.estimate(pinnedSession, localTimer);
-    Instant now = serverTimer.clock().instant();
+    InstantSource serverClock = ServerClock.estimate(pinnedSession, localTimer).clock();
+    Instant now = serverClock.instant();
     Instant start = plan.schedule().earliestStart(now);
     if (start.isAfter(now)) {
       listener.onPostponed(Duration.between(now, start));
       localTimer.sleeper().sleep(Duration.between(now, start));
       recheckCluster(pinnedSession);
     }
-    if (plan.schedule().attemptUsesCounters(/* attempt= */ 1, start)) {
-      // The counters of sys/metrics tell lease expiries from other writes, but only for whole
-      // intervals. Wait until just before the next interval now, while clients aren't blocked yet.
-      // That needs a more exact clock than the estimate, which can be half a second off.
-      serverTimer = ServerClock.measure(pinnedSession, localTimer);
-      Instant blockedAt = serverTimer.clock().instant().plus(plan.schedule().timeToBegin());
-      localTimer.sleeper().sleep(MetricsInterval.timeUntilNextInterval(blockedAt));
-      requirePlannedQuotas(pinnedSession);
-    }
-    return serverTimer;
+    return serverClock;
   }
 
   /** Repeats the checks of the cluster, which may have changed while the user reviewed the plan. */
@@ -257,7 +292,7 @@ public final class PausedRestore {
     // without any downtime.
     new InFlightRequests(pinnedSession, localTimer).awaitCompletion(listener::onWaitingForRequests);
     requirePlannedQuotas(pinnedSession);
-    ClientPause.requireTokenCanPause(pinnedSession, plan.cluster().rateLimits());
+    PauseTokenCheck.require(pinnedSession, plan.cluster().rateLimits());
   }
 
   private void requirePlannedQuotas(VaultSession pinnedSession)
@@ -269,72 +304,106 @@ public final class PausedRestore {
     }
   }
 
-  /**
-   * Returns the watch of the upload that was restored. Sets {@code effect} and {@code activity},
-   * which the result needs even if this throws.
-   */
-  private UploadWatch restoreWithRetries(
-      VaultSession session,
-      ClientPause pause,
-      AutopilotTickGuard guard,
-      Options options,
-      PollTimer reportingServerTimer,
-      Runnable reportProgress)
+  /** Sets {@code effect} and {@code rotatedPaths}, which the result needs even if this throws. */
+  private void restoreWithRetries(
+      Preparation prepared, PauseGate gate, Options options, Runnable reportProgress)
       throws IOException, InterruptedException {
-    PauseSchedule schedule = plan.schedule();
-    for (int attempt = 1; attempt <= schedule.maxAttempts(); attempt++) {
+    // The node's Raft index now includes every acknowledged write, so the download refuses a
+    // snapshot that lacks one, as from a standby to which a load balancer has switched.
+    VaultSession session = withoutWait(prepared).withNode(requireStillActive(prepared.witness()));
+    for (int attempt = 1; attempt <= PauseSchedule.MAX_ATTEMPTS; attempt++) {
       if (attempt > 1) {
         listener.onStage(RestoreStage.RETRYING_PAUSE);
       }
-      new InFlightRequests(session, reportingServerTimer)
-          .awaitCompletion(listener::onWaitingForRequests);
-      boolean mayLoseWrites = schedule.mayLoseWrites() && attempt == schedule.maxAttempts();
+      boolean mayRevertRotation =
+          plan.schedule().mayLoseWrites() && attempt == PauseSchedule.MAX_ATTEMPTS;
       // Each attempt needs a new Restore, with a new cubbyhole marker. A restore is detected by its
       // marker disappearing, and this attempt's snapshot contains the previous attempt's marker.
       Restore restore =
           new Restore(
-              session, plan.target(), schedule.network(), listener::onStage, reportingServerTimer);
-      try (TempFile mergedFile = TempFile.createIn(options.temporaryDirectory());
-          LateWriteCheck lateWrites =
-              new LateWriteCheck(
-                  session,
-                  reportingServerTimer,
-                  guard,
-                  schedule.network(),
-                  plan.cluster().mounts().all());
-          UploadWatch upload = new UploadWatch(session, restore, reportingServerTimer.clock())) {
-        if (schedule.attemptUsesCounters(attempt, reportingServerTimer.clock().instant())) {
-          lateWrites.startCounting();
-        }
-        LateWriteCheck.Baseline baseline =
-            writeBackupAndMerged(session, options, mergedFile, reportProgress);
-        pause.requireIntact(
-            LogicalApi.of(session, "").withTimeout(RESPONSE_TIMEOUT),
-            connectionsForQuotas(PREOPENED_CONNECTIONS));
+              session,
+              plan.target(),
+              plan.schedule().network(),
+              listener::onStage,
+              reportingTimer(reportProgress));
+      try (TempFile mergedFile = TempFile.createIn(options.temporaryDirectory())) {
+        Baseline baseline = writeBackupAndMerged(session, options, mergedFile, reportProgress);
         IoRunnable beforeLastBytes =
             () -> {
-              recordAndRequireQuiet(lateWrites.readActivitySince(baseline), mayLoseWrites);
-              upload.start();
+              rotatedPaths = checkBeforeRestore(prepared, gate, baseline);
+              if (!rotatedPaths.isEmpty() && !mayRevertRotation) {
+                throw new RotatedException();
+              }
             };
-        restore.sendAndWait(
-            () -> new ProgressInputStream(mergedFile.open(), _ -> reportProgress.run()),
-            mergedFile.sizeBytes(),
-            /* force= */ false,
-            beforeLastBytes);
-        restore.requireRestoredIfNodeSealed();
-        return upload;
-      } catch (NotQuietException cause) {
-        listener.onAttemptAborted(activity);
+        sendAndWait(restore, mergedFile, beforeLastBytes, reportProgress);
+        return;
+      } catch (RotatedException cause) {
+        listener.onAttemptAborted(rotatedPaths);
       } finally {
         effect = restore.effect();
       }
     }
     throw new ExplainedException(
-        "The recovery was canceled, because it would have overwritten data that Vault wrote in the meantime, such as a rotated password. Try again when Vault is less busy, or add --allow-lost-writes to recover anyway and lose that data.");
+        "The recovery was canceled, because it would have overwritten a password that Vault rotated in the meantime. Temporarily increase the rotation_period of those roles, or add --allow-lost-writes to recover anyway, and rotate them again afterwards.");
+  }
+
+  private void sendAndWait(
+      Restore restore, TempFile snapshot, IoRunnable beforeLastBytes, Runnable reportProgress)
+      throws IOException, InterruptedException {
+    try {
+      restore.sendAndWait(
+          () -> new ProgressInputStream(snapshot.open(), _ -> reportProgress.run()),
+          snapshot.sizeBytes(),
+          /* force= */ false,
+          beforeLastBytes);
+      restore.requireRestoredIfNodeSealed();
+    } catch (ClosedByInterruptException | InterruptedIOException | InterruptedException ctrlC) {
+      if (restore.effect() == RestoreEffect.UNCHANGED) {
+        throw ctrlC;
+      }
+      // It is too late to cancel, because the node has the whole snapshot.
+      interrupt.remember();
+      listener.onStage(RestoreStage.FINISHING_BEFORE_EXIT);
+      interrupt.complete(
+          DeferredInterrupt.Step.APPLY,
+          /* onInterrupt= */ () -> {},
+          () -> {
+            restore.awaitApplied();
+            restore.requireRestoredIfNodeSealed();
+            return true;
+          });
+    }
+  }
+
+  /**
+   * Fails if a client's request may have passed the gate. Returns the paths of the static roles
+   * that may have rotated since the snapshot.
+   */
+  private List<String> checkBeforeRestore(Preparation prepared, PauseGate gate, Baseline baseline)
+      throws IOException, InterruptedException {
+    gate.requireIntact(connectionsForQuotas());
+    prepared.guard().awaitSafeMoment();
+    // A node that is becoming active admits requests before it has loaded its quotas.
+    long index = requireStillActive(prepared.witness()).highestRaftIndex();
+
+    // A rotation writes to storage. This command's only write is the marker of Restore.
+    if (index <= baseline.raftIndex() + 1) {
+      return List.of();
+    }
+    Instant restoreTime = prepared.serverClock().instant().plus(ROTATION_MARGIN);
+    return baseline.rotations().stream()
+        .filter(rotation -> rotation.mayHaveRunBy(restoreTime))
+        .map(Rotation::path)
+        .toList();
+  }
+
+  private static ActiveNode requireStillActive(VaultSession witness)
+      throws VaultException, InterruptedException {
+    return witness.withTimeout(RESPONSE_TIMEOUT).client().recheckActiveNode(witness.node());
   }
 
   /** Takes a snapshot, and writes it twice: as the backup, and with the recovered data added. */
-  private LateWriteCheck.Baseline writeBackupAndMerged(
+  private Baseline writeBackupAndMerged(
       VaultSession session, Options options, TempFile mergedFile, Runnable reportProgress)
       throws IOException, InterruptedException {
     try (TempFile freshFile = TempFile.createIn(options.temporaryDirectory())) {
@@ -342,6 +411,7 @@ public final class PausedRestore {
           new SnapshotApi(session.withTimeout(DOWNLOAD_TIMEOUT))
               .download(
                   _ -> reportProgress.run(), archive -> new UnpackedArchive(archive, freshFile));
+      session.node().requireFreshIndex(content.raftIndex());
       SealedSnapshot sealed =
           new SealedSnapshot(() -> content.openCursor(_ -> reportProgress.run(), () -> {}));
       try (UnsealedSnapshot fresh = sealed.unsealWithKeysOf(plan.cluster().snapshot())) {
@@ -352,8 +422,7 @@ public final class PausedRestore {
               plan.snapshotMerge()
                   .writeMerged(fresh, mergedFile, new PackedArchive(mergedFile::open)));
         });
-        return new LateWriteCheck.Baseline(
-            content.raftIndex(), Rotation.findAll(fresh, plan.cluster().mounts()));
+        return new Baseline(content.raftIndex(), Rotation.findAll(fresh, plan.cluster().mounts()));
       }
     }
   }
@@ -372,93 +441,21 @@ public final class PausedRestore {
     }
   }
 
-  private void recordAndRequireQuiet(ClusterActivity observed, boolean mayLoseWrites)
-      throws NotQuietException {
-    activity = observed;
-    if (!activity.isQuiet() && !mayLoseWrites) {
-      throw new NotQuietException();
-    }
-  }
-
-  /**
-   * Ends the pause, and keeps retrying after Ctrl-C, a lost connection, an election or a 403.
-   *
-   * <p>Ctrl-C at this point doesn't stop a successful run. Some later writes complete the pause,
-   * such as the quotas of a mount that was moved aside, and a second run wouldn't plan them again.
-   */
-  private PauseState endPause(
-      ClientPause pause, Optional<Exception> failure, PollTimer reportingServerTimer) {
-    boolean interrupted =
-        Thread.interrupted() || failure.filter(InterruptedException.class::isInstance).isPresent();
-    listener.onStage(
-        interrupted ? RestoreStage.ENDING_PAUSE_BEFORE_EXIT : RestoreStage.ENDING_PAUSE);
-    Instant deadline = localNow().plus(interrupted ? TIMEOUT_AFTER_INTERRUPT : END_PAUSE_TIMEOUT);
-    // If the node may have received the snapshot without applying it yet, wait first. The snapshot
-    // contains the pause's quota configuration, so a restore that begins later would undo ending
-    // the pause.
-    Duration delay =
-        effect == RestoreEffect.UNCHANGED || effect == RestoreEffect.APPLIED
-            ? Duration.ZERO
-            : MAX_NODE_REACTION_TIME;
-    boolean hasReportedFailure = false;
-    boolean wasDenied = false;
-    PauseState state = PauseState.UNKNOWN;
-    while (localNow().isBefore(deadline)) {
-      try {
-        reportingServerTimer.sleeper().sleep(delay);
-        List<VaultException> denials = new ArrayList<>();
-        state =
-            pause.end(findActiveNodeApi(), connectionsForQuotas(/* knownCount= */ 1), denials::add);
-        if (denials.isEmpty()) {
-          return state;
-        }
-        throw denials.getFirst(); // It is reported and retried below, like any other failure.
-      } catch (InterruptedException interruption) {
-        listener.onStage(RestoreStage.ENDING_PAUSE_BEFORE_EXIT);
-        deadline = localNow().plus(TIMEOUT_AFTER_INTERRUPT);
-      } catch (IOException reason) {
-        // A 403 needs an administrator, so report it even after another failure.
-        boolean isDenied = reason instanceof VaultException.PermissionDenied;
-        if (!hasReportedFailure || (isDenied && !wasDenied)) {
-          listener.onCannotEndPauseYet(hasReportedFailure ? Optional.empty() : failure, reason);
-        }
-        hasReportedFailure = true;
-        wasDenied |= isDenied;
-        delay = Duration.ofSeconds(1);
-      }
-    }
-    return state;
-  }
-
-  /**
-   * The API waits and retries if a request is rate limited. The pause exempts the requests that end
-   * it, but the restore reinstates the cluster's own quotas.
-   */
-  private LogicalApi findActiveNodeApi() throws IOException, InterruptedException {
-    VaultSession session = anyNodeSession.withRateLimitWait(RateLimitWait.upTo(RESPONSE_TIMEOUT));
-    ActiveNode node =
-        session
-            .withTimeout(MAX_NODE_REACTION_TIME)
-            .client()
-            .findActiveNode(plan.target().addresses());
-    return LogicalApi.of(session.withNode(node), "").withTimeout(RESPONSE_TIMEOUT);
-  }
-
   /**
    * Returns how many quotas to read at once. Without standbys, every connection leads to the active
-   * node. Otherwise, only the {@code knownCount} open connections are known to.
+   * node. Otherwise, only the open connections are known to, and the upload occupies one.
    */
-  private int connectionsForQuotas(int knownCount) {
-    int parallelism = LogicalApi.of(anyNodeSession, "").parallelism();
+  private int connectionsForQuotas() {
+    int parallelism = apiOf(anyNodeSession).parallelism();
     return plan.target().standbyAddresses().isEmpty()
         ? parallelism
-        : Math.min(knownCount, parallelism);
+        : Math.min(PREOPENED_CONNECTIONS - 1, parallelism);
   }
 
   private Instant localNow() {
     return localTimer.clock().instant();
   }
 
-  /** Aborts the upload, because the cluster was active during the pause. */
-  private static final class NotQuietException extends IOException {}
+  /** Aborts the upload, because a password may have rotated during the pause. */
+  private static final class RotatedException extends IOException {}
 }

@@ -10,16 +10,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.PollTimer;
+import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.cluster.StandbyCheck;
 import vaultsnapshot.recovery.cluster.StandbyCheck.ExpectedValue;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.names.PolicyName;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 import vaultsnapshot.vault.LogicalApi;
@@ -42,10 +45,8 @@ public record PostPauseCheck(
    * for the values that the earlier steps wrote.
    */
   public static PostPauseCheck finishAndVerify(
-      VaultSession oldSession, PausePlan plan, ItemReadBack readBack)
+      VaultSession session, PausePlan plan, ItemReadBack readBack)
       throws IOException, InterruptedException {
-    VaultSession session =
-        oldSession.withNode(oldSession.client().findActiveNode(plan.target().addresses()));
     Map<String, List<String>> problems = new LinkedHashMap<>();
     Set<ExpectedValue> expected = new LinkedHashSet<>();
     for (PauseItem policy : plan.items().stream().filter(PauseItem::isPolicy).toList()) {
@@ -62,9 +63,10 @@ public record PostPauseCheck(
     // Handle the mounts that were moved aside first: a standby must learn that their old paths are
     // free before it can load the recovered mounts there.
     for (NamespacedMount mount : plan.snapshotMerge().movedAsideMounts()) {
+      LogicalApi api = LogicalApi.of(session, mount.namespace());
       List<String> mountProblems =
-          MountRepair.loadOnStandbysAndCheck(
-              LogicalApi.of(session, mount.namespace()), mount.tableEntry());
+          new ArrayList<>(MountRepair.loadOnStandbysAndCheck(api, mount.tableEntry()));
+      moveQuotas(api, plan.cluster(), mount).ifPresent(mountProblems::add);
       if (!mountProblems.isEmpty()) {
         problems.put(mount.fullPathText(), mountProblems);
       }
@@ -99,6 +101,22 @@ public record PostPauseCheck(
         result.unverifiedPaths(),
         new StandbyCheck(session, plan.target(), PollTimer.REAL_TIME)
             .findProblems(List.copyOf(expected)));
+  }
+
+  /**
+   * Points the quotas of a mount that was moved aside at its new path, because the pause changes
+   * only the mount table. Returns any error.
+   */
+  private static Optional<String> moveQuotas(
+      LogicalApi api, ClusterWithSnapshot beforePause, NamespacedMount moved)
+      throws IOException, InterruptedException {
+    FullPath oldPath = beforePause.mounts().byUuid(moved.uuid()).orElseThrow().path();
+    try {
+      beforePause.rateLimits().rewritePaths(api, oldPath, moved.path());
+      return Optional.empty();
+    } catch (ExplainedException failure) {
+      return Optional.of(RateLimits.describeFailedRewrite(moved.path(), failure));
+    }
   }
 
   /**

@@ -3,56 +3,38 @@ package vaultsnapshot.recovery.undo;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.WriteProbe;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.merge.MountMerge;
 import vaultsnapshot.recovery.merge.WantedWrite;
-import vaultsnapshot.recovery.pause.ClusterWithSnapshot;
-import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
-import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.write.api.MountClient;
 import vaultsnapshot.recovery.write.api.Remount;
 import vaultsnapshot.vault.LogicalApi;
 
-/**
- * Moves mounts back, even if they swapped paths. If a pause renames a <i>successor</i>, a new mount
- * at a deleted mount's path, this also updates the successor's quotas.
- */
-public record MountMoves(
-    IoSupplier<LogicalApi> apiSupplier,
-    ClusterWithSnapshot clusterAtPlanning,
-    PauseContent pauseContent) {
+/** Moves mounts back, even if they swapped paths. */
+public record MountMoves(IoSupplier<LogicalApi> apiSupplier) {
   private record PendingMove(
       NamespacedMount currentMount, NamespacedMount targetMount, PlannedChange change) {}
 
   public List<WriteStep> steps(List<DescribedWrite<WantedWrite>> writes) {
-    List<WriteStep> steps = new ArrayList<>();
     List<PendingMove> pending = new ArrayList<>();
     for (DescribedWrite<WantedWrite> write : writes) {
       if (write.wantedWrite() instanceof WantedWrite.MountMove move) {
         pending.add(new PendingMove(move.current(), move.original(), write.change()));
-      } else if (write.wantedWrite() instanceof WantedWrite.MountRecovery mount) {
-        mount
-            .successor()
-            .filter(successor -> pauseContent.movedAsidePaths().containsKey(successor.uuid()))
-            .ifPresent(successor -> steps.add(quotaUpdateStep(successor.mount(), write.change())));
-        if (mount.waitsForMove()) {
-          // The pause recovers this mount at a temporary path, as another must move away first.
-          pending.add(
-              new PendingMove(
-                  MountMerge.atTemporaryPath(mount.original()), mount.original(), write.change()));
-        }
+      } else if (write.wantedWrite() instanceof WantedWrite.MountRecovery mount
+          && mount.waitsForMove()) {
+        // The pause recovers this mount at a temporary path, as another must move away first.
+        pending.add(
+            new PendingMove(
+                MountMerge.atTemporaryPath(mount.original()), mount.original(), write.change()));
       }
     }
-    steps.addAll(orderMoves(pending));
-    return steps;
+    return orderMoves(pending);
   }
 
   /** Empties {@code pending}, making each move only once its target path is free. */
@@ -107,26 +89,5 @@ public record MountMoves(
       throw mountClient.changedSincePlanError();
     }
     return new WriteProbe.NeedsWrite(() -> Remount.move(mountClient, target));
-  }
-
-  /** The pause changes only the mount table, so the rate limit quotas still have the old path. */
-  private WriteStep quotaUpdateStep(NamespacedMount successor, PlannedChange change) {
-    String newPath = Objects.requireNonNull(pauseContent.movedAsidePaths().get(successor.uuid()));
-    FullPath movedAsidePath = successor.withPath(newPath).path();
-    return WriteStep.of(
-        Phase.DATA,
-        successor.namespace(),
-        List.of(change),
-        WriteProbe.ofUnverifiableRequest(() -> {
-          try {
-            Remount.rewriteQuotaPaths(
-                apiSupplier.get(),
-                clusterAtPlanning.rateLimits(),
-                successor.path(),
-                movedAsidePath);
-          } catch (ExplainedException failure) {
-            throw Remount.quotaRewriteError(movedAsidePath, failure);
-          }
-        }));
   }
 }

@@ -221,7 +221,7 @@ record UndoPlanner(
         new UndoSteps(apiWrites, older, inputs.now, cluster, activeNode)
             .build(apiPlanner.kvSettingsByMount()));
     steps.addAll(
-        new MountMoves(activeNode, cluster, routes.pause())
+        new MountMoves(activeNode)
             .steps(Stream.concat(apiWrites.stream(), pauseWrites.stream()).toList()));
     return steps;
   }

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.recovery.apply.WritePlan;
-import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.cluster.PauseTokenCheck;
 import vaultsnapshot.recovery.cluster.PermissionCheck;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
 import vaultsnapshot.recovery.merge.WantedWrite;
@@ -122,7 +122,7 @@ public final class BlockerFinder {
     try {
       new PermissionCheck(cluster.session(), RequiredCapabilities.PAUSE, pause::mountPaths)
           .runExplainingDenial(
-              () -> ClientPause.requireTokenCanPause(cluster.session(), cluster.rateLimits()));
+              () -> PauseTokenCheck.require(cluster.session(), cluster.rateLimits()));
     } catch (ExplainedException failure) {
       return List.of(ItemProblem.ERROR.note(Failures.message(failure)));
     }

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import vaultsnapshot.core.vault.login.TokenStatus;
-import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.cluster.PauseTokenCheck;
 import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.merge.DenyPolicies;
 import vaultsnapshot.recovery.merge.WantedWrite;
@@ -156,13 +156,13 @@ public final class OperatorTokenCheck {
 
   private boolean blocksEndOfPause(PolicyText gained, TokenAcl aclBefore, TokenAcl aclAfter) {
     for (Map.Entry<String, List<String>> requirement :
-        ClientPause.capabilitiesToEnd(rateLimits).entrySet()) {
+        PauseTokenCheck.capabilitiesToEnd(rateLimits).entrySet()) {
       String path = requirement.getKey();
       for (String capability : requirement.getValue()) {
         Set<String> sentParameters =
-            capability.equals("update") ? ClientPause.endParameterNames(rateLimits) : Set.of();
+            capability.equals("update") ? PauseTokenCheck.endParameterNames(rateLimits) : Set.of();
         // A deny rule always counts. Other restrictions count only if the token may make the
-        // request now: a pause skips the optional quotas that the token can't write.
+        // request now, because a pause that it can't begin doesn't need to be ended.
         if (aclAfter.isDeniedBy(gained, capability, path)
             || (aclBefore.allows(capability, path)
                 && aclAfter.isRestrictedBy(gained, capability, path, sentParameters))) {

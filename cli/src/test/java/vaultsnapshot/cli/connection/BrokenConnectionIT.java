@@ -112,7 +112,8 @@ final class BrokenConnectionIT {
   @MethodSource("faults")
   void endOfPause(Moment moment, Damage damage) {
     String snapshot = snapshotBeforeDeleting(vault, "sys/mounts/" + name);
-    breaker.breakOnce("DELETE /v1/sys/quotas/rate-limit/", moment, damage);
+    breaker.breakOnce(
+        "DELETE /v1/sys/quotas/rate-limit/vault-snapshot-pause-open-", moment, damage);
 
     Result result = run("recover", name + "/", "--whole", "--snapshot", snapshot, "--yes");
 

@@ -20,7 +20,7 @@ final class PauseProgressTest {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final PrintStream screen = new PrintStream(out, true, UTF_8);
   private final PauseProgress progress =
-      new PauseProgress(Contexts.printingTo(screen, Map.of()), () -> {});
+      new PauseProgress(Contexts.printingTo(screen, Map.of()), "vault", () -> {});
 
   @Test
   void deniedEndAsksForAnAdministrator() {
@@ -29,7 +29,7 @@ final class PauseProgressTest {
       LogicalApi api = LogicalApi.of(cluster.session(), "");
 
       progress.onCannotEndPauseYet(
-          Optional.empty(), catchIOException(() -> ClientPause.readCurrent(api)));
+          Optional.empty(), catchIOException(() -> ClientPause.readCurrent(api)), Optional.empty());
     }
 
     assertThat(out.toString(UTF_8))

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 import vaultsnapshot.vault.LogicalApi;
 
@@ -36,62 +38,131 @@ final class ClientPauseTest {
 
   @Test
   void anotherCommandFindsAllThatEndsThePause() throws Exception {
-    pause("ann").begin(api);
-    assertThat(rates()).containsExactly(0.0001, 0.0001, 0.0001);
-    assertThat(Json.wholeNumber(cluster.data().get(ADDED), "block_interval")).hasValue(86_400L);
+    begin(pause("ann"));
+    assertThat(pathsOfUsersQuotas())
+        .containsExactly(
+            "sys/vault-snapshot-parked/first/1/first/",
+            "sys/vault-snapshot-parked/second/0/second/");
+    assertThat(cluster.data().keySet()).filteredOn(PauseQuotas::isAddedToBlock).hasSize(2);
     assertThatThrownBy(() -> ClientPause.requireNotPaused(api))
         .hasMessageContainingAll("ann", "1970-01-01T00:00:00Z", "end-pause");
 
     assertThat(ClientPause.readCurrent(api).orElseThrow().end(api).mayBePaused()).isFalse();
 
+    assertThat(pathsOfUsersQuotas()).containsExactly("first/", "second/");
+    assertThat(cluster.data().keySet()).isEqualTo(before.keySet());
+    assertThat(cluster.data().get(CONFIG)).isEqualTo(before.get(CONFIG));
+  }
+
+  /** The state is literally what version 0.17 stores. */
+  @Test
+  void pauseThatLoweredTheQuotasIsEnded() throws Exception {
+    String state =
+        "vault-snapshot pause {'config':{'rate_limit_exempt_paths':['own/path']},'limits':{'first':%s,'second':%s},'by':'ann','since':'1970-01-01T00:00:00Z'}"
+            .replace('\'', '"')
+            .formatted(before.get(FIRST), before.get(SECOND));
+    List<String> exemptPaths = List.of("sys/quotas/", "cubbyhole/vault-snapshot", state);
+    cluster.data().put(CONFIG, Json.of("rate_limit_exempt_paths", exemptPaths));
+    cluster.data().put(FIRST, PauseQuotas.withLowestRate(before.get(FIRST)));
+    cluster.data().put(SECOND, PauseQuotas.withHighestRate(before.get(SECOND)));
+    cluster.data().put(ADDED, PauseQuotas.withLowestRate(Json.of()));
+    cluster.data().put(ADDED + "-quotas", Json.of("path", "sys/quotas/*", "rate", 1_000_001));
+
+    ClientPause pause = ClientPause.readCurrent(api).orElseThrow();
+
+    assertThat(pause.planEnd(api).steps()).map(UnpausePlan.Step::path).contains(ADDED + "-token");
+    assertThat(pause.end(api).mayBePaused()).isFalse();
     assertThat(cluster.data()).isEqualTo(before);
+  }
+
+  @Test
+  void storedStateCantMakeTheEndDeleteAUsersQuota() throws Exception {
+    String state = "vault-snapshot pause " + Json.of("added", List.of("first", "../config"));
+    cluster.data().put(CONFIG, Json.of("rate_limit_exempt_paths", List.of(state)));
+
+    ClientPause.readCurrent(api).orElseThrow().end(api);
+
+    assertThat(cluster.data()).containsKeys(FIRST, CONFIG);
+  }
+
+  @Test
+  void wayOutStaysWhileALateWriteKeepsTheGateClosed() throws Exception {
+    ClientPause pause = pause("ann");
+    begin(pause);
+    // The write of a lowered quota is the last one before the check.
+    cluster.data().put(SECOND, PauseQuotas.withLowestRate(before.get(SECOND)));
+    cluster.onWrite(
+        SECOND,
+        quota -> {
+          cluster.data().put(PauseQuotas.GATE.getFirst(), Json.of("rate", 1));
+          return Optional.of(quota);
+        });
+
+    assertThat(pause.end(api).quotasNotReverted()).containsExactly(PauseQuotas.GATE.getFirst());
+
+    assertThat(cluster.data()).containsKey(ADDED + "-open-quotas");
+    assertThat(ClientPause.readCurrent(api)).map(ClientPause::startedBy).hasValue("ann");
+  }
+
+  @Test
+  void vaultWithoutQuotasForSinglePathsGetsNoGate() throws Exception {
+    ClientPause pause = pause("ann");
+    pause.store(api);
+    ServerVersion old = new ServerVersion(false, Optional.empty()).withNumber("1.11.12");
+
+    assertThatThrownBy(
+            () -> new PauseGate(api, pause, old, InstantSource.system()).close(List.of(), false))
+        .hasMessageContainingAll("Vault 1.11.12", "1.12 or later");
+
+    assertThat(cluster.data().keySet()).isEqualTo(before.keySet());
   }
 
   @Test
   void pauseOfAnotherCommandStays() throws Exception {
     ClientPause earlier = pause("ann");
-    pause("bob").begin(api);
+    begin(pause("bob"));
     assertThat(earlier.end(api).mayBePaused()).isTrue();
     assertThat(ClientPause.readCurrent(api)).map(ClientPause::startedBy).hasValue("bob");
   }
 
   /** As Vault 1.5 does. */
   @Test
-  void noLimitIsLoweredIfTheExemptPathsAreIgnored() {
+  void noLimitIsParkedIfTheExemptPathsAreIgnored() {
     cluster.onWrite(CONFIG, _ -> Optional.of(Json.of()));
-    assertThatThrownBy(() -> pause("ann").begin(api))
+    assertThatThrownBy(() -> begin(pause("ann")))
         .hasMessageContaining("requires: rate_limit_exempt_paths");
-    assertThat(rates()).containsExactly(10.0, 20.0);
+    assertThat(pathsOfUsersQuotas()).containsExactly("first/", "second/");
   }
 
   @Test
   void limitThatVaultRefusesAsInheritableIsWrittenWithoutThat() throws Exception {
     cluster.onWrite(FIRST, limit -> Optional.of(limit).filter(_ -> !limit.has("inheritable")));
     ClientPause pause = pause("ann");
-    pause.begin(api);
+    begin(pause);
     assertThat(pause.end(api).mayBePaused()).isFalse();
-    assertThat(rates()).containsExactly(10.0, 20.0);
+    assertThat(pathsOfUsersQuotas()).containsExactly("first/", "second/");
   }
 
   @Test
-  void limitThatCantBeLoweredDoesNotKeepThePause() throws Exception {
+  void limitThatCantBeParkedDoesNotKeepThePause() throws Exception {
     cluster.onWrite(SECOND, _ -> Optional.empty());
     ClientPause pause = pause("ann");
-    assertThatThrownBy(() -> pause.begin(api))
-        .hasMessageContaining("Failed to lower the rate limit quota " + SECOND);
+    assertThatThrownBy(() -> begin(pause))
+        .hasMessageContaining("Failed to write the rate limit quota " + SECOND);
     assertThat(pause.end(api).mayBePaused()).isFalse();
-    assertThat(cluster.data()).isEqualTo(before);
+    assertThat(pathsOfUsersQuotas()).containsExactly("first/", "second/");
   }
 
   @Test
-  void limitThatCantBeRaisedDoesNotKeepTheOthersLow() throws Exception {
+  void limitThatCantReturnDoesNotKeepTheOthersParked() throws Exception {
     ClientPause pause = pause("ann");
-    pause.begin(api);
+    begin(pause);
     cluster.onWrite(FIRST, _ -> Optional.empty());
 
     assertThat(pause.end(api).quotasNotReverted()).containsExactly(FIRST);
 
-    assertThat(rates()).containsExactly(0.0001, 20.0);
+    assertThat(pathsOfUsersQuotas()).endsWith("second/");
+    assertThat(cluster.data().keySet()).noneMatch(PauseQuotas::isAddedByPause);
     assertThat(ClientPause.readCurrent(api)).as("for the next try").isPresent();
 
     api.delete(FIRST);
@@ -113,33 +184,29 @@ final class ClientPauseTest {
   }
 
   @Test
-  void serverWithoutLimitsForSinglePathsIsPaused() throws Exception {
-    PauseQuotas.UNPAUSE_ENDPOINTS
-        .keySet()
-        .forEach(path -> cluster.onWrite(path, _ -> Optional.empty()));
-    ClientPause pause = pause("ann");
+  void gateStaysOpenWithoutAWayOut() throws Exception {
+    cluster.onWrite(ADDED + "-open-quotas", _ -> Optional.empty());
 
-    pause.begin(api);
-    pause.requireIntact(api, /* connections= */ 1);
+    assertThatThrownBy(() -> begin(pause("ann"))).hasMessageContaining(ADDED + "-open-quotas");
 
-    assertThat(rates()).containsOnly(0.0001);
-    assertThat(pause.end(api).mayBePaused()).isFalse();
-    assertThat(cluster.data()).isEqualTo(before);
+    assertThat(cluster.data().keySet()).noneMatch(PauseQuotas::isAddedToBlock);
   }
 
   @Test
   void quotasThatOthersWriteAreNoticedAndKept() throws Exception {
     ClientPause pause = pause("ann");
-    pause.begin(api);
+    PauseGate gate = begin(pause);
+    gate.requireIntact(/* connections= */ 1);
     cluster.data().put(FIRST, Json.of("path", "first/", "rate", 11));
     cluster.data().remove(SECOND);
     cluster.data().get(CONFIG).getAsJsonArray("rate_limit_exempt_paths").add("other/path");
 
-    assertThatThrownBy(() -> pause.requireIntact(api, /* connections= */ 1))
+    assertThatThrownBy(() -> gate.requireIntact(/* connections= */ 1))
         .hasMessageContaining("someone else changed the rate limit quotas");
     pause.end(api);
 
-    assertThat(rates()).containsExactly(11.0);
+    assertThat(pathsOfUsersQuotas()).containsExactly("first/");
+    assertThat(Json.wholeNumber(cluster.data().get(FIRST), "rate")).hasValue(11L);
     assertThat(Json.textList(cluster.data().get(CONFIG), "rate_limit_exempt_paths"))
         .containsExactly("own/path", "other/path");
   }
@@ -147,8 +214,7 @@ final class ClientPauseTest {
   @Test
   void batchTokenIsRefused() {
     cluster.data().put("auth/token/lookup-self", Json.of("type", "batch", "ttl", 3_600));
-    assertThatThrownBy(
-            () -> ClientPause.requireTokenCanPause(cluster.session(), RateLimits.read(api)))
+    assertThatThrownBy(() -> PauseTokenCheck.require(cluster.session(), RateLimits.read(api)))
         .hasMessageContainingAll("batch token", "service token");
   }
 
@@ -156,22 +222,29 @@ final class ClientPauseTest {
   void rejectedTokenCheckBlamesAPauseOnlyIfThereIsOne() throws Exception {
     RateLimits limits = RateLimits.read(api);
     cluster.rateLimit(".* sys/capabilities-self");
-    assertThatThrownBy(() -> ClientPause.requireTokenCanPause(cluster.session(), limits))
+    assertThatThrownBy(() -> PauseTokenCheck.require(cluster.session(), limits))
         .hasMessageContaining("429");
 
-    pause("bob").begin(api);
-    assertThatThrownBy(() -> ClientPause.requireTokenCanPause(cluster.session(), limits))
+    begin(pause("bob"));
+    assertThatThrownBy(() -> PauseTokenCheck.require(cluster.session(), limits))
         .hasMessageContainingAll("Another run is pausing this cluster", "bob");
   }
 
   private ClientPause pause(String user) throws IOException, InterruptedException {
-    return ClientPause.of(RateLimits.read(api), user, Instant.EPOCH);
+    return ClientPause.of(RateLimits.read(api), 1, user, Instant.EPOCH);
   }
 
-  private List<Double> rates() {
-    return Stream.of(FIRST, SECOND, ADDED)
+  private PauseGate begin(ClientPause pause) throws IOException, InterruptedException {
+    pause.store(api);
+    PauseGate gate = new PauseGate(api, pause, cluster.target().version(), InstantSource.system());
+    gate.close(List.of("auth/userpass/"), /* mayLoseWrites= */ false);
+    return gate;
+  }
+
+  private List<String> pathsOfUsersQuotas() {
+    return Stream.of(FIRST, SECOND)
         .filter(cluster.data()::containsKey)
-        .map(path -> cluster.data().get(path).get("rate").getAsDouble())
+        .map(path -> PauseQuotas.limitedPathOf(cluster.data().get(path)))
         .toList();
   }
 }

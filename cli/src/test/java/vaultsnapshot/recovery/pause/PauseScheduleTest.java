@@ -12,7 +12,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.recovery.cluster.NetworkSpeed;
-import vaultsnapshot.recovery.cluster.WriteDetector.UnusableReason;
 import vaultsnapshot.recovery.snapshot.leases.Lease;
 import vaultsnapshot.support.Seed;
 
@@ -22,44 +21,12 @@ final class PauseScheduleTest {
 
   private final LeaseExpiries expiries = new LeaseExpiries(NOW);
   private List<Rotation> rotations = List.of();
-  private Optional<UnusableReason> problem = Optional.empty();
 
   @Test
-  void quietClusterWaitsForNothingUntilItsLastAttempt() {
-    expire("db/creds/app", true, IntStream.of(-3_600, 1_800));
-    assertThat(schedule().expectedDowntime()).hasSeconds(7);
-    assertThat(schedule().earliestStart(NOW)).isEqualTo(NOW);
-    assertThat(
-            IntStream.of(1, 2, 3).filter(attempt -> schedule().attemptUsesCounters(attempt, NOW)))
-        .containsExactly(3);
-    assertThat(schedule().attemptUsesCounters(1, NOW.plusSeconds(1_799))).as("much later").isTrue();
-  }
-
-  @Test
-  void estimateOfABusyClusterIncludesTheWaitForTheCounters() {
+  void expiriesNeitherPostponeNorProlongThePause() {
     expire("db/creds/app", true, IntStream.range(0, 600));
-    assertThat(schedule().expectedDowntime()).hasSeconds(18);
-    assertThat(schedule().longestDowntime()).hasSeconds(18 + 2 * 22);
-    assertThat(schedule().wouldAbortEveryAttempt()).isFalse();
-    assertThat(schedule().earliestStart(NOW)).isEqualTo(NOW);
-  }
-
-  @Test
-  void withoutCountersThePauseWaitsForAGap() {
-    problem = Optional.of(UnusableReason.UNREADABLE);
-    expire("db/creds/app", false, IntStream.range(0, 600).filter(end -> end < 30 || end > 40));
-    assertThat(schedule().wouldAbortEveryAttempt()).isFalse();
-    assertThat(schedule().earliestStart(NOW)).isEqualTo(NOW.plusSeconds(31));
     assertThat(schedule().expectedDowntime()).hasSeconds(7);
-  }
-
-  @Test
-  void withoutCountersAndGapOneAttemptIsAsGoodAsThree() {
-    problem = Optional.of(UnusableReason.UNREADABLE);
-    expire("db/creds/app", false, IntStream.range(0, 600));
-    assertThat(schedule().wouldAbortEveryAttempt()).isTrue();
-    assertThat(schedule().maxAttempts()).isOne();
-    assertThat(schedule().longestDowntime()).isEqualTo(schedule().expectedDowntime());
+    assertThat(schedule().earliestStart(NOW)).isEqualTo(NOW);
   }
 
   @Test
@@ -85,14 +52,7 @@ final class PauseScheduleTest {
   void constantRotationsAreNamedButDontStopThePlan() {
     rotate(Optional.of(NOW), Duration.ofSeconds(5));
     assertThat(schedule().cannotAvoidRotation()).isTrue();
-    assertThat(schedule().wouldAbortEveryAttempt()).isFalse();
     assertThat(schedule().earliestStart(NOW)).isEqualTo(NOW);
-  }
-
-  @Test
-  void rotationAtAnUnknownTimeLeavesTheDecisionToTheIndex() {
-    rotate(Optional.empty(), Duration.ZERO);
-    assertThat(schedule().attemptUsesCounters(3, NOW)).isFalse();
   }
 
   @Test
@@ -132,6 +92,6 @@ final class PauseScheduleTest {
 
   private PauseSchedule schedule() {
     return new PauseSchedule(
-        NOW, Duration.ofSeconds(1), NetworkSpeed.LOCAL, 0, expiries, rotations, problem, false);
+        NOW, Duration.ofSeconds(1), NetworkSpeed.LOCAL, 0, expiries, rotations, false);
   }
 }

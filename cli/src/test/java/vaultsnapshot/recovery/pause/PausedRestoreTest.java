@@ -18,11 +18,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.VaultException;
@@ -36,6 +39,7 @@ import vaultsnapshot.recovery.restore.send.RestoreEffect;
 import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.items.Quotas;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.seal.SealCipher;
 import vaultsnapshot.support.fakes.SimulatedCluster;
@@ -50,12 +54,13 @@ final class PausedRestoreTest {
   private static Instant takenAt;
 
   @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(3);
+  private final DeferredInterrupt interrupt = new DeferredInterrupt(cluster.timer().clock());
   @TempDir private Path folder;
   private final List<RestoreStage> stages = new ArrayList<>();
   private final Map<RestoreStage, Runnable> actions = new EnumMap<>(RestoreStage.class);
   private final List<Optional<Exception>> reported = new ArrayList<>();
   private final List<IOException> reasons = new ArrayList<>();
-  private final List<ClusterActivity> disturbances = new ArrayList<>();
+  private final List<List<String>> disturbances = new ArrayList<>();
   private volatile Duration pausedFor = Duration.ZERO;
   private byte[] archive = OpenableSnapshots.read("snapshot.snap");
   private Duration downloadTime = Duration.ZERO;
@@ -93,19 +98,6 @@ final class PausedRestoreTest {
   }
 
   @Test
-  void latencyDoesNotMakeClientsWaitForAnotherInterval() throws Exception {
-    makeBusy(Map.of());
-    cluster.slowDown(Duration.ofMillis(120), Duration.ZERO);
-    List<Instant> times = new ArrayList<>();
-    actions.put(RestoreStage.PAUSING, () -> times.add(cluster.timer().clock().instant()));
-    cluster.onDownload(() -> times.add(cluster.timer().clock().instant()));
-
-    assertEnded(run(false), RestoreEffect.APPLIED);
-
-    assertThat(Duration.between(times.get(0), times.get(1))).isLessThan(Duration.ofSeconds(6));
-  }
-
-  @Test
   void newerServerOnlyGivesAWarning() throws Exception {
     cluster.upgradeTo("9.1.0");
     assertThat(plan().warnings()).singleElement().isInstanceOf(TargetWarning.UntestedServer.class);
@@ -132,13 +124,13 @@ final class PausedRestoreTest {
     assertThat(stages).isEmpty();
   }
 
-  /** A pause lets the first request from each address pass, so any later one can be rejected. */
+  /** The other run may not have closed its gate yet. */
   @ParameterizedTest
   @ValueSource(strings = {".* sys/capabilities-self", ""})
   void pauseThatBeganAfterPlanningIsNamedAndLeftAlone(String rejectedRequest) throws Exception {
     PausePlan plan = plan();
     LogicalApi api = LogicalApi.of(cluster.session(), "");
-    ClientPause.of(RateLimits.read(api), "bob", Instant.EPOCH).begin(api);
+    ClientPause.of(RateLimits.read(api), 0, "bob", Instant.EPOCH).store(api);
     cluster.rateLimit(rejectedRequest);
 
     assertThatThrownBy(run(plan, false)::requireSuccess)
@@ -182,18 +174,6 @@ final class PausedRestoreTest {
   }
 
   @Test
-  void requestThatPassesThePauseNeedsAnotherSnapshot() throws Exception {
-    actions.put(
-        RestoreStage.SENDING,
-        () -> {
-          actions.clear();
-          runFor(Duration.ofSeconds(12));
-        });
-    assertEnded(run(false), RestoreEffect.APPLIED);
-    assertThat(stages).containsOnlyOnce(RestoreStage.RETRYING_PAUSE, RestoreStage.APPLYING);
-  }
-
-  @Test
   void requestWithoutEndIsNamedBeforeAnyPause() throws Exception {
     cluster.running().put("id", "sys/monitor");
     PauseResult result = run(true);
@@ -211,68 +191,28 @@ final class PausedRestoreTest {
   }
 
   @Test
-  void writesInEachAttemptChangeNothing() throws Exception {
-    actions.put(RestoreStage.SENDING, cluster::write);
-    PauseResult result = run(false);
-    assertThatThrownBy(result::requireSuccess).hasMessageContaining("--allow-lost-writes");
-    assertEnded(result, RestoreEffect.UNCHANGED);
-  }
-
-  @Test
-  void writesThatMayBeLostAreCountedAndNamed() throws Exception {
-    actions.put(
-        RestoreStage.SENDING,
-        () -> {
-          cluster.write();
-          runFor(Duration.ofSeconds(15));
-        });
-    PauseResult result = run(true);
-    assertEnded(result, RestoreEffect.APPLIED);
-    assertThat(result.activity().writeDescriptions()).containsExactly("secret/ (1 request)");
-    assertThat(result.activity().inFlightRequests()).containsExactly("PUT " + SLOW);
-  }
-
-  @Test
   void expiriesDontDisturbABusyCluster() throws Exception {
     makeBusy(Map.of());
     PauseResult result = run(false);
     assertEnded(result, RestoreEffect.APPLIED);
     assertThat(disturbances).isEmpty();
-    assertThat(result.hasLostWrites()).isFalse();
-    assertThat(result.duration()).isLessThanOrEqualTo(Duration.ofSeconds(12));
+    assertThat(result.mayHaveLostWrites()).isFalse();
+    assertThat(result.duration()).isLessThanOrEqualTo(Duration.ofSeconds(2));
   }
 
+  /** Vault stops autopilot 0.5 s after the upload. */
   @Test
-  void writeWhileThePauseAvoidsAutopilotIsNoticed() throws Exception {
+  void restoreAvoidsAutopilotsTick() throws Exception {
     Instant tick = cluster.timer().clock().instant();
     List<Long> stops = recordStopsAfter(tick);
+    // Without the guard, the stop would come 150 ms before a tick.
     actions.put(
         RestoreStage.SENDING,
-        () -> {
-          // Without the guard, the stop would come 150 ms before a tick.
-          cluster.skip(Duration.ofMillis(4_000 - 150 - millisFromTickToStop(tick)));
-          if (disturbances.isEmpty()) {
-            cluster.after(Duration.ofMillis(50), cluster::write);
-          }
-        });
+        () -> cluster.skip(Duration.ofMillis(4_000 - 150 - millisFromTickToStop(tick))));
 
     assertEnded(run(false), RestoreEffect.APPLIED);
-    assertThat(disturbances).hasSize(1);
+
     assertThat(stops.getFirst()).isBetween(50L, 1_750L);
-  }
-
-  /** The last look ends just after a multiple of 10 s, and Vault stops autopilot 0.5 s later. */
-  @ParameterizedTest
-  @ValueSource(ints = {530, 630, 730})
-  void busyClusterAvoidsAutopilotWithoutAnotherLook(int tickMillis) throws Exception {
-    makeBusy(Map.of());
-    List<Long> stops = recordStopsAfter(Instant.ofEpochMilli(tickMillis));
-
-    PauseResult result = run(false);
-
-    assertEnded(result, RestoreEffect.APPLIED);
-    assertThat(stops.getFirst()).isBetween(50L, 1_750L);
-    assertThat(result.duration()).isLessThan(Duration.ofSeconds(15));
   }
 
   private List<Long> recordStopsAfter(Instant tick) {
@@ -289,59 +229,11 @@ final class PausedRestoreTest {
     return (Duration.between(tick, cluster.timer().clock().instant()).toMillis() + 500) % 2_000;
   }
 
-  @Test
-  void busyClusterGoesOnAtOnceIfTheIndexHasNotMoved() throws Exception {
-    makeBusy(Map.of());
-    actions.clear();
-    assertThat(run(false).duration()).isLessThanOrEqualTo(Duration.ofSeconds(2));
-  }
-
-  @Test
-  void writeWhileTheCommandWaitsForTheCountersIsNoticed() throws Exception {
-    makeBusy(Map.of());
-    actions.put(
-        RestoreStage.SENDING,
-        () -> {
-          cluster.writeByItself();
-          cluster.after(Duration.ofSeconds(9), cluster::write);
-        });
-    actions.put(
-        RestoreStage.RETRYING_PAUSE,
-        () -> actions.put(RestoreStage.SENDING, cluster::writeByItself));
-    assertEnded(run(false), RestoreEffect.APPLIED);
-    assertThat(disturbances)
-        .flatMap(ClusterActivity::writeDescriptions)
-        .containsExactly("secret/ (1 request)");
-  }
-
-  @Test
-  void lookThatCameLateIsRepeated() throws Exception {
-    makeBusy(Map.of());
-    Runnable stall =
-        () -> {
-          cluster.skip(Duration.ofSeconds(2));
-          cluster.write();
-        };
-    actions.put(
-        RestoreStage.SENDING,
-        () -> {
-          actions.clear();
-          cluster.writeByItself();
-          cluster.after(Duration.ofSeconds(9), stall);
-        });
-    assertEnded(run(false), RestoreEffect.APPLIED);
-    assertThat(disturbances).hasSize(1);
-  }
-
-  @Test
-  void endIsWithheldIfTheLeaderChangesWhileTheCountersAreAwaited() throws Exception {
-    makeBusy(Map.of());
-    actions.put(
-        RestoreStage.SENDING,
-        () -> {
-          cluster.writeByItself();
-          cluster.after(Duration.ofSeconds(5), () -> cluster.elect(1));
-        });
+  /** While a node becomes active, it admits requests without its quotas. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void endIsWithheldAfterAnElectionEvenOfTheSameNode(int node) throws Exception {
+    cluster.onDownload(() -> cluster.elect(node));
 
     PauseResult result = run(true);
 
@@ -349,34 +241,82 @@ final class PausedRestoreTest {
     assertEnded(result, RestoreEffect.UNCHANGED);
   }
 
-  @Test
-  void indexDecidesIfTheCountersFailDuringThePause() throws Exception {
-    makeBusy(Map.of());
-    cluster.onDownload(cluster::hideMetrics);
-    assertEnded(run(false), RestoreEffect.UNCHANGED);
-    assertThat(disturbances).map(ClusterActivity::unexplainedWrites).containsExactly(1L, 1L, 1L);
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void serverWithoutAGateIsNamedAndNotChanged(boolean failsRehearsal) throws Exception {
+    breakGate(failsRehearsal);
+
+    PauseResult result = run(false);
+
+    assertThatThrownBy(result::requireSuccess)
+        .hasMessageContainingAll("OpenBao 2.7.2", "--allow-lost-writes");
+    assertEnded(result, RestoreEffect.UNCHANGED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void serverWithoutAGateGetsTheLowestRateIfWritesMayBeLost(boolean failsRehearsal)
+      throws Exception {
+    breakGate(failsRehearsal);
+    List<String> quotas = new CopyOnWriteArrayList<>();
+    cluster.onDownload(
+        () -> quotas.add(String.valueOf(cluster.data().get("sys/" + Quotas.PAUSE_QUOTA_PREFIX))));
+
+    PauseResult result = run(true);
+
+    assertEnded(result, RestoreEffect.APPLIED);
+    assertThat(quotas).singleElement().asString().contains("\"block_interval\":86400");
+    assertThat(result.mayHaveLostWrites()).isTrue();
+  }
+
+  private void breakGate(boolean failsRehearsal) {
+    // The tries end after a time.
+    cluster.slowDown(Duration.ofMillis(200), Duration.ZERO);
+    if (failsRehearsal) {
+      cluster.preventConflictingQuotas();
+    } else {
+      cluster.ignoreConflictingQuotas();
+    }
   }
 
   @Test
   void pauseWaitsForARotation() throws Exception {
-    makeBusy(ldapRoleDueIn(Duration.ofSeconds(15)));
+    makeBusy(ldapRoleDueIn(Duration.ofSeconds(1)));
     PausePlan plan = plan();
     // The snapshot of the pause has the time of the following rotation.
     cluster.serve(OpenableSnapshots.archiveWith(ldapRoleDueIn(Duration.ofHours(1))));
     List<Instant> paused = new ArrayList<>();
     actions.put(RestoreStage.PAUSING, () -> paused.add(cluster.timer().clock().instant()));
     assertEnded(run(plan, false), RestoreEffect.APPLIED);
-    assertThat(paused.getFirst()).isAfter(takenAt.plusSeconds(22));
+    assertThat(paused.getFirst()).isAfter(takenAt.plusSeconds(7));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, UNCHANGED, 3", "true, APPLIED, 2"})
+  void rotationIsRevertedOnlyIfThatIsAllowed(
+      boolean mayLoseWrites, RestoreEffect effect, int abortedAttempts) throws Exception {
+    PauseResult result = run(planWithSuddenRotation(), mayLoseWrites);
+
+    assertEnded(result, effect);
+    assertThat(disturbances).hasSize(abortedAttempts).containsOnly(result.revertedRotations());
+    assertThat(result.revertedRotations()).containsExactly("ldap/static-role/app");
   }
 
   @Test
-  void rotationThatTheCountersDontShowIsNotTakenBack() throws Exception {
+  void dueRotationThatHasWrittenNothingNeedsNoOtherAttempt() throws Exception {
+    PausePlan plan = planWithSuddenRotation();
+    actions.clear();
+
+    assertEnded(run(plan, false), RestoreEffect.APPLIED);
+
+    assertThat(disturbances).isEmpty();
+  }
+
+  private PausePlan planWithSuddenRotation() throws Exception {
     makeBusy(ldapRoleDueIn(Duration.ofHours(1)));
     PausePlan plan = plan();
-    cluster.serve(OpenableSnapshots.archiveWith(ldapRoleDueIn(Duration.ofSeconds(10))));
-    assertEnded(run(plan, false), RestoreEffect.UNCHANGED);
-    assertThat(disturbances.getFirst().writeDescriptions())
-        .containsExactly("ldap/static-role/app (rotation)");
+    cluster.serve(OpenableSnapshots.archiveWith(ldapRoleDueIn(Duration.ofSeconds(1))));
+    return plan;
   }
 
   @Test
@@ -403,6 +343,32 @@ final class PausedRestoreTest {
     assertEnded(result, RestoreEffect.UNCHANGED);
   }
 
+  /** A load balancer can switch to a standby, which serves snapshots of its own data. */
+  @Test
+  void snapshotThatLacksAnAcknowledgedWriteIsNotRestored() throws Exception {
+    actions.put(
+        RestoreStage.PAUSING,
+        () -> IntStream.range(0, 100_000).forEach(_ -> cluster.writeByItself()));
+
+    PauseResult result = run(true);
+
+    assertThatThrownBy(result::requireSuccess).hasMessageContaining("it is stale");
+    assertEnded(result, RestoreEffect.UNCHANGED);
+  }
+
+  @Test
+  void quotaThatReturnsDuringTheUploadIsNoticed() throws Exception {
+    String path = "sys/quotas/rate-limit/own";
+    JsonObject quota = Json.of("path", "secret/", "rate", 5);
+    cluster.data().put(path, quota);
+    actions.put(RestoreStage.SENDING, () -> cluster.data().put(path, quota));
+
+    PauseResult result = run(true);
+
+    assertThatThrownBy(result::requireSuccess).hasMessageContaining("someone else changed");
+    assertThat(cluster.restores()).isZero();
+  }
+
   @Test
   void newLeaderEndsThePause() throws Exception {
     cluster.onRestore(() -> {
@@ -412,7 +378,7 @@ final class PausedRestoreTest {
     PauseResult result = run(false);
     assertThatThrownBy(result::requireSuccess).hasMessageContaining("still has its old data");
     assertThat(result.pauseState().status()).isEqualTo(ClientStatus.PAUSE_ENDED);
-    assertThat(pausedFor).isBetween(Duration.ofSeconds(30), Duration.ofSeconds(35));
+    assertThat(result.duration()).isBetween(Duration.ofSeconds(30), Duration.ofSeconds(35));
   }
 
   @Test
@@ -471,14 +437,30 @@ final class PausedRestoreTest {
     assertEnded(result, RestoreEffect.UNCHANGED);
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"APPLYING", "ENDING_PAUSE"})
+  void lateInterruptionIsRememberedUntilThePauseHasEnded(RestoreStage stage) throws Exception {
+    actions.put(stage, () -> Thread.currentThread().interrupt());
+
+    PauseResult result = run(false);
+
+    assertEnded(result, RestoreEffect.APPLIED);
+    assertThat(result.failure()).isEmpty();
+    assertThat(interrupt.hasOccurred()).isTrue();
+  }
+
   /** The process ends 25 s after Ctrl-C. */
   @Test
   void interruptionGivesUpInTimeToSaySo() throws Exception {
-    actions.put(RestoreStage.SENDING, () -> cluster.stop(0));
-    actions.put(RestoreStage.ENDING_PAUSE, () -> Thread.currentThread().interrupt());
+    actions.put(
+        RestoreStage.SENDING,
+        () -> {
+          cluster.stop(0);
+          Thread.currentThread().interrupt();
+        });
     assertThat(run(false).pauseState()).isEqualTo(PauseState.UNKNOWN);
     assertThat(stages).endsWith(RestoreStage.ENDING_PAUSE_BEFORE_EXIT);
-    assertThat(pausedFor).isLessThan(Duration.ofSeconds(15));
+    assertThat(pausedFor).isLessThan(Duration.ofSeconds(22));
   }
 
   /** The plan sees a lease that ends soon, and one expires in each attempt. */
@@ -505,7 +487,7 @@ final class PausedRestoreTest {
     cluster.after(
         time,
         () -> {
-          cluster.write();
+          cluster.writeByItself();
           cluster.running().clear();
         });
   }
@@ -547,7 +529,7 @@ final class PausedRestoreTest {
   private PauseResult run(PausePlan plan, boolean mayLoseWrites) throws IOException {
     Path backup = Files.createFile(folder.resolve("backup.snap"));
     PausePlan chosen = mayLoseWrites ? plan.withLostWritesAllowed() : plan;
-    return new PausedRestore(cluster.session(), chosen, new Listener(), cluster.timer())
+    return new PausedRestore(cluster.session(), chosen, new Listener(), cluster.timer(), interrupt)
         .run(new PausedRestore.Options("ann", backup, folder));
   }
 
@@ -568,8 +550,8 @@ final class PausedRestoreTest {
     public void onPostponed(Duration time) {}
 
     @Override
-    public void onAttemptAborted(ClusterActivity activity) {
-      disturbances.add(activity);
+    public void onAttemptAborted(List<String> rotatedPaths) {
+      disturbances.add(rotatedPaths);
     }
 
     @Override
@@ -578,7 +560,8 @@ final class PausedRestoreTest {
     }
 
     @Override
-    public void onCannotEndPauseYet(Optional<Exception> first, IOException reason) {
+    public void onCannotEndPauseYet(
+        Optional<Exception> first, IOException reason, Optional<String> blockingQuota) {
       reported.add(first);
       reasons.add(reason);
     }

@@ -141,7 +141,7 @@ final class UnrequestedHarmTest {
       case WITHOUT_PKI_HISTORY -> new Harm("RevocationsIT", "revocationsReturnWithTheirCa");
       case RESTRICTIONS_MISSING ->
           new Harm("MissingRestrictionsIT", "userReturnsOnlyWithItsEntity");
-      case LOST_WRITES -> new Harm("BufferedUploadIT", "lostWriteIsReported");
+      case LOST_WRITES -> new Harm("PauseGateIT", "noAcknowledgedWriteIsLost");
       case CREATED_ACCESS_MAY_WIDEN,
           UNPROVEN_CLUSTER_ID,
           OUTDATED_ITEMS,

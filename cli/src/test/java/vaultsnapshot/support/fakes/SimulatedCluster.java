@@ -62,8 +62,6 @@ public final class SimulatedCluster implements AutoCloseable {
   private final Map<String, Function<JsonObject, Optional<JsonObject>>> writeRules =
       new ConcurrentHashMap<>();
   private final Map<String, String> running = new ConcurrentHashMap<>();
-  private final Map<Long, Map<String, Integer>> counters = new ConcurrentHashMap<>();
-  private final Set<String> filtered = ConcurrentHashMap.newKeySet();
   private final AtomicLong index = new AtomicLong();
   private final AtomicInteger restores = new AtomicInteger();
   private final NavigableMap<Instant, Runnable> events = new ConcurrentSkipListMap<>();
@@ -78,7 +76,9 @@ public final class SimulatedCluster implements AutoCloseable {
   private volatile int leader;
   private volatile Duration roundTrip = Duration.ZERO;
   private volatile Duration timePerByte = Duration.ZERO;
-  private volatile boolean showsMetrics = true;
+  private volatile boolean acceptsConflicts = true;
+  private volatile boolean refusesOnConflict = true;
+  private final AtomicInteger activations = new AtomicInteger();
   private volatile boolean auditFails;
   private volatile String deniedRequest = "";
   private volatile String limitedRequest = "";
@@ -237,6 +237,7 @@ public final class SimulatedCluster implements AutoCloseable {
   }
 
   public void elect(int node) {
+    activations.incrementAndGet();
     leader = node;
   }
 
@@ -275,19 +276,14 @@ public final class SimulatedCluster implements AutoCloseable {
     showsRequests = false;
   }
 
-  public void hideMetrics() {
-    showsMetrics = false;
+  /** Refuses a second quota for a path, even if both are written at once. A future server may. */
+  public void preventConflictingQuotas() {
+    acceptsConflicts = false;
   }
 
-  /** Leaves out the metrics whose names begin like this, as {@code prefix_filter} does. */
-  public void filterMetrics(String prefix) {
-    filtered.add(prefix);
-  }
-
-  /** A client writes into {@code secret/}. */
-  public void write() {
-    count("route.update.secret-");
-    writeByItself();
+  /** Serves requests despite two global quotas. A future server may. */
+  public void ignoreConflictingQuotas() {
+    refusesOnConflict = false;
   }
 
   /** The server writes without a request, as for an expiry. */
@@ -295,32 +291,9 @@ public final class SimulatedCluster implements AutoCloseable {
     index.incrementAndGet();
   }
 
-  /** Moves a counter of {@code sys/metrics}. */
-  public void count(String name) {
-    if (filtered.stream().noneMatch(name::startsWith)) {
-      counters
-          .computeIfAbsent(now.getEpochSecond() / 10, _ -> new ConcurrentHashMap<>())
-          .merge("vault." + name, 1, Integer::sum);
-    }
-  }
-
   /** Replaces the snapshot that the nodes send. */
   public void serve(byte[] archive) {
     snapshot = archive;
-  }
-
-  private JsonObject metrics() {
-    long finished = now.getEpochSecond() / 10 - 1;
-    return Json.of(
-        "Timestamp",
-        Instant.ofEpochSecond(finished * 10)
-            .toString()
-            .replace("T", " ")
-            .replace("Z", " +0000 UTC"),
-        "Samples",
-        counters.getOrDefault(finished, Map.of()).entrySet().stream()
-            .map(sample -> Json.of("Name", sample.getKey(), "Count", sample.getValue()))
-            .toList());
   }
 
   /** Decides what is stored when this path is written. Nothing means that Vault refuses it. */
@@ -364,8 +337,11 @@ public final class SimulatedCluster implements AutoCloseable {
                 exchange,
                 node == leader ? 200 : 429,
                 Json.of("initialized", true, "server_time_utc", now.getEpochSecond()));
-        case "sys/metrics" ->
-            send(exchange, showsMetrics ? 200 : 403, showsMetrics ? metrics() : error());
+        case "sys/vault-snapshot-probe" -> {
+          boolean isClosed = refusesOnConflict && quotasFor("").size() > 1;
+          String error = isClosed ? "conflicting quota definitions detected" : "unsupported path";
+          send(exchange, isClosed ? 500 : 404, Json.of("errors", List.of(error)));
+        }
         case "sys/leader" ->
             send(
                 exchange,
@@ -375,6 +351,8 @@ public final class SimulatedCluster implements AutoCloseable {
                     node == leader,
                     "leader_address",
                     address(leader).toString(),
+                    "active_time",
+                    activations.get(),
                     "raft_applied_index",
                     index.get()));
         case "sys/capabilities-self" ->
@@ -411,9 +389,6 @@ public final class SimulatedCluster implements AutoCloseable {
       send(exchange, 500, error());
       return;
     }
-    String mount = path.substring(0, path.indexOf('/')) + "-";
-    count("token.lookup");
-    count("expire.fetch-lease-times");
     switch (exchange.getRequestMethod()) {
       case "GET" ->
           send(
@@ -421,18 +396,39 @@ public final class SimulatedCluster implements AutoCloseable {
               data.containsKey(path) ? 200 : 404,
               data.containsKey(path) ? Json.of("data", data.get(path)) : error());
       case "DELETE" -> {
-        count("route.delete." + mount);
         data.remove(path);
         send(exchange, 200, Json.of());
       }
       default -> {
-        Optional<JsonObject> stored = writeRules.getOrDefault(path, Optional::of).apply(json(body));
-        count((data.containsKey(path) ? "route.update." : "route.create.") + mount);
-        stored.ifPresent(value -> data.put(path, value));
-        writeByItself();
+        Optional<JsonObject> stored = write(path, json(body));
+        // The recorded snapshots have a fixed index, which a pause's many quotas would exceed.
+        if (!path.startsWith(LIMITS)) {
+          writeByItself();
+        }
         send(exchange, stored.isPresent() ? 200 : 400, stored.isPresent() ? Json.of() : error());
       }
     }
+  }
+
+  private synchronized Optional<JsonObject> write(String path, JsonObject body) {
+    boolean conflicts =
+        path.startsWith(LIMITS)
+            && quotasFor(Json.text(body, "path").orElse("")).stream()
+                .anyMatch(other -> !other.equals(path));
+    if (conflicts && !acceptsConflicts) {
+      return Optional.empty();
+    }
+    Optional<JsonObject> stored = writeRules.getOrDefault(path, Optional::of).apply(body);
+    stored.ifPresent(value -> data.put(path, value));
+    return stored;
+  }
+
+  private List<String> quotasFor(String limitedPath) {
+    return data.entrySet().stream()
+        .filter(entry -> entry.getKey().startsWith(LIMITS))
+        .filter(quota -> Json.text(quota.getValue(), "path").orElse("").equals(limitedPath))
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   private JsonObject requests() {

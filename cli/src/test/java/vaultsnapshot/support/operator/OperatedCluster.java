@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,9 @@ import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.cluster.PauseGate;
 import vaultsnapshot.recovery.cluster.RateLimits;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.commands.PrintedCommand;
@@ -134,7 +137,17 @@ public final class OperatedCluster implements AutoCloseable {
     try (VaultClient client =
         new VaultClient(VaultVariables.readSettings(environment), Instant.now().plusSeconds(60))) {
       LogicalApi api = LogicalApi.of(client, new Secret(cluster.keys().rootToken()), "");
-      ClientPause.of(RateLimits.read(api), "ann", Instant.now()).begin(api);
+      List<String> logins =
+          admin().get("sys/auth").data().entrySet().stream()
+              .filter(mount -> mount.getValue().toString().contains("\"type\":\"userpass\""))
+              .map(mount -> "auth/" + mount.getKey())
+              .toList();
+      ClientPause pause = ClientPause.of(RateLimits.read(api), logins.size(), "ann", Instant.now());
+      pause.store(api);
+      ServerVersion version =
+          new ServerVersion(api.isOpenBao(), Optional.empty()).withNumber(api.readServerVersion());
+      new PauseGate(api, pause, version, InstantSource.system())
+          .close(logins, /* mayLoseWrites= */ false);
     }
   }
 

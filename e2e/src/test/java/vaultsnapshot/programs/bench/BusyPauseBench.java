@@ -16,11 +16,11 @@ import vaultsnapshot.support.servers.vault.ExpiringTokens;
  * expire each second. Start it with {@code bench/pause 30 --busy expiries}.
  */
 public final class BusyPauseBench {
-  static final String ROLE = "auth/approle/role/lost";
-  static final int EXPIRIES_PER_SECOND = 10;
+  private static final String ROLE = "auth/approle/role/lost";
+  private static final int EXPIRIES_PER_SECOND = 10;
 
-  /** Longer than three attempts with little data. */
-  static final Duration RUN_TIME = Duration.ofSeconds(100);
+  /** Longer than a round with little data. */
+  private static final Duration RUN_TIME = Duration.ofSeconds(100);
 
   private static final int MAX_QUIET_ROUNDS = 5;
 
@@ -55,7 +55,7 @@ public final class BusyPauseBench {
   }
 
   /** Starts a cluster whose {@code before.snap} has the role. */
-  static BenchCluster start(int megabytes) {
+  private static BenchCluster start(int megabytes) {
     BenchCluster cluster = BenchCluster.start(3);
     BaoApi api = cluster.api();
     api.post("sys/mounts/kept", Json.of("type", "kv"));
@@ -68,7 +68,7 @@ public final class BusyPauseBench {
   }
 
   /** Deletes the role, and returns whether {@code recover} has succeeded. */
-  static boolean recover(BenchCluster cluster) throws InterruptedException {
+  private static boolean recover(BenchCluster cluster) throws InterruptedException {
     cluster.api().delete(ROLE);
     try {
       cluster.run("recover %s --snapshot before.snap --confirm 127.0.0.1".formatted(ROLE));

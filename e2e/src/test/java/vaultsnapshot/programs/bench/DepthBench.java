@@ -25,7 +25,7 @@ import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.deploy.CloudWatchAnswer;
 import vaultsnapshot.deploy.StandInStack;
 import vaultsnapshot.programs.bench.DepthJobs.Job;
-import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.snapshot.items.Quotas;
 import vaultsnapshot.support.backup.StoredSnapshots;
 import vaultsnapshot.support.fakes.FakeBucket;
 import vaultsnapshot.support.fakes.FakeVault;
@@ -209,7 +209,7 @@ public final class DepthBench {
     return new Sample(cost, job.name().equals(DepthJobs.PAUSE) ? downtimeOf(batches) : batches);
   }
 
-  /** Clients are blocked from the first write of one of their quotas until the last. */
+  /** Clients are blocked from the first write of a global quota of the pause until the last. */
   private static List<List<RecordedRequest>> downtimeOf(List<List<RecordedRequest>> batches) {
     List<Integer> writes =
         IntStream.range(0, batches.size())
@@ -221,8 +221,7 @@ public final class DepthBench {
 
   private static boolean writesBlockingQuota(RecordedRequest request) {
     return !request.getMethod().equals("GET")
-        && (request.getTarget().contains(DepthJobs.QUOTA_PREFIX)
-            || request.getTarget().endsWith(ClientPause.GLOBAL_QUOTA_PATH));
+        && request.getTarget().matches(".*" + Quotas.PAUSE_QUOTA_PREFIX + "(-gate-.*)?");
   }
 
   private static String describe(List<RecordedRequest> batch) {

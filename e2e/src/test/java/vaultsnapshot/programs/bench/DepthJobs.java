@@ -14,7 +14,7 @@ record DepthJobs(BaoApi api) {
   /** The job whose depth counts only while clients are blocked. */
   static final String PAUSE = "The downtime of a pause, with 20 quotas";
 
-  static final String QUOTA_PREFIX = "sys/quotas/rate-limit/quota-";
+  private static final String QUOTA_PREFIX = "sys/quotas/rate-limit/quota-";
 
   private static final String CONFIRMED = " --yes --confirm 127.0.0.1";
 

@@ -54,8 +54,9 @@ public record NodeStatusReader(RequestSender sender) {
   boolean isCutOffFromLeader(URI standby) throws InterruptedException {
     VaultRequest request = VaultRequest.of(VaultOperation.FORWARDING);
     try {
-      int status = retryUntilNodeServes(() -> sender.sendOnceForStatus(standby, request));
-      return status == 307 || status >= 500;
+      VaultResponse response =
+          retryUntilNodeServes(() -> sender.sendOnceToNodeInService(standby, request));
+      return response.status() == 307 || (response.status() >= 500 && !response.isRefusedByPause());
     } catch (VaultException failure) {
       return failure.canRetry();
     }

@@ -114,12 +114,16 @@ public record OpenResponse(
   }
 
   /**
-   * Returns whether a rate limit has rejected the request. The body can still be read afterwards.
+   * Returns whether a rate limit or a pause has rejected the request. The body can still be read
+   * afterwards.
    *
    * <p>This method reads the body of a 429 to its end, so that the connection can be reused. Behind
    * a load balancer, a new connection could lead to a standby.
    */
   boolean isRateLimited() throws IOException {
+    if (status() == 500) {
+      return bufferBody().isRefusedByPause();
+    }
     if (status() != 429) {
       return false;
     }

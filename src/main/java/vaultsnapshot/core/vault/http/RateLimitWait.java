@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 
 /**
  * Decides whether and when to retry a request that a rate limit quota has rejected. Vault doesn't
- * process a request that it rejects with 429, so retrying is always safe.
+ * process a request that its quotas reject, so retrying is always safe.
  */
 public final class RateLimitWait {
   private static final Duration MIN_DELAY = Duration.ofMillis(250);
@@ -71,7 +71,7 @@ public final class RateLimitWait {
     return hasEverWaited.get();
   }
 
-  /** Returns whether to retry a request that has just received a 429. */
+  /** Returns whether to retry a request that has just been rejected. */
   boolean decideOnRetry(URI node, Instant firstTryStart, Instant deadline) {
     Instant now = Instant.now();
     if (!now.isBefore(firstTryStart.plus(maxWait)) && !now.isBefore(lastAdmission.plus(maxWait))) {

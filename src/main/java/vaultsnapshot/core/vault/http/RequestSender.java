@@ -3,6 +3,7 @@ package vaultsnapshot.core.vault.http;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -71,11 +72,14 @@ public record RequestSender(
   }
 
   /** Sends once, without redirects. Throws if the node is sealed, uninitialized or removed. */
-  public int sendOnceForStatus(URI address, VaultRequest request)
+  public VaultResponse sendOnceToNodeInService(URI address, VaultRequest request)
       throws VaultException, InterruptedException {
     Exchange exchange = transport.newExchange(address, request);
     Reader<VaultResponse> reader = response -> response.requireInService().readAndClose();
-    return sendOnce(address, request, exchange, reader).response().status();
+    Reply<VaultResponse> reply = sendOnce(address, request, exchange, reader);
+    int status = reply.response().status();
+    // A redirect has no body that was read.
+    return reply.value().orElse(new VaultResponse(request, address, status, Duration.ZERO, "", ""));
   }
 
   /** Sends a request and throws if the response is an error or isn't JSON. */
@@ -105,7 +109,7 @@ public record RequestSender(
     }
   }
 
-  /** Returns a reader that returns nothing for a rate limit's 429 that is worth waiting for. */
+  /** Returns a reader that returns nothing for a quota's rejection that is worth waiting for. */
   private <T> Reader<Optional<T>> emptyIfRateLimited(
       Reader<T> reader, Instant firstTryStart, BooleanSupplier isRepeatable) {
     return response -> {

@@ -18,6 +18,9 @@ public final class VaultErrorHints {
   /** OpenBao's error for a request to a sealed namespace, or to one below it. It names neither. */
   public static final String SEALED_NAMESPACE_ERROR = "namespace is sealed";
 
+  /** The error for a request that two quotas match equally well, which is how a pause works. */
+  static final String PAUSE_ERROR = "conflicting quota definitions detected";
+
   private static final String BODY_LIMIT_ADVICE =
       "Increase the request body limit of any gateway or load balancer in front of Vault (client_max_body_size in nginx), or max_request_size in Vault's listener";
 
@@ -53,6 +56,9 @@ public final class VaultErrorHints {
   private static final List<Hint> HINTS =
       List.of(
           new Hint("invalid token", INVALID_TOKEN_ADVICE),
+          new Hint(
+              PAUSE_ERROR,
+              "Another run of 'vault-snapshot recover' or 'undo' is pausing this cluster. Wait for it to finish, or run 'vault-snapshot end-pause' if it was killed"),
           new Hint(
               "unavailable in namespaces",
               "A proxy adds an X-Vault-Namespace header. Remove the header in the proxy's configuration, because snapshots exist only in the root namespace"),

@@ -121,7 +121,10 @@ public sealed class VaultException extends ExplainedException {
     }
   }
 
-  /** A 429. {@link VaultResponse} sets the outcome to REFUSED if it comes from Vault itself. */
+  /**
+   * A 429, or a pause's 500. {@link VaultResponse} sets the outcome to REFUSED if it comes from
+   * Vault itself.
+   */
   public static final class RateLimited extends VaultException {
     RateLimited(String message, Duration retryAfter) {
       super(message, true, retryAfter, null);

@@ -133,7 +133,7 @@ public record VaultResponse(
     if (isOutOfService()) {
       return new VaultException.CannotServe(message, /* canRetry= */ true);
     }
-    if (status == 429) {
+    if (status == 429 || isRefusedByPause()) {
       return new VaultException.RateLimited(message, retryAfter);
     }
     return TRANSIENT_STATUSES.contains(status) && !VaultErrorHints.isUnsupported(describeErrors())
@@ -174,6 +174,11 @@ public record VaultResponse(
     return ((status == 503 && body.contains("Vault is sealed"))
             || (status == 500 && body.contains("node is not in HA cluster membership")))
         && hasVaultErrors();
+  }
+
+  /** Returns whether the two global quotas of a pause have rejected the request. */
+  public boolean isRefusedByPause() {
+    return status == 500 && body.contains(VaultErrorHints.PAUSE_ERROR) && hasVaultErrors();
   }
 
   /** Vault's {@code errors} list, even if empty, shows that an error isn't a load balancer's. */

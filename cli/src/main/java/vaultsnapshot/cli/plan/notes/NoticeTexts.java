@@ -131,7 +131,7 @@ public final class NoticeTexts {
       case LOST_WRITES ->
           "Warning: Vault may have accepted writes during the recovery, and the recovery would have overwritten them. Check any paths listed above, and repeat the writes that are missing.";
       case CLUSTER_NEEDS_ATTENTION ->
-          "The cluster needs attention. Follow the instructions above now. Until you do, clients may get outdated data, or HTTP 429 errors if the pause is still on.";
+          "The cluster needs attention. Follow the instructions above now. Until you do, clients may get outdated data, or HTTP 500 errors if the pause is still on.";
     };
   }
 

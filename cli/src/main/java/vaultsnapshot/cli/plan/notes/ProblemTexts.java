@@ -127,7 +127,7 @@ final class ProblemTexts {
           "Your token can't list the cluster's plugins. Its policy needs: "
               + PluginCatalog.READ_CATALOG_POLICY;
       case QUOTA_FROM_PAUSE ->
-          "Recover the quotas from another snapshot. This one was taken while 'recover' or 'undo' had lowered the quotas to block clients, so it doesn't have your real rate limits.";
+          "Recover the quotas from another snapshot. This one was taken while 'recover' or 'undo' had changed the quotas to block clients, so it doesn't have your real rate limits.";
       case QUOTA_MOUNT_MOVED ->
           """
           This quota can't be recovered automatically, because its mount is no longer at %s. To recover it:

@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.inspect.diff;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import vaultsnapshot.recovery.snapshot.damage.DamagedItems;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecords;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
+import vaultsnapshot.recovery.snapshot.items.Quotas;
 import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
 
@@ -89,9 +91,10 @@ final class SnapshotComparer {
       newTokenCount += parsedKey.isToken() ? 1 : 0;
       newSecretIdCount += format == RecordFormat.SECRET_ID ? 1 : 0;
     }
-    // sys/quotas/config sorts before the quotas, so a pause is detected before they are compared.
-    if (parsedKey.storageKey().equals(QUOTAS_PREFIX + "config")) {
-      wasPaused = isPaused(side) || (inBoth && isPaused(second));
+    // sys/quotas/config sorts before the quotas, so it usually reveals a pause before they are
+    // compared. If somebody has overwritten it, each quota shows that it belongs to a pause.
+    if (parsedKey.storageKey().equals(QUOTAS_PREFIX + "config") || parsedKey.isQuota()) {
+      wasPaused |= isPaused(side) || (inBoth && isPaused(second));
     }
 
     if (wasPaused && parsedKey.storageKey().startsWith(QUOTAS_PREFIX)) {
@@ -132,9 +135,8 @@ final class SnapshotComparer {
   }
 
   private static boolean isPaused(DiffSide side) throws IOException {
-    return Json.parseObject(new String(side.readPlaintext(), UTF_8))
-        .filter(ClientPause::hasPauseExemption)
-        .isPresent();
+    JsonObject stored = Json.parseObject(new String(side.readPlaintext(), UTF_8)).orElse(Json.of());
+    return ClientPause.hasPauseExemption(stored) || Quotas.isParked(stored);
   }
 
   private void compareContent(ParsedStorageKey parsedKey, Kind kind) throws IOException {

@@ -24,13 +24,12 @@ public final class UploadCheck {
 
   private UploadCheck() {}
 
-  /** The hold-back time is how long a pause may delay the upload's last bytes. */
-  public static Optional<TargetWarning> run(
-      VaultSession session, NetworkSpeed speed, Duration holdBackTime) throws InterruptedException {
+  public static Optional<TargetWarning> run(VaultSession session, NetworkSpeed speed)
+      throws InterruptedException {
     if (speed.uploadTime().isEmpty()) {
       return Optional.of(new TargetWarning.UnmeasuredUpload(speed.snapshotBytes()));
     }
-    Duration uploadTime = speed.uploadTime().get().plus(holdBackTime);
+    Duration uploadTime = speed.uploadTime().get();
     if (uploadTime.isZero()) {
       return Optional.empty();
     }

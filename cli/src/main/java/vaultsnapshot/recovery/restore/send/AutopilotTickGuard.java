@@ -26,15 +26,9 @@ public final class AutopilotTickGuard {
    * Autopilot's stop must not fall within these margins around a tick. The one before the tick is
    * larger, because the network and the server can only delay the stop.
    */
-  private static final Margins WIDE_MARGINS =
-      new Margins(Duration.ofMillis(600), Duration.ofMillis(100));
+  private static final Duration MARGIN_BEFORE = Duration.ofMillis(600);
 
-  /**
-   * For last bytes that are sent right after the wait. These margins allow only for a short
-   * transfer, and for a tick that was observed 0.1 s late.
-   */
-  private static final Margins NARROW_MARGINS =
-      new Margins(Duration.ofMillis(400), Duration.ofMillis(50));
+  private static final Duration MARGIN_AFTER = Duration.ofMillis(100);
 
   /** Caps the margin, so that some time remains between two ticks, however slow the network is. */
   private static final Duration MAX_LATENCY = Duration.ofMillis(1_200);
@@ -42,12 +36,6 @@ public final class AutopilotTickGuard {
   private final Optional<Instant> observedTick;
   private final NetworkSpeed networkSpeed;
   private final PollTimer timer;
-
-  private record Margins(Duration before, Duration after) {
-    Margins widenedBy(Duration latency) {
-      return new Margins(before.plus(Collections.min(List.of(latency, MAX_LATENCY))), after);
-    }
-  }
 
   private AutopilotTickGuard(
       Optional<Instant> observedTick, NetworkSpeed networkSpeed, PollTimer timer) {
@@ -77,37 +65,27 @@ public final class AutopilotTickGuard {
 
   /**
    * Waits until it is safe to send the last bytes, which takes at most 0.7 s on a fast network. The
-   * caller can still make a few requests before it sends them.
+   * caller can still make one request before it sends them.
    */
   public void awaitSafeMoment() throws InterruptedException {
-    // Allow for five round trips: two for observing the tick and sending the last bytes, and three
-    // for the checks that a pause makes in between.
-    Duration delay = delayUntilSafe(WIDE_MARGINS.widenedBy(networkSpeed.timeForRoundTrips(5)));
+    // Allow for three round trips: two for observing the tick and sending the last bytes, and one
+    // for the check that a pause makes in between.
+    Duration latency = Collections.min(List.of(networkSpeed.timeForRoundTrips(3), MAX_LATENCY));
+    Duration delay = delayUntilSafe(MARGIN_BEFORE.plus(latency));
     if (delay.isPositive()) {
       timer.sleeper().sleep(delay);
     }
   }
 
-  /**
-   * Unlike after {@link #awaitSafeMoment}, no request may precede the last bytes. Skips a wait
-   * longer than {@code maxWait}, because a shorter one would only bring the stop nearer the tick.
-   */
-  public void awaitMomentToSendAtOnce(Duration maxWait) throws InterruptedException {
-    Duration delay = delayUntilSafe(NARROW_MARGINS.widenedBy(networkSpeed.timeForRoundTrips(2)));
-    if (delay.isPositive() && delay.compareTo(maxWait) <= 0) {
-      timer.sleeper().sleep(delay);
-    }
-  }
-
   /** Returns zero or less if autopilot's stop would already fall outside the margins. */
-  private Duration delayUntilSafe(Margins margins) {
+  private Duration delayUntilSafe(Duration marginBefore) {
     if (observedTick.isEmpty()) {
       return Duration.ZERO;
     }
     Instant stopTime = timer.clock().instant().plus(STOP_DELAY);
     long elapsedMillis =
-        Duration.between(observedTick.get().minus(margins.before()), stopTime).toMillis();
-    Duration unsafeTime = margins.before().plus(margins.after());
+        Duration.between(observedTick.get().minus(marginBefore), stopTime).toMillis();
+    Duration unsafeTime = marginBefore.plus(MARGIN_AFTER);
     return unsafeTime.minusMillis(Math.floorMod(elapsedMillis, AutopilotWatch.PERIOD.toMillis()));
   }
 }

@@ -109,11 +109,6 @@ public final class Restore {
     return effect.get();
   }
 
-  /** Asks the node that receives the snapshot. Another thread may call this during the upload. */
-  public boolean stillHasOldData() throws VaultException, InterruptedException {
-    return marker.existsOn(shortTimeoutSession());
-  }
-
   public boolean nodeSealedItself() {
     return nodeSealedItself;
   }
@@ -165,8 +160,17 @@ public final class Restore {
         .run(receiverSession, archiveOpener, sizeBytes, force, beforeLastBytes);
 
     progress.accept(RestoreStage.APPLYING);
+    if (waitsForSeal) {
+      awaitCompletion(this::pollSealed);
+    } else {
+      awaitApplied();
+    }
+  }
+
+  /** Waits for the node. After Ctrl-C, this resumes a {@link #sendAndWait} that isn't forced. */
+  public void awaitApplied() throws IOException, InterruptedException {
     Instant startDeadline = timer.clock().instant().plus(GRACE_PERIOD);
-    awaitCompletion(waitsForSeal ? this::pollSealed : () -> pollMarkerAndSeal(startDeadline));
+    awaitCompletion(() -> pollMarkerAndSeal(startDeadline));
   }
 
   /** A deadlocked node looks like a busy one, so the error sends the user to the node's log. */

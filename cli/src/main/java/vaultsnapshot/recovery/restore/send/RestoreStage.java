@@ -10,6 +10,7 @@ public enum RestoreStage {
   APPLYING,
   /** The node takes unusually long. Either the snapshot is large, or the node hangs. */
   STILL_APPLYING,
+  FINISHING_BEFORE_EXIT,
   ENDING_PAUSE,
   /** No node is active, so the pause can't be ended yet. */
   WAITING_FOR_NODE,

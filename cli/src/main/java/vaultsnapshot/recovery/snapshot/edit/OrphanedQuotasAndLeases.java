@@ -4,11 +4,14 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.items.ParkedPath;
+import vaultsnapshot.recovery.snapshot.items.Quotas;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /** Removes the quotas, and reports the leases, of mounts and namespaces that aren't restored. */
@@ -45,7 +48,9 @@ final class OrphanedQuotasAndLeases {
       JsonObject quota = snapshot.decryptJson(key, entry.value());
       String path =
           Json.text(quota, "namespace_path").orElse("") + Json.text(quota, "mount_path").orElse("");
-      if (isLeftOut(path)) {
+      // A parked quota couldn't return to its mount, so its pause could never be ended.
+      Optional<ParkedPath> parked = ParkedPath.parse(Quotas.targetPathOf(quota));
+      if (isLeftOut(parked.map(each -> each.originalPath() + "/").orElse(path))) {
         edits.deleteKeyOrPrefix(key);
         report.addSkipped("Rate limit quotas of mounts and namespaces that aren't restored", key);
       }

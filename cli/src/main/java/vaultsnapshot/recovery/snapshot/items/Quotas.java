@@ -13,6 +13,11 @@ public final class Quotas {
 
   private Quotas() {}
 
+  /** Returns whether a pause has parked a stored quota. See {@link ParkedPath}. */
+  public static boolean isParked(JsonObject quota) {
+    return ParkedPath.parse(targetPathOf(quota)).isPresent();
+  }
+
   /** Returns a stored quota's {@code path}, as the API returns it. */
   public static String targetPathOf(JsonObject quota) {
     return mountPathOf(quota) + pathSuffixOf(quota);

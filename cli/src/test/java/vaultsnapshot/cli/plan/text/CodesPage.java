@@ -35,7 +35,7 @@ final class CodesPage {
           entry(ItemProblem.ERROR, "An error occurred, which MESSAGE describes"),
           entry(ItemProblem.PATH_SYNTAX, "The path may be mistyped, or has a wildcard"),
           entry(ItemProblem.SAME_NAME_ELSEWHERE, "The snapshot has the same name at OTHER"),
-          entry(ItemProblem.QUOTA_FROM_PAUSE, "The snapshot has the lowered quotas of a pause"),
+          entry(ItemProblem.QUOTA_FROM_PAUSE, "The snapshot has the quotas of a pause"),
           entry(
               ItemProblem.MOUNT_PATH_TAKEN,
               "The mount can't move back from OTHER, because its path is taken"),
@@ -63,7 +63,7 @@ final class CodesPage {
           entry(PlanNotice.ADDED_SINCE, "Items that were added since the FROM snapshot are kept"),
           entry(
               PlanNotice.CLUSTER_NEEDS_ATTENTION,
-              "Clients may get HTTP 429 or outdated data until you follow the printed instructions"));
+              "Clients may get HTTP 500 or outdated data until you follow the printed instructions"));
 
   private final Map<String, Map<String, String>> tables = new LinkedHashMap<>();
 

@@ -12,7 +12,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -391,26 +390,6 @@ final class AdministratorIT {
         .contains("awaits approval")
         .doesNotContain("--allow-lost-writes", "end-pause --");
     assertThat(vault.admin().list("sys/quotas/rate-limit")).isEmpty();
-  }
-
-  @Test
-  @Tag("openbao-only")
-  void pauseStartsOverAfterAWriteWithoutAControlGroup() {
-    vault.write(group + "-gone", "{}");
-    String snapshot = vault.snapshot();
-    vault.delete(group + "-gone");
-    TestCommandLine cli = vault.withToken(token);
-    AtomicBoolean hasWritten = new AtomicBoolean();
-    cli.when(
-        RestoreStage.SENDING,
-        () -> {
-          if (!hasWritten.getAndSet(true)) {
-            vault.write("cubbyhole/vault-snapshot", "{'a':'b'}");
-          }
-        });
-
-    assertThat(vault.undo(cli, snapshot).assertExitCode(0).output())
-        .contains("Starting the recovery over");
   }
 
   @Test

@@ -62,8 +62,7 @@ final class BalancedPauseIT {
   void slowWriteIsNotErased(boolean reconnects) throws Exception {
     String mount = "auth/jwt-" + reconnects;
     production.admin().post("sys/" + mount, Json.of("type", "jwt"));
-    // The first request from each address passes a pause.
-    BaoApi client = production.admin().fromAddress(100);
+    BaoApi client = production.admin();
     CompletableFuture<Boolean> isRunning = new CompletableFuture<>();
     CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
     try (FakeVault issuer = FakeVault.startWithoutTls()) {
@@ -79,7 +78,7 @@ final class BalancedPauseIT {
               client.post(
                   mount + "/config", Json.of("oidc_discovery_url", issuer.address().toString())));
       once(
-          RestoreStage.SENDING,
+          RestoreStage.PAUSING,
           () -> {
             Thread.ofPlatform().start(write);
             isRunning.orTimeout(1, TimeUnit.MINUTES).join();
@@ -91,7 +90,7 @@ final class BalancedPauseIT {
                   "idle connections", Duration.ofMinutes(1), () -> Instant.now().isAfter(idle));
             }
           });
-      once(RestoreStage.RETRYING_PAUSE, () -> mayEnd.complete(true));
+      cli.when("in-flight requests to finish", () -> mayEnd.complete(true));
       once(RestoreStage.APPLYING, () -> mayEnd.complete(true));
 
       operator.recover(cli, snapshot, role).assertExitCode(0);
@@ -158,11 +157,16 @@ final class BalancedPauseIT {
       once(
           RestoreStage.SENDING,
           () -> {
-            production.admin().fromAddress(101).post("sys/step-down");
+            // The gate would refuse the request to step down.
+            production
+                .admin()
+                .post("sys/quotas/rate-limit/step", Json.of("path", "sys/step-down", "rate", 9));
+            production.admin().post("sys/step-down");
             Waiting.until(
                 "another leader",
                 Duration.ofMinutes(1),
                 () -> production.cluster().leader() != first);
+            production.admin().delete("sys/quotas/rate-limit/step");
           });
 
       Result result = operator.recover(cli, snapshot, role, "--allow-lost-writes");

@@ -24,6 +24,7 @@ import vaultsnapshot.cli.cluster.RestoreStageTexts;
 import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.restore.send.RestoreStage;
+import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.commands.PrintedCommand;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.servers.Waiting;
@@ -73,19 +74,20 @@ final class PauseFailuresIT {
           "the standby's data", Duration.ofMinutes(1), () -> appliedIndex(standby) >= index);
     }
 
-    /**
-     * The data comes back, but nothing tells the standbys, and a second run finds nothing to do.
-     */
+    /** A second run would find nothing to do, so this one must tell the standbys. */
     @Test
-    void interruptionLeavesTheStandbysBehind() {
+    void interruptionWhileThePauseEndsStopsTheRunAfterItsCheck() {
       cli = commandLine(cluster, cluster.leader().address().toString());
-      cli.when(RestoreStage.APPLYING, () -> Thread.currentThread().interrupt());
+      cli.when(RestoreStage.ENDING_PAUSE, () -> Thread.currentThread().interrupt());
 
-      assertThat(recover(cluster)).isNotZero();
+      int exitCode = recover(cluster, "--json");
 
+      assertThat(exitCode).as(cli::err).isNotZero();
+      assertThat(cli.err()).contains("Interrupted after writing 1 of 1", "has ended");
+      assertThat(JsonPlan.parse(cli.out()).written()).containsExactly("auth/userpass/");
       for (LocalNode standby : cluster.standbys()) {
-        assertThat(cli.err())
-            .containsSubsequence("restart and unseal these standbys", standby.id());
+        BaoApi api = standby.api().withToken(cluster.keys().rootToken());
+        assertThat(api.statusOf("auth/userpass/users/ann")).hasValue(200);
       }
     }
 
@@ -160,7 +162,7 @@ final class PauseFailuresIT {
       Files.move(logs, folder.resolve("moved"));
       Files.createFile(logs);
       cli = commandLine(cluster, cluster.vaultAddress());
-      cli.when(RestoreStage.WAITING_FOR_NODE, () -> Thread.currentThread().interrupt());
+      cli.when(RestoreStage.WAITING_FOR_NODE, Thread.currentThread()::interrupt);
 
       assertThat(recover(cluster)).isEqualTo(ExitCode.FAILED);
 

@@ -3,13 +3,15 @@ package vaultsnapshot.cli.recover.pause;
 import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.support.JsonText.json;
 
+import com.google.gson.JsonObject;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import mockwebserver3.MockResponse;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,7 +27,10 @@ import vaultsnapshot.support.Machine;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.fakes.FakeVault;
+import vaultsnapshot.support.fakes.FaultProxy;
 import vaultsnapshot.support.operator.OperatedCluster;
+import vaultsnapshot.support.servers.LocalCa;
 import vaultsnapshot.support.servers.vault.BaoAnswer;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.LocalNode;
@@ -36,6 +41,9 @@ final class PauseWayOutIT {
   private static final String LIMITS = "sys/quotas/rate-limit";
   private static final String CONFIG = "sys/quotas/config";
   private static final String USER = "auth/userpass/users/ann";
+
+  private static final String LOWEST_RATE =
+      "{'rate':0.0001,'interval':86400,'block_interval':86400}";
 
   @AutoClose private static OperatedCluster vault;
   private static String snapshot;
@@ -61,7 +69,7 @@ final class PauseWayOutIT {
 
   private static boolean isPaused(BaoApi api, String path) {
     api.statusOf(path);
-    return api.statusOf(path).equals(Optional.of(429));
+    return Set.of(429, 500).contains(api.statusOf(path).orElseThrow());
   }
 
   private static Result endPause() {
@@ -84,26 +92,94 @@ final class PauseWayOutIT {
   void pauseEndsWithoutExemptPathsAndAfterARestart() throws Exception {
     vault.write(LIMITS + "/all", "{'rate':5000}");
     vault.write(LIMITS + "/probes", "{'rate':700,'path':'sys/health'}");
-    String before = vault.snapshot();
     vault.leavePause();
     clearExemptPaths();
     LocalNode node = vault.cluster().leader();
     vault.cluster().restart(node);
     assertThat(isPaused(vault.admin(), "sys/mounts")).isTrue();
 
-    assertThat(endPause().assertExitCode(3).output())
+    assertThat(endPause().assertExitCode(0).output())
         .containsSubsequence(
-            "vault-snapshot-pause-leader",
+            "vault-snapshot-pause-open-leader",
             "The pause of client requests has ended",
-            LIMITS + "/all",
-            LIMITS + "/probes",
             "recover sys/quotas/");
 
     assertThat(isPaused(vault.admin(), "sys/mounts")).isFalse();
     assertThat(vault.admin().list(LIMITS)).containsExactlyInAnyOrder("all", "probes");
+    assertThat(vault.read(LIMITS + "/all", "path")).isEmpty();
+    assertThat(vault.read(LIMITS + "/probes", "path")).isEqualTo("sys/health");
     assertThat(endPause().assertExitCode(0).output()).contains("is not paused");
+  }
+
+  /** Version 0.17 lowered the user's quotas, so their rates are lost with its stored state. */
+  @Test
+  void loweredQuotaWithoutItsStateIsLiftedAndCanBeRecovered() {
+    vault.write(LIMITS + "/all", "{'rate':5000}");
+    String before = vault.snapshot();
+    vault.write(LIMITS + "/vault-snapshot-pause-quotas", "{'rate':1000001,'path':'sys/quotas/*'}");
+    for (String path : List.of("health", "leader", "seal-status")) {
+      vault.write(
+          LIMITS + "/vault-snapshot-pause-" + path, "{'rate':1000001,'path':'sys/%s'}", path);
+    }
+    vault.write(LIMITS + "/all", LOWEST_RATE);
+
+    assertThat(endPause().assertExitCode(3).output())
+        .containsSubsequence(
+            "The pause of client requests has ended", LIMITS + "/all", "recover sys/quotas/");
+
+    assertThat(vault.admin().list(LIMITS)).containsExactly("all");
     vault.recover(before, "sys/quotas/", "--overwrite").assertExitCode(0);
     assertThat(vault.read(LIMITS + "/all", "rate")).isEqualTo("5000");
+  }
+
+  @Test
+  void deletingOneQuotaLetsClientsInWhenNoNodeIsReached() throws Exception {
+    vault.leavePause();
+    LocalCa ca = vault.cluster().ca();
+    String output;
+    try (FaultProxy gateway =
+        new FaultProxy(
+            vault.cluster().leader().address(),
+            ca.sslContext(),
+            ca.sslContext(ca.serverCertificate()))) {
+      // The node's own address is unknown here, as if it couldn't be reached.
+      gateway.fault(
+          Integer.MAX_VALUE,
+          request -> request.getTarget().endsWith("sys/leader"),
+          _ -> FakeVault.json(200, "{\"is_self\":true,\"raft_applied_index\":1}"));
+      gateway.fault(
+          Integer.MAX_VALUE,
+          request -> request.getMethod().equals("DELETE"),
+          _ -> new MockResponse.Builder().code(502).build());
+      Map<String, String> variables = new HashMap<>(vault.variables());
+      variables.put("VAULT_ADDR", gateway.address().toString());
+      output =
+          new TestCommandLine(variables)
+              .answer(List.of(), "end-pause", "--yes")
+              .assertExitCode(3)
+              .err();
+    }
+    Matcher request = Pattern.compile("(?:vault|bao) delete (\\S+)").matcher(output);
+    assertThat(request.find()).as(output).isTrue();
+
+    vault.delete(request.group(1));
+
+    assertThat(isPaused(vault.admin(), "sys/mounts")).isFalse();
+    endPause().assertExitCode(0);
+  }
+
+  @Test
+  void quotaWithAStalePathStaysWhereItIs() {
+    vault.enable("old", "kv");
+    vault.write(LIMITS + "/stale", "{'rate':500,'path':'old/'}");
+    vault.move("old/", "new/");
+    vault.cluster().restart(vault.cluster().leader());
+    vault.awaitReadable(LIMITS + "/stale");
+    JsonObject before = vault.read(LIMITS + "/stale");
+
+    vault.recover(snapshot, USER).assertExitCode(0);
+
+    assertThat(vault.read(LIMITS + "/stale")).isEqualTo(before);
   }
 
   @Test
@@ -115,8 +191,8 @@ final class PauseWayOutIT {
 
     assertThat(endPause().assertExitCode(0).output())
         .containsSubsequence(
-            "logins: reset it to 500 requests per 1 s",
-            "vault-snapshot-pause: delete it",
+            "vault-snapshot-pause-gate-",
+            "logins: reset it to 500 requests per 1 s, for auth/userpass",
             "The pause of client requests has ended.");
 
     assertThat(
@@ -187,11 +263,8 @@ final class PauseWayOutIT {
   void pauseWithoutAWayOutEndsWithThePrintedRequest() throws Exception {
     Machine.assumeLinux("several loopback addresses");
     BaoApi admin = vault.admin();
-    vault.leavePause();
-    admin.list(LIMITS).stream()
-        .filter(name -> name.startsWith("vault-snapshot-pause-"))
-        .forEach(name -> admin.delete(LIMITS + "/" + name));
     clearExemptPaths();
+    vault.write(LIMITS + "/vault-snapshot-pause", LOWEST_RATE);
     assertThat(isPaused(admin, "sys/health")).isTrue();
 
     Matcher request =

@@ -120,20 +120,14 @@ final class RecoverWholeIT {
     assertThat(api.get("sys/quotas/config").data()).isEqualTo(quotaConfig);
   }
 
-  /** Nobody has used the one request that the rate limit allows. */
   @Test
   @Tag("both-products")
-  void writeThatPassesThePauseIsKeptAndTheBackupHasNoPause() {
-    cli.when(
-        RestoreStage.SENDING, () -> api.call("POST", "busy/late", Optional.of(json("{'a': 1}"))));
+  void writeJustBeforeThePauseIsKeptAndTheBackupHasNoPause() {
+    cli.when(RestoreStage.PAUSING, () -> api.post("busy/late", json("{'a': 1}")));
 
     assertThat(recover()).as(cli::err).isZero();
 
-    assertThat(cli.out())
-        .containsSubsequence(
-            "+ auth/userpass/",
-            PauseProgress.stageMessage(RestoreStage.RETRYING_PAUSE),
-            "Recovered auth/userpass/.");
+    assertThat(cli.out()).containsSubsequence("+ auth/userpass/", "Recovered auth/userpass/.");
     assertThat(annCanLogIn()).isTrue();
     assertThat(api.list("busy")).contains("late");
     assertOwnLimits();
@@ -141,22 +135,6 @@ final class RecoverWholeIT {
     api.restore(Path.of(PrintedCommand.backupIn(cli.out()).orElseThrow()), false);
     api.awaitStatus("auth/userpass/users/ann", 404);
     assertThat(api.list("busy")).contains("late");
-  }
-
-  @Test
-  void writesAreOnlyLostOnRequest() {
-    cli.when(
-        RestoreStage.SENDING, () -> api.post("cubbyhole/vault-snapshot", json("{'exempt': true}")));
-
-    assertThat(recover()).isEqualTo(ExitCode.FAILED);
-    assertThat(cli.err()).contains("was not changed", "--allow-lost-writes");
-    assertThat(annCanLogIn()).isFalse();
-
-    assertThat(recover("--allow-lost-writes")).as(cli::err).isZero();
-    assertThat(cli.out())
-        .contains(
-            "Vault may have accepted writes during the recovery",
-            "concurrent writes:\n  cubbyhole/ (1 request)\n");
   }
 
   @Test
@@ -257,10 +235,10 @@ final class RecoverWholeIT {
       String token = api.createTokenWithPolicy("admin");
       colleague = new TestCommandLine(variables(Map.of("VAULT_TOKEN", token)));
       killBeforeTheUploadArrives();
-      api.awaitStatus("sys/mounts", 429);
+      api.awaitStatus("sys/mounts", 500);
       paused = api.snapshot(folder.resolve("paused.snap")).toString();
 
-      // 'vault login' needs the first path. The wait above has used the one request that passes.
+      // 'vault login' needs the first path.
       exemptStatuses =
           Stream.of("auth/token/lookup-self", "sys/in-flight-req")
               .map(api.withToken(token)::statusOf)
@@ -327,7 +305,7 @@ final class RecoverWholeIT {
     @Test
     void noKeepsThePause() {
       declined.assertExitCode(ExitCode.FAILED);
-      assertThat(statusAfterNo).hasValue(429);
+      assertThat(statusAfterNo).hasValue(500);
     }
 
     @Test
@@ -341,6 +319,18 @@ final class RecoverWholeIT {
       assertThat(run(keys(), "diff", paused).assertExitCode(0).output())
           .contains("Rate limit quotas aren't compared")
           .doesNotContain("sys/quotas");
+    }
+
+    @Test
+    void openServesTheBackup() {
+      Path server = Product.chosen().program();
+      String read = "%s read auth/token/lookup-self && %<s secrets list".formatted(server);
+
+      Result result =
+          CommandLineProcess.withServer(server, folder, variables(Map.of()))
+              .answer(keys(), "open", paused, "--", "sh", "-c", read);
+
+      assertThat(result.assertExitCode(0).out()).contains("busy/");
     }
 
     @Test

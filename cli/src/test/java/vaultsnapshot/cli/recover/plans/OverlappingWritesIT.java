@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.snapshot.items.Quotas;
 import vaultsnapshot.support.Meeting;
 import vaultsnapshot.support.operator.FaultyConnection;
 import vaultsnapshot.support.operator.OperatedCluster;
@@ -180,11 +180,12 @@ final class OverlappingWritesIT {
       vault.delete("auth/approle/role/app-0");
       // The pause's own quotas only exist, and so are only read, while clients are blocked.
       List<Meeting> reads = new CopyOnWriteArrayList<>();
-      reads.add(connection.meet(2, "GET " + ClientPause.GLOBAL_QUOTA_PATH + "-(health|leader)"));
+      reads.add(
+          connection.meet(2, "GET sys/" + Quotas.PAUSE_QUOTA_PREFIX + "-open-(health|leader)"));
       connection.beforeWrite(
           "sys/storage/raft/snapshot",
           () -> reads.add(connection.meet(2, "GET sys/quotas/rate-limit/q.")));
-      AtomicInteger mostWrites = connection.delayWrites("sys/quotas/", 2);
+      AtomicInteger mostWrites = connection.delayWrites("sys/quotas/rate-limit/q", 2);
 
       vault
           .recover(

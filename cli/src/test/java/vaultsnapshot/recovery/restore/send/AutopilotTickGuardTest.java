@@ -40,7 +40,7 @@ final class AutopilotTickGuardTest {
     for (int i = 0; i < 1_000; i++) {
       cluster.skip(Duration.ofMillis(random.nextInt(60_000)));
       guard.awaitSafeMoment();
-      cluster.skip(network.timeForRoundTrips(random.nextInt(6)));
+      cluster.skip(network.timeForRoundTrips(random.nextInt(4)));
       assertThat(millisFromTickToStop(start)).isBetween(100L, 1_500L);
     }
   }
@@ -57,14 +57,6 @@ final class AutopilotTickGuardTest {
       cluster.skip(Duration.ofMillis(random.nextInt(60_000)));
       assertThat(millisOf(guard::awaitSafeMoment)).isLessThanOrEqualTo(700);
       assertThat(millisFromTickToStop(tick)).isBetween(100L, 1_500L);
-
-      cluster.skip(Duration.ofMillis(random.nextInt(60_000)));
-      Duration limit = Duration.ofMillis(random.nextInt(700));
-      assertThat(millisOf(() -> guard.awaitMomentToSendAtOnce(limit)))
-          .isLessThanOrEqualTo(limit.toMillis());
-      if (limit.toMillis() >= 450) {
-        assertThat(millisFromTickToStop(tick)).isBetween(50L, 1_700L);
-      }
     }
     assertThat(warnings).hasValue(0);
   }
