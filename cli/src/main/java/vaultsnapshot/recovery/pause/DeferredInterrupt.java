@@ -71,28 +71,22 @@ final class DeferredInterrupt {
       throws IOException, InterruptedException {
     FutureTask<T> result = new FutureTask<>(task::get);
     Thread worker = Thread.ofPlatform().daemon().start(result);
-    while (true) {
-      try {
-        if (worker.join(CHECK_INTERVAL)) {
-          return IoSupplier.await(result);
-        }
-      } catch (InterruptedException interruption) {
-        if (result.state() == Future.State.FAILED && result.exceptionNow() == interruption) {
-          throw interruption;
-        }
-        boolean isFirst = interruptedAt.isEmpty();
-        remember();
-        if (isFirst) {
-          onInterrupt.run();
-        }
-      }
-
-      if (hasRunOutOfTime(step) && !result.isDone()) {
+    while (!result.isDone()) {
+      if (hasRunOutOfTime(step)) {
         worker.interrupt();
         worker.join(ABORT_TIME);
         throw new InterruptedException();
       }
+      try {
+        worker.join(CHECK_INTERVAL);
+      } catch (InterruptedException interruption) {
+        if (interruptedAt.isEmpty()) {
+          onInterrupt.run();
+        }
+        remember();
+      }
     }
+    return IoSupplier.await(result);
   }
 
   /** Lets the rest of the run stop as it does after any Ctrl-C. */
