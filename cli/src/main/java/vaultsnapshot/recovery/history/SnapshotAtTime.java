@@ -58,6 +58,7 @@ public record SnapshotAtTime(
     List<HistoryFile> possiblyNewerFiles =
         skipped.stream()
             .filter(SnapshotAtTime::mayStopCommand)
+            .filter(history.warningOnlyProblems().negate())
             .filter(file -> mayMatchBetter(file, chosen, runnersUp, isSurelyLater, cutoff))
             .toList();
     return new SnapshotAtTime(chosen, skipped, possiblyNewerFiles);
@@ -121,7 +122,6 @@ public record SnapshotAtTime(
   /** An empty file has no data. A misdated one fits any time, so it would stop every run. */
   private static boolean mayStopCommand(HistoryFile skipped) {
     return skipped.state() != HistoryFile.State.EMPTY
-        && skipped.state() != HistoryFile.State.MISDATED
-        && !skipped.hasWarningOnlyProblem();
+        && skipped.state() != HistoryFile.State.MISDATED;
   }
 }

@@ -181,13 +181,38 @@ final class TierLayoutsIT extends HistoryFixture {
 
   @ParameterizedTest
   @EnumSource
-  void switchToTarballsOnlyWarns(Storage chosen) throws IOException {
+  void switchToTarballsStopsUntilAPlainSnapshotFollows(Storage chosen) throws IOException {
     storage = chosen;
     store("daily/1.snap", 30, 10);
     store("daily/2.snap.tar.gz", tarball(), ago(6));
 
-    assertOnlyWarns("daily/1.snap", "daily/2.snap.tar.gz");
-    run(1, "verify", "--max-age", "26h");
+    assertStops("daily/2.snap.tar.gz");
+
+    store("daily/3.snap", 2, 20);
+    selectStrictly("daily/3.snap");
+    assertThat(run(0, "verify", "--all").err()).contains("Warning: Skipped");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "daily/2026/vault.snap, daily/2027/backup.tgz, 20",
+    "20270102T010000Z/vault.snap, 20270102T110000Z/vault.tar.gz, 20",
+    "hourly/1.snap, hourly/2.snap.tar.gz, 29"
+  })
+  void tarballThatFollowsItsTiersSnapshotsStops(String snapshot, String tarball, int hoursAgo)
+      throws IOException {
+    store(snapshot, 30, 10);
+    store(tarball, tarball(), ago(hoursAgo));
+
+    assertStops(tarball);
+  }
+
+  @Test
+  void tarballInATierWithoutSnapshotsOnlyWarns() throws IOException {
+    store("daily/1.snap", 30, 10);
+    store("weekly/1.tar.gz", tarball(), ago(6));
+
+    assertOnlyWarns("daily/1.snap", "weekly/1.tar.gz");
   }
 
   @ParameterizedTest
@@ -282,6 +307,11 @@ final class TierLayoutsIT extends HistoryFixture {
 
     assertThat(bucket.requests(FakeBucket.LIST)).hasSize(1);
     assertThat(bucket.requests(".*")).hasSizeLessThanOrEqualTo(20);
+  }
+
+  private void assertStops(String newerFile) {
+    assertThat(restoreTest(3)).contains("may be a better match: " + newerFile);
+    assertThat(run(1, "verify", "--all").out()).contains("BAD", newerFile);
   }
 
   private void assertOnlyWarns(String selected, String skipped) {
