@@ -19,12 +19,15 @@ import vaultsnapshot.recovery.snapshot.storage.Keyring;
  * How a restore affects the target cluster's keys, audit devices and autopilot settings.
  *
  * @param revertsKeyRotation whether new writes will use an encryption key that the cluster retired
+ * @param hasUndecryptedAuditChange whether the audit devices have changed since the snapshot, and
+ *     only its keys could show how
  * @param lostAutopilotSettings the source's autopilot settings that a move doesn't bring along, by
  *     their names in the API. A move rewrites another cluster's snapshot, without {@code --copy}
  */
 public record ServerSettingsImpact(
     List<TargetWarning> warnings,
     boolean revertsKeyRotation,
+    boolean hasUndecryptedAuditChange,
     Map<String, String> lostAutopilotSettings) {
 
   static ServerSettingsImpact compare(
@@ -38,6 +41,7 @@ public record ServerSettingsImpact(
       return new ServerSettingsImpact(
           warningsForCopy(copy.keptTokens(), decrypted, checks),
           /* revertsKeyRotation= */ false,
+          /* hasUndecryptedAuditChange= */ false,
           Map.of());
     }
     List<TargetWarning> warnings = new ArrayList<>();
@@ -67,6 +71,7 @@ public record ServerSettingsImpact(
     return new ServerSettingsImpact(
         warnings,
         mayBeSameCluster(comparison) && wasKeyRotated(comparison, decrypted),
+        decrypted.source().isEmpty() && comparison.hasOtherAuditDevices(),
         lostAutopilotSettings);
   }
 

@@ -62,7 +62,7 @@ final class DeclarationsIT {
       cluster.restartWithNewConfig();
       String attacker = admin.post("auth/token/create").token();
 
-      assertThat(operator.script(List.of(), "restore", snapshot, "--dry-run"))
+      assertThat(operator.confirmed(List.of(), "restore", snapshot, "--dry-run").out())
           .containsSubsequence(
               "no node will become active",
               "audit \"file\" \"changed\"",
@@ -83,6 +83,35 @@ final class DeclarationsIT {
           .containsExactlyInAnyOrder("changed/", "same/", "moved/", "above/below/", "api/");
       assertThat(auditHash(admin)).as("the salt of a device that fits").isEqualTo(hash);
       assertThat(admin.withToken(attacker).statusOf("auth/token/lookup-self")).hasValue(403);
+    }
+  }
+
+  @Test
+  void keylessScriptStopsOnlyIfTheAuditDevicesHaveChanged() {
+    declare(device("main", "old.log"));
+    try (LocalCluster cluster = start()) {
+      Operator operator = new Operator(cluster, folder);
+      String snapshot = operator.snapshot("old.snap");
+      cluster.admin().post("sys/rotate");
+      cluster.restart();
+      operator.confirmed(List.of(), "restore", snapshot, "--dry-run").assertExitCode(0);
+      declare();
+      cluster.restartWithNewConfig();
+      // Without a declared device, nothing can conflict.
+      operator.confirmed(List.of(), "restore", snapshot, "--dry-run").assertExitCode(0);
+      declare(device("main", "new.log"));
+      cluster.restartWithNewConfig();
+
+      String refusal =
+          operator
+              .confirmed(List.of(), "restore", snapshot, "--no-backup")
+              .assertExitCode(ExitCode.FAILED)
+              .err();
+
+      assertThat(refusal).contains("audit devices have changed", "The cluster was not changed");
+      String command = refusal.replaceFirst("(?s).*vault-snapshot (restore [^\n]*).*", "$1");
+      operator.script(operator.keys(), command.split(" "));
+      assertThat(cluster.admin().get("sys/audit").data().toString()).contains("new.log");
     }
   }
 
@@ -152,8 +181,8 @@ final class DeclarationsIT {
       declare(device("main", "file.log"));
       cluster.restartWithNewConfig();
 
-      TestCommandLine cli = new TestCommandLine(operator.variables());
-      int exitCode = cli.run(List.of(), "restore", snapshot, "--no-backup", "--confirm", HOST);
+      TestCommandLine cli = TestCommandLine.onTerminal(operator.variables());
+      int exitCode = cli.run(List.of("", HOST), "restore", snapshot, "--no-backup");
 
       assertThat(exitCode).isEqualTo(ExitCode.FAILED);
       assertThat(cli.err()).contains("audit \"file\" \"main\"", "docs/outage/no-active-node.md");

@@ -162,10 +162,6 @@ final class TargetChecksIT {
     return new Applies(() -> assertRefused(command.get(), reason));
   }
 
-  private static Case warned(Supplier<Result> command, String... texts) {
-    return new Applies(() -> assertThat(command.get().assertExitCode(0).out()).contains(texts));
-  }
-
   private static Case permission(Way way) {
     return switch (way) {
       case PLAIN, REWRITTEN, PAUSE ->
@@ -243,9 +239,7 @@ final class TargetChecksIT {
   private static Case keyVersion(Way way) {
     return switch (way) {
       case PLAIN ->
-          warned(
-              () -> plainIntoNewVault(HIGH_LIMIT),
-              "needs an old version of the seal's key (transit/v1)");
+          refused(() -> plainIntoNewVault(HIGH_LIMIT), "the snapshot needs another version");
       case REWRITTEN, PAUSE, OPEN -> new CannotFail("The target's seal encrypts the root key.");
     };
   }

@@ -242,11 +242,17 @@ final class TransitSealIT {
     Result refused = withoutFirstVersion(() -> cli(old, TRANSIT, "old").run(restore(rotated)));
     assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(refused.err()).contains("would stay sealed", "min_decryption_version");
-    assertThat(
-            withoutFirstVersion(() -> cli(old, Map.of(), "").run(dryRun)).assertExitCode(0).out())
+    CommandRunner keyless = cli(old, Map.of(), "");
+    Result stopped = keyless.run(restore(rotated)).assertExitCode(ExitCode.FAILED);
+    assertThat(stopped.out())
         .contains("v1). If that version is disabled", PREFIX + "ADDR isn't set");
-
-    assertThat(cli(old, Map.of(), "").run(restore(rotated)).assertExitCode(0).out())
+    assertThat(stopped.err())
+        .contains("not changed", "stays sealed", "retired ones work again", PREFIX + "TOKEN");
+    assertThat(
+            keyless
+                .onTerminal(List.of("127.0.0.1"), "restore", rotated, "--no-backup")
+                .assertExitCode(0)
+                .out())
         .containsSubsequence("Restored.", "will stay sealed after its next restart");
   }
 

@@ -111,6 +111,7 @@ final class VersionChecksTest {
         simulated.keyFingerprints(),
         newest,
         Set.of(),
+        Map.of(),
         simulated.plugins());
   }
 

@@ -164,6 +164,7 @@ public final class SimulatedCluster implements AutoCloseable {
         KeyFingerprints.NONE,
         new ServerVersion(vaultTicks.isEmpty(), Optional.empty()),
         Set.of(),
+        Map.of(),
         new PluginCatalog(session()));
   }
 

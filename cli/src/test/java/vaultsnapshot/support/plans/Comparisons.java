@@ -41,6 +41,7 @@ public final class Comparisons {
               origin(sealOf).keyFingerprints(),
               origin.highestVersionRun(),
               Set.of(),
+              Map.of(),
               simulated.plugins());
       String id = source == ClusterComparison.SourceRelation.OTHER_CLUSTER ? "other" : "id";
       String node =

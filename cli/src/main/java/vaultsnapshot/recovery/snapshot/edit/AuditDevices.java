@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.origin.SnapshotOrigin;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /**
@@ -21,8 +22,6 @@ public final class AuditDevices {
       "Each node must be able to write to these audit devices, or Vault will reject all"
           + " requests";
 
-  private static final List<String> TABLE_KEYS = List.of("core/audit", "core/local-audit");
-
   private static final String SALT_PREFIX = "audit/";
 
   private AuditDevices() {}
@@ -34,7 +33,7 @@ public final class AuditDevices {
   static void useTargetDevices(
       UnsealedSnapshot snapshot, UnsealedSnapshot target, EntryEdits edits, RewriteReport report)
       throws IOException {
-    for (String table : TABLE_KEYS) {
+    for (String table : SnapshotOrigin.AUDIT_TABLE_KEYS) {
       byte[] storedTable = snapshot.rawCoreEntries().getOrDefault(table, new byte[0]);
       // A damaged table is no error here, because it is replaced and read only for the report.
       if (snapshot.keyring().canDecrypt(table, storedTable)) {
@@ -43,7 +42,7 @@ public final class AuditDevices {
         }
       }
     }
-    edits.copyFrom(target, TABLE_KEYS);
+    edits.copyFrom(target, SnapshotOrigin.AUDIT_TABLE_KEYS);
     describeAll(target).forEach(device -> report.addPrerequisite(MUST_BE_WRITABLE_MESSAGE, device));
     edits.deleteKeyOrPrefix(SALT_PREFIX);
     try (EntryReader reader = new EntryReader(target.archive().open())) {
@@ -63,7 +62,7 @@ public final class AuditDevices {
       EntryEdits edits,
       RewriteReport report)
       throws IOException {
-    for (String table : TABLE_KEYS) {
+    for (String table : SnapshotOrigin.AUDIT_TABLE_KEYS) {
       List<JsonObject> stored = devices(snapshot, table);
       List<JsonObject> kept = new ArrayList<>();
       for (JsonObject device : stored) {
@@ -144,7 +143,7 @@ public final class AuditDevices {
 
   private static List<JsonObject> allDevices(UnsealedSnapshot snapshot) throws IOException {
     List<JsonObject> devices = new ArrayList<>();
-    for (String table : TABLE_KEYS) {
+    for (String table : SnapshotOrigin.AUDIT_TABLE_KEYS) {
       devices.addAll(devices(snapshot, table));
     }
     return devices;

@@ -56,6 +56,10 @@ public final class ConfigFileDeclarations {
     return auditDevices;
   }
 
+  public boolean hasAuditDevices() {
+    return !auditDevices.isEmpty();
+  }
+
   public boolean isEmpty() {
     return auditDevices.isEmpty() && plugins.isEmpty();
   }

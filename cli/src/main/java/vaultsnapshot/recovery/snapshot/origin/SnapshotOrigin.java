@@ -5,10 +5,12 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import vaultsnapshot.core.archive.SealLayoutCheck;
+import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
@@ -21,11 +23,14 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
  * and version. {@link vaultsnapshot.core.archive.ArchiveVerifier} feeds it the entries.
  */
 public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
+  public static final List<String> AUDIT_TABLE_KEYS = List.of("core/audit", "core/local-audit");
+
   private static final String ENGINE_PREFIX = "logical/";
 
   private final Set<String> engineUuids = new HashSet<>();
   private final Set<String> coreStorageKeys = new HashSet<>();
   private final Map<String, byte[]> sealEntries = new HashMap<>();
+  private final Map<String, String> auditTableHashes = new HashMap<>();
   private final SealLayoutCheck sealLayoutCheck = new SealLayoutCheck();
   private Set<String> nonVoterIds = Set.of();
   private KeyFingerprints keyFingerprints = KeyFingerprints.NONE;
@@ -34,6 +39,9 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
   public void accept(String key, byte[] value) {
     sealLayoutCheck.add(key);
     keyFingerprints = keyFingerprints.withEntry(key, value);
+    if (AUDIT_TABLE_KEYS.contains(key)) {
+      auditTableHashes.put(key, Sha256.hex(value));
+    }
     if (key.startsWith(ENGINE_PREFIX)) {
       int end = key.indexOf('/', ENGINE_PREFIX.length());
       engineUuids.add(key.substring(ENGINE_PREFIX.length(), end < 0 ? key.length() : end));
@@ -111,6 +119,14 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
             .flatMap(json -> Json.escapedText(json, "type"))
             .orElse("");
     return Seal.of(type, new SealedBlob(rootKey));
+  }
+
+  /**
+   * Returns the hashes of the encrypted tables of audit devices, by storage key. A server rewrites
+   * a table when a device changes, but not at a restart, an election or a key rotation.
+   */
+  public Map<String, String> auditTableHashes() {
+    return auditTableHashes;
   }
 
   public KeyFingerprints keyFingerprints() {
