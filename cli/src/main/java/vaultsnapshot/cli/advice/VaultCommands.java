@@ -19,6 +19,11 @@ public record VaultCommands(String address) {
     return line("delete", namespace, item);
   }
 
+  public Optional<String> disableAuthLine(String namespace, FullPath authMethod) {
+    String name = authMethod.relativeTo(namespace).replaceAll("^auth/|/$", "");
+    return line("auth disable", namespace, FullPath.of(namespace, name));
+  }
+
   public Optional<String> destroySecretIdLine(String namespace, FullPath role, String accessor) {
     return line("write", namespace, role.append("/secret-id-accessor/destroy"))
         .map(command -> command + " secret_id_accessor=" + ShellText.quote(accessor));

@@ -47,7 +47,7 @@ final class ReviewWithRetryAdvice {
   private static boolean mayNeedRetry(Skip skip) {
     return switch (skip.category()) {
       case BLOCKER, CONFLICT, FAILED -> true;
-      case NEEDS_REPAIR, ABSENT, KEPT, OMITTED, ADDED -> false;
+      case NEEDS_REPAIR, ABSENT, KEPT, OMITTED, ADDED, ADDED_ACCESS -> false;
     };
   }
 

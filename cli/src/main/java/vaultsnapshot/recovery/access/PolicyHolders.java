@@ -3,7 +3,6 @@ package vaultsnapshot.recovery.access;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
@@ -27,8 +25,6 @@ import vaultsnapshot.recovery.snapshot.names.PolicyName;
  * thread-safe, because {@code LivePolicyHolders} fills it from parallel API reads.
  */
 public final class PolicyHolders {
-  private static final List<String> POLICY_FIELDS = AuthMethodKind.allPolicyFields();
-
   private final Map<PolicyName, Map<String, Integer>> kindCountsByPolicy = new HashMap<>();
 
   private Optional<AccessChange.IncompleteReason> incompleteReason = Optional.empty();
@@ -75,13 +71,7 @@ public final class PolicyHolders {
 
   /** Counts a holder, whose name is its path below its auth method or {@code identity/}. */
   synchronized void add(String name, JsonObject fields) {
-    POLICY_FIELDS.stream()
-        .flatMap(field ->
-            fields.get(field) instanceof JsonPrimitive commaSeparatedNames
-                ? Stream.of(commaSeparatedNames.getAsString().split(",", -1))
-                : Json.textList(fields, field).stream())
-        .map(PolicyName::new)
-        .distinct()
+    AuthMethodKind.policiesIn(fields)
         .forEach(policy ->
             kindCountsByPolicy
                 .computeIfAbsent(policy, _ -> new TreeMap<>())

@@ -33,7 +33,7 @@ public record ItemRef(String id, FullPath path, List<FullPath> otherPaths) {
     return other.map(this::withOtherPath).orElse(this);
   }
 
-  Stream<FullPath> paths() {
+  public Stream<FullPath> paths() {
     return Stream.concat(Stream.of(path), otherPaths.stream());
   }
 

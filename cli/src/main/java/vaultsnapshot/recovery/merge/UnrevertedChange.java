@@ -28,6 +28,7 @@ public record UnrevertedChange(ItemRef item, MergeSkipReason reason, List<String
         switch (reason.kind()) {
           case CONFLICT -> Skip.Category.CONFLICT;
           case IMPOSSIBLE -> Skip.Category.FAILED;
+          case ADDED_ACCESS -> Skip.Category.ADDED_ACCESS;
           case INFO -> Skip.Category.OMITTED;
         };
     return new Skip(item.path(), category, asNote());

@@ -117,6 +117,18 @@ public enum MergeSkipReason implements Note.Code {
   METADATA_EDITED_AFTER_RUN(Kind.IMPOSSIBLE),
 
   /**
+   * The incident added this way in. The detail, if there is one, is the path at which it can be
+   * deleted safely.
+   */
+  ADDED_ACCESS(Kind.ADDED_ACCESS),
+
+  /** The incident added this group or mapping, and deleting it could widen its users' access. */
+  ADDED_WITH_RESTRICTION(Kind.ADDED_ACCESS),
+
+  /** The incident added this auth method. The details are the roles and users added to it since. */
+  ADDED_WITH_LATER_USERS(Kind.ADDED_ACCESS),
+
+  /**
    * Replaces {@link #EDITED_LATER} for a KV secret whose writes between the two snapshots were all
    * outside the time window that the user gave. The details are the times of those writes.
    */
@@ -156,6 +168,9 @@ public enum MergeSkipReason implements Note.Code {
     CONFLICT,
     /** No option of {@code undo} can revert the change. */
     IMPOSSIBLE,
+    /** The item is kept like all added ones, but the user must remove or exclude it. */
+    ADDED_ACCESS,
+
     /** The reason is only informational, and doesn't make the command fail. */
     INFO
   }
@@ -176,7 +191,9 @@ public enum MergeSkipReason implements Note.Code {
 
   public boolean hasPathsAsDetails() {
     return switch (this) {
-      case NEW_MOUNT_EDITED,
+      case ADDED_ACCESS,
+          ADDED_WITH_LATER_USERS,
+          NEW_MOUNT_EDITED,
           NEW_KV_MOUNT_EDITED,
           ENGINE_DISABLED,
           ENGINE_ELSEWHERE,

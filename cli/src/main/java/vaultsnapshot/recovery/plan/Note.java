@@ -125,6 +125,16 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
         && !values.isEmpty();
   }
 
+  /** Returns whether this note says that an item is newer than the snapshot, and is kept. */
+  public boolean saysAdded() {
+    return is(OmissionReason.ADDED) || saysAddedAccess();
+  }
+
+  public boolean saysAddedAccess() {
+    return code instanceof MergeSkipReason reason
+        && reason.kind() == MergeSkipReason.Kind.ADDED_ACCESS;
+  }
+
   public boolean isTypoHint() {
     return is(ItemProblem.PATH_SYNTAX)
         || is(ItemProblem.SIMILAR_PATHS)

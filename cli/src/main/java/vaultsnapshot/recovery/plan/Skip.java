@@ -19,6 +19,9 @@ public record Skip(FullPath path, Category category, List<Note> reasons, List<Fi
   public enum Category {
     /** Nothing at all is written until the problem is fixed. */
     BLOCKER,
+    /** The incident added the item, and it still grants access. */
+    ADDED_ACCESS,
+
     /** Writing the item would lose changes that were made after the incident. */
     CONFLICT,
     /** The item can't be written, or the write failed. */
@@ -56,7 +59,7 @@ public record Skip(FullPath path, Category category, List<Note> reasons, List<Fi
 
   public boolean isFailure() {
     return switch (category) {
-      case BLOCKER, CONFLICT, FAILED, NEEDS_REPAIR, ABSENT -> true;
+      case BLOCKER, ADDED_ACCESS, CONFLICT, FAILED, NEEDS_REPAIR, ABSENT -> true;
       case KEPT, OMITTED, ADDED -> false;
     };
   }

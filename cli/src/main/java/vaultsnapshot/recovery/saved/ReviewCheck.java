@@ -180,6 +180,8 @@ final class ReviewCheck {
         || HARMLESS_CODES.contains(fresh.code())
         || SAFEGUARD_CODES.contains(fresh.code())
         || legacyRules.mayLackNote(fresh)
+        // Nothing is written for an added item, so it doesn't matter which advice it gets by now.
+        || (fresh.saysAdded() && saved.stream().anyMatch(Note::saysAdded))
         || saved.stream()
             .anyMatch(savedNote ->
                 savedNote.is(fresh.code())

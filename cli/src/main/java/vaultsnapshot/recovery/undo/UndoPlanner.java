@@ -122,8 +122,16 @@ record UndoPlanner(
       Collection<Skip> refusals, MergeResult merged, List<FullPath> addedPaths) {
     List<Skip> skips = new ArrayList<>(refusals);
     merged.unrevertedChanges().forEach(change -> skips.add(change.asSkip()));
-    addedPaths.forEach(
-        path -> skips.add(new Skip(path, Skip.Category.ADDED, OmissionReason.ADDED.note())));
+    // An added item that grants access is already listed, possibly under an earlier name.
+    Set<FullPath> listedPaths =
+        merged.unrevertedChanges().stream()
+            .filter(change -> change.asNote().saysAddedAccess())
+            .flatMap(change -> change.item().paths())
+            .collect(Collectors.toSet());
+    addedPaths.stream()
+        .filter(path -> !listedPaths.contains(path))
+        .forEach(
+            path -> skips.add(new Skip(path, Skip.Category.ADDED, OmissionReason.ADDED.note())));
     return skips;
   }
 

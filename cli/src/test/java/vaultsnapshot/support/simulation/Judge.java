@@ -109,13 +109,48 @@ public record Judge(
             !leftPaths.contains(each)
                 && !each.matches(".*/config/(issuers|keys)|(secret|moved)/config"))
         .forEach(each -> faults.add("named without a reason: " + each));
-    if (exitCode != (named.isEmpty() ? 0 : 3)) {
+    boolean isDone = named.isEmpty() && plan.skipped(Skip.Category.ADDED_ACCESS).isEmpty();
+    if (exitCode != (isDone ? 0 : 3)) {
       faults.add("exit code %d, and these are named: %s".formatted(exitCode, named));
     }
     if ((exitCode == 0) != plan.status().equals("complete")) {
       faults.add(plan.status() + " with exit code " + exitCode);
     }
     return faults;
+  }
+
+  /** An ordinary undo must name each way in that the accident added, and nothing else as one. */
+  public List<String> findAddedAccessFaults(JsonPlan plan) {
+    List<String> named = plan.skipped(Skip.Category.ADDED_ACCESS);
+    List<Thing> added =
+        to.values().stream()
+            .filter(thing -> !from.containsKey(thing.id()) && after.containsKey(thing.id()))
+            .filter(thing -> isWayIn(after.get(thing.id())))
+            .toList();
+    List<String> faults = new ArrayList<>();
+    for (Thing thing : added) {
+      // A replacement is reported through its original, and an item through its added mount.
+      boolean standsAlone =
+          from.values().stream().noneMatch(old -> isInPlaceOf(old, thing))
+              && from.keySet().containsAll(thing.needs());
+      if (standsAlone && isChosen(thing.id()) && !named.contains(thing.path())) {
+        faults.add("added access isn't named: " + describe(thing.id()));
+      }
+    }
+    named.stream()
+        .filter(each -> added.stream().map(Thing::path).noneMatch(each::equals))
+        .forEach(each -> faults.add("named as added access without a reason: " + each));
+    return faults;
+  }
+
+  private boolean isWayIn(Thing thing) {
+    boolean isGroupWithPolicies =
+        thing.path().startsWith("identity/group/")
+            && thing.fields().keySet().stream().anyMatch(field -> field.startsWith("policy "));
+    return !thing.isLink()
+        && (isGroupWithPolicies
+            || isLogin(thing.id())
+            || (thing.kind() == Kind.ENGINE && thing.path().startsWith("auth/")));
   }
 
   /** Later work on a value that had only gained an expiry is a conflict, which no view shows. */

@@ -114,6 +114,12 @@ public final class MergeSkipTexts {
       case KV_UPGRADED -> "The mount was upgraded from KV v1 to v2, which Vault can't revert.";
       case REVOKED ->
           "This CA was revoked, and revocations are never reverted. Clients that check the CRL will reject its certificates, so issue a new CA certificate.";
+      case ADDED_ACCESS -> "was added in the period being undone, and still grants access";
+      case ADDED_WITH_RESTRICTION ->
+          "deleting it could lift a deny rule or an MFA requirement, so check it by hand";
+      case ADDED_WITH_LATER_USERS ->
+          "disabling it would also destroy what was added after the period being undone: "
+              + renderer.firstTenPaths();
       case EDITED_OUTSIDE ->
           "not reverted: it was only written outside your times (%s), and has been edited again since"
               .formatted(renderer.quotedValues());

@@ -82,8 +82,7 @@ record Section(
   List<Line> footer(Layout layout) {
     List<Line> lines = new ArrayList<>();
     for (String message : sharedMessages) {
-      String leadIn = lines.isEmpty() ? "For each of these: " : "";
-      lines.addAll(Line.wrap("    ", leadIn + message, Colour.NONE, layout));
+      lines.addAll(Line.wrap("    ", message, Colour.NONE, layout));
     }
     if (!revertCommands.isEmpty()) {
       String text = "To revert one anyway, run its command:\n" + String.join("\n", revertCommands);

@@ -18,6 +18,7 @@ import vaultsnapshot.cli.advice.VaultCommands;
 import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.notes.AccessTexts;
+import vaultsnapshot.cli.plan.notes.AddedAccessTexts;
 import vaultsnapshot.cli.plan.notes.MergeSkipTexts;
 import vaultsnapshot.cli.plan.notes.NoteRenderer;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand;
@@ -25,6 +26,7 @@ import vaultsnapshot.cli.plan.text.Row.Marker;
 import vaultsnapshot.cli.terminal.ArgumentRedactor;
 import vaultsnapshot.cli.terminal.OutputMode;
 import vaultsnapshot.core.vault.http.DeniedRequest;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.PlanNotice;
@@ -43,6 +45,9 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
   /** The notes to omit if the row shows how the item differs from the one that it replaces. */
   private static final Set<Note.Code> CODES_SHOWN_IN_DIFF =
       Set.of(SideEffect.LOSES_POLICIES, SideEffect.JOINS_GROUPS, SideEffect.REGAINS_SUBGROUPS);
+
+  private static final Set<Note.Code> CODES_SHOWN_IN_HEADING =
+      Set.of(OmissionReason.ADDED, OmissionReason.DIFFERS, MergeSkipReason.ADDED_ACCESS);
 
   private enum Risk {
     IRREVERSIBLE,
@@ -100,9 +105,21 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
             switch (skips.getFirst().category()) {
               case ABSENT -> Stream.of(absentSection(skips));
               case ADDED -> sectionsForAdded(skips).stream();
+              case ADDED_ACCESS -> Stream.of(addedAccessSection(skips));
               default -> sectionsByReason(skips).stream();
             })
         .toList();
+  }
+
+  private Section addedAccessSection(List<Skip> skips) {
+    List<Row> rows =
+        skips.stream().map(skip -> skipRow(skip, () -> skipNotes(skip, List.of()))).toList();
+    List<Note> reasons = skips.stream().flatMap(skip -> skip.reasons().stream()).toList();
+    return new Section(
+        title(Category.ADDED_ACCESS),
+        /* isRisky= */ true,
+        rows,
+        List.of(AddedAccessTexts.advice(report, reasons)));
   }
 
   private List<Section> sectionsForAdded(List<Skip> skips) {
@@ -172,7 +189,9 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
     for (List<Skip> group : groups) {
       List<Row> rows = group.stream().map(skip -> skipRow(skip, /* notes= */ List::of)).toList();
       List<String> notes = skipNotes(group.getFirst(), group.stream().map(Skip::path).toList());
-      List<String> messages = notes.stream().map(DeniedRequest::rewordAsExample).toList();
+      List<String> messages =
+          new ArrayList<>(notes.stream().map(DeniedRequest::rewordAsExample).toList());
+      messages.set(0, "For each of these: " + messages.getFirst());
       sections.add(new Section(title, isRisky, rows, messages));
     }
     sections.removeIf(section -> section.rows().isEmpty());
@@ -197,6 +216,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
     // KEPT items differ from the snapshot, and OMITTED parts are left out by design.
     return switch (category) {
       case BLOCKER -> "Must be fixed before anything is written";
+      case ADDED_ACCESS -> "Access that was added, and is left";
       case CONFLICT -> "Conflicts, skipped";
       case FAILED ->
           report.operation() == PlanReport.Operation.UNDO ? "Not reverted" : "Not recovered";
@@ -325,8 +345,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
   private List<String> skipNotes(Skip skip, List<FullPath> paths) {
     List<NoteRenderer> renderers =
         skip.reasons().stream()
-            // Omit these two reasons, because the section's heading already states them.
-            .filter(note -> !note.is(OmissionReason.ADDED) && !note.is(OmissionReason.DIFFERS))
+            .filter(note -> !CODES_SHOWN_IN_HEADING.contains(note.code()))
             .map(note ->
                 new NoteRenderer(report.operation(), report.suggester(), skip.path(), paths, note))
             .toList();

@@ -189,16 +189,24 @@ public final class IdentityStore {
   /** Returns the policies of these groups and of all their ancestors. */
   public Set<PolicyName> policiesOfGroups(List<Identity> directGroups) {
     Set<PolicyName> policies = new HashSet<>();
+    withAncestors(directGroups)
+        .forEach(group -> policies.addAll(PolicyName.setOf(group.policies())));
+    return policies;
+  }
+
+  /** Returns these groups and all their ancestors, each once. */
+  public List<Identity> withAncestors(List<Identity> directGroups) {
+    List<Identity> visited = new ArrayList<>();
     Set<String> visitedIds = new HashSet<>();
     Deque<Identity> groups = new ArrayDeque<>(directGroups);
     while (!groups.isEmpty()) {
       Identity group = groups.remove();
       if (visitedIds.add(group.id())) {
-        policies.addAll(PolicyName.setOf(group.policies()));
+        visited.add(group);
         group.parentIds().forEach(parent -> get(parent).ifPresent(groups::add));
       }
     }
-    return policies;
+    return visited;
   }
 
   /**

@@ -1,8 +1,13 @@
 package vaultsnapshot.recovery.snapshot.mounts;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.names.PolicyName;
 
 /** Where each built-in auth method attaches policies. All paths are relative to the mount. */
 @SuppressWarnings("ImmutableEnumChecker") // The lists are unmodifiable.
@@ -59,6 +64,27 @@ public enum AuthMethodKind {
             splitWords(COMMON_POLICY_FIELDS).stream(),
             Stream.of(values()).flatMap(kind -> kind.extraPolicyFields.stream()))
         .toList();
+  }
+
+  /** Returns the policies that a role, user, mapping, config, entity or group has. */
+  public static Set<PolicyName> policiesIn(JsonObject fields) {
+    return PolicyName.setOf(
+        allPolicyFields().stream()
+            .flatMap(field ->
+                fields.get(field) instanceof JsonPrimitive commaSeparatedNames
+                    ? Stream.of(commaSeparatedNames.getAsString().split(",", -1))
+                    : Json.textList(fields, field).stream())
+            .toList());
+  }
+
+  /** An external plugin is assumed to use the prefixes of any built-in method. */
+  public static boolean isRoleUserOrMapping(String type, String path) {
+    // OpenBao's JWT method has a second kind of role below cel/.
+    String plainPath = path.replaceFirst("^cel/", "");
+    return of(type).map(List::of).orElse(List.of(values())).stream()
+        .flatMap(kind ->
+            Stream.concat(kind.roleOrUserPrefixes.stream(), kind.policyMapPrefixes.stream()))
+        .anyMatch(plainPath::startsWith);
   }
 
   /** Returns the prefixes of the roles or users that must exist for a login to succeed. */

@@ -238,6 +238,7 @@ final class UndoSimulationIT {
     lastRun = Optional.of(new RevertTrial(now, after, run));
     List<JsonPlan> plans = List.of(JsonPlan.parse(earlierPlan), run);
     List<String> faults = new ArrayList<>(judge.withCopies().findFaults(first.exitCode(), run));
+    faults.addAll(judge.findAddedAccessFaults(run));
     faults.addAll(new PlanCoverage(plans, from, now, after).findFaults());
     faults.addAll(gains.findFaults(plans, List.of(from, to, now), after));
     faults.addAll(clients.findFaults(after));

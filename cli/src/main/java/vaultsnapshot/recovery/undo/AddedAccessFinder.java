@@ -1,0 +1,272 @@
+package vaultsnapshot.recovery.undo;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.inspect.diff.Change;
+import vaultsnapshot.recovery.inspect.diff.ChangedItem;
+import vaultsnapshot.recovery.merge.DenyPolicies;
+import vaultsnapshot.recovery.merge.ItemRef;
+import vaultsnapshot.recovery.merge.MergeInputs;
+import vaultsnapshot.recovery.merge.UndoSelection;
+import vaultsnapshot.recovery.merge.UnrevertedChange;
+import vaultsnapshot.recovery.merge.WantedWrite;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.snapshot.NamespaceReader;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.IdentityStore;
+import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
+import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
+import vaultsnapshot.recovery.snapshot.items.StoredItem;
+import vaultsnapshot.recovery.snapshot.mounts.AuthMethodKind;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
+import vaultsnapshot.recovery.snapshot.names.PolicyName;
+
+/**
+ * Finds the ways in that an incident added and that still exist: auth methods, their roles, users
+ * and mappings, and groups that have policies. An undo keeps them, because they may be good work,
+ * but isn't complete until the user has removed or excluded them.
+ *
+ * <p>An item that replaced a deleted one isn't among them, because the merge reverts or reports it.
+ */
+final class AddedAccessFinder {
+
+  private final SnapshotMounts mountsBefore;
+
+  /** The paths of each added auth method's items at the end of the incident. */
+  private final Map<NamespacedMount, Set<String>> itemsByAuthMethod = new HashMap<>();
+
+  /** The roles, users and mappings that were added to older auth methods, and those methods. */
+  private final Map<StoredItem, NamespacedMount> authMethodsByItem = new HashMap<>();
+
+  private final List<ChangedItem> identities = new ArrayList<>();
+
+  /** Copies what it needs from {@code mountsAfter}, whose snapshot may be closed afterwards. */
+  AddedAccessFinder(
+      List<ChangedItem> changes, SnapshotMounts mountsBefore, SnapshotMounts mountsAfter)
+      throws IOException {
+    this.mountsBefore = mountsBefore;
+    Map<String, NamespacedMount> authMethodsByKey = new HashMap<>();
+    for (ChangedItem item : changes) {
+      if (item.change().kind() != Change.Kind.ADDED || item.change().createdAgain()) {
+        continue;
+      }
+      FullPath path = pathOf(item);
+      Optional<NamespacedMount> authMethod =
+          mountsAfter.findMountOf(path.text()).filter(mount -> mount.tableEntry().isAuthMethod());
+      if (item.parsedKey().type().format() == RecordFormat.IDENTITIES) {
+        identities.add(item);
+      } else if (authMethod.isPresent() && item.change().isMount()) {
+        itemsByAuthMethod.put(
+            authMethod.get(), new MountContents(mountsAfter, authMethod.get()).itemPaths());
+      } else if (authMethod.isPresent() && isRoleUserOrMapping(authMethod.get(), path)) {
+        authMethodsByKey.put(item.parsedKey().storageKey(), authMethod.get());
+      }
+    }
+    readItems(mountsAfter, authMethodsByKey.keySet())
+        .forEach((key, item) ->
+            authMethodsByItem.put(item, Objects.requireNonNull(authMethodsByKey.get(key))));
+  }
+
+  private static FullPath pathOf(ChangedItem item) {
+    return new FullPath(Collections.min(item.fullPaths()));
+  }
+
+  private static boolean isRoleUserOrMapping(NamespacedMount authMethod, FullPath path) {
+    return AuthMethodKind.isRoleUserOrMapping(
+        authMethod.tableEntry().type(), path.text().substring(authMethod.fullPathText().length()));
+  }
+
+  /** Returns the items that have these storage keys, by key. */
+  private static Map<String, StoredItem> readItems(SnapshotMounts mounts, Set<String> keys)
+      throws IOException {
+    if (keys.isEmpty()) {
+      return Map.of();
+    }
+    UnsealedSnapshot snapshot = mounts.snapshot();
+    StorageKeyParser keyParser = new StorageKeyParser(snapshot);
+    Instant takenAt = snapshot.takenAt();
+    Map<String, StoredItem> items = new HashMap<>();
+    snapshot
+        .readRecords(keys)
+        .forEach((key, content) ->
+            items.put(key, StoredItem.of(keyParser.parse(key), content, takenAt)));
+    return items;
+  }
+
+  /**
+   * Returns the selected ways in, under the paths that {@code diff} prints for them.
+   *
+   * @param writes the writes that the undo will make
+   */
+  List<UnrevertedChange> find(
+      MergeInputs inputs, SnapshotMounts current, List<WantedWrite> writes, UndoSelection selection)
+      throws IOException {
+    List<UnrevertedChange> found = new ArrayList<>(findAuthMethods(current));
+    found.addAll(findItemsOfAuthMethods(current, writes));
+    found.addAll(findGroups(inputs, current));
+    found.removeIf(change -> !selection.selects(change.item()));
+    return found;
+  }
+
+  private List<UnrevertedChange> findAuthMethods(SnapshotMounts current) throws IOException {
+    List<UnrevertedChange> found = new ArrayList<>();
+    for (Map.Entry<NamespacedMount, Set<String>> added : itemsByAuthMethod.entrySet()) {
+      Optional<NamespacedMount> mount = current.byUuid(added.getKey().uuid());
+      if (mount.isPresent()) {
+        FullPath path = mount.get().path();
+        ItemRef item = refOf(added.getKey().path(), path);
+        List<String> laterUsers =
+            new MountContents(current, mount.get())
+                .itemPaths().stream()
+                    .filter(name -> !added.getValue().contains(name))
+                    .map(path::append)
+                    .filter(later -> isRoleUserOrMapping(mount.get(), later))
+                    .map(FullPath::text)
+                    .toList();
+        found.add(
+            laterUsers.isEmpty()
+                ? removable(item, path)
+                : new UnrevertedChange(item, MergeSkipReason.ADDED_WITH_LATER_USERS, laterUsers));
+      }
+    }
+    return found;
+  }
+
+  private List<UnrevertedChange> findItemsOfAuthMethods(
+      SnapshotMounts current, List<WantedWrite> writes) throws IOException {
+    Map<String, StoredItem> currentItems =
+        readItems(
+            current,
+            authMethodsByItem.keySet().stream()
+                .map(item -> item.parsedKey().storageKey())
+                .collect(Collectors.toSet()));
+    Set<String> movingUuids =
+        writes.stream()
+            .filter(WantedWrite.MountMove.class::isInstance)
+            .map(move -> move.item().id())
+            .collect(Collectors.toSet());
+
+    List<UnrevertedChange> found = new ArrayList<>();
+    for (Map.Entry<StoredItem, NamespacedMount> entry : authMethodsByItem.entrySet()) {
+      StoredItem added = entry.getKey();
+      StoredItem now = currentItems.get(added.parsedKey().storageKey());
+      Optional<NamespacedMount> mount = current.byUuid(entry.getValue().uuid());
+      if (now == null || mount.isEmpty() || !added.mayBeSameInstanceAs(now)) {
+        continue;
+      }
+      FullPath path = new FullPath(now.path());
+      ItemRef item = refOf(new FullPath(added.path()), path);
+      Optional<AuthMethodKind> kind = AuthMethodKind.of(mount.get().tableEntry().type());
+      if (kind.isEmpty() || movingUuids.contains(mount.get().uuid())) {
+        // A plugin's storage key may not be its API path, and a path changes with its mount's.
+        found.add(new UnrevertedChange(item, MergeSkipReason.ADDED_ACCESS, List.of()));
+      } else if (isRestrictingMapping(now, kind.get(), mount.get().namespace(), current)) {
+        found.add(restricting(item));
+      } else {
+        found.add(removable(item, path));
+      }
+    }
+    return found;
+  }
+
+  /** Unlike a role or user, a mapping isn't needed to log in, so its deletion can widen access. */
+  private boolean isRestrictingMapping(
+      StoredItem item, AuthMethodKind kind, String namespace, SnapshotMounts current)
+      throws IOException {
+    if (kind.policyMapPrefixes().isEmpty()) {
+      return false;
+    }
+    // Without its entry, a RADIUS user gets the policies for unregistered users. An LDAP or Okta
+    // user's entry can also assign groups, whose policies may deny something.
+    return kind == AuthMethodKind.RADIUS
+        || !Json.textList(item.fields(), "Groups").stream().allMatch(String::isBlank)
+        || anyDenies(AuthMethodKind.policiesIn(item.fields()), namespace, current);
+  }
+
+  private List<UnrevertedChange> findGroups(MergeInputs inputs, SnapshotMounts current)
+      throws IOException {
+    List<UnrevertedChange> found = new ArrayList<>();
+    Optional<Set<String>> idsWithMfa = Optional.empty();
+    for (ChangedItem added : identities) {
+      String prefix = added.parsedKey().mountStoragePrefix();
+      IdentityStore store = inputs.now.identitiesIn(prefix);
+      Optional<Identity> group =
+          added.ids().stream()
+              .flatMap(id -> store.get(id).stream())
+              .filter(identity -> !identity.isEntity() && !identity.policies().isEmpty())
+              .findFirst();
+      if (group.isEmpty()) {
+        continue;
+      }
+      if (idsWithMfa.isEmpty()) {
+        idsWithMfa = Optional.of(readGroupIdsWithMfa(current));
+      }
+      FullPath path = new FullPath(added.parsedKey().mountPath() + group.get().namePath());
+      ItemRef item = refOf(pathOf(added), path);
+      // The members also lose what they get from the group's ancestors.
+      List<Identity> groups = store.withAncestors(List.of(group.get()));
+      boolean restricts =
+          groups.stream().map(Identity::id).anyMatch(idsWithMfa.get()::contains)
+              || anyDenies(
+                  store.policiesOfGroups(groups), current.namespacePathOf(path.text()), current);
+      found.add(restricts ? restricting(item) : removable(item, path));
+    }
+    return found;
+  }
+
+  /** Includes the enforcements from before the incident, which the undo may bring back. */
+  private Set<String> readGroupIdsWithMfa(SnapshotMounts current) throws IOException {
+    Set<String> ids = new HashSet<>();
+    for (SnapshotMounts mounts : List.of(mountsBefore, current)) {
+      List<String> prefixes =
+          mounts.all().stream()
+              .filter(mount -> mount.tableEntry().baseType().equals("system"))
+              .map(mount -> mounts.storagePrefixOf(mount) + "login-mfa/enforcement/")
+              .toList();
+      UnsealedSnapshot snapshot = mounts.snapshot();
+      StoredItem.find(snapshot, new StorageKeyParser(snapshot), prefixes, (_, _) -> true)
+          .values()
+          .forEach(item -> ids.addAll(Json.textList(item.fields(), "identity_group_ids")));
+    }
+    return ids;
+  }
+
+  /** Includes the policies' texts from before the incident, which the undo may bring back. */
+  private boolean anyDenies(Set<PolicyName> policies, String namespace, SnapshotMounts current)
+      throws IOException {
+    for (SnapshotMounts mounts : List.of(mountsBefore, current)) {
+      Optional<NamespaceReader> reader = mounts.namespace(namespace);
+      if (reader.isPresent() && !DenyPolicies.readWithDenyRule(policies, reader.get()).isEmpty()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** An ID only serves to exclude unwritable items, and these items aren't written. */
+  private static ItemRef refOf(FullPath pathAfterIncident, FullPath currentPath) {
+    return new ItemRef(/* id= */ "", pathAfterIncident, List.of(currentPath));
+  }
+
+  private static UnrevertedChange removable(ItemRef item, FullPath currentPath) {
+    return new UnrevertedChange(item, MergeSkipReason.ADDED_ACCESS, List.of(currentPath.text()));
+  }
+
+  private static UnrevertedChange restricting(ItemRef item) {
+    return new UnrevertedChange(item, MergeSkipReason.ADDED_WITH_RESTRICTION, List.of());
+  }
+}
