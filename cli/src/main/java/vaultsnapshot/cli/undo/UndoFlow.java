@@ -2,6 +2,7 @@ package vaultsnapshot.cli.undo;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -20,6 +21,7 @@ import vaultsnapshot.cli.selection.SnapshotGap;
 import vaultsnapshot.cli.selection.SnapshotHistory;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.SnapshotWithFile;
+import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.cli.selection.UnpackedSnapshot;
 import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.errors.ExplainedException;
@@ -45,8 +47,8 @@ import vaultsnapshot.recovery.undo.UndoPathCheck;
  *
  * <p>An undo reverts the period between two snapshots: its <em>start</em>, which FROM selects, and
  * its <em>end</em>, which can be the running cluster. The <em>window</em> between the typed times
- * rarely matches snapshots, so the period can be wider. A wider end is refused unless a person
- * reviews it.
+ * rarely matches snapshots, so the period can be wider. A person must review a wider end, and a
+ * wider start if the plan changes access.
  *
  * @param optionalPaths the lines of {@code --paths} that don't have to match a change
  */
@@ -82,8 +84,13 @@ record UndoFlow(
     }
   }
 
-  /** The period for the typed times, and the result of {@link #mustRefuseEndTime}. */
-  private record EndTimeVerdict(Period period, boolean isRefused) {}
+  /**
+   * The period for the typed times, and the reasons to refuse its end.
+   *
+   * @param isRefused the result of {@link #mustRefuseEndTime}
+   * @param missedWrite a write in the minute of TO that came after the period's end
+   */
+  private record EndTimeVerdict(Period period, boolean isRefused, Optional<Instant> missedWrite) {}
 
   RunResult run() throws IOException, InterruptedException {
     try (CurrentClusterReader reader = new CurrentClusterReader(connection());
@@ -94,6 +101,9 @@ record UndoFlow(
               new SnapshotWithFile(file, checkedSnapshot),
               describe(file, checkedSnapshot.decrypted()));
       EndTimeVerdict verdict = readPeriod(start, freshSnapshot(reader));
+      if (verdict.missedWrite().isPresent()) {
+        throw planAndBuildAmbiguousEndError(verdict.period(), verdict.missedWrite().get(), reader);
+      }
       if (verdict.isRefused()) {
         throw planAndBuildEndTimeError(verdict.period(), reader);
       }
@@ -140,14 +150,28 @@ record UndoFlow(
     try (UnpackedSnapshot file = UnpackedSnapshot.unpackAndHash(context(), selected);
         UnsealedSnapshot end = open(file, runningCluster).decrypted()) {
       boolean isRefused = mustRefuseEndTime(start, end, runningCluster);
-      return new EndTimeVerdict(periodOf(start, end, Optional.of(file)), isRefused);
+      Period period = periodOf(start, end, Optional.of(file));
+      Optional<Instant> missedWrite =
+          endsWithWholeMinute()
+              ? period.incident().findLastWriteMissedBy(end, runningCluster)
+              : Optional.empty();
+      return new EndTimeVerdict(period, isRefused, missedWrite);
     }
   }
 
   private EndTimeVerdict readUpToNow(StartSnapshot start, UnsealedSnapshot runningCluster)
       throws IOException, InterruptedException {
     boolean isRefused = mustRefuseEndTime(start, /* end= */ runningCluster, runningCluster);
-    return new EndTimeVerdict(periodOf(start, runningCluster, Optional.empty()), isRefused);
+    return new EndTimeVerdict(
+        periodOf(start, runningCluster, Optional.empty()),
+        isRefused,
+        /* missedWrite= */ Optional.empty());
+  }
+
+  /** A TO without seconds selects a snapshot by its minute's start, but the window includes it. */
+  private boolean endsWithWholeMinute() {
+    Optional<Instant> typedEnd = ends.typedTo().flatMap(TimeConverter::parseDateTime);
+    return typedEnd.isPresent() && !typedEnd.equals(arguments.window().end());
   }
 
   /** {@code end} may be closed afterwards. {@code endFile} is empty for the running cluster. */
@@ -205,6 +229,43 @@ record UndoFlow(
     }
   }
 
+  /**
+   * Returns the time between the FROM snapshot and the start time, if that needs a review which the
+   * run lacks. Vault dates no access change, so any of them may be intended work from that time.
+   */
+  private Optional<SnapshotGap> findUnreviewedStartGap(ReviewableUndo undo)
+      throws IOException, InterruptedException {
+    boolean changesAccess =
+        undo.plan().canApply()
+            && undo.plan().changes().stream().anyMatch(change -> change.accessChange().isPresent());
+    return changesAccess && !execution.mayAsk(Question.WIDER_PERIOD)
+        ? SnapshotGap.of(ends.typedFrom(), ends.selectedFrom())
+        : Optional.empty();
+  }
+
+  private InvalidInputException planAndBuildAmbiguousEndError(
+      Period period, Instant missedWrite, CurrentClusterReader reader)
+      throws IOException, InterruptedException {
+    List<WiderPeriodErrors.End> choices = new ArrayList<>();
+    try {
+      boolean needsOutOption = findUnreviewedStartGap(plan(period, reader)).isPresent();
+      choices.add(
+          new WiderPeriodErrors.End(
+              "If the incident was over before that snapshot",
+              period.endLocation(),
+              needsOutOption));
+    } catch (InvalidInputException invalidSelection) {
+      // For example, a --path has no change up to that snapshot. Then only the later end works.
+    }
+    choices.add(
+        new WiderPeriodErrors.End(
+            "To include the whole minute, and so revert up to the next snapshot or until now",
+            arguments.window().end().map(Instant::toString),
+            /* needsOutOption= */ !execution.mayAsk(Question.WIDER_PERIOD)));
+    return errors.ambiguousEndError(
+        period.incident().endTime(), missedWrite, arguments, suggestedFrom(period), choices);
+  }
+
   /** Plans up to each snapshot next to the end time, to suggest only commands that work. */
   private InvalidInputException planAndBuildEndTimeError(Period period, CurrentClusterReader reader)
       throws IOException, InterruptedException {
@@ -215,12 +276,18 @@ record UndoFlow(
     } catch (ExplainedException failure) {
       context().printStderr("The changes can't be planned. " + Failures.messageAsSentence(failure));
     }
+    // A command with another end would be refused for its start, while a saved plan settles both.
+    Optional<SnapshotGap> startGap =
+        widerUndo.isPresent() ? findUnreviewedStartGap(widerUndo.get()) : Optional.empty();
+    if (startGap.isPresent()) {
+      return errors.startTimeError(startGap.get(), widerUndo.orElseThrow());
+    }
     StartSnapshot start = period.start();
     return errors.endTimeError(
         start.description().takenAt(), widerUndo, planNarrowerPeriod(start, reader));
   }
 
-  /** Plans up to the last snapshot before the end time, if that gives a plan. */
+  /** Plans up to the last snapshot before the end time, if that gives a plan that may apply. */
   private Optional<ReviewableUndo> planNarrowerPeriod(
       StartSnapshot start, CurrentClusterReader reader) throws IOException, InterruptedException {
     if (ends.selectsSameSnapshot()) {
@@ -229,7 +296,8 @@ record UndoFlow(
     try (UnpackedSnapshot file =
             UnpackedSnapshot.unpackAndHash(context(), ends.selectedTo().orElseThrow());
         UnsealedSnapshot end = open(file, freshSnapshot(reader)).decrypted()) {
-      return Optional.of(plan(periodOf(start, end, Optional.of(file)), reader));
+      ReviewableUndo undo = plan(periodOf(start, end, Optional.of(file)), reader);
+      return findUnreviewedStartGap(undo).isEmpty() ? Optional.of(undo) : Optional.empty();
     } catch (ExplainedException failure) {
       // For example, a --path has no change in the narrower period.
       return Optional.empty();
@@ -247,6 +315,12 @@ record UndoFlow(
           EarlierRuns.remindersWithoutCommands(context(), scope).forEach(context()::printStderr));
       informOfSnapshotsInBetween(period);
       throw invalidSelection;
+    }
+
+    Optional<SnapshotGap> startGap = findUnreviewedStartGap(undo);
+    if (startGap.isPresent()) {
+      showPlanIfDryRun(undo);
+      throw errors.startTimeError(startGap.get(), undo);
     }
 
     // Print reminders with commands only after the last refusal. A script may run the first command

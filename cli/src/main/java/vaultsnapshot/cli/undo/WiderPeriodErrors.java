@@ -2,13 +2,17 @@ package vaultsnapshot.cli.undo;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.suggest.Exclusions;
 import vaultsnapshot.cli.plan.suggest.SuggestedUndo;
+import vaultsnapshot.cli.plan.suggest.UndoArguments;
 import vaultsnapshot.cli.selection.SnapshotGap;
 import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.core.errors.InputProblems;
@@ -17,14 +21,55 @@ import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
- * Builds the errors of an unattended {@code undo} whose snapshots span a wider <em>period</em> than
- * the <em>window</em> between the typed times. Each suggests commands on separate lines.
+ * Builds the errors of an {@code undo} whose snapshots span another <em>period</em> than the
+ * <em>window</em> between the typed times. Each suggests commands on separate lines.
  *
  * @param ends FROM and TO as typed, and the snapshots that they select
  * @param optionsToRepeat the typed options that a {@link SuggestedUndo} lacks, such as --confirm
  */
 record WiderPeriodErrors(
     SelectedEnds ends, CommandRenderer commandRenderer, List<String> optionsToRepeat) {
+
+  /** A value for TO to suggest. {@code purpose} begins the sentence before its command. */
+  record End(String purpose, Optional<String> to, boolean needsOutOption) {}
+
+  /** Refuses access changes that may have been made between the FROM snapshot and the start. */
+  InvalidInputException startTimeError(SnapshotGap gap, ReviewableUndo undo) {
+    List<String> paths =
+        undo.plan().changes().stream()
+            .filter(change -> change.accessChange().isPresent())
+            .map(change -> commandRenderer.quotedPath(change.path()))
+            .toList();
+    End end =
+        new End(
+            "A person must review the plan. To save it",
+            undo.inputs().suggestedTo(),
+            /* needsOutOption= */ true);
+    return new InvalidInputException(
+        "No snapshot matches your start time, so the cluster was not changed.\nYou asked to revert changes from %s, but the last snapshot before that is from %s. Vault doesn't date these access changes, so the plan could revert intended ones, such as an offboarding: %s.%s"
+            .formatted(
+                gap.requestedTime(),
+                gap.snapshotTime(),
+                InputProblems.joinFirstTen(paths, ", "),
+                commandAdvice(end, undo.arguments(), undo.inputs().suggestedFrom())));
+  }
+
+  /** Refuses an end time without seconds, if writes continued after that minute's snapshot. */
+  InvalidInputException ambiguousEndError(
+      Instant snapshotTime,
+      Instant writeTime,
+      UndoArguments arguments,
+      String from,
+      List<End> choices) {
+    return new InvalidInputException(
+        "Your end time is ambiguous, so the cluster was not changed.\nIt selects the snapshot of %s, which lacks a KV secret's change at %s, in the same minute.%s"
+            .formatted(
+                snapshotTime,
+                writeTime.truncatedTo(ChronoUnit.SECONDS),
+                choices.stream()
+                    .map(end -> commandAdvice(end, arguments, from))
+                    .collect(Collectors.joining())));
+  }
 
   /**
    * Refuses an end time that no snapshot matches.
@@ -100,6 +145,17 @@ record WiderPeriodErrors(
     return keepingCommand
         .or(() -> commandWithSnapshotLocations(undo))
         .map(command -> "\n%s%s, run:%s".formatted(purpose, keptClause, command))
+        .orElse("");
+  }
+
+  private String commandAdvice(End end, UndoArguments arguments, String from) {
+    List<String> options = new ArrayList<>(optionsToRepeat);
+    if (end.needsOutOption()) {
+      options.addAll(List.of("--out", "plan.json"));
+    }
+    return commandRenderer
+        .render(SuggestedUndo.of(arguments, from, end.to(), Exclusions.NONE).withOptions(options))
+        .map(command -> "\n%s, run:%s".formatted(end.purpose(), command))
         .orElse("");
   }
 

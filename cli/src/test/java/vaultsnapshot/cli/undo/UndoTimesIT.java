@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -23,8 +25,10 @@ import vaultsnapshot.support.commands.CommandLineProcess;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.CommandRunner;
 import vaultsnapshot.support.commands.JsonPlan;
+import vaultsnapshot.support.commands.PrintedCommand;
 import vaultsnapshot.support.operator.Buckets;
 import vaultsnapshot.support.operator.OperatedCluster;
+import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.aws.LocalAws;
 import vaultsnapshot.support.shell.Terminal;
 
@@ -145,6 +149,70 @@ final class UndoTimesIT {
             "covers more time",
             "Undone. Reverted 1 item");
     assertThat(vault.has("kv/db")).isTrue();
+  }
+
+  @Test
+  void scriptDoesNotRevertAnOffboardingBeforeItsStart(@TempDir Path folder) {
+    Map<String, String> other = new HashMap<>(vault.variables());
+    other.putAll(Buckets.newBucket("prod"));
+    vault.enable("auth/staff", "userpass");
+    vault.write("auth/staff/users/leaver", "{'password':'p'}");
+    Buckets.put(other, "prod/20251224T100000Z.snap", Path.of(vault.snapshot()));
+    vault.delete("auth/staff/users/leaver");
+    CommandRunner cli = new CommandRunner(other);
+    String file = folder.resolve("plan.json").toString();
+
+    for (String command : List.of("undo 10:30 --confirm 127.0.0.1", "undo 10:30 10:45 --dry-run")) {
+      String refusal = run(cli, command).assertExitCode(2).err();
+      assertThat(refusal).contains("your start time", "auth/staff/users/leaver");
+      assertThat(PrintedCommand.allIn(refusal)).hasSize(1);
+      String printed = String.join(" ", PrintedCommand.allIn(refusal).getFirst().arguments());
+      run(cli, printed.replace("plan.json", file)).assertExitCode(0);
+      assertThat(vault.has("auth/staff/users/leaver")).isFalse();
+    }
+    run(cli, "undo 10:00 --dry-run").assertExitCode(0);
+    cli.onTerminal(vault.keys(), "undo", DAY + "10:30Z", "--dry-run").assertExitCode(0);
+    run(cli, "undo --confirm 127.0.0.1 --plan " + file).assertExitCode(0);
+    assertThat(vault.has("auth/staff/users/leaver")).isTrue();
+    vault.delete("sys/auth/staff");
+  }
+
+  @Test
+  void minuteWithWritesAfterItsSnapshotIsAmbiguous(@TempDir Path folder) {
+    Map<String, String> other = new HashMap<>(vault.variables());
+    other.putAll(Buckets.newBucket("prod"));
+    vault.enable("secret", "kv2");
+    vault.putSecret("first", "right");
+    vault.putSecret("second", "right");
+    Buckets.put(other, "prod/20251224T100000Z.snap", Path.of(vault.snapshot()));
+    // Vault dates its writes by the real clock, and both must be in one minute.
+    Waiting.until(
+        "a minute with time left",
+        Duration.ofMinutes(1),
+        () -> Instant.now().getEpochSecond() % 60 < 50);
+    String minute = Instant.now().truncatedTo(ChronoUnit.MINUTES).toString();
+    vault.putSecret("first", "wrong");
+    Path during = Path.of(vault.snapshot());
+    vault.putSecret("second", "wrong");
+    Buckets.put(other, "prod/" + minute.replaceAll("[-:]", "") + ".snap", during);
+    CommandRunner cli = new CommandRunner(other);
+
+    String typed = "undo 10:00 %s --confirm 127.0.0.1".formatted(minute.replace(":00Z", "Z"));
+    String refusal = run(cli, typed).assertExitCode(2).err();
+
+    assertThat(refusal).contains("ambiguous");
+    assertThat(vault.getSecret("first")).isEqualTo("wrong");
+    List<String> commands =
+        PrintedCommand.allIn(refusal.replace("plan.json", folder.resolve("plan.json").toString()))
+            .stream()
+            .map(command -> String.join(" ", command.arguments()) + " --json")
+            .toList();
+    assertThat(commands).hasSize(2);
+    assertThat(JsonPlan.of(run(cli, commands.getLast()), 0).changes())
+        .containsOnlyKeys("secret/first", "secret/second");
+    assertThat(JsonPlan.of(run(cli, commands.getFirst()), 0).written())
+        .containsExactly("secret/first");
+    vault.delete("sys/mounts/secret");
   }
 
   @Test
