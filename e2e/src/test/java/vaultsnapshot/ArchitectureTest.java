@@ -95,6 +95,7 @@ final class ArchitectureTest {
           "recovery.recover.identity",
           "recovery.recover.records",
           "recovery.recover.model",
+          "recovery.restrictions",
           "recovery.write",
           "recovery.write.roles",
           "recovery.write.identity",

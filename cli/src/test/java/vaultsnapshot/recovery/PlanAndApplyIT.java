@@ -83,7 +83,12 @@ final class PlanAndApplyIT {
         CurrentClusterReader reader = new CurrentClusterReader(connection)) {
       PlannedRecover.Inputs inputs =
           new PlannedRecover.Inputs(
-              before, reader, new SearchContext(true, Set.of()), ReviewedChanges.NONE, listener);
+              before,
+              reader,
+              new SearchContext(true, Set.of()),
+              ReviewedChanges.NONE,
+              false,
+              listener);
 
       assertRecovers(
           "web", PlannedRecover.planFor(inputs, request, DroppedPaths.NOTHING, List.of()));

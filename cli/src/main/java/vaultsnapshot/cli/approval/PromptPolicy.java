@@ -62,6 +62,11 @@ public record PromptPolicy(
     };
   }
 
+  /** Returns whether a person approves the plan of {@code recover}, at the prompt or as a file. */
+  public boolean hasReviewer() {
+    return hasOutOption || appliesSavedPlan || (isOnTerminal && !hasYesOption);
+  }
+
   private boolean isReviewedByPerson() {
     return isOnTerminal && !isDryRun && !hasYesOption && !appliesSavedPlan;
   }

@@ -122,7 +122,12 @@ record RecoverSession(
     PlannedRecover plannedRun =
         PlannedRecover.planFor(
             new PlannedRecover.Inputs(
-                snapshot, clusterReader, searchContext, execution.reviewedChanges(), progress),
+                snapshot,
+                clusterReader,
+                searchContext,
+                execution.reviewedChanges(),
+                execution.promptPolicy().hasReviewer(),
+                progress),
             // A saved plan already has its exclusions under their names in the snapshot.
             execution.savedPlan().isPresent()
                 ? request
@@ -154,6 +159,7 @@ record RecoverSession(
             clusterReader,
             SearchContext.duringSearch(Set.of()),
             ReviewedChanges.NONE,
+            /* hasReviewer= */ false,
             new RecoverProgress(context(), source.file(), /* showsCount= */ false));
     PlannedRecover plannedRun =
         PlannedRecover.planFor(inputs, request, DroppedPaths.NOTHING, List.of());
@@ -262,9 +268,7 @@ record RecoverSession(
               ? plannedRun
               : overwriting;
     }
-    if (plannedRun.pauseWouldKeepIds()
-        && execution.mayAsk(Question.PAUSE_TO_KEEP_IDS)
-        && askToKeepIds(plannedRun)) {
+    if (execution.mayAsk(Question.PAUSE_TO_KEEP_IDS) && wantsToKeepIds(plannedRun)) {
       plannedRun = plannedRun.replanWithOption(RecoverOption.EXACT);
     }
     return plannedRun;
@@ -281,14 +285,27 @@ record RecoverSession(
     }
   }
 
-  private boolean askToKeepIds(PlannedRecover plannedRun) throws IOException, InterruptedException {
+  /** Asks only if an item would get a new ID. The default is yes if it would then escape MFA. */
+  private boolean wantsToKeepIds(PlannedRecover plannedRun)
+      throws IOException, InterruptedException {
+    List<FullPath> escapingMfa = plannedRun.pathsEscapingMfaWithoutPause();
+    if (!escapingMfa.isEmpty()) {
+      String question = keepIdsQuestion("so their logins would need no MFA", escapingMfa);
+      return context().askForLine(question + " [Y/n] ", "yes or no").matches("(?i)|y|yes");
+    }
+    return plannedRun.pauseWouldKeepIds()
+        && context()
+            .askYesOrNo(
+                keepIdsQuestion(
+                    "which breaks references to them", plannedRun.details().pathsGettingNewIds()));
+  }
+
+  private String keepIdsQuestion(String consequence, List<FullPath> items) {
     List<String> paths =
-        plannedRun.details().pathsGettingNewIds().stream()
+        items.stream()
             .map(path -> TerminalText.shellQuote(path.relativeTo(context().namespace())))
             .toList();
-    return context()
-        .askYesOrNo(
-            "Vault's API would recreate these items with new IDs, which breaks references to them: %s\nThe CLI can keep the original IDs by writing to Vault's storage instead. That requires an administrator's token and a pause (brief downtime for all clients). Answer yes to keep the IDs; you will see the plan first. Plan with a pause?"
-                .formatted(InputProblems.joinFirstTen(paths, ", ")));
+    return "Vault's API would recreate these items with new IDs, %s: %s\nThe CLI can keep the original IDs by writing to Vault's storage instead. That requires an administrator's token and a pause (brief downtime for all clients). Answer yes to keep the IDs; you will see the plan first. Plan with a pause?"
+        .formatted(consequence, InputProblems.joinFirstTen(paths, ", "));
   }
 }

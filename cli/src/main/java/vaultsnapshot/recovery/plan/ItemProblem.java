@@ -115,11 +115,27 @@ public enum ItemProblem implements Note.Code {
   IDENTITY_RECREATED,
   /** The alias belongs to an entity that no longer exists. */
   ENTITY_MISSING,
-  /**
-   * The user or AppRole isn't recreated, because it would lack its entity, which was disabled or
-   * had a deny rule. The note's path is that entity.
-   */
+  /** Only in plans that 0.17 saved: {@link #RESTRICTION_MISSING}, for the entity at the path. */
   RESTRICTING_ENTITY_MISSING,
+  /**
+   * The item would lack what restricted it in the snapshot: the policies, entities, groups and MFA
+   * items at the paths. The values may be {@link #WITH_EXACT} and {@link #WITH_OVERWRITE}.
+   */
+  RESTRICTION_MISSING,
+  /** The token can't tell whether the restrictions at the paths still exist. */
+  RESTRICTION_UNREADABLE,
+  /**
+   * The MFA enforcements at the paths list the item's original ID, which it wouldn't get back. The
+   * values are as for {@link #RESTRICTION_MISSING}.
+   */
+  NEEDS_ORIGINAL_ID,
+  /**
+   * The selected MFA enforcement is gone, and the run doesn't pause to recover it. The paths are
+   * the enforcement and its missing methods, and the values as for {@link #RESTRICTION_MISSING}.
+   */
+  ENFORCEMENT_MISSING,
+  /** Only a person may accept what the item's other note says, and none reviews this plan. */
+  NEEDS_REVIEW,
   /**
    * An identity alias can't be recovered, because it would conflict with another alias. The note's
    * paths are the other alias's entity or group, and its auth method.
@@ -192,4 +208,10 @@ public enum ItemProblem implements Note.Code {
 
   /** Says that a {@link #DIFFERENT_KEY} isn't in the original mount, so a pause can't help. */
   public static final String IN_OTHER_MOUNT = "other-mount";
+
+  /** Says that recovering a restriction takes {@code --exact}. */
+  public static final String WITH_EXACT = "exact";
+
+  /** Says that recovering a restriction takes {@code --overwrite}. */
+  public static final String WITH_OVERWRITE = "overwrite";
 }

@@ -109,8 +109,8 @@ public enum PlanNotice implements Note.Code {
   /** The plan attaches missing policies, which can lock users out. The paths are the policies. */
   POLICIES_MISSING,
   /**
-   * The plan recreates users or AppRoles without their entities, which were disabled or had a deny
-   * rule. The paths are the entities.
+   * Only in plans of 0.17 or earlier: users or AppRoles are recreated without their entities, which
+   * were disabled or had a deny rule. The paths are the entities.
    */
   RESTRICTIONS_MISSING,
   /** Failed writes have blocked other access changes. The paths are the failed writes. */

@@ -11,23 +11,23 @@ import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.recovery.apply.PlannedRun;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.compare.LostRestrictingEntities;
 import vaultsnapshot.recovery.pause.ClusterWithSnapshot;
 import vaultsnapshot.recovery.pause.CurrentClusterReader;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.plan.ComparedPaths;
 import vaultsnapshot.recovery.plan.DroppedPaths;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.ReviewedChanges;
 import vaultsnapshot.recovery.plan.RunResult;
+import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest.RecoverOption;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.recover.model.Selection;
-import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecords;
@@ -50,12 +50,17 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
   private final UnsealedSnapshot sourceSnapshot;
   private Optional<PausePlan> pause = Optional.empty();
 
-  /** The inputs that stay the same when the run is planned again. */
+  /**
+   * The inputs that stay the same when the run is planned again.
+   *
+   * @param hasReviewer whether a person reviews the plan, at the prompt or in a saved file
+   */
   public record Inputs(
       UnsealedSnapshot snapshot,
       CurrentClusterReader clusterReader,
       SearchContext searchContext,
       ReviewedChanges reviewed,
+      boolean hasReviewer,
       Listener listener) {}
 
   public interface Listener {
@@ -132,20 +137,13 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
               request,
               dropped,
               inputs.reviewed(),
+              inputs.hasReviewer(),
               source,
               inputs.clusterReader(),
               inputs.listener().onComparing());
       RecoverDetails details = planner.plan(inputs.searchContext());
       Plan barePlan = details.writePlan().barePlan();
-      List<Note> accessWarnings =
-          new ArrayList<>(MissingPolicies.findWarnings(barePlan, source, request.api()));
-      // This check needs the cluster's snapshot, but must not be the reason to take one.
-      if (details.needsPause() && inputs.clusterReader().hasSnapshot()) {
-        accessWarnings.addAll(
-            LostRestrictingEntities.findWarnings(
-                barePlan, new SnapshotMounts(source), inputs.clusterReader().get().mounts()));
-      }
-
+      List<Note> accessWarnings = MissingPolicies.findWarnings(barePlan, source, request.api());
       return new PlannedRecover(
           inputs, request, dropped, callerNotices, source, details, accessWarnings);
     } finally {
@@ -199,11 +197,23 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
 
   /** Returns whether this plan gives items new IDs that a pause ({@code --exact}) could avoid. */
   public boolean pauseWouldKeepIds() {
+    return couldPauseToKeepIds() && !details.pathsGettingNewIds().isEmpty();
+  }
+
+  /** Returns the items that need such a pause, because MFA is enforced by their original IDs. */
+  public List<FullPath> pathsEscapingMfaWithoutPause() {
+    return writePlan().barePlan().failures().stream()
+        .filter(skip -> skip.hasReason(ItemProblem.NEEDS_ORIGINAL_ID) && couldPauseToKeepIds())
+        .map(Skip::path)
+        .toList();
+  }
+
+  private boolean couldPauseToKeepIds() {
     boolean cannotKeepIds =
         isFromOtherCluster()
             || request.selection().paths().stream().anyMatch(RequestedPath::hasOtherTarget);
     boolean mayPauseAlready = details.needsPause() || request.hasOption(RecoverOption.EXACT);
-    return !cannotKeepIds && !mayPauseAlready && !details.pathsGettingNewIds().isEmpty();
+    return !cannotKeepIds && !mayPauseAlready;
   }
 
   @Override

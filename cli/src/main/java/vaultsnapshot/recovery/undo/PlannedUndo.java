@@ -15,7 +15,6 @@ import vaultsnapshot.recovery.apply.PlannedRun;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.cluster.PermissionCheck;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.compare.LostRestrictingEntities;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
@@ -105,10 +104,6 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
     if (!barePlan.changes().isEmpty()) {
       plan = plan.plusNotices(noticesAboutChanges(inputs, selection, barePlan, cluster));
     }
-    plan =
-        plan.plusNotices(
-            LostRestrictingEntities.findWarnings(
-                barePlan, incident.mountsBefore(), cluster.mounts()));
     if (incident.revokedTokenCount() != 0) {
       plan =
           plan.plusNotices(List.of(PlanNotice.TOKENS_REVOKED.note(incident.revokedTokenCount())));

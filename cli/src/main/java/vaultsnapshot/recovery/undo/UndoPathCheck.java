@@ -9,10 +9,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.TerminalText;
-import vaultsnapshot.recovery.compare.LostRestrictingEntities;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.merge.UndoSelection;
+import vaultsnapshot.recovery.restrictions.RestrictionCheck;
 import vaultsnapshot.recovery.snapshot.damage.DamagedItems;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
@@ -63,10 +63,10 @@ public final class UndoPathCheck {
     // --exclude also accepts unchanged entities and groups. For example, excluding an entity keeps
     // the undo from adding it back to a group that it was removed from on purpose.
     knownPrefixes.addAll(withAncestors(incident.identityPaths()));
-    // Excluding an entity that was deleted later allows recreating its user without it.
+    // Excluding a restriction that was deleted later allows recreating an item without it.
     for (FullPath path : toCheck.exclusions()) {
       if (!knownPrefixes.contains(path)
-          && LostRestrictingEntities.hasIdentity(incident.mountsBefore(), path)) {
+          && RestrictionCheck.mayBeRestriction(incident.mountsBefore(), path)) {
         knownPrefixes.add(path);
       }
     }

@@ -21,7 +21,6 @@ import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.IdChanges;
 import vaultsnapshot.recovery.compare.IdIndexes;
-import vaultsnapshot.recovery.compare.LostRestrictingEntities;
 import vaultsnapshot.recovery.compare.ReferenceCheck;
 import vaultsnapshot.recovery.merge.ItemRef;
 import vaultsnapshot.recovery.merge.MergeInputs;
@@ -30,15 +29,16 @@ import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.pause.ClusterWithSnapshot;
 import vaultsnapshot.recovery.pause.PauseContent;
-import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.PlannedChange;
-import vaultsnapshot.recovery.plan.ReviewedChanges;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.restrictions.CurrentRestrictions;
+import vaultsnapshot.recovery.restrictions.PlannedWrites;
+import vaultsnapshot.recovery.restrictions.RestrictionCheck;
 import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
@@ -66,7 +66,6 @@ record UndoPlanner(
     ClusterWithSnapshot cluster,
     MergeInputs inputs,
     UndoSelection selection,
-    ReviewedChanges reviewed,
     boolean writesRolesInPause,
     Merger merger) {
 
@@ -96,6 +95,9 @@ record UndoPlanner(
   /** Writes nothing. The plan lists the items that the incident added, but doesn't delete them. */
   WritePlan plan(List<FullPath> addedPaths) throws IOException, InterruptedException {
     IdIndexes idIndexes = new IdIndexes(older, cluster::mounts);
+    RestrictionCheck restrictionCheck =
+        new RestrictionCheck(
+            older, CurrentRestrictions.in(cluster.mounts()), selection.exclusions());
     Map<String, Skip> refusedById = new HashMap<>();
     // Other writes can depend on a refused write, so merge again without it until none is refused.
     // This ends, because a merge leaves out the refused items.
@@ -105,9 +107,13 @@ record UndoPlanner(
       List<RoutedWrite> writes =
           router().proposeRoutes(merged.wantedWrites(), idIndexes, apiPlanner);
       ReferenceCheck.Result references = checkReferences(writes, idIndexes);
-      Map<String, Skip> refusals = findRefusals(writes, references);
+      List<RestrictionCheck.Finding> unrestricted = restrictionCheck.run(plannedWrites(writes));
+      Map<String, Skip> refusals = findRefusals(writes, references, unrestricted);
       if (refusals.isEmpty()) {
         List<Skip> leftOut = collectSkips(refusedById.values(), merged, addedPaths);
+        // What the check still finds is written, because it removes access.
+        unrestricted.forEach(
+            each -> leftOut.add(new Skip(each.path(), Skip.Category.NEEDS_REPAIR, each.problem())));
         return assemble(finalizeRoutes(writes), apiPlanner, references, leftOut);
       }
       refusals.forEach(refusedById::putIfAbsent);
@@ -340,10 +346,16 @@ record UndoPlanner(
   }
 
   /** Returns the first reason found to refuse each write, by item ID. */
-  private Map<String, Skip> findRefusals(List<RoutedWrite> writes, ReferenceCheck.Result references)
+  private Map<String, Skip> findRefusals(
+      List<RoutedWrite> writes,
+      ReferenceCheck.Result references,
+      List<RestrictionCheck.Finding> unrestricted)
       throws IOException {
     List<String> lockedNamespaces = NamespaceReader.findLockedPaths(cluster.snapshot());
-    Map<FullPath, FullPath> lostEntities = findLostEntitiesByLogin(writes);
+    Map<FullPath, List<Note>> lostRestrictions = new HashMap<>();
+    unrestricted.stream()
+        .filter(finding -> !finding.removesAccess())
+        .forEach(finding -> lostRestrictions.put(finding.path(), List.of(finding.problem())));
     Map<String, Skip> refusals = new HashMap<>();
     for (RoutedWrite write : writes) {
       ItemRef item = write.wanted().item();
@@ -357,9 +369,8 @@ record UndoPlanner(
       if (reasons.isEmpty()) {
         reasons = references.refusals().getOrDefault(item.id(), List.of());
       }
-      FullPath lostEntity = lostEntities.get(item.path());
-      if (reasons.isEmpty() && lostEntity != null) {
-        reasons = List.of(ItemProblem.RESTRICTING_ENTITY_MISSING.noteAbout(lostEntity));
+      if (reasons.isEmpty()) {
+        reasons = lostRestrictions.getOrDefault(item.path(), List.of());
       }
       if (reasons.isEmpty() && inputs.mode.revertsEarlierRun()) {
         reasons = findPathConflicts(write.pauseContent());
@@ -371,20 +382,21 @@ record UndoPlanner(
     return refusals;
   }
 
-  /** Omits the entities that the undo recovers too, or that the user has excluded by name. */
-  private Map<FullPath, FullPath> findLostEntitiesByLogin(List<RoutedWrite> writes)
-      throws IOException {
-    List<FullPath> createdPaths =
+  private static PlannedWrites plannedWrites(List<RoutedWrite> writes) {
+    return new PlannedWrites(
+        writes.stream().map(RoutedWrite::path).collect(Collectors.toSet()),
         writes.stream()
             .filter(write -> write.difference().state() == Difference.State.MISSING)
             .map(RoutedWrite::path)
-            .filter(path -> !reviewed.lists(path))
-            .toList();
-    Map<FullPath, FullPath> entities =
-        new HashMap<>(LostRestrictingEntities.findByLogin(createdPaths, older, cluster.mounts()));
-    entities.values().removeAll(writes.stream().map(RoutedWrite::path).collect(Collectors.toSet()));
-    entities.values().removeAll(selection.exclusions());
-    return entities;
+            .collect(Collectors.toSet()),
+        PauseContent.join(writes.stream().map(RoutedWrite::pauseContent).toList())
+            .omittedStorageKeys(),
+        writes.stream()
+            .map(RoutedWrite::wanted)
+            .filter(WantedWrite.EntityOrGroup.class::isInstance)
+            .map(WantedWrite.EntityOrGroup.class::cast)
+            .toList(),
+        /* keepsIds= */ true);
   }
 
   /**

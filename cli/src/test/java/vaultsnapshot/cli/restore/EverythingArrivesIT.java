@@ -336,7 +336,7 @@ final class EverythingArrivesIT {
     answers.addAll(List.of("yes", "yes"));
     Result done =
         new CommandRunner(variables(target, target.keys().rootToken()))
-            .answer(
+            .onTerminal(
                 answers,
                 "recover",
                 "kv1/",
@@ -386,7 +386,7 @@ final class EverythingArrivesIT {
     answers.add("yes");
     CommandRunner cli = new CommandRunner(variables(target, target.keys().rootToken()));
     Result done =
-        cli.answer(
+        cli.onTerminal(
             answers,
             "recover",
             "pki/issuer/",

@@ -114,8 +114,9 @@ final class UnrequestedHarmTest {
   private static Decision decideOn(OmissionReason code) {
     return switch (code) {
       case UNREADABLE_LIMITS -> new Harm("VersionLimitsIT", "unreadableLimitOfOneNeedsOverwrite");
-      case UNSUPPORTED_RESTRICTION, UNCHECKED_REFERENCE, ISSUER_ID, ISSUER_REPLACED ->
-          OnlyANote.DOUBTFUL;
+      case UNSUPPORTED_RESTRICTION ->
+          new Harm("MissingRestrictionsIT", "onlyAPersonAcceptsARoleThatLosesARestriction");
+      case UNCHECKED_REFERENCE, ISSUER_ID, ISSUER_REPLACED -> OnlyANote.DOUBTFUL;
       // These say what is left as it is, or what no API can recover.
       case ADDED,
           DIFFERS,

@@ -1,5 +1,6 @@
 package vaultsnapshot.support.commands;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,6 +51,12 @@ public record PrintedCommand(Map<String, String> variables, List<String> argumen
     return WORD.matcher(text)
         .results()
         .map(word -> word.group().replaceAll("\\$?'([^']*)'", "$1").replace("\\x20", " "));
+  }
+
+  public PrintedCommand withPlanFile(Path file) {
+    return new PrintedCommand(
+        variables,
+        arguments.stream().map(word -> word.equals("plan.json") ? file.toString() : word).toList());
   }
 
   public PrintedCommand asJsonDryRun() {

@@ -319,11 +319,15 @@ public final class OperatedCluster implements AutoCloseable {
     return cli.answer(Stream.concat(keys().stream(), answers.stream()).toList(), arguments);
   }
 
-  /** Runs a printed command with the variables that precede it, and with more options. */
+  /**
+   * Runs a printed command with the variables that precede it, and with more options. Its {@code
+   * plan.json} is a {@link #file}, because the JVM's working directory is the repository.
+   */
   public Result paste(PrintedCommand command, String... options) {
     Map<String, String> all = new HashMap<>(variables);
     all.putAll(command.variables());
-    return run(new TestCommandLine(all), List.of(), join(command.arguments(), options));
+    List<String> arguments = command.withPlanFile(file("plan.json")).arguments();
+    return run(new TestCommandLine(all), List.of(), join(arguments, options));
   }
 
   @Override

@@ -185,12 +185,14 @@ final class ProblemTexts {
               + renderer.recoverAdvice(Flag.EXACT, Flag.OVERWRITE);
       case ENTITY_MISSING ->
           "This alias belongs to an entity that no longer exists. Recover the entity, which includes this alias.";
-      case RESTRICTING_ENTITY_MISSING ->
-          "This login could gain access without its entity %s, which was disabled or had a deny rule. To recover both, %s\nTo recover the login without those restrictions, add: %s"
-              .formatted(
-                  renderer.quotedPaths(),
-                  suggester.recoverAdvice(recoverWithRelated(renderer)),
-                  suggester.optionPerPath("--exclude", note.paths()));
+      case RESTRICTION_MISSING, RESTRICTING_ENTITY_MISSING ->
+          RestrictionTexts.missingRestriction(renderer);
+      case RESTRICTION_UNREADABLE -> RestrictionTexts.unreadableRestriction(renderer);
+      case NEEDS_ORIGINAL_ID -> RestrictionTexts.newId(renderer);
+      case ENFORCEMENT_MISSING -> RestrictionTexts.missingEnforcement(renderer);
+      case NEEDS_REVIEW ->
+          "Only a person may accept that: on a terminal without --yes, or in a saved plan. To save one, "
+              + suggester.savePlanAdvice(renderer.groupedItems());
       case ALIAS_IN_USE -> aliasConflictMessage(renderer);
       case GROUP_CYCLE ->
           "Adding this group back to its former parent %s would create a membership cycle. Remove the former parent from this group's subgroups, then retry."

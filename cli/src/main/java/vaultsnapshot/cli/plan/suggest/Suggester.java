@@ -179,6 +179,28 @@ public record Suggester(
     return recoverAdvice(command -> command.asRecoverOfPlanPaths(items, flags), flags);
   }
 
+  /**
+   * Suggests one {@code recover} for paths of the snapshot, which the run may not have selected.
+   */
+  public String recoverTogetherAdvice(List<FullPath> paths, Flag... flags) {
+    return adjustedCommand(command -> command.asRecoverOfSnapshotPaths(paths, flags))
+        .map("run:"::concat)
+        .orElseGet(() ->
+            "run 'recover' for %s, with %s%s"
+                .formatted(
+                    paths.stream().map(this::quotedPath).collect(Collectors.joining(" ")),
+                    formatFlags(flags),
+                    snapshotOption()));
+  }
+
+  /** Repeats the whole command if it can, because an item may need the others in its plan. */
+  public String savePlanAdvice(List<FullPath> items) {
+    return adjustedCommand(
+            command -> command.tryRepeat().or(() -> command.asRecoverOfPlanPaths(items)))
+        .map(command -> "run:" + command + " --out plan.json")
+        .orElse("add --out plan.json " + snapshotOption());
+  }
+
   public String recoverFromSnapshotAdvice(String otherSnapshot, List<FullPath> items) {
     return new Suggester(
             commandRenderer,

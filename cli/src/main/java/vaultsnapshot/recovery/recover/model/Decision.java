@@ -72,6 +72,16 @@ public record Decision(Action action, Difference difference) {
     return action == Action.ADD || action == Action.REPLACE;
   }
 
+  /**
+   * Returns why the write may give access that nobody had in the snapshot. Replacing an item can
+   * also take access away, so a restriction that the server lacks counts only for a missing item.
+   */
+  public List<Note> risksNeedingReview() {
+    return difference.omissions().stream()
+        .filter(note -> note.is(OmissionReason.UNSUPPORTED_RESTRICTION) && action == Action.ADD)
+        .toList();
+  }
+
   public boolean willMatchSnapshot() {
     return action != Action.KEEP_CURRENT && action != Action.REFUSE;
   }

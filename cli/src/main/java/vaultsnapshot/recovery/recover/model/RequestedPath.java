@@ -81,9 +81,14 @@ public record RequestedPath(String path, String target, boolean onlyPlace) {
         .anyMatch(path -> path.contains(this) || path.mayBeRelated(this) || mayRestrict(path));
   }
 
-  /** A user or role that an entity restricted is only recovered without it if it is excluded. */
-  private boolean mayRestrict(RequestedPath login) {
-    return isIdentity() && login.path.matches("(?s)(.*/)?auth/.*");
+  /** Returns whether this can be the exact path of what restricted an item at the other path. */
+  public boolean mayRestrict(RequestedPath other) {
+    boolean isLogin = other.path.matches("(?s)(.*/)?auth/.*");
+    boolean isPolicyOrEnforcement =
+        path.matches("(?s)(.*/)?(sys/policies/acl|identity/mfa/login-enforcement)/.*[^/]");
+    return isPolicyOrEnforcement
+        ? isLogin || other.path.matches("(?s)(.*/)?identity(/.*)?")
+        : isLogin && isIdentity();
   }
 
   public boolean isIdentity() {

@@ -236,7 +236,16 @@ public final class Identity {
    * No two entity aliases, and no two group aliases, may have the same key.
    */
   public String aliasKey(Alias alias) {
-    return (isEntity() ? "entity " : "group ") + alias.accessorAndName().toLowerCase(Locale.ROOT);
+    return aliasKey(isEntity() ? "entity " : "group ", alias.accessorAndName());
+  }
+
+  private static String aliasKey(String kindPrefix, String accessorAndName) {
+    return kindPrefix + accessorAndName.toLowerCase(Locale.ROOT);
+  }
+
+  /** Returns the {@link #aliasKey(Alias)} of an entity's alias, given as {@code ACCESSOR/NAME}. */
+  public static String entityAliasKey(String accessorAndName) {
+    return aliasKey("entity ", accessorAndName);
   }
 
   /** Returns whether a name has the form that Vault generates for an entity at its first login. */

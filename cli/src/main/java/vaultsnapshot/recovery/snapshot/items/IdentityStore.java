@@ -140,7 +140,7 @@ public final class IdentityStore {
     return Optional.ofNullable(byLowercasePath.get(other.lowercasePath()));
   }
 
-  private Optional<Identity> findByAlias(String aliasIdOrKey) {
+  public Optional<Identity> findByAlias(String aliasIdOrKey) {
     return Optional.ofNullable(byAlias.get(aliasIdOrKey));
   }
 
@@ -176,6 +176,24 @@ public final class IdentityStore {
     Stream.concat(identity.internalMemberIds().stream(), identity.parentIds().stream())
         .forEach(id -> get(id).ifPresent(related::add));
     return related;
+  }
+
+  /** Returns a group's parents, or an entity's groups, including the external ones. */
+  public List<Identity> directGroupsOf(Identity member) {
+    return member.isEntity()
+        ? List.copyOf(groupsByMemberOrParentId.getOrDefault(member.id(), List.of()))
+        : member.parentIds().stream().flatMap(id -> get(id).stream()).toList();
+  }
+
+  /** Returns a group's entities and subgroups. An entity has none. */
+  public List<Identity> directMembersOf(Identity group) {
+    if (group.isEntity()) {
+      return List.of();
+    }
+    return Stream.concat(
+            group.storedMemberIds().stream().flatMap(id -> get(id).stream()),
+            groupsWithMemberOrParent(group).stream())
+        .toList();
   }
 
   /** Returns the policies that an entity has by itself and through all of its groups. */

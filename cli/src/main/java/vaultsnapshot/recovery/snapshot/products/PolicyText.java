@@ -47,6 +47,8 @@ public record PolicyText(String text) {
 
   private static final Pattern DENY_PATTERN = capabilityPattern("deny", "deny");
 
+  private static final Pattern GRANT_PATTERN =
+      capabilityPattern("(?!deny\")[a-z]+", "read|write|sudo");
   private static final Map<String, Pattern> CAPABILITY_PATTERNS =
       Map.of(
           "read", capabilityPattern("read", "read|write|sudo"),
@@ -64,6 +66,10 @@ public record PolicyText(String text) {
 
   public boolean hasDeny() {
     return DENY_PATTERN.matcher(text).find();
+  }
+
+  public boolean onlyDenies() {
+    return hasDeny() && !GRANT_PATTERN.matcher(text).find();
   }
 
   /** Returns whether the rule can refuse a request despite granting its capability. */

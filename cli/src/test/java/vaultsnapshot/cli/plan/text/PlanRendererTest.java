@@ -225,6 +225,7 @@ final class PlanRendererTest {
                 Set.of(
                             ItemProblem.NEEDS_OVERWRITE,
                             ItemProblem.DELETE_AND_RETRY,
+                            ItemProblem.NEEDS_REVIEW,
                             PlanNotice.EXACT_KEEPS_IDS,
                             PlanNotice.OUTDATED_ITEMS,
                             PlanNotice.ITEMS_LEFT_BEHIND)

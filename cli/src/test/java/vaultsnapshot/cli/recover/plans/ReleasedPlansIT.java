@@ -316,7 +316,7 @@ final class ReleasedPlansIT {
 
   /**
    * The plans in {@code 0.16-warned} have a cluster of their own. They only warn of harm that a new
-   * plan avoids, so a reviewer has accepted it.
+   * plan avoids, so a reviewer has accepted it, unless it lifts a restriction.
    */
   @Nested
   final class WarnedByVersion16 {
@@ -336,8 +336,6 @@ final class ReleasedPlansIT {
     @CsvSource({
       "recover-pki, --yes, pki/issuer/root, issuer_name, root",
       "recover-limits, --yes, secret/metadata/raised, oldest_version, 4",
-      "recover-user, --confirm=127.0.0.1, auth/userpass/users/temp, token_policies, app",
-      "undo-user, --confirm=127.0.0.1, auth/userpass/users/temp, token_policies, app",
       "undo-times, --confirm=127.0.0.1, secret/data/rotated, data, old"
     })
     void planWritesAllItsChanges(
@@ -349,6 +347,17 @@ final class ReleasedPlansIT {
 
       assertThat(result.written()).hasSameElementsAs(new JsonPlan(plan).changes().keySet());
       assertThat(root.get(path).data().get(field).toString()).contains(value);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"recover-user", "undo-user"})
+    void planThatLiftsARestrictionIsOutOfDate(String name) throws IOException {
+      cluster.restore(FIXTURES.resolve("0.16-warned/after.snap").toString(), root);
+
+      JsonPlan result =
+          apply(cluster, clusterKeys, read("0.16-warned/" + name), "--confirm=127.0.0.1", 3);
+
+      assertThat(result.status()).isEqualTo("out-of-date");
     }
   }
 

@@ -1,0 +1,221 @@
+package vaultsnapshot.recovery.restrictions;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import vaultsnapshot.recovery.merge.WantedWrite;
+import vaultsnapshot.recovery.plan.ItemProblem;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.IdentityStore;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
+import vaultsnapshot.recovery.snapshot.names.IdentityPath;
+import vaultsnapshot.recovery.snapshot.names.PolicyName;
+import vaultsnapshot.recovery.snapshot.products.PolicyText;
+
+/**
+ * Finds the items that a plan recreates without what restricted them in the snapshot. Each such
+ * restriction must exist in the cluster, with any content, or be in the plan.
+ *
+ * <p>The cluster is asked only about restrictions that the snapshot has, so other runs need no
+ * permission for this. Skipping an item can take away another's restriction, so check again without
+ * the skipped ones.
+ */
+public final class RestrictionCheck {
+  private final StoredRestrictions snapshot;
+  private final CurrentRestrictions current;
+  private final Set<FullPath> acceptedLosses;
+
+  /**
+   * An item that would lack a restriction.
+   *
+   * @param identityId the ID of the item's write, if it is an entity or group
+   * @param removesAccess whether the write takes access away, so that it must not be skipped
+   */
+  public record Finding(
+      FullPath path, Optional<String> identityId, Note problem, boolean removesAccess) {}
+
+  /** Of the user's {@code exclusions}, only a restriction's exact path accepts its loss. */
+  public RestrictionCheck(
+      SnapshotMounts oldMounts, CurrentRestrictions current, Set<FullPath> exclusions) {
+    this.snapshot = new StoredRestrictions(oldMounts);
+    this.current = current;
+    this.acceptedLosses = exclusions;
+  }
+
+  /** Returns whether a snapshot has a policy, enforcement, entity or group at this path. */
+  public static boolean mayBeRestriction(SnapshotMounts mounts, FullPath path) throws IOException {
+    StoredRestrictions stored = new StoredRestrictions(mounts);
+    String namespace = mounts.namespacePathOf(path.text());
+    if (IdentityPath.parseNamePath(path.text()).isPresent()) {
+      return stored.identitiesIn(namespace).all().stream()
+          .anyMatch(identity -> StoredRestrictions.pathOf(namespace, identity).equals(path));
+    }
+    return stored.findPolicy(path).isPresent() || stored.findEnforcement(path).isPresent();
+  }
+
+  public boolean isPolicyThatOnlyDenies(FullPath path) throws IOException {
+    return snapshot.findPolicy(path).filter(PolicyText::onlyDenies).isPresent();
+  }
+
+  public static List<FullPath> enforcementPathsIn(SnapshotMounts mounts, String namespace)
+      throws IOException {
+    return new StoredRestrictions(mounts)
+        .enforcementsIn(namespace).stream().map(Enforcement::path).toList();
+  }
+
+  public List<Finding> run(PlannedWrites writes) throws IOException, InterruptedException {
+    ClusterAfterRun after = new ClusterAfterRun(current, writes);
+    LossFinder finder = new LossFinder(snapshot, after, acceptedLosses);
+    List<Finding> findings = new ArrayList<>();
+    for (FullPath path : writes.createdPaths()) {
+      Optional<NamespacedMount> authMethod = snapshot.findAuthMethodOf(path);
+      if (authMethod.isPresent()) {
+        checkInAuthMethod(path, authMethod.get(), writes, finder).ifPresent(findings::add);
+      }
+    }
+    Set<FullPath> replacedPaths =
+        writes.identities().stream()
+            .filter(write -> write.wanted().isEmpty())
+            .filter(write -> !write.current().orElseThrow().isAutoCreatedByLogin())
+            .map(write -> write.item().path())
+            .collect(Collectors.toSet());
+    for (WantedWrite.EntityOrGroup write : writes.identities()) {
+      if (recreatesItOrAnAlias(write)) {
+        boolean replacesOther = replacedPaths.contains(write.item().path());
+        checkIdentity(write, replacesOther, after, finder).ifPresent(findings::add);
+      }
+    }
+    return findings;
+  }
+
+  /** Returns a problem for each of these enforcements that neither the cluster nor the plan has. */
+  public Map<FullPath, Note> findMissingEnforcements(
+      String namespace, Predicate<FullPath> isSelected, PlannedWrites writes)
+      throws IOException, InterruptedException {
+    LossFinder finder =
+        new LossFinder(snapshot, new ClusterAfterRun(current, writes), acceptedLosses);
+    Map<FullPath, Note> problems = new HashMap<>();
+    for (Enforcement enforcement : snapshot.enforcementsIn(namespace)) {
+      if (isSelected.test(enforcement.path())) {
+        Losses losses = finder.ofEnforcement(enforcement);
+        if (!losses.paths().isEmpty()) {
+          problems.put(enforcement.path(), problemOf(losses, ItemProblem.ENFORCEMENT_MISSING));
+        }
+      }
+    }
+    return problems;
+  }
+
+  /** The path is that of a login, of another item, or of the auth method as a whole. */
+  private Optional<Finding> checkInAuthMethod(
+      FullPath path, NamespacedMount authMethod, PlannedWrites writes, LossFinder finder)
+      throws IOException, InterruptedException {
+    Map<FullPath, Login> logins = snapshot.loginsByPath(authMethod);
+    Login login = logins.get(path);
+    Losses losses = login == null ? new Losses() : finder.ofLogin(login);
+    if (path.equals(authMethod.path())) {
+      losses.addAll(finder.ofAuthMethod(authMethod));
+      for (Login each : logins.values()) {
+        if (!writes.omittedStorageKeys().contains(each.storageKey())) {
+          losses.addAll(finder.ofLogin(each));
+        }
+      }
+    }
+    if (losses.paths().isEmpty()) {
+      return Optional.empty();
+    }
+    boolean removesAccess =
+        login != null
+            && login.isMapping()
+            && onlyDeny(authMethod.namespace(), login.policies(), losses);
+    Note problem = problemOf(losses, ItemProblem.RESTRICTION_MISSING);
+    return Optional.of(new Finding(path, Optional.empty(), problem, removesAccess));
+  }
+
+  private static boolean recreatesItOrAnAlias(WantedWrite.EntityOrGroup write) {
+    if (write.wanted().isEmpty() || write.current().isEmpty()) {
+      return write.wanted().isPresent();
+    }
+    return !write.current().get().aliasKeys().containsAll(write.wanted().get().aliasKeys());
+  }
+
+  private Optional<Finding> checkIdentity(
+      WantedWrite.EntityOrGroup write,
+      boolean replacesOther,
+      ClusterAfterRun after,
+      LossFinder finder)
+      throws IOException, InterruptedException {
+    String namespace = write.namespace();
+    Identity wanted = write.wanted().orElseThrow();
+    IdentityStore originals = snapshot.identitiesIn(namespace);
+    Optional<Identity> found =
+        originals.get(wanted.id()).or(() -> originals.findWithSameName(wanted));
+    if (found.isEmpty()) {
+      return Optional.empty();
+    }
+    Identity original = found.get();
+    Losses losses = finder.ofEntityOrGroup(namespace, original);
+    List<FullPath> needingId =
+        finder.enforcementsNeedingIdOf(namespace, original, after.find(namespace, original));
+    if (losses.paths().isEmpty() && needingId.isEmpty()) {
+      return Optional.empty();
+    }
+
+    Set<PolicyName> policies =
+        original.isEntity()
+            ? originals.policiesOf(original)
+            : originals.policiesOfGroups(List.of(original));
+    boolean removesAccess =
+        replacesOther
+            || wanted.isDisabled()
+            || write.current().filter(now -> losesPolicyOrAlias(now, wanted)).isPresent()
+            || onlyDeny(namespace, policies, losses);
+    if (!needingId.isEmpty()) {
+      losses.requireExact();
+    }
+    // The command that recovers the restrictions must then replace the item.
+    if (write.current().isPresent() || (removesAccess && losses.needsExact())) {
+      losses.requireOverwrite();
+    }
+    ItemProblem code = ItemProblem.RESTRICTION_MISSING;
+    if (losses.paths().isEmpty()) {
+      code = ItemProblem.NEEDS_ORIGINAL_ID;
+      needingId.forEach(losses::add);
+    }
+    return Optional.of(
+        new Finding(
+            write.item().path(), Optional.of(wanted.id()), problemOf(losses, code), removesAccess));
+  }
+
+  private static boolean losesPolicyOrAlias(Identity now, Identity wanted) {
+    return !PolicyName.setOf(wanted.policies()).containsAll(PolicyName.setOf(now.policies()))
+        || !wanted.aliasKeys().containsAll(now.aliasKeys());
+  }
+
+  /** Returns whether none of the policies grants anything, and one that denies will exist. */
+  private boolean onlyDeny(String namespace, Set<PolicyName> policies, Losses losses)
+      throws IOException {
+    for (PolicyName policy : policies) {
+      if (snapshot.findPolicy(namespace, policy).filter(PolicyText::onlyDenies).isEmpty()) {
+        return false;
+      }
+    }
+    return policies.stream().anyMatch(policy -> !losses.paths().contains(policy.pathIn(namespace)));
+  }
+
+  private Note problemOf(Losses losses, ItemProblem code) {
+    List<FullPath> unreadable = losses.paths().stream().filter(current::isUnreadable).toList();
+    return unreadable.isEmpty()
+        ? losses.toNote(code)
+        : ItemProblem.RESTRICTION_UNREADABLE.noteAbout(unreadable);
+  }
+}
