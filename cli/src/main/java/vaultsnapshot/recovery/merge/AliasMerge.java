@@ -247,11 +247,18 @@ final class AliasMerge {
     return isSelected && refsOf(old).noneMatch(selection::mustNotWrite);
   }
 
-  /** An alias is recovered with its deleted owner, or on its own if its auth method is local. */
+  /**
+   * An alias is recovered with its deleted owner, for that owner's unfinished copy, or on its own
+   * if its auth method is local.
+   */
   private boolean isDeletionToRecover(OwnedAlias old) {
     String owner = old.owner().id();
     if (draft.wasDeletedByIncident(owner)) {
       return draft.merged(owner).isPresent();
+    }
+    if (draft.isIdOfRecreated(owner) && draft.options.finishesCopies()) {
+      return willHaveAuthMethod(old)
+          && !draft.now.get(owner).orElseThrow().aliasKeys().contains(old.loginKey());
     }
     boolean wasDeleted = !afterById.containsKey(old.id());
     return old.alias().isLocal() && wasDeleted && selection.selects(refOfLocalAlias(old));

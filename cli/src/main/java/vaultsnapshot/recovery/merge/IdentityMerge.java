@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.snapshot.items.Alias;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
@@ -62,7 +63,8 @@ public final class IdentityMerge {
       DenyPolicies denyPolicies) {
     IdentityDraft initialDraft = new IdentityDraft(inputs, mount, options, Map.of());
     Map<String, String> recreatedIds =
-        findRecreatedIds(inputs, initialDraft, initialDraft.now, selection);
+        findRecreatedIds(
+            inputs, initialDraft, initialDraft.now, selection, options.finishesCopies());
     while (true) {
       IdentityDraft draft = new IdentityDraft(inputs, mount, options, Map.copyOf(recreatedIds));
       Predicate<PolicyName> hasDenyRule = policy -> denyPolicies.contains(mount.mount(), policy);
@@ -80,7 +82,12 @@ public final class IdentityMerge {
       // with the same name. Merge again in that case, or the copy would get the original's
       // memberships only in the next run.
       int previousCount = recreatedIds.size();
-      findRecreatedIds(inputs, initialDraft, merged.identitiesAfterMerge(), selection)
+      findRecreatedIds(
+              inputs,
+              initialDraft,
+              merged.identitiesAfterMerge(),
+              selection,
+              /* includesUnfinished= */ false)
           .forEach(recreatedIds::putIfAbsent);
       if (recreatedIds.size() == previousCount) {
         return merged;
@@ -99,28 +106,37 @@ public final class IdentityMerge {
   /**
    * Maps the IDs of deleted entities and groups to the IDs of exact copies that the merge accepts
    * in their place. No copy is accepted for an original that the user has excluded, or that will be
-   * recovered with its own ID.
+   * recovered with its own ID. An unfinished copy is accepted only if the merge finishes it.
    */
   private static Map<String, String> findRecreatedIds(
       MergeInputs inputs,
       IdentityDraft initialDraft,
       IdentityStore current,
-      UndoSelection selection) {
+      UndoSelection selection,
+      boolean includesUnfinished) {
     IdentityMergeOptions options = initialDraft.options;
     Set<String> existingAccessors =
         inputs.now.activeMounts().stream()
             .map(method -> method.mount().accessor())
             .collect(Collectors.toSet());
+    Predicate<Alias> hasAuthMethod = alias -> existingAccessors.contains(alias.mountAccessor());
     Map<String, String> recreatedIds =
         new HashMap<>(
             RecreatedIdentities.findRecreatedIds(
-                initialDraft.before,
-                current,
-                options,
-                alias -> existingAccessors.contains(alias.mountAccessor())));
+                initialDraft.before, current, options, hasAuthMethod, includesUnfinished));
     recreatedIds
         .entrySet()
         .removeIf(ids -> isCopyRejected(ids.getKey(), ids.getValue(), initialDraft, selection));
+    if (includesUnfinished) {
+      recreatedIds
+          .entrySet()
+          .removeIf(ids ->
+              !selection.selects(initialDraft.itemRefOf(ids.getKey()))
+                  && RecreatedIdentities.lacksAliases(
+                      initialDraft.before.get(ids.getKey()).orElseThrow(),
+                      current.get(ids.getValue()).orElseThrow(),
+                      hasAuthMethod));
+    }
     return recreatedIds;
   }
 

@@ -18,4 +18,12 @@ public record IdentityMergeOptions(
   boolean replacesSameNamed() {
     return overwritesExisting && keepsOriginalIds;
   }
+
+  /**
+   * Returns whether a copy gets the aliases and memberships that it lacks. The API writes those
+   * after it has created the copy, so an interrupted run can leave it without them.
+   */
+  public boolean finishesCopies() {
+    return !replacesSameNamed() && !matchesByName;
+  }
 }

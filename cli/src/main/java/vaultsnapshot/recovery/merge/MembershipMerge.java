@@ -259,13 +259,13 @@ final class MembershipMerge {
 
   /**
    * Returns whether the user's selection of this entity or group includes its old memberships. It
-   * does if the incident deleted it. When overwriting, it also does for a recreated one, which an
-   * interrupted run may have left without its memberships.
+   * does if the incident deleted it. It also does for a recreated one, which an interrupted run may
+   * have left without its memberships. If only its name matches, that needs overwriting.
    */
   private boolean isSelectedWithMemberships(String id) {
+    boolean relinksCopies = draft.options.overwritesExisting() || draft.options.finishesCopies();
     return isSelected(id)
-        && (draft.wasDeletedByIncident(id)
-            || (draft.isIdOfRecreated(id) && draft.options.overwritesExisting()));
+        && (draft.wasDeletedByIncident(id) || (draft.isIdOfRecreated(id) && relinksCopies));
   }
 
   private boolean isSelectedAndWillExist(String id) {

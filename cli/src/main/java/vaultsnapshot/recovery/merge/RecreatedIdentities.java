@@ -17,6 +17,8 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
  * <p>An exact copy has the original's name, policies, metadata, aliases and disabled flag, and no
  * membership that the original didn't have. Anything else with that name is a different entity or
  * group. With {@code matchesByName}, set for another cluster's snapshot, the name is enough.
+ *
+ * <p>An <i>unfinished</i> copy, as an interrupted run leaves it, has only some of the aliases.
  */
 final class RecreatedIdentities {
   private RecreatedIdentities() {}
@@ -26,12 +28,14 @@ final class RecreatedIdentities {
    *
    * @param hasAuthMethod tests whether an alias's auth method still exists. Other aliases are
    *     ignored in the comparison, because no copy can have them
+   * @param includesUnfinished whether unfinished copies count too
    */
   static Map<String, String> findRecreatedIds(
       IdentityStore before,
       IdentityStore now,
       IdentityMergeOptions options,
-      Predicate<Alias> hasAuthMethod) {
+      Predicate<Alias> hasAuthMethod,
+      boolean includesUnfinished) {
     Map<String, String> oldIdByNewId = new HashMap<>();
     for (Identity old : before.all()) {
       now.findWithSameName(old)
@@ -39,8 +43,8 @@ final class RecreatedIdentities {
           .filter(candidate -> candidate.kind() == old.kind())
           .filter(candidate ->
               options.matchesByName()
-                  || comparisonKey(old, hasAuthMethod)
-                      .equals(comparisonKey(candidate, hasAuthMethod)))
+                  || (hasNothingBeyond(old, candidate, hasAuthMethod)
+                      && (includesUnfinished || !lacksAliases(old, candidate, hasAuthMethod))))
           .ifPresent(recreated -> oldIdByNewId.put(recreated.id(), old.id()));
     }
     if (!options.matchesByName()) {
@@ -50,15 +54,25 @@ final class RecreatedIdentities {
         .collect(Collectors.toMap(Map.Entry::getValue, Map.Entry::getKey));
   }
 
-  private static List<Object> comparisonKey(Identity identity, Predicate<Alias> hasAuthMethod) {
-    return List.of(
-        Set.copyOf(identity.policies()),
-        identity.metadata(),
-        identity.isDisabled(),
-        identity.aliases().stream()
-            .filter(hasAuthMethod)
-            .map(identity::aliasKey)
-            .collect(Collectors.toSet()));
+  private static boolean hasNothingBeyond(
+      Identity old, Identity copy, Predicate<Alias> hasAuthMethod) {
+    return settingsOf(old).equals(settingsOf(copy))
+        && aliasKeysOf(old, hasAuthMethod).containsAll(aliasKeysOf(copy, hasAuthMethod));
+  }
+
+  static boolean lacksAliases(Identity old, Identity copy, Predicate<Alias> hasAuthMethod) {
+    return !aliasKeysOf(copy, hasAuthMethod).containsAll(aliasKeysOf(old, hasAuthMethod));
+  }
+
+  private static List<Object> settingsOf(Identity identity) {
+    return List.of(Set.copyOf(identity.policies()), identity.metadata(), identity.isDisabled());
+  }
+
+  private static Set<String> aliasKeysOf(Identity identity, Predicate<Alias> hasAuthMethod) {
+    return identity.aliases().stream()
+        .filter(hasAuthMethod)
+        .map(identity::aliasKey)
+        .collect(Collectors.toSet());
   }
 
   /**

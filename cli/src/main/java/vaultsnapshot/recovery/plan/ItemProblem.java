@@ -190,7 +190,7 @@ public enum ItemProblem implements Note.Code {
   MAY_STILL_ARRIVE,
   /** Check-and-set refused a write, and the item has a version that the plan didn't see. */
   WRITTEN_MEANWHILE,
-  /** The run left the new entity or group at the path unfinished. Delete it, then retry. */
+  /** Only in results of 0.17 or earlier: the new entity or group at the path is unfinished. */
   DELETE_AND_RETRY,
   /**
    * The user may have to cancel the scheduled deletion of KV versions manually. The note's path is

@@ -116,6 +116,11 @@ public enum SideEffect implements Note.Code {
   LOSES_ALIAS_MEMBERS,
   REVERTS_MFA_SECRETS,
   /**
+   * An entity gets the aliases or groups of a deleted one, although only its name shows that an
+   * interrupted run created it.
+   */
+  MAY_BE_NAMESAKE,
+  /**
    * A membership is recovered for an entity or group that was matched only by name, because the
    * snapshot is from another cluster. The note's path is that entity or group.
    */

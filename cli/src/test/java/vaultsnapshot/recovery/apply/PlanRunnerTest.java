@@ -421,7 +421,7 @@ final class PlanRunnerTest {
                 change(path),
                 writer -> {
                   writer.setAdviceIfTouched(
-                      new FullPath(path), ItemProblem.DELETE_AND_RETRY.note());
+                      new FullPath(path), ItemProblem.RETRY_WITH_OVERWRITE.note());
                   writer.tryWrite(item(path, fault));
                 });
 
@@ -431,7 +431,7 @@ final class PlanRunnerTest {
                     creation.apply("ann", Fault.NONE),
                     creation.apply("bob", Fault.REJECTED),
                     step(ENABLE_LOGINS, "ann"))))
-        .containsExactly("ann BLOCKED PARTLY_WRITTEN DELETE_AND_RETRY", "bob ERROR UNTOUCHED");
+        .containsExactly("ann BLOCKED PARTLY_WRITTEN RETRY_WITH_OVERWRITE", "bob ERROR UNTOUCHED");
   }
 
   @Test

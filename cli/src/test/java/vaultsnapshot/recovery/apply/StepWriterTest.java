@@ -93,18 +93,18 @@ final class StepWriterTest {
   void remedyNeverDeletesTheWriteOfSomeoneElse(String responses, boolean isShown) throws Exception {
     PlanRunner runner =
         run(writer -> {
-          writer.setAdviceEvenIfUntouched(PATH, ItemProblem.DELETE_AND_RETRY.note());
+          writer.setAdviceEvenIfUntouched(PATH, ItemProblem.RETRY_WITH_OVERWRITE.note());
           writer.tryWrite(item(responses, "other"));
         });
 
-    assertThat(reasons(runner).contains("DELETE_AND_RETRY")).isEqualTo(isShown);
+    assertThat(reasons(runner).contains("RETRY_WITH_OVERWRITE")).isEqualTo(isShown);
   }
 
   @Test
   void withdrawnRemedyIsNotShown() throws Exception {
     PlanRunner runner =
         run(writer -> {
-          writer.setAdviceEvenIfUntouched(PATH, ItemProblem.DELETE_AND_RETRY.note());
+          writer.setAdviceEvenIfUntouched(PATH, ItemProblem.RETRY_WITH_OVERWRITE.note());
           writer.clearAdvice(PATH);
         });
 

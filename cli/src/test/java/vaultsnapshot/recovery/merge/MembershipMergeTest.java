@@ -121,7 +121,7 @@ final class MembershipMergeTest {
           entity A ann; group G g @A | group G g @A                             | path:entity/ann            | A ann; G g @A
           entity A ann; group G g    | group G g @A                             | path:entity/ann            | A ann
           # An interrupted run has left a copy without its memberships.
-          entity A ann; group G g @A | entity B ann; group G g                  | path:entity/ann            | ''
+          entity A ann; group G g @A | entity B ann; group G g                  | path:entity/ann            | G g @B
           entity A ann; group G g @A | entity B ann; group G g                  | path:entity/ann overwrite  | G g @B
           """)
   void recoverLinksWhatComesBack(String snapshot, String now, String options, String result) {

@@ -26,7 +26,10 @@ final class RecreatedIdentitiesTest {
           entity A ann +a                       | entity B ann                             | ''                 | ''
           entity A ann #1                       | entity B ann #2                          | ''                 | ''
           entity A ann disabled                 | entity B ann                             | ''                 | ''
-          entity A ann x=ann                    | entity B ann                             | ''                 | ''
+          # An unfinished copy counts only for a run that finishes it.
+          entity A ann x=ann                    | entity B ann                             | ''                 | A=B
+          entity A ann x=ann                    | entity B ann                             | path:group/        | ''
+          entity A ann x=ann                    | entity B ann                             | overwrite old-ids  | ''
           entity A ann                          | entity B ann y=ann                       | ''                 | ''
           entity A ann                          | entity B ann                             | exclude:entity/ann | ''
           # No copy can have an alias whose login method is gone.

@@ -43,6 +43,8 @@ final class UnrequestedHarmTest {
       case DESTROYS_VERSIONS -> new Harm("VersionLimitsIT", "raisedLimitStaysUnlessYouOverwrite");
       case EVICTS_VERSIONS ->
           new Harm("VersionLimitsIT", "softDeletedVersionIsOnlyEvictedWithOverwriteAndABackup");
+      case MAY_BE_NAMESAKE ->
+          new Harm("FailedWritesIT", "onlyAPersonFinishesAnEntityThatCouldBeANewColleagues");
       case LOSES_VALUE -> new Harm("RevertIT", "scriptStopsOnAFullDisk");
       case MAY_ROUND_NUMBERS,
           DELETED_AFTER,

@@ -58,7 +58,6 @@ public record AdviceJudge(
           "cycle",
           "engine-elsewhere",
           "quota-mount-moved",
-          "delete-and-retry",
           "retry-with-overwrite");
 
   /**

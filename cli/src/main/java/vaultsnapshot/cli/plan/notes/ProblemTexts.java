@@ -247,10 +247,7 @@ final class ProblemTexts {
       case MAY_STILL_ARRIVE -> "The write may still arrive.";
       case WRITTEN_MEANWHILE ->
           "Another version was written meanwhile. Check the current value before you replace it, because it may be newer work.";
-      case DELETE_AND_RETRY ->
-          "This run couldn't finish creating the item, and a second run would skip an incomplete one. Delete the item if it exists, then run 'recover' again:"
-              + renderer.vaultCommand("delete", renderer.quotedPaths())
-              + suggester.adjustedCommand(SuggestedCommand::tryRepeat).orElse("");
+      case DELETE_AND_RETRY -> "This run couldn't finish creating the item. Run it again.";
       case UNDELETE_MANUALLY ->
           "Run 'undo' again first. Only if that succeeds and the version is still scheduled for deletion, cancel the deletion with:"
               + renderer.vaultCommand(

@@ -58,6 +58,8 @@ final class IdentityDecisions {
     /** A conflict, such as a name that is taken, prevents its recovery. */
     BLOCKED,
     WRITTEN,
+    /** Its copy lacks aliases or memberships, as after an interrupted run, and gets them. */
+    FINISHED,
     /** It is a local alias whose entity neither exists nor is recovered. */
     ENTITY_MISSING,
     /** It matches the snapshot, or only {@code --overwrite} would change it. */
@@ -98,7 +100,7 @@ final class IdentityDecisions {
       Verdict verdict = verdictOn(path, original, writes);
       addRequestedDecision(path, original, writes, verdict);
       idsByDraftKey.put(path, idsOf(id, writes));
-      if (verdict == Verdict.WRITTEN) {
+      if (verdict == Verdict.WRITTEN || verdict == Verdict.FINISHED) {
         unlistedById.remove(id);
       }
     });
@@ -122,6 +124,9 @@ final class IdentityDecisions {
     if (preview.conflictsById().containsKey(original.id()) && !isCreated) {
       return Verdict.BLOCKED;
     }
+    if (!request.allowsOverwrite() && isUnfinishedCopy(original)) {
+      return Verdict.FINISHED;
+    }
     // Without --overwrite, an existing group is only written to regain a recovered member, which
     // that member's entry shows.
     boolean isUpdated = !writes.isEmpty() && (request.allowsOverwrite() || isLocalAlias);
@@ -134,6 +139,50 @@ final class IdentityDecisions {
     return Verdict.UNCHANGED;
   }
 
+  /** A link to an entity or group that this run creates doesn't count: its own entry shows it. */
+  private boolean isUnfinishedCopy(Identity original) {
+    Optional<Identity> copy = findCopy(original);
+    Optional<Identity> finished = applied.merged().identityAfterMerge(original);
+    if (copy.isEmpty() || finished.isEmpty()) {
+      return false;
+    }
+    Set<String> linkedIds =
+        applied.beforeMerge().directlyRelatedTo(copy.get()).stream()
+            .map(Identity::id)
+            .collect(Collectors.toSet());
+    return copyGainsAlias(original)
+        || applied.merged().identitiesAfterMerge().directlyRelatedTo(finished.get()).stream()
+            .map(Identity::id)
+            .anyMatch(id -> !linkedIds.contains(id) && applied.beforeMerge().get(id).isPresent());
+  }
+
+  private boolean copyGainsAlias(Identity original) {
+    List<String> finishedKeys =
+        applied.merged().identityAfterMerge(original).map(Identity::aliasKeys).orElse(List.of());
+    return findCopy(original)
+        .filter(copy -> !copy.aliasKeys().containsAll(finishedKeys))
+        .isPresent();
+  }
+
+  private Optional<Identity> findCopy(Identity original) {
+    return findCurrent(original)
+        .filter(
+            current -> applied.options().finishesCopies() && !current.id().equals(original.id()));
+  }
+
+  /** Notes that an entity is taken for an unfinished copy only because of its name. */
+  private Difference withNamesakeNote(Difference difference, Identity original, Verdict verdict) {
+    boolean isBlank =
+        findCopy(original)
+            .filter(Identity::isEntity)
+            .filter(copy ->
+                copy.policies().isEmpty() && copy.metadata().isEmpty() && copy.aliases().isEmpty())
+            .isPresent();
+    return isBlank && (verdict == Verdict.FINISHED || copyGainsAlias(original))
+        ? difference.plusRemarks(State.DIFFERENT, List.of(SideEffect.MAY_BE_NAMESAKE.note()))
+        : difference;
+  }
+
   private void addRequestedDecision(
       String path, Identity original, List<WantedWrite.EntityOrGroup> writes, Verdict verdict) {
     boolean hasExactPath = request.selection().hasExactPath(path);
@@ -141,17 +190,20 @@ final class IdentityDecisions {
         switch (verdict) {
           case BLOCKED -> describeConflict(original, hasExactPath);
           case WRITTEN -> describeWrites(original, writes);
+          case FINISHED ->
+              new IdentityWriteDescriber(mountPath, comparer, applied)
+                  .describe(original, writes, State.DIFFERENT);
           case ENTITY_MISSING -> Difference.wontWrite(ItemProblem.ENTITY_MISSING.note());
           case UNCHANGED -> describeWhatOverwriteWouldDo(original);
         };
 
     difference = withLostIdNotes(difference, original);
-    difference = withUnrevertedChangeNotes(difference, original);
+    difference = withNamesakeNote(difference, original, verdict);
+    difference = withUnrevertedChangeNotes(difference, original, verdict);
     difference = withCyclicSubgroupNote(difference, findCurrent(original).orElse(original));
-    draft.add(
-        path,
-        Decision.of(difference, hasExactPath, request.allowsOverwrite()),
-        idChangesOf(writes));
+    // Finishing a copy only adds what is missing, so it needs no --overwrite.
+    boolean mayWrite = request.allowsOverwrite() || verdict == Verdict.FINISHED;
+    draft.add(path, Decision.of(difference, hasExactPath, mayWrite), idChangesOf(writes));
   }
 
   /** Finds the running cluster's counterpart of an entity or group, which can have another ID. */
@@ -275,7 +327,8 @@ final class IdentityDecisions {
   }
 
   /** Notes the memberships and aliases that aren't recovered, or go to a recreated identity. */
-  private Difference withUnrevertedChangeNotes(Difference difference, Identity original) {
+  private Difference withUnrevertedChangeNotes(
+      Difference difference, Identity original, Verdict verdict) {
     String id = applied.merged().idAfterMerge(original);
     List<Note> omissions = new ArrayList<>();
     List<Note> problems = new ArrayList<>();
@@ -291,6 +344,9 @@ final class IdentityDecisions {
                     : change.asNote());
         default -> omissions.add(change.asNote());
       }
+    }
+    if (verdict == Verdict.UNCHANGED && !request.allowsOverwrite()) {
+      recreatedIdNotes.clear(); // The entry of the copy that is finished shows the membership.
     }
     return difference
         .plusRemarks(/* stateIfDifferent= */ State.WOULD_OVERWRITE, recreatedIdNotes)

@@ -77,8 +77,11 @@ public record Decision(Action action, Difference difference) {
    * also take access away, so a restriction that the server lacks counts only for a missing item.
    */
   public List<Note> risksNeedingReview() {
-    return difference.omissions().stream()
-        .filter(note -> note.is(OmissionReason.UNSUPPORTED_RESTRICTION) && action == Action.ADD)
+    return Stream.concat(difference.remarks().stream(), difference.omissions().stream())
+        .filter(note ->
+            note.is(OmissionReason.UNSUPPORTED_RESTRICTION)
+                ? action == Action.ADD
+                : note.is(SideEffect.MAY_BE_NAMESAKE) && writes())
         .toList();
   }
 

@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.text.Json;
@@ -19,7 +18,6 @@ import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.apply.ChangedSincePlan;
 import vaultsnapshot.recovery.apply.StepWriter;
 import vaultsnapshot.recovery.apply.WriteProbe;
-import vaultsnapshot.recovery.cluster.UrlPaths;
 import vaultsnapshot.recovery.merge.Membership;
 import vaultsnapshot.recovery.snapshot.items.Alias;
 import vaultsnapshot.recovery.snapshot.items.Identity;
@@ -67,19 +65,13 @@ final class IdentityProbes {
   /**
    * Returns a probe that creates an entity or group if it is missing, without its aliases and
    * memberships, and then verifies the result.
-   *
-   * @param onCreated receives the path of the new entity or group, relative to the mount, as soon
-   *     as it may exist: by name before the request, and by ID once it has been read back
    */
-  WriteProbe creationProbe(IdentityEdit edit, Consumer<String> onCreated) {
+  WriteProbe creationProbe(IdentityEdit edit) {
     Identity wanted = edit.wanted();
     AtomicBoolean isSent = new AtomicBoolean();
     IoRunnable create =
         () -> {
           isSent.set(true);
-          if (UrlPaths.worksInVaultCli(wanted.namePath())) {
-            onCreated.accept(wanted.namePath());
-          }
           api.write(
               wanted.isEntity() ? "entity" : "group",
               addGroupType(wanted, edit.changedSettings()),
@@ -96,7 +88,6 @@ final class IdentityProbes {
         return WriteProbe.DRIFTED;
       }
       newIds.put(wanted.id(), live.get().id());
-      onCreated.accept(live.get().idPath());
       return WriteProbe.AS_WANTED;
     };
   }

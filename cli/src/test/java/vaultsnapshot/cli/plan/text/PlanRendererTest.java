@@ -224,7 +224,6 @@ final class PlanRendererTest {
             new NoteRenderer(
                 Set.of(
                             ItemProblem.NEEDS_OVERWRITE,
-                            ItemProblem.DELETE_AND_RETRY,
                             ItemProblem.NEEDS_REVIEW,
                             PlanNotice.EXACT_KEEPS_IDS,
                             PlanNotice.OUTDATED_ITEMS,

@@ -2,6 +2,7 @@ package vaultsnapshot.cli.recover.failures;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +29,7 @@ import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.JsonPlan;
+import vaultsnapshot.support.commands.PrintedCommand;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.FaultyConnection;
 import vaultsnapshot.support.operator.FaultyConnection.Fault;
@@ -271,22 +273,49 @@ final class FailedWritesIT {
         .doesNotContain(vault.read(role + "/role-id", "role_id"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"identity/entity-alias", "identity/group/id/"})
+  void secondRunFinishesTheEntitiesOfTheFirst(String failingPath) {
+    List<String> names = List.of(name + "-a", name + "-b", name + "-c");
+    List<String> ids = new ArrayList<>();
+    for (String each : names) {
+      ids.add(vault.identity("entity", each, "{'policies':'staff'}"));
+      vault.alias(ids.getLast(), accessor, each);
+    }
+    vault.identity("group", name, "{'member_entity_ids':'%s'}", String.join(",", ids));
+    String snapshot = vault.snapshot();
+    names.forEach(each -> vault.delete("identity/entity/name/" + each));
+    connection.failOnce(path -> path.startsWith(failingPath), Fault.UNAVAILABLE);
+    vault.recover(connection.cli(), snapshot, "identity/").assertExitCode(3);
+
+    vault.recover(snapshot, "identity/").assertExitCode(0);
+
+    for (String each : names) {
+      JsonObject entity = vault.read("identity/entity/name/" + each);
+      assertThat(entity.getAsJsonArray("aliases")).hasSize(1);
+      assertThat(entity.getAsJsonArray("direct_group_ids")).hasSize(1);
+    }
+    assertThat(JsonPlan.of(vault.recover(snapshot, "identity/", "--json"), 0).changes()).isEmpty();
+  }
+
   @Test
-  void partlyCreatedEntityComesWithItsCommands() {
+  void onlyAPersonFinishesAnEntityThatCouldBeANewColleagues() {
     String entity = "identity/entity/name/" + name;
     vault.alias(vault.identity("entity", name, "{}"), accessor, name);
     String snapshot = vault.snapshot();
     vault.delete(entity);
     connection.failOnce("identity/entity-alias"::equals, Fault.UNAVAILABLE);
-
     Result failed = run(connection.cli(), "recover", snapshot, entity);
-
     assertThat(JsonPlan.of(failed, 3).codes(entity)).contains(ItemProblem.PARTLY_WRITTEN);
-    assertThat(failed.err())
-        .containsSubsequence(
-            "vault delete identity/entity/id/" + vault.id("entity", name),
-            "vault-snapshot recover %s --overwrite --snapshot %s".formatted(entity, snapshot),
-            "1 partly written");
+
+    Result refused = vault.recover(snapshot, "identity/").assertExitCode(3);
+
+    assertThat(vault.read(entity).getAsJsonArray("aliases")).isEmpty();
+    vault.paste(PrintedCommand.allIn(refused.out()).getFirst()).assertExitCode(0);
+    vault
+        .paste(new PrintedCommand(Map.of(), List.of("recover", "--plan", "plan.json")), "--yes")
+        .assertExitCode(0);
+    assertThat(vault.read(entity).getAsJsonArray("aliases")).hasSize(1);
   }
 
   @ParameterizedTest

@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -33,7 +32,6 @@ import vaultsnapshot.support.operator.OperatedCluster;
  */
 @Tag("both-products")
 final class WriteSweepIT {
-  private static final Pattern DELETION = Pattern.compile("vault delete (identity/\\S+)");
   @AutoClose private static OperatedCluster vault;
   @AutoClose private static FaultyConnection connection;
 
@@ -154,8 +152,10 @@ final class WriteSweepIT {
 
   /** Does what the output says. */
   private static Result finish(Result first, List<String> command, MixedIncident incident) {
-    DELETION.matcher(first.err()).results().forEach(path -> vault.delete(path.group(1)));
     Result second = run(command);
+    if (second.out().contains("needs-review")) {
+      return run(save(incident.command()));
+    }
     if (!JsonPlan.parse(second.out()).status().equals("out-of-date")) {
       return second;
     }
