@@ -5,9 +5,12 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import vaultsnapshot.core.catalog.DeletionFinder;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.ObjectMetadata;
@@ -106,14 +109,24 @@ public record EarlyDeletionSearch(SnapshotCatalog catalog) {
     shorter.values().removeIf(days -> days.isAtLeast(newest.get()));
     List<RetentionPeriod> periods = DeletionFinder.periodsOf(deleted, listing, shorter);
 
+    // A mass deletion also removes the backups that show the increase, so theirs count too.
+    NavigableMap<Instant, RetentionDays> deletedSettings = new TreeMap<>();
+    stored.forEach((name, days) -> {
+      if (!name.isManual()) {
+        deletedSettings.put(name.timestamp(), days);
+      }
+    });
+
     Map<SnapshotName, RetentionDays> retentions = new ConcurrentHashMap<>(stored);
     ParallelCalls.run(calls -> {
       for (RetentionPeriod period : periods) {
+        Optional<RetentionDays> ofDeleted =
+            Optional.ofNullable(deletedSettings.floorEntry(period.end())).map(Map.Entry::getValue);
         calls.add(() ->
-            readRetentionAt(period.end(), listing)
+            Stream.concat(readRetentionAt(period.end(), listing).stream(), ofDeleted.stream())
                 // An increase that was taken back since then protects nothing.
                 .map(newest.get()::minPerTier)
-                .ifPresent(days ->
+                .forEach(days ->
                     retentions.merge(period.snapshotName(), days, RetentionDays::maxPerTier)));
       }
     });

@@ -3,6 +3,7 @@ package vaultsnapshot.core.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,6 +44,23 @@ final class RaisedRetentionTest {
     history.bucket.delete(hourly, history.now);
 
     assertThat(deletedEarly()).containsExactly(hourly);
+  }
+
+  @Test
+  void increaseIsKnownEvenIfTheBackupsThatShowItAreDeletedToo() throws Exception {
+    List<String> hourly = new ArrayList<>();
+    for (int i = 0; i < 30; i++) {
+      if (i == 6) {
+        history.setDays(RAISED);
+      }
+      hourly.add(history.backUp(history.now, Optional.empty()));
+      history.pass(INTERVAL);
+    }
+    history.backUp(history.now, Optional.empty());
+
+    hourly.forEach(key -> history.bucket.delete(key, history.now));
+
+    assertThat(deletedEarly()).containsAll(hourly);
   }
 
   private List<String> deletedEarly() throws Exception {
