@@ -30,4 +30,10 @@ record Enforcement(FullPath path, String namespace, JsonObject fields) {
   FullPath pathOfMethod(String id) {
     return FullPath.of(namespace, "identity/mfa/method/" + id);
   }
+
+  /** Returns only the path, so that logs never contain the cluster's data. */
+  @Override
+  public String toString() {
+    return path.text();
+  }
 }
