@@ -43,7 +43,7 @@ public final class FutureTimeCheck {
     Instant now = context.clock().instant().truncatedTo(ChronoUnit.MINUTES);
     ZoneOffset localOffset = context.zone().getRules().getOffset(now);
     ZoneOffset example = localOffset.equals(ZoneOffset.UTC) ? ZoneOffset.ofHours(9) : localOffset;
-    return "%s is in the future. It is %s now, and times are UTC. For a local time, add its offset, as in %s. To include all of today, pass the date alone, as in %s. To see the snapshots' times, run:%s"
+    return "%s is in the future. It is %s now, and times are UTC. For a local time, add its offset, as in %s. To select today's newest snapshot, pass the date alone, as in %s. To see the snapshots' times, run:%s"
         .formatted(
             argument,
             now.atOffset(ZoneOffset.UTC),

@@ -123,7 +123,7 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
     Instant time = parseAbsolute(joinDateAndTime(now.toLocalDate().toString(), text));
     if (time.isAfter(now.toInstant())) {
       throw new TypeConversionException(
-          "%s is in the future: a time without a date means today in UTC, and it is %s now. Add the date, and the offset for a local time. To include all of today, pass the date alone, as in %s."
+          "%s is in the future: a time without a date means today in UTC, and it is %s now. Add the date, and the offset for a local time. To select today's newest snapshot, pass the date alone, as in %s."
               .formatted(text, now.truncatedTo(ChronoUnit.MINUTES), now.toLocalDate()));
     }
     return time;

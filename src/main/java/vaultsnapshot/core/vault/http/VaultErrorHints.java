@@ -38,7 +38,7 @@ public final class VaultErrorHints {
 
   /** The advice for a 429 if the cluster is known not to be paused. */
   static final String ORDINARY_QUOTA_ADVICE =
-      "A Vault rate limit quota rejected the request. Raise the quota, or exempt the path in sys/quotas/config. If the quota has a block_interval, wait until it has passed. A lower --parallelism may be enough";
+      "A Vault rate limit quota rejected the request. Raise the quota, or exempt the path in sys/quotas/config. If the quota has a block_interval, wait until it has passed. Otherwise, a lower --parallelism may be enough";
 
   /** The advice to give if Vault's error message contains {@code errorPart}. */
   private record Hint(String errorPart, String text) {}
