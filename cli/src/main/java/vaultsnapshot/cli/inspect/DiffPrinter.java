@@ -417,7 +417,7 @@ record DiffPrinter(
     }
     if (diff.involvesPause()) {
       notes.add(
-          "Rate limit quotas aren't compared. One snapshot was taken while 'recover' or 'undo' had lowered the quotas to block clients.");
+          "Rate limit quotas aren't compared. One snapshot was taken while 'recover' or 'undo' had changed the quotas to block clients.");
     }
     if (!diff.changedCoreRecords().isEmpty()) {
       notes.add(

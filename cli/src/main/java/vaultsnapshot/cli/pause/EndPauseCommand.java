@@ -3,8 +3,10 @@ package vaultsnapshot.cli.pause;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,6 +25,7 @@ import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.core.vault.http.VaultResponse;
 import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.PauseState;
@@ -58,7 +61,7 @@ public final class EndPauseCommand implements Callable<Integer> {
           .formatted(GLOBAL_QUOTA_PATH);
 
   private static final String LOGIN_ADVICE =
-      "A pause rejects logins too, except for the first one with a password from each IP address. If you have no such token, log in with a password from a machine that hasn't contacted Vault since the downtime began, and not through a proxy or load balancer. Each machine has one attempt";
+      "A pause rejects logins too, except for the first one with a password from each IP address. If you have no such token, log in with a password from a machine that hasn't contacted Vault since the downtime began, and not through a proxy or load balancer. Each machine has one attempt. Without a password, generate a root token, as in docs/outage/root-token-lost.md";
 
   private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(15);
 
@@ -88,11 +91,12 @@ public final class EndPauseCommand implements Callable<Integer> {
                 + ".",
             denied);
       } catch (VaultException failure) {
-        if (probeForRateLimit(vault)) {
+        Set<Integer> statuses = probeStatuses(vault);
+        if (statuses.contains(429)) {
           context.printError(RATE_LIMITED_ADVICE);
           return ExitCode.FAILED;
         }
-        if (failure.outcome() != VaultException.Outcome.REFUSED) {
+        if (statuses.contains(502) || statuses.contains(503)) {
           context.printStderr(PauseTexts.EJECTION_ADVICE);
         }
         throw failure;
@@ -139,7 +143,7 @@ public final class EndPauseCommand implements Callable<Integer> {
               session,
               List.of(ownAddress),
               SEARCH_TIMEOUT,
-              node -> pause.end(LogicalApi.of(node, "")));
+              node -> pause.end(LogicalApi.of(node, ""), /* connections= */ 1, this::printRefusal));
     } catch (VaultException failure) {
       if (!plan.blockingQuotas().isEmpty()) {
         context.printStderr(
@@ -159,6 +163,10 @@ public final class EndPauseCommand implements Callable<Integer> {
     return state.mayBePaused() || !state.quotasLeftUnlimited().isEmpty()
         ? ExitCode.FAILED
         : ExitCode.SUCCESS;
+  }
+
+  private void printRefusal(VaultException refusal) {
+    context.printStderr(refusal.messageWithoutAdvice().orElse(refusal.getMessage()));
   }
 
   private String quotaRecoveryAdvice() {
@@ -193,18 +201,21 @@ public final class EndPauseCommand implements Callable<Integer> {
         .formatted(TerminalText.shellQuote(step.path()), TerminalText.escapeLine(change));
   }
 
-  /** Asks each configured address, because the quota may reject the search for a node too. */
-  private boolean probeForRateLimit(VaultClient vault) throws IOException, InterruptedException {
+  /** Asks each configured address, because a quota or gateway may reject the search for a node. */
+  private Set<Integer> probeStatuses(VaultClient vault) throws IOException, InterruptedException {
+    Set<Integer> statuses = new HashSet<>();
     for (URI address : vault.addresses()) {
       try {
         LogicalApi api = LogicalApi.of(vault, address, ClusterLogin.token(context), "");
-        if (api.readResponse(GLOBAL_QUOTA_PATH).status() == 429) {
-          return true;
+        VaultResponse response = api.readResponse(GLOBAL_QUOTA_PATH);
+        // A 5xx from Vault itself, as from a sealed node, has its own advice.
+        if (response.status() < 500 || !response.hasVaultErrors()) {
+          statuses.add(response.status());
         }
       } catch (VaultException unreachable) {
         // Another node may respond.
       }
     }
-    return false;
+    return statuses;
   }
 }

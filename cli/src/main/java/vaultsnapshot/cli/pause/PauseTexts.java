@@ -28,12 +28,7 @@ public final class PauseTexts {
 
   public static PlanReport.Downtime downtime(PausePlan plan) {
     List<String> lines = new ArrayList<>(PauseScheduleTexts.planWarnings(plan.schedule()));
-    if (!plan.passwordLoginMounts().isEmpty()) {
-      lines.add(
-          TerminalText.escapeLine(
-              "Password logins stay open at %s, but may have to be repeated after the downtime."
-                  .formatted(InputProblems.joinFirstTen(plan.passwordLoginMounts(), ", "))));
-    }
+    lines.add(loginWarning(plan.passwordLoginMounts()));
     if (!plan.auditDevices().isEmpty()) {
       lines.add(
           TerminalText.escapeLine(
@@ -55,6 +50,15 @@ public final class PauseTexts {
         .forEach(namespace -> lines.add(RestoreStageTexts.namespaceSealWarning(namespace)));
     long roundedSeconds = plan.schedule().expectedDowntime().plusMillis(500).toSeconds();
     return new PlanReport.Downtime(roundedSeconds, lines);
+  }
+
+  private static String loginWarning(List<String> passwordMounts) {
+    if (passwordMounts.isEmpty()) {
+      return "Nobody can log in meanwhile, so keep your token: if this command is killed, 'end-pause' needs it.";
+    }
+    return TerminalText.escapeLine(
+        "One password login per address stays possible at %s, but may have to be repeated afterwards."
+            .formatted(InputProblems.joinFirstTen(passwordMounts, ", ")));
   }
 
   /** Returns why a pause can't rule out a lost write, and so needs {@code --allow-lost-writes}. */

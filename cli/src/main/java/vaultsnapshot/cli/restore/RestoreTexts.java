@@ -172,9 +172,17 @@ final class RestoreTexts {
       case SELF_SEALED_NAMESPACES -> selfSealedNamespacesWarning(plan);
       case CONFIG_CONFLICT -> ConfigConflictTexts.planWarning(plan.impact());
       case REVERTED_KEY_ROTATION -> SettingsTexts.planWarning(plan);
+      case TAKEN_DURING_PAUSE -> takenDuringPauseWarning(plan);
       case SHARED_ADDRESS -> sharedAddressWarning(plan);
       case UNAVAILABLE_NODES -> unavailableNodesWarning(plan);
     };
+  }
+
+  private static String takenDuringPauseWarning(RestorePlan plan) {
+    if (!plan.comparison().snapshotOrigin().hasPauseGate()) {
+      return "";
+    }
+    return "This snapshot was taken while 'recover' or 'undo' was blocking clients. The CLI unblocks them only if your token is valid after the restore. Otherwise, you need an administrator's token or password from the snapshot, because no other login works. An earlier or later snapshot avoids this.";
   }
 
   static String mountRows(MountCheck check, ListLimit listLimit) {

@@ -114,7 +114,7 @@ public final class PauseGate {
 
   private ExplainedException unsupportedError(String finding) {
     return new ExplainedException(
-        "The CLI couldn't block all client requests on %s, because %s. The recovery could therefore overwrite a client's write. If you have stopped the clients, or accept that risk, add --allow-lost-writes."
+        "The CLI couldn't block all client requests on %s, because %s. The recovery could therefore overwrite a client's write. If VAULT_ADDR is a gateway, set it to the active node's own address, because two requests must arrive at the same moment. Otherwise, if you have stopped the clients or accept that risk, add --allow-lost-writes."
             .formatted(version, isTooOld() ? "that needs Vault 1.12 or later" : finding));
   }
 

@@ -39,12 +39,14 @@ final class PauseQuotas {
   /**
    * The endpoints needed to end a pause, by the high-rate quota that keeps each reachable. Exempt
    * paths aren't enough, because any write to {@code sys/quotas/config} can clear them. A single
-   * quota for all of {@code sys/} would let clients write.
+   * quota for all of {@code sys/} would let clients write. Without a token or a password, only a
+   * new root token can end the pause.
    */
   static final Map<String, String> OPEN_ENDPOINTS =
       new TreeMap<>(
           Map.of(
               FALLBACK + "-open-quotas", "sys/quotas/*",
+              FALLBACK + "-open-generate-root", "sys/generate-root/*",
               FALLBACK + "-open-health", "sys/health",
               FALLBACK + "-open-leader", "sys/leader",
               FALLBACK + "-open-seal-status", "sys/seal-status",

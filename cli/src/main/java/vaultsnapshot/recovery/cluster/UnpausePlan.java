@@ -133,20 +133,20 @@ public record UnpausePlan(
    * quotas that keep the API reachable stay for as long as a retry may need them.
    *
    * @param connections see {@link RateLimits#read(LogicalApi, int)}
-   * @param onDenial the receiver of each 403 that leaves a quota or the configuration unreverted
+   * @param onRefusal the receiver of each error that leaves a quota or the configuration unreverted
    */
-  PauseState run(LogicalApi api, int connections, Consumer<VaultException> onDenial)
+  PauseState run(LogicalApi api, int connections, Consumer<VaultException> onRefusal)
       throws IOException, InterruptedException {
-    List<String> unrevertedPaths = writeAll(api, connections, unblocking, onDenial);
+    List<String> unrevertedPaths = writeAll(api, connections, unblocking, onRefusal);
     if (unrevertedPaths.isEmpty()) {
       unrevertedPaths.addAll(listRemainingBlockers(api));
     }
     if (unrevertedPaths.isEmpty()) {
-      unrevertedPaths.addAll(writeAll(api, connections, deletions, onDenial));
-      unrevertedPaths.addAll(writeAll(api, /* connections= */ 1, reverts, onDenial));
+      unrevertedPaths.addAll(writeAll(api, connections, deletions, onRefusal));
+      unrevertedPaths.addAll(writeAll(api, /* connections= */ 1, reverts, onRefusal));
     }
     if (unrevertedPaths.isEmpty()) {
-      unrevertedPaths.addAll(writeAll(api, /* connections= */ 1, config, onDenial));
+      unrevertedPaths.addAll(writeAll(api, /* connections= */ 1, config, onRefusal));
     }
 
     List<String> unlimitedPaths =
@@ -170,7 +170,7 @@ public record UnpausePlan(
 
   /** Returns the paths that Vault has refused to revert. */
   private static List<String> writeAll(
-      LogicalApi api, int connections, List<Step> steps, Consumer<VaultException> onDenial)
+      LogicalApi api, int connections, List<Step> steps, Consumer<VaultException> onRefusal)
       throws IOException, InterruptedException {
     List<Optional<VaultException>> refusals =
         ParallelCalls.map(connections, steps, step -> tryWrite(api, step));
@@ -180,7 +180,7 @@ public record UnpausePlan(
       Optional<VaultException> refusal = refusals.get(i);
       if (refusal.isPresent() && steps.get(i).changesActiveNode()) {
         unrevertedPaths.add(steps.get(i).path());
-        refusal.filter(VaultException.PermissionDenied.class::isInstance).ifPresent(onDenial);
+        onRefusal.accept(refusal.get());
       }
     }
     return unrevertedPaths;

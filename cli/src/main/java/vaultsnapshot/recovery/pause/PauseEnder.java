@@ -79,12 +79,14 @@ record PauseEnder(
     PauseState state = PauseState.UNKNOWN;
     do {
       try {
-        List<VaultException> denials = new ArrayList<>();
-        state = endOnce(pause, denials::add);
-        if (denials.isEmpty()) {
+        List<VaultException> refusals = new ArrayList<>();
+        state = endOnce(pause, refusals::add);
+        // Only a 403 is worth waiting for, because an administrator can lift it.
+        refusals.removeIf(refusal -> !(refusal instanceof VaultException.PermissionDenied));
+        if (refusals.isEmpty()) {
           return state;
         }
-        throw denials.getFirst(); // It is reported and retried below, like any other failure.
+        throw refusals.getFirst(); // It is reported and retried below, like any other failure.
       } catch (IOException reason) {
         // A 403 needs an administrator, so report it even after another failure.
         boolean isDenied = reason instanceof VaultException.PermissionDenied;
@@ -101,7 +103,7 @@ record PauseEnder(
     return state;
   }
 
-  private PauseState endOnce(ClientPause pause, Consumer<VaultException> onDenial)
+  private PauseState endOnce(ClientPause pause, Consumer<VaultException> onRefusal)
       throws IOException, InterruptedException {
     // The pause exempts these requests, but if somebody has cleared the exempt paths, the cluster's
     // own quotas can refuse them.
@@ -115,6 +117,6 @@ record PauseEnder(
         SEARCH_TIMEOUT,
         active ->
             pause.end(
-                LogicalApi.of(active, "").withTimeout(RESPONSE_TIMEOUT), connections, onDenial));
+                LogicalApi.of(active, "").withTimeout(RESPONSE_TIMEOUT), connections, onRefusal));
   }
 }

@@ -13,7 +13,7 @@ import vaultsnapshot.recovery.restore.send.RestoreEffect;
  * What {@link PausedRestore} has done.
  *
  * @param failure the first failure, if any. Cleanup failures never replace it
- * @param duration the time from the first request of the pause to its last one
+ * @param duration the time from the closing of the gate to the pause's last request
  * @param usedFallback whether the gate didn't work, and the user allowed a pause that lets the
  *     first request from each address pass
  * @param revertedRotations the paths of the static roles whose rotation the restore may have

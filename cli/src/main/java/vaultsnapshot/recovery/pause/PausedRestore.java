@@ -83,6 +83,9 @@ public final class PausedRestore {
   private final DeferredInterrupt interrupt;
   private RestoreEffect effect = RestoreEffect.UNCHANGED;
 
+  /** When the downtime began: once the gate has closed, or else with the first request. */
+  private volatile Instant blockedAt = Instant.EPOCH;
+
   /** The static roles that the last check found rotated. The HTTP client's thread runs it. */
   private volatile List<String> rotatedPaths = List.of();
 
@@ -141,15 +144,15 @@ public final class PausedRestore {
           rotatedPaths);
     }
 
-    Instant pausedAt = localNow();
+    blockedAt = localNow();
     String owner = "%s (token '%s')".formatted(options.user(), prepared.tokenName());
     List<String> loginMounts = plan.passwordLoginMounts();
     ClientPause pause =
-        ClientPause.of(plan.cluster().rateLimits(), loginMounts.size(), owner, pausedAt);
+        ClientPause.of(plan.cluster().rateLimits(), loginMounts.size(), owner, blockedAt);
     PauseGate gate =
         new PauseGate(
             apiOf(withoutWait(prepared)), pause, plan.target().version(), localTimer.clock());
-    Runnable reportProgress = () -> listener.onStillPaused(Duration.between(pausedAt, localNow()));
+    Runnable reportProgress = () -> listener.onStillPaused(Duration.between(blockedAt, localNow()));
 
     Optional<Exception> failure = Optional.empty();
     try {
@@ -158,6 +161,7 @@ public final class PausedRestore {
       // first request. That request exempts the paths that the pause needs.
       pause.store(apiOf(prepared.session()));
       gate.close(loginMounts, plan.schedule().mayLoseWrites());
+      blockedAt = localNow();
       new InFlightRequests(withoutWait(prepared), reportingTimer(reportProgress))
           .awaitCompletion(listener::onWaitingForRequests);
       restoreWithRetries(prepared, gate, options, reportProgress);
@@ -177,7 +181,7 @@ public final class PausedRestore {
     PauseState pauseState =
         ender.end(
             blockingQuota.map(pause::deletingFirst).orElse(pause), blockingQuota, effect, failure);
-    Duration length = Duration.between(pausedAt, localNow());
+    Duration length = Duration.between(blockedAt, localNow());
     return new PauseResult(effect, failure, pauseState, length, gate.usesFallback(), rotatedPaths);
   }
 

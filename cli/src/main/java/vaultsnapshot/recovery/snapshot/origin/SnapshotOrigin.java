@@ -26,12 +26,15 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
   public static final List<String> AUDIT_TABLE_KEYS = List.of("core/audit", "core/local-audit");
 
   private static final String ENGINE_PREFIX = "logical/";
+  private static final String PAUSE_GATE_PREFIX =
+      "sys/quotas/rate-limit/vault-snapshot-pause-gate-";
 
   private final Set<String> engineUuids = new HashSet<>();
   private final Set<String> coreStorageKeys = new HashSet<>();
   private final Map<String, byte[]> sealEntries = new HashMap<>();
   private final Map<String, String> auditTableHashes = new HashMap<>();
   private final SealLayoutCheck sealLayoutCheck = new SealLayoutCheck();
+  private boolean hasPauseGate;
   private Set<String> nonVoterIds = Set.of();
   private KeyFingerprints keyFingerprints = KeyFingerprints.NONE;
 
@@ -39,6 +42,7 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
   public void accept(String key, byte[] value) {
     sealLayoutCheck.add(key);
     keyFingerprints = keyFingerprints.withEntry(key, value);
+    hasPauseGate |= key.startsWith(PAUSE_GATE_PREFIX);
     if (AUDIT_TABLE_KEYS.contains(key)) {
       auditTableHashes.put(key, Sha256.hex(value));
     }
@@ -127,6 +131,11 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
    */
   public Map<String, String> auditTableHashes() {
     return auditTableHashes;
+  }
+
+  /** Returns whether the snapshot has the quotas with which a pause blocks clients. */
+  public boolean hasPauseGate() {
+    return hasPauseGate;
   }
 
   public KeyFingerprints keyFingerprints() {

@@ -3,7 +3,10 @@ package vaultsnapshot.cli.recover.pause;
 import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.support.JsonText.json;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
@@ -33,7 +37,9 @@ import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.LocalCa;
 import vaultsnapshot.support.servers.vault.BaoAnswer;
 import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.servers.vault.LocalNode;
+import vaultsnapshot.support.servers.vault.Product;
 
 /** Colleagues write quotas during a pause, and after its command was killed. */
 @Tag("both-products")
@@ -166,6 +172,46 @@ final class PauseWayOutIT {
 
     assertThat(isPaused(vault.admin(), "sys/mounts")).isFalse();
     endPause().assertExitCode(0);
+  }
+
+  @Test
+  void keyHoldersCanEndThePauseWithoutATokenOrPassword() throws Exception {
+    try (OperatedCluster locked = new OperatedCluster(clusterWithOpenRootGeneration())) {
+      locked.leavePause();
+      locked.write(CONFIG, "{}");
+      BaoApi anonymous = locked.admin().withToken("");
+
+      JsonObject attempt = anonymous.post("sys/generate-root/attempt").body();
+      JsonObject progress = Json.of();
+      for (String key : locked.keys()) {
+        JsonObject share = Json.of("key", key, "nonce", attempt.get("nonce"));
+        progress = anonymous.post("sys/generate-root/update", share).body();
+      }
+      byte[] token = Base64.getDecoder().decode(progress.get("encoded_token").getAsString());
+      for (int i = 0; i < token.length; i++) {
+        token[i] ^= (byte) attempt.get("otp").getAsString().charAt(i);
+      }
+
+      locked
+          .withToken(new String(token, StandardCharsets.US_ASCII))
+          .answer(List.of(), "end-pause", "--yes")
+          .assertExitCode(0);
+      assertThat(isPaused(locked.admin(), "sys/mounts")).isFalse();
+    }
+  }
+
+  /** These are the settings of root-token-lost.md. */
+  private static LocalCluster clusterWithOpenRootGeneration() {
+    if (Product.chosen() == Product.VAULT) {
+      JsonElement endpoints = Json.of("all", List.of("generate-root")).get("all");
+      return LocalCluster.builder()
+          .configure(node -> node.add("enable_unauthenticated_access", endpoints))
+          .start();
+    }
+    return LocalCluster.builder()
+        .configureListener(
+            listener -> listener.addProperty("disable_unauthed_generate_root_endpoints", false))
+        .start();
   }
 
   @Test

@@ -347,7 +347,8 @@ final class RecoverWholeIT {
 
       assertThat(lockedOut.run(List.of(), restore())).isEqualTo(ExitCode.FAILED);
 
-      assertThat(lockedOut.out()).contains("vault-snapshot end-pause");
+      assertThat(lockedOut.out())
+          .containsSubsequence("no other login works", "Restoring", "vault-snapshot end-pause");
       run(List.of("yes"), "end-pause").assertExitCode(0);
     }
 
