@@ -28,10 +28,19 @@ final class NumberedSeries {
   private final Pattern namePattern;
 
   NumberedSeries(HistoryFile reference) {
+    this(reference, reference.name());
+  }
+
+  /** Also matches the names in which another extension replaces the snapshot's. */
+  static NumberedSeries withAnyExtension(HistoryFile reference) {
+    return new NumberedSeries(reference, reference.name().replaceFirst("\\.\\p{Alpha}+$", ""));
+  }
+
+  private NumberedSeries(HistoryFile reference, String exampleName) {
     this.reference = reference;
     this.namePattern =
         Pattern.compile(
-            Stream.of(reference.name().split("\\d+", -1))
+            Stream.of(exampleName.split("\\d+", -1))
                 .map(Pattern::quote)
                 .collect(Collectors.joining("(\\d++)", "", EXTRA_EXTENSIONS_REGEX)));
   }

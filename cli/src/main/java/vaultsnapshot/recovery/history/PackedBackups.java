@@ -52,7 +52,7 @@ record PackedBackups(List<ListingEntry> listing, Timeline timeline, FileClassifi
 
   private static boolean follows(HistoryFile packed, HistoryFile snapshot) {
     return packed.storedAt().isAfter(snapshot.storedAt().plus(MAX_JOB_TIME))
-        || new NumberedSeries(snapshot).isSurelyLater(packed);
+        || NumberedSeries.withAnyExtension(snapshot).isSurelyLater(packed);
   }
 
   /** Reads one more file for each ending of a name, so that a packed tier isn't read in full. */

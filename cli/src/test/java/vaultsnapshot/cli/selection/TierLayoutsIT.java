@@ -197,7 +197,8 @@ final class TierLayoutsIT extends HistoryFixture {
   @CsvSource({
     "daily/2026/vault.snap, daily/2027/backup.tgz, 20",
     "20270102T010000Z/vault.snap, 20270102T110000Z/vault.tar.gz, 20",
-    "hourly/1.snap, hourly/2.snap.tar.gz, 29"
+    "hourly/1.snap, hourly/2.snap.tar.gz, 29",
+    "hourly/vault-20270108-1800.snap, hourly/vault-20270108-1815.tar.gz, 29"
   })
   void tarballThatFollowsItsTiersSnapshotsStops(String snapshot, String tarball, int hoursAgo)
       throws IOException {
