@@ -22,6 +22,7 @@ import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.backends.PostgresServer;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.servers.vault.LocalNode;
+import vaultsnapshot.support.servers.vault.Product;
 
 /** A real server is upgraded, rotates keys and passwords, and is then rolled back. */
 @Tag("both-products")
@@ -175,14 +176,18 @@ final class UpgradeRollbackIT {
     assertThat(vault.read(key, "min_decryption_version")).isEqualTo("2");
   }
 
-  /** OpenBao's old server would have no active node with the newer data. */
+  /**
+   * OpenBao's old server would have no active node with the newer data. Vault's file could as well
+   * come from a server that was downgraded in place.
+   */
   @Test
-  void newerSnapshotIsRefusedAfterTheRollback() {
-    Result result = restore(new TestCommandLine(vault.variables()), beforeRollback, "--no-backup");
+  void newerFileIsRefusedByOpenBaoAndWarnedOfByVault() {
+    boolean isOpenBao = Product.chosen() == Product.OPENBAO;
 
-    assertThat(result.assertExitCode(ExitCode.FAILED).output())
-        .contains("Upgrade the cluster first");
-    assertThat(vault.has("transit/keys/tightened")).isTrue();
+    Result result = restore(new TestCommandLine(vault.variables()), beforeRollback, "--dry-run");
+
+    assertThat(result.assertExitCode(isOpenBao ? ExitCode.FAILED : ExitCode.SUCCESS).output())
+        .containsPattern(isOpenBao ? "Upgrade the cluster first" : "Warning .*Vault 2\\.0");
   }
 
   private static String restoreIntoEmptyOldServer(String snapshot) throws IOException {

@@ -8,10 +8,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.Waiting;
@@ -28,11 +26,6 @@ final class UndoAftereffectsIT {
   @BeforeAll
   static void start() {
     vault = new OperatedCluster(1);
-  }
-
-  private static void interruptAfterTheRestore(String[] incident) {
-    String accepted = PauseProgress.stageMessage(RestoreStage.APPLYING);
-    assertThat(vault.undoUntil(text -> text.contains(accepted), incident).exitCode()).isNotZero();
   }
 
   private static JsonPlan undo(String[] incident) {
@@ -53,7 +46,7 @@ final class UndoAftereffectsIT {
     vault.write(
         "pki/root/generate/internal", "{'common_name':'ca','issuer_name':'ca','key_type':'ec'}");
     String[] incident = vault.around(() -> vault.delete("pki/issuer/ca"));
-    interruptAfterTheRestore(incident);
+    vault.undoAndCrashAfterPause(incident).assertExitCode(3);
 
     JsonPlan plan = undo(incident);
 
@@ -78,7 +71,7 @@ final class UndoAftereffectsIT {
             vault.write("database/rotate-role/fixed", "{}");
             vault.delete("database/static-roles/fixed");
           });
-      interruptAfterTheRestore(incident);
+      vault.undoAndCrashAfterPause(incident).assertExitCode(3);
 
       assertThat(undo(incident).codes("database/static-roles/fixed"))
           .contains(SideEffect.ROTATES_PASSWORD);

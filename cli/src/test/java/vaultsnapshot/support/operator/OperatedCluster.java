@@ -300,6 +300,21 @@ public final class OperatedCluster implements AutoCloseable {
     }
   }
 
+  /** Runs {@code undo}, and lets it crash between its pause and the steps that follow that. */
+  public Result undoAndCrashAfterPause(String... arguments) {
+    return undo(crashingAfterPause(), arguments);
+  }
+
+  public TestCommandLine crashingAfterPause() {
+    TestCommandLine cli = new TestCommandLine(variables);
+    cli.when(
+        "The data is written.",
+        () -> {
+          throw new IllegalStateException("The test lets the command crash");
+        });
+    return cli;
+  }
+
   public Result undo(TestCommandLine cli, String... arguments) {
     return run(cli, List.of(), join(List.of("undo", "--confirm", "127.0.0.1"), arguments));
   }

@@ -3,10 +3,7 @@ package vaultsnapshot.support.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
-import vaultsnapshot.cli.pause.PauseProgress;
-import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.TestCommandLine;
 
@@ -29,20 +26,13 @@ public final class OperatorSteps {
         new TestCommandLine(vault.variables()), List.of("yes"), words.toArray(String[]::new));
   }
 
-  /** Runs {@code recover}, and presses Ctrl-C once the cluster has accepted the merged snapshot. */
+  /** Runs {@code recover}, and lets it crash before the steps that follow its pause. */
   public static void interruptRecover(OperatedCluster vault, String snapshot, String... arguments) {
-    TestCommandLine cli = new TestCommandLine(vault.variables());
-    AtomicBoolean isPressed = new AtomicBoolean();
-    cli.when(
-        text ->
-            text.contains(PauseProgress.stageMessage(RestoreStage.APPLYING))
-                && !isPressed.getAndSet(true),
-        Thread.currentThread()::interrupt);
-    try {
-      assertThat(vault.recover(cli, snapshot, arguments).assertExitCode(3).output())
-          .contains("Interrupted");
-    } finally {
-      Thread.interrupted();
-    }
+    assertThat(
+            vault
+                .recover(vault.crashingAfterPause(), snapshot, arguments)
+                .assertExitCode(3)
+                .output())
+        .contains("stopped before it finished");
   }
 }

@@ -6,8 +6,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.cli.pause.PauseProgress;
-import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.operator.OperatorSteps;
 
@@ -49,12 +47,7 @@ final class IssuerRecoveryIT {
     vault.delete("other/issuer/root");
     String plan = vault.file("plan.json").toString();
     vault.undo(before, "--out", plan).assertExitCode(0);
-    vault
-        .undoUntil(
-            text -> text.contains(PauseProgress.stageMessage(RestoreStage.APPLYING)),
-            "--plan",
-            plan)
-        .assertExitCode(3);
+    vault.undoAndCrashAfterPause("--plan", plan).assertExitCode(3);
 
     vault.undo("--plan", plan).assertExitCode(0);
 
