@@ -51,7 +51,7 @@ record KeylessScriptCheck(CommandContext context, RestoreArguments arguments, Re
     }
     if (mayConflictWithDeclaredAuditDevice()) {
       harms.add(
-          "The audit devices have changed since the snapshot. If the snapshot's conflict with OpenBao's configuration file, no node becomes active after this restore.");
+          "The audit devices have changed since the snapshot. If the snapshot's devices conflict with OpenBao's configuration file, no node becomes active after this restore.");
     }
     return harms;
   }

@@ -116,8 +116,8 @@ public enum SideEffect implements Note.Code {
   LOSES_ALIAS_MEMBERS,
   REVERTS_MFA_SECRETS,
   /**
-   * An entity gets the aliases or groups of a deleted one, although only its name shows that an
-   * interrupted run created it.
+   * An entity or group gets the aliases or memberships of a deleted one, although little but its
+   * name shows that an interrupted run created it.
    */
   MAY_BE_NAMESAKE,
   /**

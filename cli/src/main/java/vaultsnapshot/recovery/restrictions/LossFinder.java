@@ -3,6 +3,7 @@ package vaultsnapshot.recovery.restrictions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -118,11 +119,17 @@ final class LossFinder {
 
   private Losses ofIdentity(String namespace, Identity original, Set<String> ignoredGroupIds)
       throws IOException, InterruptedException {
+    return ofIdentity(namespace, original, PolicyName.setOf(original.policies()), ignoredGroupIds);
+  }
+
+  private Losses ofIdentity(
+      String namespace, Identity original, Set<PolicyName> policies, Set<String> ignoredGroupIds)
+      throws IOException, InterruptedException {
     Losses losses = new Losses();
     if (original.isDisabled()) {
       losses.markRestricted();
     }
-    addPolicies(namespace, PolicyName.setOf(original.policies()), losses);
+    addPolicies(namespace, policies, losses);
     for (Enforcement enforcement : snapshot.enforcementsFor(namespace)) {
       if (enforcement.lists(original)) {
         losses.addAll(ofEnforcement(enforcement));
@@ -249,13 +256,27 @@ final class LossFinder {
     for (String id : ids) {
       Identity member = identities.get(id).orElseThrow();
       if (!id.equals(group.id()) && !after.isCreatedByRun(member)) {
-        Losses ofMember = ofIdentity(namespace, member, /* ignoredGroupIds= */ ids);
-        addAliases(namespace, member, ofMember);
-        // Look the member up last, because a group can have thousands.
-        if (!ofMember.paths().isEmpty() && after.find(namespace, member).isPresent()) {
-          losses.addAll(ofMember);
-        }
+        losses.addAll(ofExistingMember(namespace, member, /* ignoredGroupIds= */ ids));
       }
     }
+  }
+
+  private Losses ofExistingMember(String namespace, Identity member, Set<String> ignoredGroupIds)
+      throws IOException, InterruptedException {
+    Losses losses = ofIdentity(namespace, member, ignoredGroupIds);
+    addAliases(namespace, member, losses);
+    // Look the member up only now, because a group can have thousands.
+    Optional<Counterpart> later =
+        losses.paths().isEmpty() ? Optional.empty() : after.find(namespace, member);
+    if (later.isEmpty()) {
+      return new Losses();
+    }
+
+    // Detaching a policy is an edit, so recreating that policy would restrict nobody.
+    Set<PolicyName> keptPolicies = new HashSet<>(PolicyName.setOf(member.policies()));
+    keptPolicies.retainAll(PolicyName.setOf(later.get().identity().policies()));
+    Losses remaining = ofIdentity(namespace, member, keptPolicies, ignoredGroupIds);
+    addAliases(namespace, member, remaining);
+    return remaining;
   }
 }

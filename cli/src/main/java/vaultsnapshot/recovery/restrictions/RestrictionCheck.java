@@ -3,6 +3,7 @@ package vaultsnapshot.recovery.restrictions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -88,10 +89,12 @@ public final class RestrictionCheck {
             .filter(write -> !write.current().orElseThrow().isAutoCreatedByLogin())
             .map(write -> write.item().path())
             .collect(Collectors.toSet());
+    Set<String> leavingIds = idsLeavingAGroup(writes);
     for (WantedWrite.EntityOrGroup write : writes.identities()) {
-      if (recreatesItOrAnAlias(write)) {
-        boolean replacesOther = replacedPaths.contains(write.item().path());
-        checkIdentity(write, replacesOther, after, finder).ifPresent(findings::add);
+      if (recreatesItOrAnAlias(write) || linksACopy(write)) {
+        boolean losesAccessByOtherWrite =
+            replacedPaths.contains(write.item().path()) || leavingIds.contains(write.item().id());
+        checkIdentity(write, losesAccessByOtherWrite, after, finder).ifPresent(findings::add);
       }
     }
     return findings;
@@ -148,9 +151,53 @@ public final class RestrictionCheck {
     return !write.current().get().aliasKeys().containsAll(write.wanted().get().aliasKeys());
   }
 
+  /**
+   * Returns whether a write gives a copy a membership. That completes the recreation of the deleted
+   * entity or group, whoever has created the copy.
+   */
+  private boolean linksACopy(WantedWrite.EntityOrGroup write) throws IOException {
+    if (write.current().isEmpty() || write.wanted().isEmpty()) {
+      return false;
+    }
+    Set<String> linkedIds = storedLinksOf(write.wanted().get());
+    linkedIds.removeAll(storedLinksOf(write.current().get()));
+    if (linkedIds.isEmpty()) {
+      return false;
+    }
+
+    linkedIds.add(write.current().get().id());
+    IdentityStore originals = snapshot.identitiesIn(write.namespace());
+    return linkedIds.stream().anyMatch(id -> originals.get(id).isEmpty());
+  }
+
+  /** A group stores its entities and its parent groups. */
+  private static Set<String> storedLinksOf(Identity identity) {
+    Set<String> ids = new HashSet<>(identity.storedMemberIds());
+    ids.addAll(identity.parentIds());
+    return ids;
+  }
+
+  /** Skipping such an entity or group would also leave it in that group. */
+  private static Set<String> idsLeavingAGroup(PlannedWrites writes) {
+    Set<String> ids = new HashSet<>();
+    for (WantedWrite.EntityOrGroup write : writes.identities()) {
+      if (write.current().isPresent() && write.wanted().isPresent()) {
+        Identity now = write.current().get();
+        Identity wanted = write.wanted().get();
+        Set<String> leavingMembers = new HashSet<>(now.storedMemberIds());
+        wanted.storedMemberIds().forEach(leavingMembers::remove);
+        ids.addAll(leavingMembers);
+        if (!wanted.parentIds().containsAll(now.parentIds())) {
+          ids.add(now.id());
+        }
+      }
+    }
+    return ids;
+  }
+
   private Optional<Finding> checkIdentity(
       WantedWrite.EntityOrGroup write,
-      boolean replacesOther,
+      boolean losesAccessByOtherWrite,
       ClusterAfterRun after,
       LossFinder finder)
       throws IOException, InterruptedException {
@@ -175,7 +222,7 @@ public final class RestrictionCheck {
             ? originals.policiesOf(original)
             : originals.policiesOfGroups(List.of(original));
     boolean removesAccess =
-        replacesOther
+        losesAccessByOtherWrite
             || wanted.isDisabled()
             || write.current().filter(now -> losesPolicyOrAlias(now, wanted)).isPresent()
             || onlyDeny(namespace, policies, losses);

@@ -106,7 +106,7 @@ final class SideEffectTexts {
       case REGAINS_SUBGROUPS -> "regains subgroups: " + renderer.quotedValues();
       case REVERTS_MFA_SECRETS -> "reverts its MFA secrets";
       case MAY_BE_NAMESAKE ->
-          "has no policies, metadata or aliases, so it could be a new colleague's entity instead of one that an interrupted run left unfinished";
+          "looks like a copy that an interrupted run left unfinished, but could be someone's newer work with the same name";
       case MATCHED_BY_NAME ->
           "recovers the group membership for %s; it was matched by name only, so check that it is the same user or group as in the source cluster"
               .formatted(renderer.quotedPaths());

@@ -141,19 +141,23 @@ final class IdentityDecisions {
 
   /** A link to an entity or group that this run creates doesn't count: its own entry shows it. */
   private boolean isUnfinishedCopy(Identity original) {
+    return copyGainsAlias(original) || !idsThatCopyGainsLinksTo(original).isEmpty();
+  }
+
+  private List<String> idsThatCopyGainsLinksTo(Identity original) {
     Optional<Identity> copy = findCopy(original);
     Optional<Identity> finished = applied.merged().identityAfterMerge(original);
     if (copy.isEmpty() || finished.isEmpty()) {
-      return false;
+      return List.of();
     }
     Set<String> linkedIds =
         applied.beforeMerge().directlyRelatedTo(copy.get()).stream()
             .map(Identity::id)
             .collect(Collectors.toSet());
-    return copyGainsAlias(original)
-        || applied.merged().identitiesAfterMerge().directlyRelatedTo(finished.get()).stream()
-            .map(Identity::id)
-            .anyMatch(id -> !linkedIds.contains(id) && applied.beforeMerge().get(id).isPresent());
+    return applied.merged().identitiesAfterMerge().directlyRelatedTo(finished.get()).stream()
+        .map(Identity::id)
+        .filter(id -> !linkedIds.contains(id) && applied.beforeMerge().get(id).isPresent())
+        .toList();
   }
 
   private boolean copyGainsAlias(Identity original) {
@@ -170,15 +174,27 @@ final class IdentityDecisions {
             current -> applied.options().finishesCopies() && !current.id().equals(original.id()));
   }
 
-  /** Notes that an entity is taken for an unfinished copy only because of its name. */
+  /**
+   * Notes that a copy could be someone's newer work: a blank entity, or a group that was recreated
+   * without some members on purpose. A member that is a copy too shows that a run created both.
+   */
   private Difference withNamesakeNote(Difference difference, Identity original, Verdict verdict) {
-    boolean isBlank =
-        findCopy(original)
-            .filter(Identity::isEntity)
-            .filter(copy ->
-                copy.policies().isEmpty() && copy.metadata().isEmpty() && copy.aliases().isEmpty())
-            .isPresent();
-    return isBlank && (verdict == Verdict.FINISHED || copyGainsAlias(original))
+    boolean mayBeNewerWork;
+    if (original.isEntity()) {
+      boolean isBlank =
+          findCopy(original)
+              .filter(copy ->
+                  copy.policies().isEmpty()
+                      && copy.metadata().isEmpty()
+                      && copy.aliases().isEmpty())
+              .isPresent();
+      mayBeNewerWork = isBlank && (verdict == Verdict.FINISHED || copyGainsAlias(original));
+    } else {
+      Collection<String> copyIds = applied.merged().recreatedIdByOriginalId().values();
+      mayBeNewerWork =
+          verdict == Verdict.FINISHED && !copyIds.containsAll(idsThatCopyGainsLinksTo(original));
+    }
+    return mayBeNewerWork
         ? difference.plusRemarks(State.DIFFERENT, List.of(SideEffect.MAY_BE_NAMESAKE.note()))
         : difference;
   }

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.ItemProblem;
@@ -160,6 +161,66 @@ final class MissingRestrictionsIT {
         vault.write("identity/mfa/method/totp", "{'issuer':'acme'}").get("method_id").getAsString();
     vault.write(ENFORCEMENTS + name, "{'mfa_method_ids':'%s','%s':'%s'}", method, field, target);
     return "identity/mfa/method/totp/" + method;
+  }
+
+  private static boolean readsPay(String user) {
+    return vault.mayRead(vault.logIn("auth/userpass/login/" + user, "{'password':'p'}"), "hr/pay");
+  }
+
+  /** Somebody has recreated the group by hand, without its member. */
+  @ParameterizedTest
+  @CsvSource({"restricted, false", "offboarded, true"})
+  void copyOfAGroupRegainsAMemberOnlyWithItsRestrictionsAndAReview(String name, boolean mayReturn) {
+    String group = "identity/group/name/" + name;
+    vault.putPolicy(name, DENY_HR);
+    String member = addUser(name, mayReturn ? "{}" : "{'policies':'restricted'}");
+    vault.identity("group", name, "{'policies':'hr','member_entity_ids':'%s'}", member);
+    String from = vault.snapshot();
+    vault.delete(group, "sys/policies/acl/" + name);
+    vault.write(group, "{'policies':'hr'}");
+
+    vault.recover(from, group).assertExitCode(3);
+    assertThat(readsPay(name)).isFalse();
+
+    TestCommandLine person = TestCommandLine.onTerminal(vault.variables());
+    vault.run(person, List.of("y"), "recover", group, "--snapshot", from);
+    assertThat(readsPay(name)).isEqualTo(mayReturn);
+  }
+
+  @Test
+  void entityLeavesAGroupEvenIfItsAliasReturnsWithoutARestriction() {
+    vault.putPolicy("retired", DENY_HR);
+    String id = addUser("mover", "{'policies':'retired'}");
+    vault.alias(id, vault.read("sys/auth/approle", "accessor"), "mover");
+    vault.identity("group", "payroll", "{'policies':'hr'}");
+    String secondAlias =
+        Json.objects(vault.read(ENTITIES + "mover"), "aliases").getLast().get("id").getAsString();
+    String[] incident =
+        vault.around(() -> {
+          vault.delete("identity/entity-alias/id/" + secondAlias);
+          vault.write("identity/group/name/payroll", "{'member_entity_ids':'%s'}", id);
+        });
+    vault.delete("sys/policies/acl/retired");
+
+    vault.undo(incident).assertExitCode(3);
+
+    assertThat(readsPay("mover")).isFalse();
+  }
+
+  @Test
+  void policyThatAMemberNoLongerHasDoesNotKeepItsGroupAway() {
+    vault.putPolicy("obsolete", DENY_HR);
+    String members =
+        addUser("bob", "{'policies':'obsolete'}") + "," + addUser("cy", "{'policies':'hr'}");
+    vault.identity(
+        "group", "contractors", "{'policies':'default,no-hr','member_entity_ids':'%s'}", members);
+    String[] incident = vault.around(() -> vault.delete("identity/group/name/contractors"));
+    vault.write(ENTITIES + "bob", "{'policies':[]}");
+    vault.delete("sys/policies/acl/obsolete");
+
+    vault.undo(incident).assertExitCode(0);
+
+    assertThat(readsPay("cy")).isFalse();
   }
 
   @Test
