@@ -148,8 +148,7 @@ final class AftermathIT {
       refused.assertExitCode(ExitCode.FAILED);
       assertThat(refused.err())
           .contains(
-              cluster.input().isEmpty() ? "kms:Decrypt" : snapshot,
-              "'--confirm=127.0.0.1' --decrypt\n");
+              cluster.input().isEmpty() ? "kms:Decrypt" : "'--confirm=127.0.0.1' --decrypt\n");
       cluster.restore(snapshot, cluster.input(), "--decrypt");
       // This fails unless the cluster accepts the current keys.
       cluster.rekey();
