@@ -94,7 +94,10 @@ final class MissingRestrictionsIT {
   void planThatRecoversTheEntitySkipsNothing() {
     assertThat(namedBy(vault.recover(snapshot, ROLE, ENTITIES + "robot", "--dry-run", "--json"), 0))
         .isEmpty();
-    assertThat(namedBy(vault.undo(snapshot, "--dry-run", "--json"), 0)).isEmpty();
+    // Without the paths, undo would report the users that the other tests have added.
+    Result undo =
+        vault.undo(snapshot, "--path", ROLE, "--path", ENTITIES + "robot", "--dry-run", "--json");
+    assertThat(namedBy(undo, 0)).isEmpty();
   }
 
   /** The incident deletes two users. The restricted one's entity is deleted afterwards. */
