@@ -126,6 +126,7 @@ public final class EndPauseCommand implements Callable<Integer> {
     plan.steps().stream()
         .filter(UnpausePlan.Step::changesActiveNode)
         .map(EndPauseCommand::describe)
+        .distinct()
         .forEach(context::print);
     if (isOpenBao) {
       context.print("  each quota: write it again, so that the standbys reload it");
@@ -183,7 +184,7 @@ public final class EndPauseCommand implements Callable<Integer> {
   private static String describe(UnpausePlan.Step step) {
     String change =
         switch (step.action()) {
-          case DELETE -> "delete it, because it was only added to block client requests";
+          case DELETE -> "delete, because these quotas were only added for the pause";
           case LIFT_LIMIT ->
               "make it unlimited, because its original rate is unknown (set your own rate again afterwards)";
           case REVERT ->
@@ -197,8 +198,13 @@ public final class EndPauseCommand implements Callable<Integer> {
                               .orElse("all paths"))
                   : "reset the exempt paths";
         };
-    return "  %s: %s"
-        .formatted(TerminalText.shellQuote(step.path()), TerminalText.escapeLine(change));
+    // A pause adds so many quotas that a line for each would push the cluster's name off the
+    // screen.
+    String subject =
+        step.action() == UnpausePlan.Action.DELETE && step.path().startsWith(GLOBAL_QUOTA_PATH)
+            ? GLOBAL_QUOTA_PATH + "*"
+            : TerminalText.shellQuote(step.path());
+    return "  %s: %s".formatted(subject, TerminalText.escapeLine(change));
   }
 
   /** Asks each configured address, because a quota or gateway may reject the search for a node. */

@@ -106,7 +106,7 @@ final class PauseWayOutIT {
 
     assertThat(endPause().assertExitCode(0).output())
         .containsSubsequence(
-            "vault-snapshot-pause-open-leader",
+            "vault-snapshot-pause*: delete",
             "The pause of client requests has ended",
             "recover sys/quotas/");
 
@@ -237,7 +237,7 @@ final class PauseWayOutIT {
 
     assertThat(endPause().assertExitCode(0).output())
         .containsSubsequence(
-            "vault-snapshot-pause-gate-",
+            "vault-snapshot-pause*: delete",
             "logins: reset it to 500 requests per 1 s, for auth/userpass",
             "The pause of client requests has ended.");
 
