@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.undo;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +18,7 @@ import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.OperatedCluster;
+import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.servers.vault.Product;
 import vaultsnapshot.support.shell.Shell;
 
@@ -58,12 +58,13 @@ final class AddedAccessIT {
         .toList();
   }
 
-  private static void paste(List<String> commands) throws IOException, InterruptedException {
+  private static void paste(OperatedCluster target, List<String> commands)
+      throws IOException, InterruptedException {
     Shell.BASH.type(
         "vault() { '%s' \"$@\" < /dev/null; }\n%s\n"
             .formatted(Product.chosen().program(), String.join("\n", commands)),
-        vault.file(""),
-        vault.variables());
+        target.file(""),
+        target.variables());
   }
 
   @Test
@@ -89,7 +90,7 @@ final class AddedAccessIT {
     assertThat(result.err()).contains("5 added items with access", "auth/approle/role/staging");
     assertThat(commandsIn(result)).hasSize(5).doesNotHaveDuplicates();
 
-    paste(commandsIn(result));
+    paste(vault, commandsIn(result));
 
     assertThat(vault.has("sys/auth/staging")).isFalse();
     assertThat(vault.has("auth/approle/role/staging")).isFalse();
@@ -143,26 +144,33 @@ final class AddedAccessIT {
         .contains("4 added items with access", "auth/adopted/users/colleague");
   }
 
+  /** OpenBao has these methods only as plugins. */
   @Test
+  @Tag("vault")
   void onlyAMappingThatRestrictsNobodyGetsACommand() throws Exception {
-    assumeTrue(Product.chosen() == Product.VAULT, "OpenBao has these methods only as plugins");
-    vault.enable("auth/github", "github");
-    vault.enable("auth/ldap", "ldap");
-    String[] incident =
-        vault.around(() -> {
-          vault.write("auth/github/map/teams/staging", "{'value':'reader'}");
-          vault.write("auth/github/map/teams/denied", "{'value':'reader,denier'}");
-          vault.write("auth/ldap/users/staging", "{'policies':'reader'}");
-          vault.write("auth/ldap/users/member", "{'groups':'denied'}");
-          vault.write("auth/ldap/groups/denied", "{'policies':'denier'}");
-        });
+    try (OperatedCluster other =
+        new OperatedCluster(LocalCluster.builder().product(Product.VAULT).start())) {
+      other.putPolicy("reader", RULE.formatted("read"));
+      other.putPolicy("denier", RULE.formatted("deny"));
+      other.enable("auth/github", "github");
+      other.enable("auth/ldap", "ldap");
+      String[] incident =
+          other.around(() -> {
+            other.write("auth/github/map/teams/staging", "{'value':'reader'}");
+            other.write("auth/github/map/teams/denied", "{'value':'reader,denier'}");
+            other.write("auth/ldap/users/staging", "{'policies':'reader'}");
+            other.write("auth/ldap/users/member", "{'groups':'denied'}");
+            other.write("auth/ldap/groups/denied", "{'policies':'denier'}");
+          });
 
-    paste(commandsIn(undo(incident).assertExitCode(ExitCode.FAILED)));
+      paste(other, commandsIn(other.undo(incident).assertExitCode(ExitCode.FAILED)));
 
-    assertThat(
-            JsonPlan.of(undo(incident, "--json"), ExitCode.FAILED).skipped(Category.ADDED_ACCESS))
-        .containsExactly(
-            "auth/github/map/teams/denied", "auth/ldap/groups/denied", "auth/ldap/users/member");
+      assertThat(
+              JsonPlan.of(other.undo(incident[0], incident[1], "--json"), ExitCode.FAILED)
+                  .skipped(Category.ADDED_ACCESS))
+          .containsExactly(
+              "auth/github/map/teams/denied", "auth/ldap/groups/denied", "auth/ldap/users/member");
+    }
   }
 
   @Test
@@ -176,7 +184,7 @@ final class AddedAccessIT {
     vault.identity("group", "first-name", "{'policies':['reader']}");
     vault.move("auth/first-path", "auth/second-path");
 
-    paste(commandsIn(undo(incident).assertExitCode(ExitCode.FAILED)));
+    paste(vault, commandsIn(undo(incident).assertExitCode(ExitCode.FAILED)));
 
     assertThat(vault.has("identity/group/name/first-name")).isTrue();
     undo(incident).assertExitCode(0);
@@ -192,7 +200,7 @@ final class AddedAccessIT {
           vault.write("team/identity/group/name/staging", "{'policies':['reader']}");
         });
 
-    paste(commandsIn(undo(incident).assertExitCode(ExitCode.FAILED)));
+    paste(vault, commandsIn(undo(incident).assertExitCode(ExitCode.FAILED)));
 
     undo(incident).assertExitCode(0);
   }
