@@ -1,7 +1,9 @@
 package vaultsnapshot.vault;
 
 import java.io.IOException;
+import java.util.concurrent.FutureTask;
 import vaultsnapshot.core.tasks.IoRunnable;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.vault.http.VaultException;
 
 /**
@@ -10,23 +12,28 @@ import vaultsnapshot.core.vault.http.VaultException;
  * anything.
  */
 public final class WriteTracker {
-  /** Outside {@link #runTracked}, a thread has a tracker that nobody reads. */
-  private static final ThreadLocal<WriteTracker> CURRENT_TRACKER =
-      ThreadLocal.withInitial(WriteTracker::new);
+  private static final ScopedValue<WriteTracker> CURRENT_TRACKER = ScopedValue.newInstance();
 
   private boolean hasAcceptedWrite;
   private boolean hasUnknownOutcome;
   private boolean mayHaveWriteInFlight;
   private boolean hasCasConflict;
 
-  /** Tracks the task's {@link LogicalApi} writes and deletes on this thread. Calls can't nest. */
+  /** Tracks the task's {@link LogicalApi} writes and deletes on this thread. */
   public void runTracked(IoRunnable task) throws IOException, InterruptedException {
-    CURRENT_TRACKER.set(this);
-    try {
-      task.run();
-    } finally {
-      CURRENT_TRACKER.remove();
-    }
+    // The future carries both checked exceptions out of the scope, whose call declares only one.
+    FutureTask<Boolean> call =
+        new FutureTask<>(() -> {
+          task.run();
+          return true;
+        });
+    ScopedValue.where(CURRENT_TRACKER, this).run(call);
+    IoSupplier.await(call);
+  }
+
+  /** Outside {@link #runTracked}, a write gets a tracker that nobody reads. */
+  private static WriteTracker current() {
+    return CURRENT_TRACKER.orElse(new WriteTracker());
   }
 
   public boolean hasAcceptedWrite() {
@@ -56,15 +63,15 @@ public final class WriteTracker {
   }
 
   static void recordCasConflict() {
-    CURRENT_TRACKER.get().hasCasConflict = true;
+    current().hasCasConflict = true;
   }
 
   static void recordAcceptedWrite() {
-    CURRENT_TRACKER.get().hasAcceptedWrite = true;
+    current().hasAcceptedWrite = true;
   }
 
   static void recordFailedWrite(VaultException failure) {
-    WriteTracker tracker = CURRENT_TRACKER.get();
+    WriteTracker tracker = current();
     if (failure.outcome() == VaultException.Outcome.UNKNOWN) {
       tracker.hasUnknownOutcome = true;
       tracker.mayHaveWriteInFlight |= !failure.isClientError(); // A 4xx ends the request.
