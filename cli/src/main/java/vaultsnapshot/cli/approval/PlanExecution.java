@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.cli.approval.PromptPolicy.Question;
-import vaultsnapshot.cli.cluster.RestoreStageTexts;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.pause.PauseReporter;
 import vaultsnapshot.cli.pause.RunRecorder;
 import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.saved.SavedPlan;
+import vaultsnapshot.cli.plan.text.EffectTexts;
 import vaultsnapshot.cli.plan.text.ResultRenderer;
 import vaultsnapshot.cli.revert.RevertibleWriter;
 import vaultsnapshot.cli.terminal.Layout;
@@ -35,7 +35,6 @@ import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.RunResult.Status;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.plan.SnapshotWarning;
-import vaultsnapshot.recovery.restore.send.RestoreEffect;
 import vaultsnapshot.recovery.saved.ApprovedPlan;
 import vaultsnapshot.recovery.saved.RunLimitedToSavedPlan;
 import vaultsnapshot.recovery.saved.SavedPlanCheck;
@@ -135,7 +134,7 @@ public record PlanExecution(
     if (VaultVariables.hasNamespaceConflict(context().environment())
         && connection.api().isOpenBao()) {
       throw new InvalidInputException(
-          "VAULT_NAMESPACE and BAO_NAMESPACE are different, so this command would write to another namespace than bao shows. Unset the wrong variable. Nothing was changed.");
+          "VAULT_NAMESPACE and BAO_NAMESPACE are different, so this command would write to another namespace than bao shows. Unset the wrong variable.");
     }
   }
 
@@ -240,7 +239,7 @@ public record PlanExecution(
                 .noneMatch(snapshot -> snapshot.location().startsWith("s3://"));
     if (isUnchecked && !usesRevertFiles && plan.canApply()) {
       throw new ExplainedException(
-          "The snapshot can't be checked for tampering, so a person must review this plan. Nothing was changed. Confirm it at the prompt on a terminal, or save it with --out and apply it with --plan."
+          "The snapshot can't be checked for tampering, so a person must review this plan. Confirm it at the prompt on a terminal, or save it with --out and apply it with --plan."
               + options
                   .typedCommand()
                   .retryText("To save it, run:", context(), "--out", "plan.json"));
@@ -290,7 +289,7 @@ public record PlanExecution(
       throws IOException, InterruptedException {
     if (!mayAsk) {
       throw new ExplainedException(
-          "The plan needs its backup. Nothing was changed. Fix the error above, or add --no-backup."
+          "The plan needs its backup. Fix the error above, or add --no-backup."
               + options
                   .typedCommand()
                   .retryText("To write without a backup, run:", context(), "--no-backup"));
@@ -318,6 +317,7 @@ public record PlanExecution(
     RevertibleWriter writer = writerFor(report, /* source= */ Optional.empty());
     PlanRunner runner =
         new PlanRunner(writes, PollTimer.REAL_TIME, connection.parallelism(), _ -> {});
+    runRecorder.trackWritesOf(runner);
     boolean shouldProceed =
         writer.prepareAndShouldProceed(() -> confirmsWithoutBackup(report, /* mayAsk= */ true));
     if (!shouldProceed) {
@@ -363,9 +363,6 @@ public record PlanExecution(
     } catch (IOException | InterruptedException | RuntimeException failure) {
       pauseReporter.ifPresent(PauseReporter::printPendingRestoreAdvice);
       recordAndPrint(report, runner.result().asUnfinished());
-      if (!runRecorder.hasSentWrites()) {
-        context().printStderr(RestoreStageTexts.describeEffect(RestoreEffect.UNCHANGED));
-      }
       throw failure;
     }
   }
@@ -413,7 +410,7 @@ public record PlanExecution(
       prompt.save(outFile.get());
     }
     runRecorder.endDryRun();
-    context().print(outFile.isPresent() ? "Nothing was changed." : CommandContext.DRY_RUN_MESSAGE);
+    context().print(outFile.isPresent() ? EffectTexts.UNCHANGED : CommandContext.DRY_RUN_MESSAGE);
 
     RunResult result = resultWithoutWrites(prompt.reviewableRun(), unresolved);
     if (result.status() != Status.COMPLETE) {

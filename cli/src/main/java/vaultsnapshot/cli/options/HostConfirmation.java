@@ -36,23 +36,32 @@ public final class HostConfirmation {
     String question = "To %s, type its host name (%s): ".formatted(purpose, hostName);
     String answer =
         confirmOption.isPresent() ? confirmOption.get() : context.ask(question, "the host name");
-    if (!alternativeName.equals(Optional.of(answer))) {
-      requireOneOf(target.hostNames(), answer);
+    if (!alternativeName.equals(Optional.of(answer)) && !isOneOf(target.hostNames(), answer)) {
+      throw refusalError(wrongNameText(target.hostNames()));
     }
   }
 
   public static void requireOneOf(List<String> hostNames, String answer)
       throws InvalidInputException {
-    if (hostNames.stream().noneMatch(answer::equalsIgnoreCase)) {
+    if (!isOneOf(hostNames, answer)) {
       throw wrongNameError(hostNames);
     }
   }
 
-  /** The message omits the answer, because the user may have pasted an unseal key. */
-  public static InvalidInputException wrongNameError(List<String> hostNames) {
-    return refusalError("Wrong host name: expected '%s'".formatted(hostNames.getFirst()));
+  private static boolean isOneOf(List<String> hostNames, String answer) {
+    return hostNames.stream().anyMatch(answer::equalsIgnoreCase);
   }
 
+  public static InvalidInputException wrongNameError(List<String> hostNames) {
+    return new InvalidInputException(wrongNameText(hostNames) + ".");
+  }
+
+  /** The message omits the answer, because the user may have pasted an unseal key. */
+  private static String wrongNameText(List<String> hostNames) {
+    return "Wrong host name: expected '%s'".formatted(hostNames.getFirst());
+  }
+
+  /** Only for {@code restore}, which asks before it sends anything. */
   public static InvalidInputException refusalError(String problem) {
     return new InvalidInputException(problem + ". The cluster was not changed.");
   }

@@ -84,6 +84,9 @@ public final class PauseReporter implements PauseRunner.Listener {
     } else {
       context.print(endMessage);
     }
+    if (result.pauseState().status() == PauseState.ClientStatus.MAY_BE_PAUSED) {
+      recorder.recordUnendedPause();
+    }
     if (mayBeEjected(result)) {
       context.printStderr(PauseTexts.EJECTION_ADVICE);
     }

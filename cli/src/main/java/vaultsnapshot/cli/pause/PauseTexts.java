@@ -66,7 +66,7 @@ public final class PauseTexts {
     if (plan.isDeniedInFlightRequests()) {
       return Optional.of(
           """
-          The recovery didn't start. Nothing was changed. The CLI must first wait for the writes that are in progress, but your token can't list them. To skip the check and risk losing a write, add --allow-lost-writes. Otherwise, add this to the token's policy:
+          The recovery didn't start. The CLI must first wait for the writes that are in progress, but your token can't list them. To skip the check and risk losing a write, add --allow-lost-writes. Otherwise, add this to the token's policy:
             path "sys/in-flight-req" { capabilities = ["read"] }\
           """);
     }

@@ -13,8 +13,10 @@ import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.PlanReport.Operation;
 import vaultsnapshot.cli.plan.saved.JsonFile;
 import vaultsnapshot.cli.plan.saved.PlanJson;
+import vaultsnapshot.cli.plan.text.EffectTexts;
 import vaultsnapshot.cli.terminal.ArgumentRedactor;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.JsonMapper;
 import vaultsnapshot.core.vault.login.TokenStatus;
@@ -45,6 +47,7 @@ public final class RunRecorder implements AutoCloseable {
   private Optional<RunResult> result = Optional.of(RunResult.of(Status.NOT_STARTED));
 
   private boolean hasApprovedPlan;
+  private boolean mayHaveLeftPause;
 
   /** The fields that the JSON adds to the result, in the order in which they were recorded. */
   private JsonObject runMetadata = new JsonObject();
@@ -119,9 +122,18 @@ public final class RunRecorder implements AutoCloseable {
     return runners.stream().anyMatch(PlanRunner::hasSentWrites);
   }
 
-  /** Corrects "nothing was changed", because the code that threw can't know of earlier plans. */
-  public ExplainedException correctNothingChangedClaim(ExplainedException error) {
-    return hasSentWrites() ? NothingChangedClaim.correct(error) : error;
+  void recordUnendedPause() {
+    mayHaveLeftPause = true;
+  }
+
+  /** Runs the command. If it fails, this says whether it has written, before its error is shown. */
+  public <T> T runAndReportEffect(IoSupplier<T> command) throws IOException, InterruptedException {
+    try {
+      return command.get();
+    } catch (IOException | InterruptedException | RuntimeException failure) {
+      context.printStderr(EffectTexts.ofStoppedCommand(hasSentWrites(), mayHaveLeftPause));
+      throw failure;
+    }
   }
 
   /** Call this before the pause, so that the plan is on disk even if the process is killed. */

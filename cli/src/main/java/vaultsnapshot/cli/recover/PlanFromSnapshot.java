@@ -95,7 +95,7 @@ record PlanFromSnapshot(
             .toList();
     if (!overwritten.isEmpty()) {
       throw new ExplainedException(
-          "Nothing was written, because these fields are no longer missing, and would be overwritten: %s. Someone may have repaired the secret, so read it before you run the command again."
+          "These fields are no longer missing, and would be overwritten: %s. Someone may have repaired the secret, so read it before you run the command again."
               .formatted(TerminalText.escapeLine(String.join(", ", overwritten))));
     }
   }

@@ -153,7 +153,7 @@ record RetainedVersionOffer(
       for (Note warning : retained.get().laterWriteNotes()) {
         context.warn("Warning: %s %s if you roll it back.".formatted(name, textOf(warning)));
       }
-      context.print(name + ": Nothing was changed. " + textOf(retained.get().commandsNote()));
+      context.print(name + ": " + textOf(retained.get().commandsNote()));
     }
   }
 
@@ -162,7 +162,7 @@ record RetainedVersionOffer(
       throws IOException, InterruptedException {
     if (IoSupplier.emptyOnPermanentFailure(() -> planIfExact(retained).isPresent()).orElse(false)) {
       String advice =
-          "Nothing was changed. Vault still has a version from before the snapshot. To take the fields from it without keys, run:";
+          "Vault still has a version from before the snapshot. To take the fields from it without keys, run:";
       session
           .commandRenderer()
           .render(SuggestedRecover.ofLiveVersion(request.withLiveVersion(retained.version())))

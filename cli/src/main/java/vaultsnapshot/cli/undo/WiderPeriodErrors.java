@@ -46,7 +46,7 @@ record WiderPeriodErrors(
             undo.inputs().suggestedTo(),
             /* needsOutOption= */ true);
     return new InvalidInputException(
-        "No snapshot matches your start time, so the cluster was not changed.\nYou asked to revert changes from %s, but the last snapshot before that is from %s. Vault doesn't date these access changes, so the plan could revert intended ones, such as an offboarding: %s.%s"
+        "No snapshot matches your start time.\nYou asked to revert changes from %s, but the last snapshot before that is from %s. Vault doesn't date these access changes, so the plan could revert intended ones, such as an offboarding: %s.%s"
             .formatted(
                 gap.requestedTime(),
                 gap.snapshotTime(),
@@ -62,7 +62,7 @@ record WiderPeriodErrors(
       String from,
       List<End> choices) {
     return new InvalidInputException(
-        "Your end time is ambiguous, so the cluster was not changed.\nIt selects the snapshot of %s, which lacks a KV secret's change at %s, in the same minute.%s"
+        "Your end time is ambiguous.\nIt selects the snapshot of %s, which lacks a KV secret's change at %s, in the same minute.%s"
             .formatted(
                 snapshotTime,
                 writeTime.truncatedTo(ChronoUnit.SECONDS),
@@ -82,8 +82,7 @@ record WiderPeriodErrors(
       Instant start, Optional<ReviewableUndo> widerUndo, Optional<ReviewableUndo> narrowerUndo)
       throws IOException {
     StringBuilder text =
-        new StringBuilder("No snapshot matches your end time, so the cluster was not changed.\n")
-            .append(explainWiderPeriod(start));
+        new StringBuilder("No snapshot matches your end time.\n").append(explainWiderPeriod(start));
     if (!optionsToRepeat.contains("--dry-run")) {
       text.append(
           " To review these changes first, repeat your command with --dry-run. To keep a change, add --exclude PATH.");

@@ -39,7 +39,7 @@ public final class ActiveNodeRoute {
     Optional<VaultSession> pinned = tryPinIfNeeded(session, target);
     if (pinned.isEmpty() && target.isOpenBao()) {
       throw unsafeAddressError(
-          "Restoring through %s is unsafe: that address also routes requests to standbys, and a standby that receives a snapshot seals itself."
+          "Restoring through %s is unsafe: that address also routes requests to standbys, and a standby that receives a snapshot seals itself. The cluster was not changed."
               .formatted(session.node().address()),
           session,
           target);
@@ -112,7 +112,7 @@ public final class ActiveNodeRoute {
     // a node can advertise the load balancer's address as its own.
     boolean advertisesOtherAddress = !target.advertisedAddress().equals(session.node().address());
     return new ExplainedException(
-        "%s The cluster was not changed. Set VAULT_ADDR to the active node's own address%s, or to a tunnel or TCP load balancer that reaches it. Or let this load balancer route only to the active node: use /v1/sys/health without standbyok as its health check."
+        "%s Set VAULT_ADDR to the active node's own address%s, or to a tunnel or TCP load balancer that reaches it. Or let this load balancer route only to the active node: use /v1/sys/health without standbyok as its health check."
             .formatted(
                 problem, advertisesOtherAddress ? " (" + target.advertisedAddress() + ")" : ""));
   }

@@ -28,7 +28,7 @@ public final class PauseDamageCheck {
                 .formatted(DamagedRecordsInRestore.SKIP_LEASES_OPTION)
             : "To repair the cluster, restore an older snapshot that passes 'vault-snapshot verify --decrypt'";
     throw new ExplainedException(
-        "This plan needs a pause, which could leave the cluster sealed, because the running cluster has damaged records:\n%s\nNothing was changed. A restart or a leader change is just as dangerous. %s (%s)."
+        "This plan needs a pause, which could leave the cluster sealed, because the running cluster has damaged records:\n%s\nA restart or a leader change is just as dangerous. %s (%s)."
             .formatted(
                 DamagedRecord.formatList(dangerous), repairAdvice, DamagedRecords.DOCS_PATH));
   }
@@ -56,7 +56,7 @@ public final class PauseDamageCheck {
     boolean affectsOnlyItems =
         damaged.stream().allMatch(record -> record.risk() == DamagedRecord.ServerRisk.ITEM_ONLY);
     throw DamagedArchiveException.forDamagedRecords(
-        "the pause would write records that can't be decrypted:\n%s\nNothing was changed. Use an older snapshot, or leave out %s with --exclude."
+        "the pause would write records that can't be decrypted:\n%s\nUse an older snapshot, or leave out %s with --exclude."
             .formatted(
                 DamagedRecord.formatList(damaged),
                 affectsOnlyItems ? "these items" : "their mounts"));

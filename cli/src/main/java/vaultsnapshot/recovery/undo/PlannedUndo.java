@@ -291,7 +291,7 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
         throw failure;
       }
       throw new ExplainedException(
-          "The writes were sent, but your token has since lost the permission to verify them, for example because the run reverted its policy. To verify the result and write anything that is left, run the same command with a token that this plan doesn't affect: see docs/reference/policies.md",
+          "Your token has lost the permission to verify the result, for example because it was revoked or the run reverted its policy. To verify it and write anything that is left, run the same command with a token that this plan doesn't affect: see docs/reference/policies.md",
           failure);
     }
   }

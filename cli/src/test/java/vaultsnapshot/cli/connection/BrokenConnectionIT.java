@@ -84,7 +84,7 @@ final class BrokenConnectionIT {
     String output = result.assertExitCode(ExitCode.FAILED).output();
     if (moment == Moment.AFTER) {
       awaitSecret(vault);
-      assertThat(output).doesNotContain(UNCHANGED, "nothing was restored");
+      assertThat(output).doesNotContain(UNCHANGED, "Nothing was changed", "nothing was restored");
       assertThat(lastLine(result)).contains(MAYBE_RESTORED);
     } else {
       assertThat(vault.has(secret)).isFalse();

@@ -173,7 +173,7 @@ final class ProductionJourneyIT {
         production.admin().get("sys/leader").body().get("leader_address").getAsString();
 
     assertThat(run(3, "recover", role, "--snapshot", backup, "--confirm=127.0.0.1"))
-        .contains("The cluster was not changed", apiAddress)
+        .contains("Nothing was changed", apiAddress)
         .doesNotContain("Downtime:");
 
     useTunnelToActiveNode();

@@ -241,7 +241,7 @@ public record PlanFile(
   }
 
   static InvalidInputException invalidFileError(String errorPrefix, String problem) {
-    return new InvalidInputException(errorPrefix, problem + ". Nothing was changed.");
+    return new InvalidInputException(errorPrefix, problem + ".");
   }
 
   @Override

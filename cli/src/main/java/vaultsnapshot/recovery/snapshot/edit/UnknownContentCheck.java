@@ -46,7 +46,7 @@ public final class UnknownContentCheck {
       throws ExplainedException {
     if (!unknownContent.isEmpty()) {
       throw new Refusal(
-          "%s has content that this release of the CLI doesn't recognize: %s. Continuing could lose or corrupt that content, so nothing was changed. Use a newer release of vault-snapshot (docs/reference/versions.md). Or, to replace all of the cluster's data with a snapshot, use Vault's own 'vault operator raft snapshot restore'."
+          "%s has content that this release of the CLI doesn't recognize: %s. Continuing could lose or corrupt that content. Use a newer release of vault-snapshot (docs/reference/versions.md). Or, to replace all of the cluster's data with a snapshot, use Vault's own 'vault operator raft snapshot restore'."
               .formatted(subject, String.join(", ", unknownContent)));
     }
   }

@@ -178,7 +178,7 @@ final class SavedPlanTest {
       try {
         outdated(file, incident(0).plan());
       } catch (InvalidInputException explained) {
-        assertThat(explained).hasMessageContaining("Nothing was changed");
+        assertThat(explained).hasMessageStartingWith("--plan: ");
       }
     }
   }

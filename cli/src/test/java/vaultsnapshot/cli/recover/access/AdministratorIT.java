@@ -285,7 +285,7 @@ final class AdministratorIT {
     } else {
       put(policy, held + rules);
       assertThat(run("undo", snapshot).assertExitCode(3).output())
-          .contains("The writes were sent")
+          .contains("had already sent writes", "lost the permission to verify")
           .doesNotContain("not changed", "Nothing was changed");
     }
     assertThat(vault.has("kv/data/" + name)).isTrue();

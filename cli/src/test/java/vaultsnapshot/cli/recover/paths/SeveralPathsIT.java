@@ -115,8 +115,8 @@ final class SeveralPathsIT {
             "auth/approle/role/old");
 
     assertThat(result.assertExitCode(2).output())
-        .contains("Only the writes reported above")
-        .doesNotContain("was not changed");
+        .contains("had already sent writes")
+        .doesNotContain("was not changed", "Nothing was changed");
     assertThat(vault.has("kv/deleted")).isTrue();
   }
 

@@ -288,9 +288,11 @@ final class PauseGateIT {
       assertThat(JsonPlan.parse(result.out()).written()).contains("pay/", "sys/policies/acl/app");
       assertThat(vault.has("plain/later")).isFalse();
       assertThat(vault.read(LIMITS + "/pay", "path")).isEqualTo("pay-replaced/");
+      // Vault's standbys redirect until they have reconnected to the active node.
       assertThat(clients)
           .map(client -> client.statusOf("plain/none"))
-          .containsOnly(Optional.of(403));
+          .contains(Optional.of(403))
+          .isSubsetOf(Optional.of(403), Optional.of(307));
     } finally {
       vault.delete(LIMITS + "/pay");
     }
@@ -309,7 +311,7 @@ final class PauseGateIT {
       assertThat(result.assertExitCode(3).output())
           .contains(
               "The pause of client requests has ended",
-              "The cluster was not changed",
+              "Nothing was changed",
               "may have taken the nodes out")
           .doesNotContain(RestoreStageTexts.describeStage(RestoreStage.WAITING_FOR_NODE));
     }

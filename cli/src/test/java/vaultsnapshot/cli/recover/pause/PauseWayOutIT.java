@@ -342,7 +342,7 @@ final class PauseWayOutIT {
         });
 
     assertThat(vault.recover(cli, snapshot, USER).assertExitCode(3).output())
-        .contains("The cluster was not changed", "The pause of client requests has ended");
+        .contains("Nothing was changed", "The pause of client requests has ended");
 
     assertThat(vault.read(path, field)).isEqualTo(value);
     assertThat(admin.list(LIMITS)).noneMatch(name -> name.startsWith("vault-snapshot"));
