@@ -1,5 +1,6 @@
 package vaultsnapshot.programs.drill;
 
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -9,10 +10,15 @@ import vaultsnapshot.support.servers.vault.Product;
 
 /** The variants of the pages that {@code ./drill} doesn't try. */
 final class DrillIT {
-  @Test
-  @Tag("vault")
-  void everyPageAlsoWorksWithVault() throws Exception {
-    try (Drill drill = new Drill(Product.VAULT)) {
+  /** Is empty without {@code -Ddrills=all}, because CI runs {@code ./drill} with OpenBao. */
+  static Stream<Product> product() {
+    return Stream.of(Product.chosen()).filter(_ -> "all".equals(System.getProperty("drills")));
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("product")
+  void everyPageWorks(Product product) throws Exception {
+    try (Drill drill = new Drill(product)) {
       drill.run();
     }
   }

@@ -3,7 +3,6 @@ package vaultsnapshot.programs.drill;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.support.manual.Page;
 import vaultsnapshot.support.servers.vault.LocalCluster;
@@ -13,7 +12,6 @@ import vaultsnapshot.support.servers.vault.Product;
 /**
  * Types the recovery and the restore at the end of docs/setup/install.md, with a deployed stack.
  */
-@Tag("both-products")
 final class InstallDrillIT {
   @Test
   void installationEndsWithARecoveryAndARestore() throws Exception {
