@@ -23,7 +23,6 @@ import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.pause.CurrentClusterReader;
 import vaultsnapshot.recovery.pause.PauseRunner;
 import vaultsnapshot.recovery.plan.DroppedPaths;
-import vaultsnapshot.recovery.plan.ReviewedChanges;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.recover.PlannedRecover;
@@ -83,12 +82,7 @@ final class PlanAndApplyIT {
         CurrentClusterReader reader = new CurrentClusterReader(connection)) {
       PlannedRecover.Inputs inputs =
           new PlannedRecover.Inputs(
-              before,
-              reader,
-              new SearchContext(true, Set.of()),
-              ReviewedChanges.NONE,
-              false,
-              listener);
+              before, reader, new SearchContext(true, Set.of()), false, listener);
 
       assertRecovers(
           "web", PlannedRecover.planFor(inputs, request, DroppedPaths.NOTHING, List.of()));
@@ -108,8 +102,7 @@ final class PlanAndApplyIT {
               "",
               true,
               TimeWindow.UNLIMITED,
-              false,
-              ReviewedChanges.NONE);
+              false);
       PlannedUndo.Inputs inputs =
           new PlannedUndo.Inputs(incident, false, false, connection, reader, _ -> Map.of());
 

@@ -30,7 +30,6 @@ import vaultsnapshot.recovery.pause.PauseRunner;
 import vaultsnapshot.recovery.pause.PauseWriter;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlanNotice;
-import vaultsnapshot.recovery.plan.ReviewedChanges;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.RunResult.Status;
 import vaultsnapshot.recovery.plan.Skip;
@@ -95,12 +94,6 @@ public record PlanExecution(
 
   public boolean mayAsk(Question question) {
     return promptPolicy.mayAsk(question);
-  }
-
-  public ReviewedChanges reviewedChanges() {
-    return savedPlan
-        .map(file -> new ReviewedChanges(file.approvedPlan().plan().changes()))
-        .orElse(ReviewedChanges.NONE);
   }
 
   public ApprovalPrompt promptFor(ReviewableRun run) throws IOException, InterruptedException {

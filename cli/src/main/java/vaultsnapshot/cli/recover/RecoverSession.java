@@ -28,7 +28,6 @@ import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlanNotice;
-import vaultsnapshot.recovery.plan.ReviewedChanges;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.RunResult.Status;
 import vaultsnapshot.recovery.plan.Skip;
@@ -125,7 +124,6 @@ record RecoverSession(
                 snapshot,
                 clusterReader,
                 searchContext,
-                execution.reviewedChanges(),
                 execution.promptPolicy().hasReviewer(),
                 progress),
             // A saved plan already has its exclusions under their names in the snapshot.
@@ -158,7 +156,6 @@ record RecoverSession(
             source.snapshot(),
             clusterReader,
             SearchContext.duringSearch(Set.of()),
-            ReviewedChanges.NONE,
             /* hasReviewer= */ false,
             new RecoverProgress(context(), source.file(), /* showsCount= */ false));
     PlannedRecover plannedRun =

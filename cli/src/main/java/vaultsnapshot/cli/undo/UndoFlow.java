@@ -185,8 +185,7 @@ record UndoFlow(
             cluster.namespace(),
             /* endsNow= */ endFile.isEmpty(),
             arguments.window(),
-            isFromRevertFile(),
-            execution.reviewedChanges());
+            isFromRevertFile());
     if (endFile.isEmpty()) {
       return new Period(start, incident, Optional.empty(), Optional.empty());
     }

@@ -10,7 +10,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
-import vaultsnapshot.recovery.plan.ReviewedChanges;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
@@ -105,17 +104,14 @@ public record MergeResult(
    * window doesn't protect a secret that the incident then overwrote.
    */
   public MergeResult withoutRevertsOutsideWindow(
-      TimeWindow window, Map<FullPath, WriteTimes> writeTimes, ReviewedChanges reviewed) {
+      TimeWindow window, Map<FullPath, WriteTimes> writeTimes) {
     List<WantedWrite> writes = new ArrayList<>();
     List<UnrevertedChange> kept = new ArrayList<>(unrevertedChanges);
     for (WantedWrite write : wantedWrites) {
       ItemRef item = write.item();
       WriteTimes times = writeTimes.getOrDefault(item.path(), WriteTimes.UNKNOWN);
       List<Instant> laterTimes = times.instants().stream().filter(window::isAfterEnd).toList();
-      boolean needsCheck =
-          write instanceof WantedWrite.KvSecret secret
-              && secret.revertsValue()
-              && !reviewed.lists(item.path());
+      boolean needsCheck = write instanceof WantedWrite.KvSecret secret && secret.revertsValue();
       if (needsCheck && times.areAllOutsideWindow()) {
         kept.add(
             new UnrevertedChange(

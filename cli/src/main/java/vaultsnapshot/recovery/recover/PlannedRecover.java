@@ -20,7 +20,6 @@ import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlanNotice;
-import vaultsnapshot.recovery.plan.ReviewedChanges;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.plan.SnapshotWarning;
@@ -59,7 +58,6 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
       UnsealedSnapshot snapshot,
       CurrentClusterReader clusterReader,
       SearchContext searchContext,
-      ReviewedChanges reviewed,
       boolean hasReviewer,
       Listener listener) {}
 
@@ -136,7 +134,6 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
           new RecoverPlanner(
               request,
               dropped,
-              inputs.reviewed(),
               inputs.hasReviewer(),
               source,
               inputs.clusterReader(),

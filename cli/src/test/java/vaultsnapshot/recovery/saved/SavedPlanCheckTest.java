@@ -412,6 +412,24 @@ final class SavedPlanCheckTest {
   }
 
   @Test
+  void onlyAnExclusionLeavesOutRevocationsOrAMissingEnforcement() throws Exception {
+    Plan saved = plan(create("pki/issuer/root"));
+    Plan fresh =
+        skipping(
+            "enforcement",
+            Category.FAILED,
+            ItemProblem.ENFORCEMENT_MISSING.note(),
+            create("pki/issuer/root"),
+            create("pki/certs/revoked", SideEffect.REVOKES_CERTIFICATES.note(1)));
+
+    assertThat(check(saved).findUnlistedPaths(fresh)).isEqualTo(DroppedPaths.NOTHING);
+    assertThat(outdated(saved, fresh)).containsExactly(ItemProblem.NOT_IN_SAVED_PLAN);
+    excluded = Set.of(new FullPath("enforcement"), new FullPath("pki/certs/revoked"));
+    assertThat(check(saved).findUnlistedPaths(fresh)).isEqualTo(DroppedPaths.ofExcluded(excluded));
+    assertThat(outdated(saved, fresh)).isEmpty();
+  }
+
+  @Test
   void editedExclusionsAreRejected() {
     ApprovedPlan edited =
         new ApprovedPlan(

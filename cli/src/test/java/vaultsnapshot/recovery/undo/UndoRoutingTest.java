@@ -16,7 +16,6 @@ import vaultsnapshot.recovery.merge.MergeInputs;
 import vaultsnapshot.recovery.merge.MergeResult;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.merge.WantedWrite;
-import vaultsnapshot.recovery.plan.ReviewedChanges;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
@@ -39,7 +38,7 @@ final class UndoRoutingTest {
   @Test
   void recordedIncidentPausesOnlyForWhatTheApiCannotWriteExactly() throws Exception {
     MergeInputs inputs =
-        new Incident(before, after, "", true, TimeWindow.UNLIMITED, false, ReviewedChanges.NONE)
+        new Incident(before, after, "", true, TimeWindow.UNLIMITED, false)
             .readStates(fresh, new RateLimits(Json.of(), Map.of()));
 
     assertThat(route(inputs))

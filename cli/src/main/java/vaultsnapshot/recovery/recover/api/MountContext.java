@@ -3,14 +3,12 @@ package vaultsnapshot.recovery.recover.api;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Predicate;
-import vaultsnapshot.recovery.plan.ReviewedChanges;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.recover.model.Selection;
 import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
-import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.write.api.MountClient;
 import vaultsnapshot.recovery.write.api.ServerProducts;
 
@@ -24,7 +22,6 @@ public final class MountContext {
   public final SnapshotMounts oldMounts;
   public final NamespacedMount oldMount;
   public final MountClient targetMount;
-  public final ReviewedChanges reviewed;
   private final Selection mountSelection;
   private final Predicate<String> trySelectToRead;
 
@@ -41,8 +38,7 @@ public final class MountContext {
       MountClient targetMount,
       Selection mountSelection,
       Predicate<String> trySelectToRead,
-      Predicate<String> isDropped,
-      ReviewedChanges reviewed) {
+      Predicate<String> isDropped) {
     this.request = request;
     this.oldMounts = oldMounts;
     this.oldMount = oldMount;
@@ -50,7 +46,6 @@ public final class MountContext {
     this.mountSelection = mountSelection;
     this.trySelectToRead = trySelectToRead;
     this.isDropped = isDropped;
-    this.reviewed = reviewed;
     this.hasOtherTarget = mountSelection.paths().stream().anyMatch(RequestedPath::hasOtherTarget);
   }
 
@@ -106,11 +101,6 @@ public final class MountContext {
       return name;
     }
     return requestedPaths.getFirst().targetOf(path).substring(targetMount.fullPath().length());
-  }
-
-  /** Returns the path under which a plan lists an item. */
-  public FullPath planPathOf(String name) {
-    return new FullPath(targetMount.fullPath() + targetOf(name));
   }
 
   /** Returns an item's path in the snapshot, relative to the user's namespace. */

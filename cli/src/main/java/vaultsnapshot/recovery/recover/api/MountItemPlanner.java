@@ -91,8 +91,7 @@ final class MountItemPlanner {
             targetMount,
             selection,
             this::trySelectToRead,
-            draft::isDropped,
-            draft.reviewed());
+            draft::isDropped);
     this.items = kind.itemsOf(context);
     this.reader = new MountItemReader(context, items);
   }

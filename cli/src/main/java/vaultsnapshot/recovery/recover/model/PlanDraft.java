@@ -24,7 +24,6 @@ import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.ReviewedChanges;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
@@ -44,7 +43,6 @@ public final class PlanDraft {
 
   private final RecoveryRequest request;
   private final DroppedPaths dropped;
-  private final ReviewedChanges reviewed;
   private final Runnable onCompared;
 
   /** Which of the user's paths and exclusions have matched an item so far. */
@@ -64,30 +62,21 @@ public final class PlanDraft {
   private final Set<String> apiWritableKeys = new HashSet<>();
 
   /** Items that the prompt or a saved plan has {@code dropped} get no decision. */
-  public PlanDraft(
-      RecoveryRequest request,
-      DroppedPaths dropped,
-      ReviewedChanges reviewed,
-      Runnable onCompared) {
-    this(request, dropped, reviewed, onCompared, new PathMatches());
+  public PlanDraft(RecoveryRequest request, DroppedPaths dropped, Runnable onCompared) {
+    this(request, dropped, onCompared, new PathMatches());
   }
 
   private PlanDraft(
-      RecoveryRequest request,
-      DroppedPaths dropped,
-      ReviewedChanges reviewed,
-      Runnable onCompared,
-      PathMatches pathMatches) {
+      RecoveryRequest request, DroppedPaths dropped, Runnable onCompared, PathMatches pathMatches) {
     this.pathMatches = pathMatches;
     this.dropped = dropped;
-    this.reviewed = reviewed;
     this.request = request;
     this.onCompared = onCompared;
   }
 
   /** Lets a planning step be repeated from the same state. The copy shares {@link #pathMatches}. */
   public PlanDraft copy() {
-    PlanDraft copy = new PlanDraft(request, dropped, reviewed, onCompared, pathMatches);
+    PlanDraft copy = new PlanDraft(request, dropped, onCompared, pathMatches);
     copy.decisions.putAll(decisions);
     copy.idChangesByKey.putAll(idChangesByKey);
     copy.snapshotPathsByKey.putAll(snapshotPathsByKey);
@@ -198,10 +187,6 @@ public final class PlanDraft {
 
   public DroppedPaths dropped() {
     return dropped;
-  }
-
-  public ReviewedChanges reviewed() {
-    return reviewed;
   }
 
   public boolean isDropped(String key) {

@@ -2,6 +2,7 @@ package vaultsnapshot.cli.recover.plans;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -203,6 +204,28 @@ final class ApprovedPlanIT {
         .contains(isStranger ? SideEffect.GAINS_ALIAS_MEMBERS : SideEffect.REGAINS_ALIAS_MEMBERS);
     assertThat(Json.textList(vault.read(group), "policies"))
         .containsExactly(isStranger ? "wrong" : "right");
+  }
+
+  @Test
+  void missingEnforcementIsReportedEvenIfTheFileLacksIt() throws IOException {
+    String enforcement = "identity/mfa/login-enforcement/" + name;
+    String entity = "identity/entity/name/" + name;
+    vault.write(
+        enforcement,
+        "{'mfa_method_ids':%s,'auth_method_types':'approle'}",
+        vault.write("identity/mfa/method/totp", "{'issuer':'test'}").get("method_id"));
+    vault.identity("entity", name, "{}");
+    String snapshot = vault.snapshot();
+    vault.delete(enforcement, entity);
+    vault.recover(snapshot, "identity/", "--out=" + file).assertExitCode(3);
+    // Version 0.17 didn't look for enforcements.
+    edit(plan -> plan.add("skipped", new JsonArray()));
+
+    JsonPlan result = apply("recover", 3);
+
+    assertThat(result.written()).containsExactly(entity);
+    assertThat(result.codes(enforcement)).contains(ItemProblem.ENFORCEMENT_MISSING);
+    assertThat(Json.textList(result.json(), "excluded")).isEmpty();
   }
 
   @Test

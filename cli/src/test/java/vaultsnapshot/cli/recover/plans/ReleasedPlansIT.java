@@ -316,48 +316,36 @@ final class ReleasedPlansIT {
 
   /**
    * The plans in {@code 0.16-warned} have a cluster of their own. They only warn of harm that a new
-   * plan avoids, so a reviewer has accepted it, unless it lifts a restriction.
+   * plan avoids, so none of them is applied.
    */
   @Nested
   final class WarnedByVersion16 {
     @AutoClose private static OperatedCluster cluster;
     private static ClusterKeys clusterKeys;
-    private static BaoApi root;
 
     @BeforeAll
     static void startTheCluster() throws IOException {
       clusterKeys = readKeys("0.16-warned/keys", "s.");
       cluster = new OperatedCluster(LocalCluster.builder().product(Product.OPENBAO).start());
       forceRestore(cluster, "0.16-warned/after.snap", clusterKeys);
-      root = cluster.admin().withToken(clusterKeys.rootToken());
     }
 
     @ParameterizedTest
     @CsvSource({
-      "recover-pki, --yes, pki/issuer/root, issuer_name, root",
-      "recover-limits, --yes, secret/metadata/raised, oldest_version, 4",
-      "undo-times, --confirm=127.0.0.1, secret/data/rotated, data, old"
+      "recover-pki, pki/certs/revoked, revokes-certificates",
+      "recover-limits, secret/raised, kept-max-versions",
+      "recover-limits, secret/single, needs-overwrite",
+      "undo-times, secret/rotated, written-outside",
+      "recover-user, auth/userpass/users/temp, restriction-missing",
+      "undo-user, auth/userpass/users/temp, restriction-missing"
     })
-    void planWritesAllItsChanges(
-        String name, String option, String path, String field, String value) throws IOException {
-      cluster.restore(FIXTURES.resolve("0.16-warned/after.snap").toString(), root);
-      JsonObject plan = read("0.16-warned/" + name);
-
-      JsonPlan result = apply(cluster, clusterKeys, plan, option, 0);
-
-      assertThat(result.written()).hasSameElementsAs(new JsonPlan(plan).changes().keySet());
-      assertThat(root.get(path).data().get(field).toString()).contains(value);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"recover-user", "undo-user"})
-    void planThatLiftsARestrictionIsOutOfDate(String name) throws IOException {
-      cluster.restore(FIXTURES.resolve("0.16-warned/after.snap").toString(), root);
-
+    void planIsOutOfDateAndSaysWhy(String name, String path, String code) throws IOException {
       JsonPlan result =
           apply(cluster, clusterKeys, read("0.16-warned/" + name), "--confirm=127.0.0.1", 3);
 
       assertThat(result.status()).isEqualTo("out-of-date");
+      assertThat(Json.objects(result.json().getAsJsonObject("result"), "remaining"))
+          .anySatisfy(skip -> assertThat(skip.toString()).contains(path, code));
     }
   }
 

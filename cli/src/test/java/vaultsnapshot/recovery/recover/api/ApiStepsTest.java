@@ -29,7 +29,6 @@ import vaultsnapshot.recovery.compare.DifferenceAndWrite;
 import vaultsnapshot.recovery.pause.PauseWriter;
 import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.PlannedChange;
-import vaultsnapshot.recovery.plan.ReviewedChanges;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.recover.RecoverDetails;
@@ -177,7 +176,7 @@ final class ApiStepsTest {
             overwrite ? Set.of(RecoveryRequest.RecoverOption.OVERWRITE) : Set.of(),
             KvChoice.WHOLE_VALUE);
 
-    PlanDraft draft = new PlanDraft(request, DroppedPaths.NOTHING, ReviewedChanges.NONE, () -> {});
+    PlanDraft draft = new PlanDraft(request, DroppedPaths.NOTHING, () -> {});
     readItems(
         selection,
         (item, compare) -> draft.compareAndAdd(item, compare, selection.hasExactPath(item)));
