@@ -48,6 +48,7 @@ import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.commands.PastedVaultCommands;
 import vaultsnapshot.support.commands.PrintedCommand;
 import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.manual.Page;
 import vaultsnapshot.support.operator.Buckets;
 import vaultsnapshot.support.operator.FaultyConnection;
 import vaultsnapshot.support.operator.OperatedCluster;
@@ -281,6 +282,32 @@ final class RevertIT {
     revert(run, 0);
 
     assertThat(vault.read("again/a", "value")).isEqualTo("new");
+  }
+
+  @Test
+  void manualShowsTheRealFile() throws IOException {
+    vault.putPolicy("narrow", policy("kv/a"));
+    vault.delete("auth/userpass/users/bob", "kv/gone");
+
+    overwrite("sys/policies/acl/narrow auth/userpass/users/bob kv/gone").assertExitCode(0);
+
+    String example =
+        Page.read("docs/recover/revert.md")
+            .section("An example")
+            .blocks("text")
+            .replace("secret/app/old-key", "kv/gone")
+            .replace("acl/payments", "acl/narrow");
+    assertThat(comparable(instructions())).isEqualTo(comparable(example));
+  }
+
+  /** Removes the IDs, times, addresses and directories, which differ in every run. */
+  private static String comparable(String instructions) {
+    return instructions
+        .replaceAll("(?m)^(Cluster ID|Started): .*", "$1")
+        .replaceAll("https://\\S+", "ADDRESS")
+        .replaceAll("\\$?'/[^']*/([^/']+)'", "$1")
+        .replaceAll(" /\\S*/", " ")
+        .replaceAll("\\d{8}T\\d{6}Z", "TIME");
   }
 
   @Test
