@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -14,6 +16,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import vaultsnapshot.core.catalog.SnapshotName;
@@ -21,6 +24,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.iam.Policies;
 import vaultsnapshot.support.manual.Page;
 import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.shell.Shell;
 
 /** The ways to make a replica's copies expire that leave more than a delete marker. */
 final class EarlyDeletionsIT {
@@ -92,6 +96,46 @@ final class EarlyDeletionsIT {
     String newer = s3.headObject(request -> request.bucket(bucket).key(monthly)).versionId();
     s3.deleteObject(request -> request.bucket(bucket).key(monthly).versionId(newer));
     assertThat(deletedEarly(policyOfPage(), Map.of())).isEmpty();
+  }
+
+  /** The kept snapshot's ordinary period is over, and it isn't among the newest 20. */
+  @Test
+  void weeklyCheckFindsTheDeletionOfAKeptSnapshot(@TempDir Path folder) throws Exception {
+    for (int hour = 0; hour < 24; hour++) {
+      store(key(month.plus(Duration.ofHours(hour))), USUAL);
+    }
+    String kept = key(month.plus(Duration.ofHours(1)));
+    Files.writeString(folder.resolve("kept.txt"), kept + "\n");
+    assertThat(typeWeeklyCheck(folder))
+        .contains("{\"deletedEarly\":[],\"missing\":[]}", "exit code 0");
+
+    delete(kept);
+
+    assertThat(typeWeeklyCheck(folder))
+        .contains("{\"deletedEarly\":[],\"missing\":[\"" + kept + "\"]}", "exit code 1");
+  }
+
+  @Test
+  void weeklyCheckFindsAnEarlyDeletionWithoutKeptSnapshots(@TempDir Path folder) throws Exception {
+    String monthly = storeSnapshots(USUAL);
+    Files.writeString(folder.resolve("kept.txt"), "");
+    delete(monthly);
+
+    assertThat(typeWeeklyCheck(folder))
+        .contains("{\"deletedEarly\":[\"" + monthly + "\"],\"missing\":[]}", "exit code 1");
+  }
+
+  /** Runs the page's list command through the IAM proxy, and gives its output to the shell. */
+  private String typeWeeklyCheck(Path folder) throws IOException, InterruptedException {
+    Page check = Page.read("docs/setup/replica.md").section("Check the replica weekly");
+    String list = check.command("vault-snapshot list").replaceAll("^vault-snapshot | >.*", "");
+    try (GuardedCommands cli = new GuardedCommands(policyOfPage())) {
+      cli.variables.putAll(Map.of("SNAPSHOT_BUCKET", bucket, "CLUSTER_NAME", "production"));
+      cli.guard.backdateListings();
+      Files.writeString(folder.resolve("listed"), cli.run(list).assertExitCode(0).out());
+    }
+    String setUp = "set +e\nvault-snapshot() { cat listed; }\njq() { command jq -M \"$@\"; }\n";
+    return Shell.BASH.type(setUp + check.commands() + "echo exit code $?\n", folder, Map.of());
   }
 
   /** Returns the key of the deleted snapshot. */
