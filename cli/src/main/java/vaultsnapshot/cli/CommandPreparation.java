@@ -33,6 +33,7 @@ record CommandPreparation(CommandContext context, ParseResult parseResult) {
       // If output is redirected, prompts repeat it. Other commands can print gigabytes or secrets.
       PromptRepeater.startRecording();
     }
+    context.outputState().setParsedCommand(command().getCommandSpec());
     context.aws().enableWarnings(context.clock(), context::warn);
     awsOptions.applyTo(context.aws());
     context.historyOption().parse(context);

@@ -108,9 +108,13 @@ public record RawCommandLine(CommandSpec command, List<String> words, int endOfO
   }
 
   public RawCommandLine asDryRun() {
-    RawCommandLine line = withoutOption("--dry-run");
-    int end = line.endOfOptions();
-    return line.replaceWords(end, end - 1, "--dry-run"); // An empty range inserts, even at the end.
+    return withoutOption("--dry-run").plusOptions("--dry-run");
+  }
+
+  /** Adds these words after the other options, where a {@code --} doesn't make them operands. */
+  public RawCommandLine plusOptions(String... options) {
+    // An empty range inserts, even at the end.
+    return replaceWords(endOfOptions, endOfOptions - 1, options);
   }
 
   /** Returns a word for a message, in quotes, or a placeholder if it may be a secret. */
@@ -142,13 +146,17 @@ public record RawCommandLine(CommandSpec command, List<String> words, int endOfO
 
   /** Like {@link #suggestionText}, but repeats the whole line, and adds these options. */
   public String retryText(String introduction, CommandContext context, String... options) {
-    int end = endOfOptions();
-    return replaceWords(end, end - 1, options).commandText(introduction, context);
+    return plusOptions(options).commandText(introduction, context);
   }
 
   private String commandText(String introduction, CommandContext context) {
+    return commandOnNewLine(context).map(line -> " " + introduction + line).orElse("");
+  }
+
+  /** Returns this line as a command to paste, unless it may contain a secret. */
+  public Optional<String> commandOnNewLine(CommandContext context) {
     if (words.stream().anyMatch(SecretLookalikes::mayBeSecret)) {
-      return "";
+      return Optional.empty();
     }
     List<String> arguments = new ArrayList<>(namesOf(command));
     for (int i = 0; i < words.size(); i++) {
@@ -156,6 +164,6 @@ public record RawCommandLine(CommandSpec command, List<String> words, int endOfO
       boolean needsEscape = i < endOfOptions() && word(i).matches("(?s)@.+");
       arguments.add(needsEscape ? "@" + word(i) : word(i));
     }
-    return " " + introduction + CommandRenderer.forTypedCommand(context).onNewLine(arguments);
+    return Optional.of(CommandRenderer.forTypedCommand(context).onNewLine(arguments));
   }
 }

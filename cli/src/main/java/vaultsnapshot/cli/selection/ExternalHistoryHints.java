@@ -6,12 +6,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import vaultsnapshot.cli.advice.CommandRenderer;
+import vaultsnapshot.cli.advice.RawCommandLine;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.HistoryOption;
+import vaultsnapshot.cli.context.Trait;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.text.Amounts;
@@ -26,16 +28,6 @@ import vaultsnapshot.stack.AwsClients;
  */
 public final class ExternalHistoryHints {
   private static final int MAX_SUGGESTED_HISTORIES = 5;
-
-  /** A suggested command reads other snapshots, so it must ask again before it writes. */
-  private static final Set<String> DROPPED_FLAGS = Set.of("-y", "--yes");
-
-  /**
-   * {@code --confirm} also skips the question, and {@code --cluster} selects a stack, which isn't
-   * used. The profile and Region are added again, with the stack's as defaults.
-   */
-  private static final Set<String> DROPPED_WITH_VALUE =
-      Set.of("--confirm", "--cluster", "--profile", "--region");
 
   private ExternalHistoryHints() {}
 
@@ -139,39 +131,36 @@ public final class ExternalHistoryHints {
                     .thenComparing(folderLocation -> !folderLocation.s3Prefix().contains(cluster))
                     .thenComparing(HistoryLocation::folder))
             .toList();
-    CommandRenderer renderer = CommandRenderer.standalone(context.namespace());
     return folders.stream()
             .limit(MAX_SUGGESTED_HISTORIES)
-            .map(
-                folderLocation -> renderer.onNewLine(argumentsWithHistory(context, folderLocation)))
+            .map(folderLocation -> commandWithHistory(context, folderLocation))
             .collect(Collectors.joining())
         + (folders.size() > MAX_SUGGESTED_HISTORIES ? "\nThere are more such prefixes." : "");
   }
 
   /** Adds {@code --history} to the typed command if it accepts that, or else to {@code list}. */
-  private static List<String> argumentsWithHistory(
+  private static String commandWithHistory(CommandContext context, HistoryLocation folderLocation) {
+    List<String> options = historyOptions(context, folderLocation);
+    return context
+        .outputState()
+        .parsedCommand()
+        .filter(Trait.HAS_HISTORY_OPTION::isDeclaredBy)
+        .map(RawCommandLine::of)
+        // The command reads other snapshots, so it must ask again before it writes.
+        .map(line -> line.withoutOption("--yes").withoutOption("--confirm"))
+        // No stack is selected anymore, and the options have the profile and Region.
+        .map(line ->
+            line.withoutOption("--cluster").withoutOption("--profile").withoutOption("--region"))
+        .flatMap(line -> line.plusOptions(options.toArray(String[]::new)).commandOnNewLine(context))
+        .orElseGet(() ->
+            CommandRenderer.standalone()
+                .onNewLine(Stream.concat(Stream.of("list"), options.stream()).toList()));
+  }
+
+  private static List<String> historyOptions(
       CommandContext context, HistoryLocation folderLocation) {
-    List<String> typed = context.outputState().typedArguments();
-    int endOfOptions = typed.contains("--") ? typed.indexOf("--") : typed.size();
-    List<String> words = new ArrayList<>();
-    for (int i = 0; i < endOfOptions; i++) {
-      String name = typed.get(i).replaceFirst("=.*", "");
-      if (DROPPED_WITH_VALUE.contains(name)) {
-        boolean hasSeparateValue = name.equals(typed.get(i));
-        i += hasSeparateValue ? 1 : 0;
-      } else if (!DROPPED_FLAGS.contains(name)) {
-        words.add(typed.get(i));
-      }
-    }
-    boolean acceptsHistory =
-        !words.isEmpty()
-            && CommandRenderer.settingsAcceptedBy(words.getFirst())
-                .contains(CommandRenderer.InheritedSetting.HISTORY);
-    if (!acceptsHistory) {
-      words.clear();
-      words.add("list");
-    }
-    words.addAll(List.of(HistoryOption.OPTION, folderLocation.toHistoryOption()));
+    List<String> words =
+        new ArrayList<>(List.of(HistoryOption.OPTION, folderLocation.toHistoryOption()));
 
     // With --history, no stack is searched, so pass on this bucket's profile and Region.
     Optional<AwsClients> stackAws = context.stackSelection().accountOf(folderLocation.s3Bucket());
@@ -181,9 +170,6 @@ public final class ExternalHistoryHints {
         context.aws().regionOption().or(() -> stackAws.map(AwsClients::region));
     profile.ifPresent(name -> words.addAll(List.of("--profile", name)));
     region.ifPresent(name -> words.addAll(List.of("--region", name)));
-    if (acceptsHistory) {
-      words.addAll(typed.subList(endOfOptions, typed.size()));
-    }
     return words;
   }
 }

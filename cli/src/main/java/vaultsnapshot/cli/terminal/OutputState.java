@@ -3,7 +3,9 @@ package vaultsnapshot.cli.terminal;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * What a command remembers in order to keep its output short: its {@link OutputMode}, what the user
@@ -16,6 +18,7 @@ public final class OutputState {
 
   // What the user already knows
   private List<String> typedArguments = List.of();
+  private Optional<CommandSpec> parsedCommand = Optional.empty();
   private final Set<String> verifiedKeyIds = new HashSet<>();
   private final Set<String> printedWarnings = new HashSet<>();
 
@@ -35,6 +38,15 @@ public final class OutputState {
   /** Returns the command line, in which each {@code @FILE} is still one word. */
   public synchronized List<String> typedArguments() {
     return typedArguments;
+  }
+
+  public synchronized void setParsedCommand(CommandSpec command) {
+    parsedCommand = Optional.of(command);
+  }
+
+  /** Returns the running command, so that a hint can repeat it with other options. */
+  public synchronized Optional<CommandSpec> parsedCommand() {
+    return parsedCommand;
   }
 
   public synchronized OutputMode outputMode() {

@@ -343,6 +343,9 @@ final class ExternalHistoryIT extends HistoryFixture {
           .containsOnlyOnce("s3://backups/vault/ also has 2 snapshots from another tool")
           .contains("vault-snapshot " + command + " --history s3://backups/vault/\n");
     }
+    Path options = Files.writeString(folder.resolve("options"), "--region=us-east-1\n");
+    assertThat(runPlain(-1, List.of(), "list", "@" + options).err())
+        .contains("vault-snapshot list --history s3://backups/vault/ --region us-east-1\n");
     assertThat(runPlain(0, List.of(), "usage", "--without-keys").err())
         .doesNotContain("another tool");
     assertThat(bucket.requests(".* vault/raft.*")).isEmpty();
