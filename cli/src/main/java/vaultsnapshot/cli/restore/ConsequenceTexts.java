@@ -41,7 +41,7 @@ record ConsequenceTexts(Consequences consequences, boolean listsLeaseIds, ListLi
                 credentials.lostKeys().stream().map(ConsequenceTexts::describeLostKey).toList()))
         + row(
             "Passwords",
-            formatList(
+            formatRisks(
                 "The passwords or keys of these items were changed after the snapshot. The restore puts the old ones back in Vault, but your databases and other systems expect the new ones, so logins may fail:",
                 credentials.revertedPasswords()),
             formatList(

@@ -55,7 +55,7 @@ final class RestoreTexts {
       boolean listAll,
       ListLimit listLimit) {
     RewriteReport report = plan.payload().report();
-    return header(snapshot, takenAt, plan, damageTexts)
+    return header(snapshot, takenAt, plan, damageTexts, listLimit)
         + effectRows(plan, backup.isPresent(), listAll, listLimit)
         + row("Downtime", "Requests fail while the cluster loads the snapshot.")
         + row(
@@ -104,9 +104,13 @@ final class RestoreTexts {
       SelectedSnapshot snapshot,
       Optional<Instant> takenAt,
       RestorePlan plan,
-      DamagedRecordTexts damageTexts) {
+      DamagedRecordTexts damageTexts,
+      ListLimit listLimit) {
     ClusterComparison comparison = plan.comparison();
     TargetCluster target = plan.target();
+    // These names say nothing about the restore's effects, so they are the first to be cut.
+    String contents =
+        listLimit.isLowered() ? target.contents().describeCounts() : target.contents().describe();
     return row(
             "Snapshot",
             snapshot.location(),
@@ -128,7 +132,7 @@ final class RestoreTexts {
                     target.activeNode().highestRaftIndex()))
         + row("Mode", describeMode(plan))
         + row("Version", VersionTexts.upgradeLine(plan))
-        + row("Contents", "The cluster currently has " + target.contents().describe());
+        + row("Contents", "The cluster currently has " + contents);
   }
 
   /** Returns the rows that say what the restore loses, breaks or reopens, and what is unknown. */

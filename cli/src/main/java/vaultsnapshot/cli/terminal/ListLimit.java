@@ -9,8 +9,11 @@ public record ListLimit(int maxEntries) {
   /** Shows every entry. Used for pipes, and for {@code --all}. */
   public static final ListLimit UNLIMITED = new ListLimit(Integer.MAX_VALUE);
 
-  /** Leaves the rest of a 40-line screen for the prompt and the lines that name snapshots. */
-  public static final int MAX_PLAN_LINES = 36;
+  /** A plan may be this long even on a smaller screen, where it scrolls. */
+  private static final int MIN_PLAN_LINES = 36;
+
+  /** The room for the prompt, and for the lines that name snapshots. */
+  private static final int LINES_AROUND_PLAN = 4;
 
   /** Leaves the rest of the screen for the progress messages of a pause or a restore. */
   public static final int MAX_RESULT_LINES = 22;
@@ -21,6 +24,10 @@ public record ListLimit(int maxEntries) {
   private static final int MIN_WIDTH = 80;
 
   private static final int CHARACTERS_PER_ENTRY = 80;
+
+  public static int maxPlanLines(Layout layout) {
+    return Math.max(MIN_PLAN_LINES, layout.terminal().rows() - LINES_AROUND_PLAN);
+  }
 
   /** Lowers the limit until the text fits, in big steps at first, as each try renders it. */
   public static ListLimit toFit(Layout layout, int maxLines, Function<ListLimit, String> text) {
@@ -37,6 +44,11 @@ public record ListLimit(int maxEntries) {
 
   public boolean showsAll() {
     return equals(UNLIMITED);
+  }
+
+  /** Returns whether the text didn't fit on the screen at the highest limit. */
+  public boolean isLowered() {
+    return maxEntries < HIGHEST_LIMIT;
   }
 
   /** Returns the first entries, followed by a line that counts the omitted ones. */

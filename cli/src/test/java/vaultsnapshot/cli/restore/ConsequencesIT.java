@@ -145,6 +145,38 @@ final class ConsequencesIT {
 
   @Test
   @Tag("openbao-only")
+  void crowdedPlanCutsTheContentsAndNamesRevertedPasswords() throws Exception {
+    startCluster();
+    connectDatabase("crowded");
+    DATABASE.query("CREATE ROLE billing LOGIN");
+    addStaticRole("billing", "24h");
+    admin.post("sys/mounts/transit", Json.of("type", "transit"));
+    String revokedToken = admin.post("auth/token/create").token();
+    String snapshot = operator.snapshot("old.snap");
+    for (int i = 0; i < 12; i++) {
+      admin.post("sys/policies/acl/later-" + i, Json.of("policy", "# later"));
+      admin.post("transit/keys/later-" + i);
+    }
+    admin.get("database/creds/user");
+    admin.post("auth/token/create");
+    admin.withToken(revokedToken).post("auth/token/revoke-self");
+    admin.post("database/rotate-root/main");
+    admin.post("database/rotate-role/billing");
+
+    String screen =
+        operator.type(
+            "export TERM=xterm; stty cols 120 rows 50; vault-snapshot restore %s --dry-run"
+                .formatted(snapshot),
+            true);
+
+    assertThat(screen)
+        .containsSubsequence(
+            "Passwords ", "database/config/main\n", "database/static-roles/billing\n")
+        .contains("secrets engines (2), policies (12)");
+  }
+
+  @Test
+  @Tag("openbao-only")
   void printedRepairKeepsBothKeysOfOneNameAndCreatesNamespaces() throws Exception {
     startCluster();
     admin.post("sys/mounts/transit", Json.of("type", "transit"));

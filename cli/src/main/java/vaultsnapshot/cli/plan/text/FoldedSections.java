@@ -3,9 +3,11 @@ package vaultsnapshot.cli.plan.text;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -29,11 +31,19 @@ final class FoldedSections {
   /** The small groups of all sections get to list their item names before any larger group. */
   private static final int MAX_SMALL_GROUP_ROWS = 12;
 
+  /** Nobody reads more names than this in one section, even if the screen has room for them. */
+  private static final int MAX_NAMED_SECTION_ROWS = 100;
+
+  private static final int NAMES_PER_BULK_GROUP = 5;
+
   private final List<Section> sections;
   private final Layout layout;
   private final int maxHeight;
 
   private final List<List<RowGroup>> groupsBySection = new ArrayList<>();
+
+  /** The large groups of the largest sections. Each gets only its count and its first names. */
+  private final Set<RowGroup> bulkGroups = new HashSet<>();
 
   /** The current lines of each group. It starts with one, and grows while there is room. */
   private final Map<RowGroup, List<Line>> linesByGroup = new HashMap<>();
@@ -51,9 +61,15 @@ final class FoldedSections {
       groupsBySection.add(
           RowGrouping.groupRows(
               section.rows(), section.isRisky() ? maxGroups : Math.ceilDiv(maxGroups, 2)));
-      groupsBySection
-          .getLast()
-          .forEach(group -> linesByGroup.put(group, group.renderTruncated(1, layout)));
+      for (RowGroup group : groupsBySection.getLast()) {
+        // Policies are exempt, because only more detail shows what they will allow.
+        if (section.rows().size() > MAX_NAMED_SECTION_ROWS
+            && !isSmall(group)
+            && !group.holdsPolicies()) {
+          bulkGroups.add(group);
+        }
+        linesByGroup.put(group, truncate(group, 1));
+      }
     }
   }
 
@@ -168,11 +184,16 @@ final class FoldedSections {
       // A single row can always show more of its details.
       boolean canShowMore = group.size() == 1 || !detailByGroup.containsKey(group);
       if (freeLines() > 0 && canShowMore) {
-        linesByGroup.put(group, group.renderTruncated(linesAvailableTo(group), layout));
+        linesByGroup.put(group, truncate(group, linesAvailableTo(group)));
         // Count this as full detail, so that no later step replaces it with a summary.
         detailByGroup.put(group, Detail.EVERYTHING);
       }
     }
+  }
+
+  private List<Line> truncate(RowGroup group, int height) {
+    int maxNames = bulkGroups.contains(group) ? NAMES_PER_BULK_GROUP : RowGroup.MAX_NAMES;
+    return group.renderTruncated(height, maxNames, layout);
   }
 
   private List<RowGroup> groupsSmallestFirst(Predicate<Section> isIncluded) {
@@ -187,7 +208,7 @@ final class FoldedSections {
   /** Shows each group at this level of detail if that fits. No group loses detail. */
   private void expand(List<RowGroup> candidates, Detail detail) {
     for (RowGroup group : candidates) {
-      if (hasMoreDetailThan(group, detail)) {
+      if (bulkGroups.contains(group) || hasMoreDetailThan(group, detail)) {
         continue;
       }
       Optional<List<Line>> lines = group.render(detail, layout);

@@ -20,7 +20,7 @@ final class RowGroup {
   /** The largest group that can be shown with a line for each row. No screen has room for more. */
   private static final int MAX_ROWS = 40;
 
-  private static final int MAX_NAMES = 1_000;
+  static final int MAX_NAMES = 1_000;
   private static final int MAX_DESCRIPTION_LINES = 3;
 
   enum Detail {
@@ -125,12 +125,12 @@ final class RowGroup {
   }
 
   /** Renders as much as fits in {@code height} lines of the screen, but at least one line. */
-  List<Line> renderTruncated(int height, Layout layout) {
+  List<Line> renderTruncated(int height, int maxNames, Layout layout) {
     if (size() == 1) {
       return truncateRow(rows.getFirst(), height, layout);
     }
     int count = 0;
-    while (count < Math.min(size(), MAX_NAMES)
+    while (count < Math.min(size(), maxNames)
         && Line.height(headingAndNames(count + 1, layout), layout) <= height) {
       count++;
     }

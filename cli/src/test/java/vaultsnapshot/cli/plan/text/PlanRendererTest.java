@@ -288,6 +288,24 @@ final class PlanRendererTest {
             "Replaces current passwords or keys: secret/150\n");
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 4})
+  void bulkChangeGetsACountAndAFewNames(int prefixCount) {
+    PlannedChange[] changes =
+        IntStream.range(0, 200)
+            .mapToObj(i -> "secret/team%d/key%03d".formatted(i % prefixCount, i))
+            .map(path ->
+                change(Action.UPDATE, path).plusNotes(List.of(SideEffect.LOSES_VALUE.note())))
+            .toArray(PlannedChange[]::new);
+    Layout window = new Layout(120, new Layout.TerminalSize(50, 120));
+    PlanRenderer renderer =
+        new PlanRenderer(report(Operation.UNDO, plan(changes)), window, SamplePlans.NOW);
+
+    assertThat(Line.join(renderer.renderToFit("type d")))
+        .contains("Irreversible changes (200)", 200 / prefixCount + " items: key000, ", ", ...")
+        .doesNotContain("key020");
+  }
+
   @Test
   void shortenedUndoNamesALaterWriteAndEachGrantedPolicy() {
     FieldDiff policies =
