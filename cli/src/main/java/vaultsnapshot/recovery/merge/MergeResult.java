@@ -176,10 +176,10 @@ public record MergeResult(
         : withUnreverted(List.of(new UnrevertedChange(item, reason, details)));
   }
 
-  MergeResult withWriteSkipped(WantedWrite write, MergeSkipReason reason, String detail) {
+  MergeResult withWriteSkipped(WantedWrite write, MergeSkipReason reason, String... details) {
     List<WantedWrite> others = wantedWrites.stream().filter(each -> !each.equals(write)).toList();
     return new MergeResult(others, unrevertedChanges)
-        .withUnrevertedIfAny(write.item(), reason, List.of(detail));
+        .withUnrevertedIfAny(write.item(), reason, List.of(details));
   }
 
   public MergeResult withUnreverted(List<UnrevertedChange> more) {

@@ -110,7 +110,11 @@ public final class MountMerge {
       Optional<FullPath> blocker = findBlockingPath(move.original(), moves.keySet());
       if (blocker.isPresent()) {
         return withoutBlockedMoves(
-            result.withWriteSkipped(move, MergeSkipReason.NAME_TAKEN, blocker.get().text()));
+            result.withWriteSkipped(
+                move,
+                MergeSkipReason.NAME_TAKEN,
+                blocker.get().text(),
+                move.current().fullPathText()));
       }
     }
     return new MergeResult(List.copyOf(moves.values()), result.unrevertedChanges());

@@ -69,7 +69,10 @@ public enum MergeSkipReason implements Note.Code {
   DESTROYED_LATER(Kind.CONFLICT),
   /** The transit key was permanently trimmed. The detail is its oldest remaining version. */
   TRIMMED(Kind.CONFLICT),
-  /** Another item or mount now has the old name or path. The detail is that other one's path. */
+  /**
+   * Another item or mount now has the old name or path. The details are that other one's path, and
+   * for a mount that was moved, its current path.
+   */
   NAME_TAKEN(Kind.CONFLICT),
   /**
    * An identity alias can't be reverted, because it would conflict with another alias. The details

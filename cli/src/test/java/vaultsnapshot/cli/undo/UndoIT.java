@@ -123,6 +123,29 @@ final class UndoIT {
   }
 
   @Test
+  void conflictOfAMovedMountSaysWhereItsDataIs() {
+    vault.enable("reused", "kv1");
+    vault.write("reused/db", "{'value':'original'}");
+    String from = vault.snapshot();
+    vault.move("reused", "elsewhere");
+    String to = vault.snapshot();
+    vault.enable("reused", "kv1");
+    vault.write("reused/db", "{'value':'later'}");
+
+    assertThat(vault.undo(from, to).assertExitCode(3).output())
+        .containsSubsequence(
+            "its data is now at elsewhere/",
+            "vault secrets move reused/ reused-replaced/",
+            "vault secrets move elsewhere/ reused/");
+
+    vault.move("reused", "reused-replaced");
+    vault.move("elsewhere", "reused");
+    vault.undo(from, to).assertExitCode(0);
+    assertThat(vault.read("reused/db", "value")).isEqualTo("original");
+    assertThat(vault.read("reused-replaced/db", "value")).isEqualTo("later");
+  }
+
+  @Test
   void authMethodsThatWereEnabledAgainStopEverything() {
     vault.putSecret("waits", "old");
     for (String path : List.of("auth/one", "auth/two")) {

@@ -53,7 +53,7 @@ final class MountMergeTest {
           engine A a/              | engine A b/                           | engine A a-undo/ | move a-undo/ to a/
           engine A a/              | ''                                    | engine A a-undo/ | move a-undo/ to a/
           engine A a/; engine B b/ | engine A b/; engine B a/              | =                | move a/ to b/; move b/ to a/
-          engine A a/; engine B b/ | engine A c/; engine B a/; engine C b/ | =                | NAME_TAKEN a/ (a/); NAME_TAKEN b/ (b/)
+          engine A a/; engine B b/ | engine A c/; engine B a/; engine C b/ | =                | NAME_TAKEN a/ (a/ c/); NAME_TAKEN b/ (b/ a/)
           """)
   void movedEngineGoesBack(String from, String to, String now, String result) {
     assertThat(undo(states(from, to, now))).isEqualTo(result);

@@ -71,10 +71,7 @@ public final class MergeSkipTexts {
       case TRIMMED ->
           "key versions below %s were trimmed, so Vault can't decrypt their ciphertexts"
               .formatted(renderer.quotedValues());
-      case NAME_TAKEN ->
-          renderer.relatedPath().equals(renderer.itemPath())
-              ? "a different item now has its name"
-              : renderer.quotedPaths() + " now has its old name or path";
+      case NAME_TAKEN -> nameTakenMessage(renderer);
       case ALIAS_TAKEN ->
           "its original alias isn't recovered, because %s now has a conflicting alias for %s"
               .formatted(
@@ -159,6 +156,23 @@ public final class MergeSkipTexts {
     };
   }
 
+  private static String nameTakenMessage(NoteRenderer renderer) {
+    boolean hasSamePath = renderer.relatedPath().equals(renderer.itemPath());
+    if (isAboutMovedMount(renderer)) {
+      return "its data is now at %s, and can't move back, because %s is in the way"
+          .formatted(
+              renderer.quotedLastPath(),
+              hasSamePath ? "another mount" : renderer.quotedRelatedPath());
+    }
+    return hasSamePath
+        ? "a different item now has its name"
+        : renderer.quotedPaths() + " now has its old name or path";
+  }
+
+  private static boolean isAboutMovedMount(NoteRenderer renderer) {
+    return renderer.note().paths().size() > 1;
+  }
+
   /** For each conflict of a skipped path, says how to revert it anyway, and how to exclude it. */
   public static List<String> remedies(List<NoteRenderer> renderers) {
     return remedies(renderers, OutputMode.FULL);
@@ -236,15 +250,7 @@ public final class MergeSkipTexts {
                   replaceMountAdvice(renderer));
       case ENGINE_DISABLED ->
           "To recover the mount anyway, " + suggester.undoUpToNowAdvice(renderer.note().paths());
-      // Suggest an undo of the same period, not up to now. Only the name conflicts, so once it is
-      // free, the item can keep its later edits.
-      case NAME_TAKEN ->
-          renderer.relatedPath().endsWithSlash()
-              ? "To revert it anyway, move %s, point its clients to the new path, and %s"
-                  .formatted(renderer.quotedPaths(), suggester.undoUpToNowAdvice(items))
-              : "To revert it anyway, rename or delete %s, and %s"
-                  .formatted(
-                      renderer.quotedPaths(), suggester.undoAdvice(items, command -> command));
+      case NAME_TAKEN -> nameTakenAdvice(renderer);
       case ALIAS_TAKEN ->
           "To revert it anyway, look up the conflicting alias's ID, and delete that alias:%s\nThen %s%s"
               .formatted(
@@ -261,6 +267,24 @@ public final class MergeSkipTexts {
               + suggester.undoUpToNowAdvice(items);
       default -> REVERT_ANYWAY_PREFIX + suggester.undoUpToNowAdvice(items);
     };
+  }
+
+  private static String nameTakenAdvice(NoteRenderer renderer) {
+    Suggester suggester = renderer.suggester();
+    List<FullPath> items = renderer.groupedItems();
+    if (!renderer.relatedPath().endsWithSlash()) {
+      // Suggest an undo of the same period, not up to now. Only the name conflicts, so once it is
+      // free, the item can keep its later edits.
+      return "To revert it anyway, rename or delete %s, and %s"
+          .formatted(renderer.quotedPaths(), suggester.undoAdvice(items, command -> command));
+    }
+    Optional<String> moves =
+        isAboutMovedMount(renderer) && renderer.relatedPath().equals(renderer.itemPath())
+            ? renderer.moveBackAdvice(renderer.note().lastPath())
+            : Optional.empty();
+    return moves.orElseGet(() ->
+        "To revert it anyway, move %s, point its clients to the new path, and %s"
+            .formatted(renderer.quotedRelatedPath(), suggester.undoUpToNowAdvice(items)));
   }
 
   private static String replaceRecreatedPrefix(NoteRenderer renderer) {

@@ -100,6 +100,27 @@ public record NoteRenderer(
     return suggester.commandRenderer().vaultLine(subcommand, arguments);
   }
 
+  /**
+   * Says how to move the mount at this item's path aside, and the original back. Returns nothing if
+   * the original is outside the user's namespace, which {@code vault} can't name.
+   */
+  Optional<String> moveBackAdvice(FullPath currentPath) {
+    if (!currentPath
+        .text()
+        .startsWith(FullPath.namespacePrefix(suggester.commandRenderer().namespace()))) {
+      return Optional.empty();
+    }
+    String move = itemPath.text().matches("(.*/)?auth/.+/") ? "auth move" : "secrets move";
+    String aside =
+        suggester.quotedPath(new FullPath(itemPath.text().replaceFirst("/?$", "-replaced/")));
+    return Optional.of(
+        "To move it back anyway, run these commands. They revoke the leases and tokens of both mounts, and the other mount's clients must then use %s:%s%s"
+            .formatted(
+                aside,
+                vaultCommand(move, quotedItemPath() + " " + aside),
+                vaultCommand(move, suggester.quotedPath(currentPath) + " " + quotedItemPath())));
+  }
+
   boolean isUndo() {
     return operation == PlanReport.Operation.UNDO;
   }

@@ -112,8 +112,12 @@ final class ProblemTexts {
       case MOUNT_IN_OTHER_NAMESPACE ->
           "This item's mount has moved to another namespace since the snapshot. Move the mount back, then retry.";
       case MOUNT_PATH_TAKEN ->
-          "This mount is now at %s. It can't move back, because another mount has taken its original path. Move that other mount elsewhere, then retry. Its clients must then use its new path."
-              .formatted(renderer.quotedPaths());
+          "This mount is now at %s. It can't move back, because another mount has taken its original path. %s"
+              .formatted(
+                  renderer.quotedPaths(),
+                  renderer
+                      .moveBackAdvice(renderer.relatedPath())
+                      .orElse("Move that other mount elsewhere, then retry."));
       case DISPLACES_LOGINS ->
           "Warning: If you move or disable the current auth method, the credentials of its roles and users may stop working at this path: "
               + renderer.firstTenPaths();

@@ -110,6 +110,8 @@ final class OneComparisonIT {
 
     Result refused = vault.recover(before, "--paths", line.toString(), "--overwrite", "--json");
     assertThat(JsonPlan.of(refused, 3).codes("apps/")).contains(ItemProblem.MOUNT_PATH_TAKEN);
+    assertThat(refused.out())
+        .containsSubsequence("secrets move apps/ apps-replaced/", "secrets move moved/ apps/");
     vault.delete("sys/mounts/apps");
     vault.recover(before, "--paths", line.toString(), "--overwrite").assertExitCode(0);
 
