@@ -1,8 +1,10 @@
 package vaultsnapshot.recovery.merge;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import vaultsnapshot.recovery.snapshot.items.AliasCase;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.ItemRecord;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
@@ -34,6 +36,17 @@ public record ClusterState(
   public ClusterState withSecrets(Map<String, SecretState> replacement) {
     return new ClusterState(
         mounts, namespaces, items, settingsAndSystemItems, replacement, identities, quotaTargets);
+  }
+
+  AliasCase aliasCase() {
+    return AliasCase.of(mounts.values().stream().map(MountState::mount).toList());
+  }
+
+  ClusterState withAliasCase(AliasCase aliasCase) {
+    Map<String, IdentityStore> stores = new LinkedHashMap<>();
+    identities.forEach((prefix, store) -> stores.put(prefix, store.withAliasCase(aliasCase)));
+    return new ClusterState(
+        mounts, namespaces, items, settingsAndSystemItems, secrets, stores, quotaTargets);
   }
 
   /** Returns empty for a tainted mount too, which the server has begun to disable. */

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.snapshot.items.AliasCase;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
 /** The states before the incident, after it, and now. Anything "old" is from {@code before}. */
@@ -20,9 +21,11 @@ public final class MergeInputs {
   }
 
   public MergeInputs(ClusterState before, ClusterState after, ClusterState now, UndoMode mode) {
-    this.before = before;
-    this.after = after;
-    this.now = now;
+    // The merge compares aliases across the states, so all of them need the same rule.
+    AliasCase aliasCase = before.aliasCase().and(after.aliasCase()).and(now.aliasCase());
+    this.before = before.withAliasCase(aliasCase);
+    this.after = after.withAliasCase(aliasCase);
+    this.now = now.withAliasCase(aliasCase);
     this.mode = mode;
     before.activeMounts().forEach(mount -> oldMountsByPrefix.put(mount.storagePrefix(), mount));
   }

@@ -94,7 +94,7 @@ record Login(
   }
 
   Optional<String> aliasKey() {
-    return aliasName.map(name -> Identity.entityAliasKey(authMethod.accessor() + "/" + name));
+    return aliasName.map(name -> Identity.entityAliasKey(authMethod, name));
   }
 
   /** Omits the alias's name, which can be a credential. */

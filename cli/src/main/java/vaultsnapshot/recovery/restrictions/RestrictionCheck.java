@@ -245,7 +245,7 @@ public final class RestrictionCheck {
 
   private static boolean losesPolicyOrAlias(Identity now, Identity wanted) {
     return !PolicyName.setOf(wanted.policies()).containsAll(PolicyName.setOf(now.policies()))
-        || !wanted.aliasKeys().containsAll(now.aliasKeys());
+        || !wanted.aliasKeys().containsAll(now.aliases().stream().map(wanted::aliasKey).toList());
   }
 
   /** Returns whether none of the policies grants anything, and one that denies will exist. */

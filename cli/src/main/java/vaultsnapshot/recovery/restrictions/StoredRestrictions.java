@@ -13,6 +13,7 @@ import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.items.Alias;
+import vaultsnapshot.recovery.snapshot.items.AliasCase;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.ItemRecord;
@@ -52,7 +53,8 @@ final class StoredRestrictions implements CurrentRestrictions {
       identities =
           mount.isEmpty()
               ? IdentityStore.of(List.of())
-              : IdentityStore.read(mounts.snapshot(), mounts.storagePrefixOf(mount.get()));
+              : IdentityStore.read(mounts.snapshot(), mounts.storagePrefixOf(mount.get()))
+                  .withAliasCase(AliasCase.of(mounts.all()));
       identitiesByNamespace.put(namespace, identities);
     }
     return identities;

@@ -6,13 +6,77 @@ import static vaultsnapshot.support.plans.SampleMerge.recover;
 import static vaultsnapshot.support.plans.SampleMerge.states;
 import static vaultsnapshot.support.plans.SampleMerge.undo;
 
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.IdentityChange;
+import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.support.plans.SampleMerge;
 import vaultsnapshot.support.plans.SampleState;
 
 /** {@link SampleState} and {@link SampleMerge} explain the tables. */
 final class AliasMergeTest {
+  private static final String SENSITIVE = "login M m/ config.case_sensitive_alias=true;";
+  private static final String INSENSITIVE = "login M m/ config.case_sensitive_alias=false;";
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # from               | to and now                       | result
+          entity A ann x=M/Kim | entity B bob y=M/kim             | A ann x=M/Kim
+          entity A ann x=M/Kim | entity L entity_0123abcd y=M/kim | A ann x=M/Kim
+          entity A ann x=M/Kim | entity L entity_0123abcd y=M/Kim | A ann x=M/Kim; remove L for entity/ann
+          group G g x=M/Devs   | group H h y=M/devs               | G g x=M/Devs
+          # AppRole still ignores case.
+          entity A ann x=Kim   | entity L entity_0123abcd y=kim   | A ann x=Kim; remove L for entity/ann
+          """)
+  void caseSensitiveAuthMethodHasAnAliasForEachSpelling(String from, String to, String result) {
+    assertThat(undo(states(SENSITIVE, from, to, "="))).isEqualTo(result);
+    assertThat(describe(recover(SENSITIVE + from, SENSITIVE + to, "old-ids").mergeResult()))
+        .isEqualTo(result);
+  }
+
+  @Test
+  void caseIsIgnoredIfAnyStateIgnoresIt() {
+    String old = "entity A ann x=M/Kim";
+    String now = "entity B bob y=M/kim";
+
+    assertThat(undo(states(SENSITIVE + old, SENSITIVE, INSENSITIVE + now))).contains("ALIAS_TAKEN");
+    assertThat(undo(states(INSENSITIVE + old, INSENSITIVE, SENSITIVE + now)))
+        .contains("ALIAS_TAKEN");
+  }
+
+  @Test
+  void pauseAcceptsTwoSpellingsOfACaseSensitiveAlias() {
+    String other = "entity B bob y=M/kim";
+    MergeInputs inputs = states(SENSITIVE, "entity A ann x=M/Kim;" + other, other, "=");
+    String prefix = inputs.now.activeMount("identity").orElseThrow().storagePrefix();
+    Optional<Identity> wanted = inputs.before.identitiesIn(prefix).get("A");
+    List<IdentityChange> changes =
+        List.of(new IdentityChange("", prefix, "A", Optional.empty(), wanted));
+    IdentityStore stored = SampleState.of(other).identitiesIn(prefix);
+
+    assertThat(stored.withChanges(changes).duplicateIds()).isEmpty();
+  }
+
+  @Test
+  void pauseRefusesTwoSpellingsIfTheAuthMethodWasTunedSinceThePlan() {
+    MergeInputs inputs = states(SENSITIVE, "entity A ann x=M/Kim", "", "=");
+    String prefix = inputs.now.activeMount("identity").orElseThrow().storagePrefix();
+    Optional<Identity> wanted = inputs.before.identitiesIn(prefix).get("A");
+    List<IdentityChange> changes =
+        List.of(new IdentityChange("", prefix, "A", Optional.empty(), wanted));
+    ClusterState tuned = SampleState.of(INSENSITIVE + "entity B bob y=M/kim");
+
+    assertThat(tuned.identitiesIn(prefix).withChanges(changes, tuned.aliasCase()).duplicateIds())
+        .containsExactlyInAnyOrder("A", "B");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -1,21 +1,27 @@
 package vaultsnapshot.recovery.recover.identity;
 
+import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.merge.ClusterState;
 import vaultsnapshot.recovery.merge.IdentityMerge;
 import vaultsnapshot.recovery.merge.IdentityMergeOptions;
 import vaultsnapshot.recovery.merge.MergeInputs;
 import vaultsnapshot.recovery.merge.MountState;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.items.AliasCase;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.write.api.LiveMounts;
+import vaultsnapshot.recovery.write.api.MountClient;
 
 /**
  * Builds the three states that {@link IdentityMerge} expects, for one namespace. They have only
@@ -49,10 +55,27 @@ final class MergeInputsBuilder {
             new MountState(method, oldMounts.storagePrefixOf(method), /* isNewAndEmpty= */ false);
         oldAuthMethodsByUuid.put(method.uuid(), state);
         if (recoveredMountUuids.contains(method.uuid()) || liveMounts.mayHaveAuthMethod(method)) {
-          usableAuthMethodsByUuid.put(method.uuid(), state);
+          NamespacedMount current = withCurrentAliasCase(method, liveMounts);
+          usableAuthMethodsByUuid.put(
+              method.uuid(),
+              new MountState(current, state.storagePrefix(), /* isNewAndEmpty= */ false));
         }
       }
     }
+  }
+
+  /** Somebody may have tuned a case-sensitive auth method to ignore case since the snapshot. */
+  private static NamespacedMount withCurrentAliasCase(NamespacedMount method, LiveMounts liveMounts)
+      throws IOException, InterruptedException {
+    Mount old = method.tableEntry();
+    Optional<MountClient> live =
+        AliasCase.isSensitive(old.json()) ? liveMounts.findByUuid(method) : Optional.empty();
+    if (live.isEmpty() || AliasCase.isSensitive(live.get().entryJson())) {
+      return method;
+    }
+    JsonObject entry = old.json().deepCopy();
+    Json.objectOrEmpty(entry, "config").remove(AliasCase.TUNING_FIELD);
+    return new NamespacedMount(method.namespace(), new Mount(old.tableName(), entry));
   }
 
   /** Treats everything that differs from the snapshot as part of the incident. */

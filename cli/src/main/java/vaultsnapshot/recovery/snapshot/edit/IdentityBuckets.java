@@ -8,7 +8,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.items.AliasCase;
 import vaultsnapshot.recovery.snapshot.items.IdentityBucket;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
@@ -31,12 +33,16 @@ final class IdentityBuckets {
    */
   static Map<String, byte[]> computeChangedBuckets(
       UnsealedSnapshot snapshot, List<IdentityChange> changes) throws IOException {
+    if (changes.isEmpty()) {
+      return Map.of();
+    }
+    AliasCase aliasCase = AliasCase.of(new SnapshotMounts(snapshot).all());
     Map<String, byte[]> buckets = new HashMap<>();
     for (Map.Entry<String, List<IdentityChange>> mountChanges :
         changes.stream().collect(Collectors.groupingBy(IdentityChange::storagePrefix)).entrySet()) {
       String prefix = mountChanges.getKey();
       IdentityStore before = IdentityStore.read(snapshot, prefix);
-      IdentityStore after = before.withChanges(mountChanges.getValue());
+      IdentityStore after = before.withChanges(mountChanges.getValue(), aliasCase);
       Set<String> duplicateIds = after.duplicateIds();
       for (IdentityChange change : mountChanges.getValue()) {
         if (!change.isUnchangedSincePlanning(before.get(change.id()))

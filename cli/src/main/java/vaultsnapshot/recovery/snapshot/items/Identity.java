@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
 import vaultsnapshot.recovery.snapshot.storage.Protos.AliasField;
 import vaultsnapshot.recovery.snapshot.storage.Protos.EntityField;
@@ -39,6 +40,7 @@ public final class Identity {
 
   private final Kind kind;
   private final ProtobufMessage storedMessage;
+  private final AliasCase aliasCase;
 
   public enum Kind {
     ENTITY,
@@ -49,8 +51,13 @@ public final class Identity {
   }
 
   private Identity(Kind kind, ProtobufMessage storedMessage) {
+    this(kind, storedMessage, AliasCase.UNKNOWN);
+  }
+
+  private Identity(Kind kind, ProtobufMessage storedMessage, AliasCase aliasCase) {
     this.kind = kind;
     this.storedMessage = storedMessage;
+    this.aliasCase = aliasCase;
   }
 
   public static Identity entity(ProtobufMessage storedMessage) {
@@ -232,20 +239,26 @@ public final class Identity {
   }
 
   /**
-   * Returns a map key made of an alias's mount accessor and name, ignoring case as the server does.
-   * No two entity aliases, and no two group aliases, may have the same key.
+   * Returns a map key made of an alias's mount accessor and name. No two entity aliases, and no two
+   * group aliases, may have the same key. It ignores case unless {@link #withAliasCase} says
+   * otherwise, so compare only the keys of identities that got the same setting.
    */
   public String aliasKey(Alias alias) {
-    return aliasKey(isEntity() ? "entity " : "group ", alias.accessorAndName());
+    return (isEntity() ? "entity " : "group ")
+        + aliasCase.keyOf(alias.mountAccessor(), alias.name());
   }
 
-  private static String aliasKey(String kindPrefix, String accessorAndName) {
-    return kindPrefix + accessorAndName.toLowerCase(Locale.ROOT);
+  /** Returns the {@link #aliasKey} of the entity alias with this name. */
+  public static String entityAliasKey(NamespacedMount authMethod, String name) {
+    return "entity " + AliasCase.of(List.of(authMethod)).keyOf(authMethod.accessor(), name);
   }
 
-  /** Returns the {@link #aliasKey(Alias)} of an entity's alias, given as {@code ACCESSOR/NAME}. */
-  public static String entityAliasKey(String accessorAndName) {
-    return aliasKey("entity ", accessorAndName);
+  AliasCase aliasCase() {
+    return aliasCase;
+  }
+
+  Identity withAliasCase(AliasCase other) {
+    return new Identity(kind, storedMessage, other);
   }
 
   /** Returns whether a name has the form that Vault generates for an entity at its first login. */
@@ -259,7 +272,7 @@ public final class Identity {
   }
 
   private Identity withMessage(ProtobufMessage changed) {
-    return new Identity(kind, changed);
+    return new Identity(kind, changed, aliasCase);
   }
 
   private Identity withAliases(Stream<Alias> aliases) {

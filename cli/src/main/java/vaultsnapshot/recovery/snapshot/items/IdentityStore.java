@@ -80,14 +80,35 @@ public final class IdentityStore {
    * left. Instead, the group gets the members of the group that currently has its alias.
    */
   public IdentityStore withChanges(Collection<IdentityChange> changes) {
-    Map<String, Identity> identitiesById = new LinkedHashMap<>(byId);
+    return withChanges(changes, AliasCase.UNKNOWN);
+  }
+
+  /** Also heeds the cluster's current {@link AliasCase}, besides the one the plan was made with. */
+  public IdentityStore withChanges(Collection<IdentityChange> changes, AliasCase currentCase) {
+    AliasCase aliasCase =
+        changes.stream()
+            .flatMap(change -> change.after().stream())
+            .map(Identity::aliasCase)
+            .distinct()
+            .reduce(currentCase, AliasCase::and);
+    IdentityStore current = withAliasCase(aliasCase);
+    Map<String, Identity> identitiesById = new LinkedHashMap<>(current.byId);
     for (IdentityChange change : changes) {
       identitiesById.remove(change.id());
       change
           .after()
-          .ifPresent(after -> identitiesById.put(change.id(), fillExternalMembers(after)));
+          .map(after -> current.fillExternalMembers(after.withAliasCase(aliasCase)))
+          .ifPresent(after -> identitiesById.put(change.id(), after));
     }
     return new IdentityStore(identitiesById);
+  }
+
+  public IdentityStore withAliasCase(AliasCase aliasCase) {
+    // Indexing a large store again takes time, and most clusters' keys wouldn't change.
+    boolean keepsKeys =
+        aliasCase.ignoresCaseEverywhere()
+            && all().stream().allMatch(identity -> identity.aliasCase().ignoresCaseEverywhere());
+    return keepsKeys ? this : map(identity -> identity.withAliasCase(aliasCase));
   }
 
   public Set<String> memberNames(Identity group) {
