@@ -289,7 +289,8 @@ final class MountItemPlanner {
             targetMount.api().namespace(),
             keysToWrite,
             isSecret,
-            new OrderedItemFeed(reader, draft, settings, issuerDraftKeys)));
+            new OrderedItemFeed(
+                reader, draft, settings, issuerDraftKeys, new KvSaltGuard(targetMount))));
   }
 
   /** Call after {@link #plan}. Returns the paths that it didn't find, each with the reasons. */

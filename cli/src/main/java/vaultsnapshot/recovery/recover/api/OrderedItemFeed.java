@@ -14,7 +14,11 @@ import vaultsnapshot.recovery.write.api.KvVersionLimits;
  * @param issuerDraftKeys the PKI issuers that the step writes, by draft key (an item's target path)
  */
 record OrderedItemFeed(
-    MountItemReader reader, PlanDraft draft, List<ApiItem> settings, List<String> issuerDraftKeys)
+    MountItemReader reader,
+    PlanDraft draft,
+    List<ApiItem> settings,
+    List<String> issuerDraftKeys,
+    KvSaltGuard saltGuard)
     implements ApiSteps.ItemFeed {
 
   @Override
@@ -45,7 +49,8 @@ record OrderedItemFeed(
           // Roles come last, so the step's remaining items are all roles.
           boolean isRole = item.name().startsWith("roles/");
           if (!isRole || !blockRestIfIssuerFailed(stepWriter)) {
-            writeItem.run(reader.draftKeyOf(item), reader.comparisonOf(item));
+            saltGuard.write(
+                reader.draftKeyOf(item), reader.comparisonOf(item), writeItem, stepWriter);
           }
         });
   }

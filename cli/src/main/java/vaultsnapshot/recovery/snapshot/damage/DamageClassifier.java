@@ -149,7 +149,7 @@ final class DamageClassifier {
   }
 
   private void classifyKvVersions(KvMount kv) throws IOException {
-    String saltKey = kv.entriesPrefix() + "salt";
+    String saltKey = kv.saltKey();
     byte[] saltBytes = intactView.readRecords(Set.of(saltKey)).getOrDefault(saltKey, new byte[0]);
     String salt = new String(saltBytes, StandardCharsets.UTF_8);
     intactView.scan(

@@ -51,7 +51,7 @@ public final class ItemTable {
           .showingDurations("config.default_lease_ttl config.max_lease_ttl")
           .withFreeFormMap("options")
           .notComparing(
-              "path tainted running_plugin_version running_sha256 mount_state namespace_id");
+              "path tainted running_plugin_version running_sha256 mount_state namespace_id reload");
   static final RecordType IDENTITIES =
       row(RecordFormat.IDENTITIES, "packer/((group|local-aliases)/)?buckets/.+", "")
           .showing("name policies disabled type members parent_groups aliases")

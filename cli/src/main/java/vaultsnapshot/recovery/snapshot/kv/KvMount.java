@@ -36,6 +36,15 @@ public record KvMount(String path, String entriesPrefix, boolean isVersioned) {
     return isVersioned ? entriesPrefix + "metadata/" : entriesPrefix;
   }
 
+  /** Returns the storage key of the KV v2 salt, from which each version's key is derived. */
+  public String saltKey() {
+    return entriesPrefix + "salt";
+  }
+
+  public String versionsPrefix() {
+    return entriesPrefix + "versions/";
+  }
+
   /**
    * Returns whether a storage key has the form of KV v2 metadata, {@code
    * [namespaces/UUID/]logical/UUID/UUID/metadata/NAME}. Other engines can have such keys too. It

@@ -8,15 +8,16 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.stream.Collectors;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.snapshot.LazyContent;
@@ -149,9 +150,14 @@ public final class KvVersionReader {
   /** Passes each version's data to the receiver, and returns the versions that have none. */
   private List<Version> readData(EntryReader reader, List<Version> versions, DataReceiver receiver)
       throws IOException, InterruptedException {
-    if (!reader.seekTo(mount.entriesPrefix() + "salt")) {
-      // A failed seek stops at the next key, so the versions are still ahead.
-      return readByCreationTime(reader, versions, receiver);
+    return readByCreationTime(readBySalt(reader, versions, receiver), receiver);
+  }
+
+  private List<Version> readBySalt(
+      EntryReader reader, List<Version> versions, DataReceiver receiver)
+      throws IOException, InterruptedException {
+    if (!reader.seekTo(mount.saltKey())) {
+      return versions;
     }
     String salt = new String(namespace.decrypt(reader), StandardCharsets.UTF_8);
     // Sorted, because the reader only moves forward.
@@ -183,31 +189,52 @@ public final class KvVersionReader {
   }
 
   /**
-   * Finds each version's data by its creation time, in nanoseconds, for an engine whose salt is
-   * missing. If the first write to an engine was rejected as too large, OpenBao never stores the
-   * salt, and can't read the engine itself after a restart.
+   * Finds the data that the stored salt doesn't lead to, by its creation time in nanoseconds. If
+   * the first write to an engine was rejected, OpenBao never stores the salt that it uses from then
+   * on. After a restart, it stores another one.
    */
-  private List<Version> readByCreationTime(
-      EntryReader reader, List<Version> versions, DataReceiver receiver)
+  private List<Version> readByCreationTime(List<Version> versions, DataReceiver receiver)
       throws IOException, InterruptedException {
-    Map<String, List<Version>> unreadByTime =
-        versions.stream()
-            .collect(
-                Collectors.groupingBy(
-                    version -> version.metadata().versionCreatedTime(version.number()),
-                    TreeMap::new,
-                    Collectors.toList()));
-    while (!unreadByTime.isEmpty() && reader.nextWithPrefix(mount.entriesPrefix() + "versions/")) {
-      LazyContent<byte[]> content = namespace.decryptLazily(reader);
-      String time = readCreatedTime(reader.key(), content);
-      List<Version> matches = unreadByTime.getOrDefault(time, List.of());
-      // Versions with the same creation time can't be told apart, so they count as missing.
-      if (matches.size() == 1) {
-        unreadByTime.remove(time);
-        receiver.accept(matches.getFirst(), content);
+    Map<String, Version> unreadByTime = new HashMap<>();
+    for (Version version : versions) {
+      if (version.metadata().undestroyedVersions().contains(version.number())) {
+        unreadByTime.put(version.metadata().versionCreatedTime(version.number()), version);
       }
     }
-    return unreadByTime.values().stream().flatMap(List::stream).toList();
+    if (unreadByTime.isEmpty()) {
+      return versions;
+    }
+
+    Set<Version> missing = new LinkedHashSet<>(versions);
+    try (EntryReader reader = namespace.openEntryReader()) {
+      // Versions with the same creation time can't be told apart, so they count as missing.
+      unreadByTime.keySet().removeAll(findSharedTimes(reader, unreadByTime.keySet()));
+      while (!unreadByTime.isEmpty() && reader.nextWithPrefix(mount.versionsPrefix())) {
+        LazyContent<byte[]> content = namespace.decryptLazily(reader);
+        Version version = unreadByTime.remove(readCreatedTime(reader.key(), content));
+        if (version != null) {
+          missing.remove(version);
+          receiver.accept(version, content);
+        }
+      }
+    }
+    return List.copyOf(missing);
+  }
+
+  /** Returns those of the times at which the engine created more than one version. */
+  private Set<String> findSharedTimes(EntryReader reader, Set<String> times) throws IOException {
+    Set<String> seen = new HashSet<>();
+    Set<String> shared = new HashSet<>();
+    while (reader.nextWithPrefix(mount.secretsPrefix())) {
+      KvMetadata metadata = KvMetadata.read(reader.key(), namespace.decrypt(reader));
+      for (long number : metadata.undestroyedVersions()) {
+        String time = metadata.versionCreatedTime(number);
+        if (times.contains(time) && !seen.add(time)) {
+          shared.add(time);
+        }
+      }
+    }
+    return shared;
   }
 
   private KvSecret toSecret(Version version, LazyContent<byte[]> content, Instant takenAt)
@@ -226,7 +253,7 @@ public final class KvVersionReader {
   public static String dataStorageKey(KvMount mount, String salt, String name, long version) {
     String hash =
         HexFormat.of().formatHex(saltedVersionHash(Sha256.newDigest(), salt, name, version));
-    return mount.entriesPrefix() + "versions/" + hash.substring(0, 3) + "/" + hash.substring(3);
+    return mount.versionsPrefix() + hash.substring(0, 3) + "/" + hash.substring(3);
   }
 
   public static byte[] saltedVersionHash(
