@@ -362,14 +362,21 @@ public record PlanExecution(
 
   private PlanRunner runnerWithProgress(ReviewableRun run)
       throws IOException, InterruptedException {
-    return new PlanRunner(
-        run.planned().writePlan(),
-        PollTimer.REAL_TIME,
-        connection.parallelism(),
-        run.sourceSnapshotFile()
-            .map(file ->
-                file.progress().countEntries("Writing", Optional.of(run.plan().changes().size())))
-            .orElse(_ -> {}));
+    PlanRunner runner =
+        new PlanRunner(
+            run.planned().writePlan(),
+            PollTimer.REAL_TIME,
+            connection.parallelism(),
+            run.sourceSnapshotFile()
+                .map(file ->
+                    file.progress()
+                        .countEntries("Writing", Optional.of(run.plan().changes().size())))
+                .orElse(_ -> {}));
+    run.sourceSnapshotFile()
+        .ifPresent(file ->
+            runner.setStageProgress((stage, done, total) ->
+                file.progress().countEntries(stage, Optional.of(total)).accept(done)));
+    return runner;
   }
 
   /** Ends the progress line even after a failure, before the writer prints how to revert. */

@@ -43,13 +43,24 @@ public final class StepWriter {
   private final PathOutcomes outcomes;
   private final IoRunnable ping;
   private final PollTimer timer;
+  private final StageProgress progress;
 
-  StepWriter(WriteStep step, PathOutcomes outcomes, IoRunnable ping, PollTimer timer) {
+  StepWriter(
+      WriteStep step,
+      PathOutcomes outcomes,
+      IoRunnable ping,
+      PollTimer timer,
+      StageProgress progress) {
     this.paths = step.paths();
     this.allowedPaths = new HashSet<>(paths);
     this.outcomes = outcomes;
     this.ping = ping;
     this.timer = timer;
+    this.progress = progress;
+  }
+
+  public StageProgress progress() {
+    return progress;
   }
 
   /** Performs one write that covers all of the step's changes, and returns whether it worked. */

@@ -130,7 +130,7 @@ final class SideEffectTexts {
       case ROTATES_PASSWORD -> "rotates its password";
       // Without auto_rebuild, Vault signs the whole CRL again for each revocation.
       case REVOKES_CERTIFICATES ->
-          "revokes %s again, one by one; a thousand can take minutes"
+          "revokes %s again; in an existing engine, a thousand can take minutes"
               .formatted(renderer.countAt(0, "unexpired certificate"));
       case REBUILDS_CRL -> "rebuilds its missing CRL";
       case CHECKS_IN_ACCOUNTS ->

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.apply.StageProgress;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.Skip;
@@ -45,6 +46,9 @@ public interface EngineItems {
 
   /** Fails if the engine's current settings would make the writes destroy more than planned. */
   default void requireSafeSettings() throws IOException, InterruptedException {}
+
+  /** Is called before the writes, for an engine with an item that takes many requests. */
+  default void setProgress(StageProgress progress) {}
 
   /** Says what the API can't recover if the original engine is gone, such as older KV versions. */
   default Optional<PlanNotice> noticeIfEngineIsGone() {

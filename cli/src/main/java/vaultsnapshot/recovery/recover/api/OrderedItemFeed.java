@@ -42,6 +42,7 @@ record OrderedItemFeed(
     }
     // Check now that the settings are written, and before any item depends on them.
     reader.items().requireSafeSettings();
+    reader.items().setProgress(stepWriter.progress());
 
     reader.forEach(
         /* onRead= */ _ -> {},

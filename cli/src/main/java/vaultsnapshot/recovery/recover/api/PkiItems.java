@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.apply.StageProgress;
 import vaultsnapshot.recovery.compare.DifferenceAndWrite;
 import vaultsnapshot.recovery.compare.IrreversibleSettings;
 import vaultsnapshot.recovery.plan.ItemProblem;
@@ -45,6 +46,7 @@ public final class PkiItems implements EngineItems {
   private Optional<PkiRevocations> revocations = Optional.empty();
 
   private boolean hasReadItems;
+  private StageProgress progress = StageProgress.NONE;
 
   @FunctionalInterface
   interface RevocationFinder {
@@ -78,7 +80,9 @@ public final class PkiItems implements EngineItems {
     }
     Map<String, JsonObject> records =
         context.oldNamespace().readJsonRecords(context.oldMount.tableEntry(), RECORD_KEY_PATTERN);
-    JsonObject crlConfig = records.getOrDefault("config/crl", Json.of());
+    JsonObject stored =
+        PkiComparer.toApiSettings(records.getOrDefault(CrlSettings.PATH, Json.of()));
+    CrlSettings crlSettings = new CrlSettings(context.targetMount, stored);
     return new PkiItems(
         records,
         context.targetMount,
@@ -86,7 +90,7 @@ public final class PkiItems implements EngineItems {
         name -> trySelect(name, context),
         context::isSelected,
         context.oldMount.path(),
-        issuers -> PkiRevocations.find(context, issuers, crlConfig));
+        issuers -> PkiRevocations.find(context, issuers, crlSettings));
   }
 
   private static boolean trySelect(String name, MountContext context) {
@@ -126,7 +130,7 @@ public final class PkiItems implements EngineItems {
     }
     recordsUnder(records, "role/").forEach((name, role) -> items.add(roles.item(name, role)));
     // Revocations can take minutes, during which the CA should already issue certificates.
-    revocations.map(PkiRevocations::item).ifPresent(items::add);
+    revocations.map(found -> found.item(progress)).ifPresent(items::add);
     for (ApiItem item : items) {
       if (trySelectToRead.test(item.name())) {
         issuers.requireImportable(item.name());
@@ -146,6 +150,11 @@ public final class PkiItems implements EngineItems {
     return reasons.isEmpty() ? List.of() : List.of(new Skip(path, Skip.Category.BLOCKER, reasons));
   }
 
+  @Override
+  public void setProgress(StageProgress newProgress) {
+    progress = newProgress;
+  }
+
   /** A role only refers to an issuer, and nothing refers to a role. */
   @Override
   public boolean mustBeWrittenInOrder(ApiItem item) {
@@ -163,6 +172,8 @@ public final class PkiItems implements EngineItems {
             String name = item.name();
             ApiItem.Comparer comparer = targetPath -> compareKeepingUrls(name, stored, targetPath);
             item = new ApiItem(name, comparer, item.differenceIfNoMount());
+          } else if (path.equals(CrlSettings.PATH)) {
+            item = new CrlSettings(targetMount, stored).item();
           }
           items.add(item);
         });

@@ -7,9 +7,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
@@ -18,11 +21,13 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.apply.FollowUpFailed;
+import vaultsnapshot.recovery.apply.StageProgress;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.DifferenceAndWrite;
 import vaultsnapshot.recovery.pause.MountRepair;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.items.ExpiryRule;
+import vaultsnapshot.recovery.tasks.ParallelCalls;
 import vaultsnapshot.recovery.write.api.ApiItem;
 import vaultsnapshot.recovery.write.api.MountClient;
 
@@ -43,24 +48,34 @@ final class PkiRevocations {
   private final MountClient targetMount;
   private final List<Revocation> revocations = new ArrayList<>();
 
-  /** With {@code auto_rebuild}, a revocation doesn't reach the CRL until its next rebuild. */
-  private final boolean needsCrlRebuild;
+  private final CrlSettings crlSettings;
 
-  /** The certificate is base64-encoded DER. It has no expiry if Java can't parse it. */
-  private record Revocation(String serial, String certificate, Optional<Instant> expiry) {
+  /**
+   * Whether the run may change {@code config/crl} for a while. No client relies on a new engine's
+   * CRL yet, and if the settings are selected, a second run repairs them after a crash.
+   */
+  private final boolean mayChangeSettings;
+
+  /**
+   * The certificate is base64-encoded DER. It has no expiry if Java can't parse it. The reason is a
+   * code of RFC 5280, which Vault stores from 2.1.1 on, and otherwise 0 for "unspecified".
+   */
+  private record Revocation(
+      String serial, String certificate, Optional<Instant> expiry, long reason) {
     boolean isExpired() {
       return expiry.filter(Instant.now().plus(EXPIRY_MARGIN)::isAfter).isPresent();
     }
   }
 
-  private PkiRevocations(MountClient targetMount, boolean needsCrlRebuild) {
-    this.targetMount = targetMount;
-    this.needsCrlRebuild = needsCrlRebuild;
+  private PkiRevocations(MountContext context, CrlSettings crlSettings) {
+    this.targetMount = context.targetMount;
+    this.crlSettings = crlSettings;
+    this.mayChangeSettings = !targetMount.existedAtPlan() && context.isSelected(CrlSettings.PATH);
   }
 
   /** Returns the unexpired revocations of the CAs that this run recovers, if there are any. */
   static Optional<PkiRevocations> find(
-      MountContext context, PkiIssuers issuers, JsonObject crlConfig) throws IOException {
+      MountContext context, PkiIssuers issuers, CrlSettings crlSettings) throws IOException {
     // Another engine may have the CAs without their revocations, as after an interrupted run.
     boolean isOriginalEngine =
         context.targetMount.existedAtPlan()
@@ -70,8 +85,7 @@ final class PkiRevocations {
       return Optional.empty();
     }
 
-    PkiRevocations found =
-        new PkiRevocations(context.targetMount, Json.bool(crlConfig, "auto_rebuild").orElse(false));
+    PkiRevocations found = new PkiRevocations(context, crlSettings);
     Map<String, JsonObject> records =
         context
             .oldNamespace()
@@ -82,7 +96,8 @@ final class PkiRevocations {
               new Revocation(
                   serial.replace('-', ':'),
                   Json.text(record, CERTIFICATE_FIELD).orElse(""),
-                  ExpiryRule.fromCertificate(CERTIFICATE_FIELD).expiryTimeOf(record));
+                  ExpiryRule.fromCertificate(CERTIFICATE_FIELD).expiryTimeOf(record),
+                  Json.wholeNumber(record, "reason_code").orElse(0L));
           // An issuer's own revocation is written with the issuer, through another endpoint.
           if (issuerIds.contains(Json.text(record, "issuer_id").orElse(""))
               && !revocation.isExpired()
@@ -93,7 +108,7 @@ final class PkiRevocations {
     return found.revocations.isEmpty() ? Optional.empty() : Optional.of(found);
   }
 
-  ApiItem item() {
+  ApiItem item(StageProgress progress) {
     // The count is fixed, because a difference that changes before its write counts as an edit.
     Difference missing =
         Difference.of(
@@ -101,14 +116,16 @@ final class PkiRevocations {
             List.of(SideEffect.REVOKES_CERTIFICATES.note(revocations.size())));
     return new ApiItem(
         NAME,
-        _ -> new DifferenceAndWrite(isAnyValid() ? missing : Difference.SAME, this::revokeAll),
+        _ ->
+            new DifferenceAndWrite(
+                isAnyValid() ? missing : Difference.SAME, () -> revokeAll(progress)),
         () -> missing);
   }
 
   /** Returns the rules that the token lacks. A token that can't ask may still have them. */
   List<String> findMissingRules() throws IOException, InterruptedException {
     Map<String, String> capabilitiesByName = new TreeMap<>(Map.of("revoke", "update"));
-    if (needsCrlRebuild) {
+    if (crlSettings.wantsAutoRebuild()) {
       capabilitiesByName.put("crl/rotate", "read");
     }
     List<String> rules = new ArrayList<>();
@@ -128,12 +145,10 @@ final class PkiRevocations {
   }
 
   private boolean isAnyValid() throws IOException, InterruptedException {
-    for (Revocation revocation : revocations) {
-      if (isValid(revocation)) {
-        return true;
-      }
-    }
-    return false;
+    // An unfinished run rarely reaches the last one, so that usually saves reading the others.
+    return isValid(revocations.getLast())
+        || !ParallelCalls.filter(targetMount.api().parallelism(), revocations, this::isValid)
+            .isEmpty();
   }
 
   private boolean isValid(Revocation revocation) throws IOException, InterruptedException {
@@ -145,38 +160,100 @@ final class PkiRevocations {
             == 0;
   }
 
-  /** If Vault rejects one revocation, the remaining certificates are still revoked. */
-  private void revokeAll() throws IOException, InterruptedException {
-    List<String> refusedSerials = new ArrayList<>();
-    String lastError = "";
-    for (Revocation revocation : revocations) {
+  private void revokeAll(StageProgress progress) throws IOException, InterruptedException {
+    Batch batch = new Batch(progress);
+    boolean needsRebuild = crlSettings.mayDeferRebuilds();
+    if (mayChangeSettings && !needsRebuild && crlSettings.tryToDeferRebuilds()) {
       try {
-        if (isValid(revocation)) {
-          // A new engine has no record of the certificate, so its serial number isn't enough.
-          targetMount.write("revoke", Json.of("certificate", toPem(revocation.certificate())));
+        batch.revokeInParallel();
+      } catch (IOException | InterruptedException | RuntimeException failure) {
+        writeSettingsDespite(failure);
+        throw failure;
+      }
+      crlSettings.writeWanted();
+    } else {
+      batch.revokeInTurn();
+    }
+
+    Optional<String> crlError =
+        needsRebuild
+            ? MountRepair.rebuildCrls(targetMount.api(), targetMount.path())
+            : Optional.empty();
+    batch.requireNoneRefused();
+    if (crlError.isPresent()) {
+      throw new FollowUpFailed(crlError.get());
+    }
+  }
+
+  /** Puts the revocations so far on the CRL. If that fails too, a second run does it. */
+  private void writeSettingsDespite(Exception failure) throws InterruptedException {
+    try {
+      crlSettings.writeWanted();
+    } catch (IOException secondFailure) {
+      failure.addSuppressed(secondFailure);
+    }
+  }
+
+  /** One pass over the revocations. If Vault rejects one, the others are still sent. */
+  private final class Batch {
+    private final StageProgress progress;
+    private final AtomicInteger doneCount = new AtomicInteger();
+    private final NavigableMap<String, String> errorsBySerial = new ConcurrentSkipListMap<>();
+
+    Batch(StageProgress progress) {
+      this.progress = progress;
+    }
+
+    void revokeInTurn() throws IOException, InterruptedException {
+      for (Revocation revocation : revocations) {
+        revoke(revocation);
+      }
+    }
+
+    void revokeInParallel() throws IOException, InterruptedException {
+      ParallelCalls.run(
+          targetMount.api().parallelism(),
+          calls -> {
+            for (Revocation revocation : revocations) {
+              calls.add(() -> revoke(revocation));
+            }
+          });
+    }
+
+    private void revoke(Revocation revocation) throws IOException, InterruptedException {
+      try {
+        // Revoking a certificate twice does no harm, and a new engine has revoked none.
+        if (targetMount.existedAtPlan() ? isValid(revocation) : !revocation.isExpired()) {
+          targetMount.write("revoke", toRequest(revocation));
         }
       } catch (VaultException failure) {
         if (failure.canRetry()) {
           // Fail now if Vault is down. Otherwise, each further request would time out.
           targetMount.api().requireReachable();
         }
-        refusedSerials.add(revocation.serial());
-        lastError = Failures.message(failure);
+        errorsBySerial.put(revocation.serial(), Failures.message(failure));
       }
+      progress.show("Revoking certificates", doneCount.incrementAndGet(), revocations.size());
     }
 
-    Optional<String> crlError =
-        needsCrlRebuild
-            ? MountRepair.rebuildCrls(targetMount.api(), targetMount.path())
-            : Optional.empty();
-    if (!refusedSerials.isEmpty()) {
-      throw new ExplainedException(
-          "These revoked certificates are valid again, because Vault didn't revoke them: %s. The last error was: %s"
-              .formatted(TerminalText.escapeLine(String.join(", ", refusedSerials)), lastError));
+    void requireNoneRefused() throws ExplainedException {
+      if (!errorsBySerial.isEmpty()) {
+        throw new ExplainedException(
+            "These revoked certificates are valid again, because Vault didn't revoke them: %s. The last error was: %s"
+                .formatted(
+                    TerminalText.escapeLine(String.join(", ", errorsBySerial.keySet())),
+                    errorsBySerial.lastEntry().getValue()));
+      }
     }
-    if (crlError.isPresent()) {
-      throw new FollowUpFailed(crlError.get());
+  }
+
+  private static JsonObject toRequest(Revocation revocation) {
+    // A new engine has no record of the certificate, so its serial number isn't enough.
+    JsonObject body = Json.of("certificate", toPem(revocation.certificate()));
+    if (revocation.reason() != 0) {
+      body.addProperty("revocation_reason", revocation.reason());
     }
+    return body;
   }
 
   private static String toPem(String base64) {

@@ -6,6 +6,10 @@ import com.google.gson.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -13,10 +17,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.operator.FaultyConnection;
 import vaultsnapshot.support.operator.OperatedCluster;
+import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /** Recovers a CA through the API, and checks its certificates against the CRL, as a client does. */
 @Tag("both-products")
@@ -30,7 +37,7 @@ final class RevocationsIT {
 
   @BeforeAll
   static void start() {
-    vault = new OperatedCluster(1);
+    vault = new OperatedCluster(LocalCluster.builder().withRawStorage().start());
   }
 
   @BeforeEach
@@ -95,6 +102,120 @@ final class RevocationsIT {
 
     assertOnlyOneIsRevoked(mount);
     assertThat(JsonPlan.of(vault.recover(snapshot, mount + path, "--json"), 0).changes()).isEmpty();
+  }
+
+  @Test
+  void newEngineRebuildsItsCrlOnlyAtTheEnd() throws Exception {
+    vault.write(mount + "/config/crl", "{'expiry':'48h','auto_rebuild_grace_period':'7h'}");
+    JsonObject settings = vault.read(mount + "/config/crl");
+    String snapshot = snapshotAndDisable();
+    AtomicReference<String> autoRebuild = new AtomicReference<>();
+
+    try (FaultyConnection connection = new FaultyConnection(vault)) {
+      connection.beforeWrite(
+          mount + "/revoke",
+          () -> autoRebuild.set(vault.read(mount + "/config/crl", "auto_rebuild")));
+      vault.recover(connection.cli(), snapshot, mount + "/").assertExitCode(0);
+    }
+
+    assertThat(autoRebuild).hasValue("true");
+    assertThat(vault.read(mount + "/config/crl")).isEqualTo(settings);
+    assertOnlyOneIsRevoked(mount);
+  }
+
+  @Test
+  void secondRunCompletesTheCrlIfTheSettingsWereLeftBehind() throws Exception {
+    JsonObject settings = vault.read(mount + "/config/crl");
+    String snapshot = snapshotAndDisable();
+    try (FaultyConnection connection = new FaultyConnection(vault)) {
+      connection.beforeWrite(
+          mount + "/revoke",
+          () ->
+              connection.failOnce((mount + "/config/crl")::equals, FaultyConnection.Fault.DENIED));
+      Result unfinished = vault.recover(connection.cli(), snapshot, mount + "/");
+      assertThat(unfinished.assertExitCode(3).out() + unfinished.err())
+          .contains("may be incomplete");
+    }
+    assertThat(verify(mount, revoked)).contains(": OK");
+
+    vault.recover(snapshot, mount + "/").assertExitCode(0);
+
+    assertThat(vault.read(mount + "/config/crl")).isEqualTo(settings);
+    assertOnlyOneIsRevoked(mount);
+  }
+
+  @Test
+  void interruptedRunPutsTheSettingsBack() throws Exception {
+    JsonObject settings = vault.read(mount + "/config/crl");
+    String snapshot = snapshotAndDisable();
+    try (FaultyConnection connection = new FaultyConnection(vault)) {
+      connection.beforeWrite(mount + "/revoke", Thread.currentThread()::interrupt);
+      assertThat(vault.recover(connection.cli(), snapshot, mount + "/").exitCode()).isNotZero();
+    } finally {
+      Thread.interrupted();
+    }
+    assertThat(vault.read(mount + "/config/crl")).isEqualTo(settings);
+
+    vault.recover(snapshot, mount + "/").assertExitCode(0);
+
+    assertOnlyOneIsRevoked(mount);
+  }
+
+  @Test
+  void tokenThatCannotChangeTheSettingsStillRevokes() throws Exception {
+    String snapshot = snapshotAndDisable();
+    vault.putPolicy(
+        mount,
+        """
+        path "*" { capabilities = ["create", "read", "update", "list"] }
+        path "%s/config/crl" { capabilities = ["read"] }
+        """
+            .formatted(mount));
+
+    vault
+        .recover(vault.withToken(vault.logInWithPolicy(mount)), snapshot, mount + "/")
+        .assertExitCode(0);
+
+    assertOnlyOneIsRevoked(mount);
+  }
+
+  @Test
+  void existingEngineKeepsItsSettingsAndShowsProgress() throws Exception {
+    String snapshot = snapshotAndDisable();
+    vault.enable(mount, "pki");
+    vault.write(mount + "/config/crl", "{'auto_rebuild':true}");
+    AtomicInteger minutes = new AtomicInteger();
+
+    try (FaultyConnection connection = new FaultyConnection(vault)) {
+      connection.beforeWrite(mount + "/revoke", minutes::incrementAndGet);
+      TestCommandLine cli =
+          connection.cli().at(() -> Instant.now().plus(Duration.ofMinutes(minutes.get())));
+      Result result = vault.recover(cli, snapshot, mount + "/issuer/root").assertExitCode(0);
+
+      assertThat(result.err()).contains("Revoking certificates: 1 of 1");
+      assertThat(connection.count("(POST|PUT) " + mount + "/config/crl")).isZero();
+    }
+    assertOnlyOneIsRevoked(mount);
+  }
+
+  /** Vault stores a reason from 2.1.1 on. The installed servers ignore it. */
+  @Test
+  void reasonIsPassedOn() {
+    String record =
+        "sys/raw/logical/%s/revoked/%s"
+            .formatted(
+                vault.read("sys/mounts/" + mount, "uuid"),
+                revoked.get("serial_number").getAsString().replace(':', '-'));
+    JsonObject stored = Json.parseObject(vault.read(record, "value")).orElseThrow();
+    stored.addProperty("reason_code", 4);
+    vault.admin().post(record, Json.of("value", stored.toString()));
+    String snapshot = snapshotAndDisable();
+
+    try (FaultyConnection connection = new FaultyConnection(vault)) {
+      vault.recover(connection.cli(), snapshot, mount + "/").assertExitCode(0);
+
+      assertThat(connection.count("\\w+ " + mount + "/revoke .*\"revocation_reason\":4}")).isOne();
+    }
   }
 
   @Test
