@@ -23,6 +23,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.ActiveNodePin;
 import vaultsnapshot.core.vault.http.RequestSender;
 import vaultsnapshot.core.vault.http.RequestThrottle;
 import vaultsnapshot.core.vault.http.VaultErrorHints;
@@ -117,6 +118,15 @@ public record LogicalApi(
     Map<String, String> forwarding =
         Map.of("X-Vault-Index", index, "X-Vault-Inconsistent", "forward-active-node");
     return new LogicalApi(sender, node, token, namespace, timeout, forwarding);
+  }
+
+  /**
+   * Sends each request to the active node itself, for servers whose standbys don't forward reads.
+   * The address may be a load balancer's, so each new connection is checked first.
+   */
+  public LogicalApi sentToActiveNode(URI address) {
+    RequestSender pinned = sender.withPin(Optional.of(ActiveNodePin.toAnyActiveNode()));
+    return new LogicalApi(pinned, address, token, namespace, timeout, headers);
   }
 
   /** Returns the response's {@code data}, or empty if Vault reports that the path has none. */

@@ -21,6 +21,9 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * source of a copy ({@code --to}), or which KV version is recovered.
  */
 final class ArgumentsRenderer {
+  private static final String IGNORES_NEWER_VERSIONS =
+      "(writes the snapshot's values despite newer KV versions)";
+
   private final List<Line> output = new ArrayList<>();
   private final String namespace;
   private final ListLimit listLimit;
@@ -71,7 +74,11 @@ final class ArgumentsRenderer {
   }
 
   private void addUndo(UndoArguments saved) {
-    addLines("Command:", Stream.of(saved.exact() ? "undo --exact" : "undo"));
+    String command = saved.exact() ? "undo --exact" : "undo";
+    boolean ignoresNewerVersions = saved.ignoresNewerVersions().orElse(false);
+    addLines(
+        "Command:",
+        Stream.of(ignoresNewerVersions ? command + " " + IGNORES_NEWER_VERSIONS : command));
     addLines("Path:", saved.paths().stream().map(this::formatPath));
     // The saved plan's "lines" are the paths from the --paths file.
     addLines("Listed:", saved.lines().stream().map(this::formatPath));
@@ -85,6 +92,7 @@ final class ArgumentsRenderer {
       case WHOLE -> "--whole";
       case EXACT -> "--exact";
       case OVERWRITE_NAMED -> "(overwrites items named by their own path)";
+      case IGNORE_NEWER_VERSIONS -> IGNORES_NEWER_VERSIONS;
     };
   }
 

@@ -26,6 +26,8 @@ public record PromptPolicy(
     CORRECT_PATH,
     /** Whether to roll back to a KV version that the cluster retains. It needs no unseal keys. */
     RETAINED_VERSION,
+    /** Whether to skip the KV secrets of which Vault has a newer version than the snapshot. */
+    NEWER_VERSIONS,
     /** Which fields or version of a KV secret to recover, if the user asks to choose. */
     FIELDS_OR_VERSION,
     /** Whether to overwrite an item whose exact path was typed without {@code --overwrite}. */
@@ -52,6 +54,7 @@ public record PromptPolicy(
       // wasn't reviewed, such as an entity with a new ID.
       case EXCLUDE, CORRECT_PATH -> isOnTerminal && !appliesSavedPlan;
       case ASSUME_OVERWRITE, FIELDS_OR_VERSION -> isReviewedByPerson();
+      case NEWER_VERSIONS -> isReviewedByPerson() && !hasConfirmOption;
       case RETAINED_VERSION, SEARCH_FOR_OTHER_PLAN -> isReviewedByPerson() && !needsSinglePlan();
       case PAUSE_TO_KEEP_IDS -> isOnTerminal && !isDryRun && !appliesSavedPlan;
       case OTHER_SEAL_KEY -> !isDryRun;

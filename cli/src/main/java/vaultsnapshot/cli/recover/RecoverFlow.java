@@ -37,7 +37,8 @@ record RecoverFlow(
     try (UnpackedSnapshot file = download()) {
       session.gate().checkRaftIndexAndNodes(file.checkResults());
       RetainedVersionOffer offer =
-          new RetainedVersionOffer(session, typedRequest, file, file.readSealed().takenAt());
+          new RetainedVersionOffer(
+              session, typedRequest, file, file.readSealed().takenAt(), file.history());
       // If the user accepts a rollback, it is written here, and the snapshot is never decrypted.
       return switch (offer.offerAndApply(history.searchOlderChoice(file.location()))) {
         case RetainedVersionOffer.Ended ended ->

@@ -10,6 +10,7 @@ import vaultsnapshot.cli.approval.Answer;
 import vaultsnapshot.cli.approval.ApprovalPrompt;
 import vaultsnapshot.cli.approval.Choice;
 import vaultsnapshot.cli.approval.CliClusterConnection;
+import vaultsnapshot.cli.approval.NewerVersionPrompt;
 import vaultsnapshot.cli.approval.PlanExecution;
 import vaultsnapshot.cli.approval.PromptPolicy.Question;
 import vaultsnapshot.cli.approval.ReviewOutcome;
@@ -25,6 +26,7 @@ import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.pause.CurrentClusterReader;
 import vaultsnapshot.recovery.plan.DroppedPaths;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlanNotice;
@@ -48,9 +50,14 @@ import vaultsnapshot.recovery.trust.SnapshotGate;
  * Plans and recovers from one snapshot at a time. On a terminal, it assumes {@code --overwrite} and
  * offers {@code --exact} where the plan needs them. Several plans can share the snapshot of the
  * running cluster that {@code clusterReader} takes.
+ *
+ * @param isSnapshotChosen whether the user gave {@code --snapshot}, and so asked for older values
  */
 record RecoverSession(
-    PlanExecution execution, PlanReport.Cluster targetCluster, CurrentClusterReader clusterReader) {
+    PlanExecution execution,
+    PlanReport.Cluster targetCluster,
+    CurrentClusterReader clusterReader,
+    boolean isSnapshotChosen) {
   record PlanWithResult(PlannedRecover plannedRun, PlanReport report, RunResult result) {
     /** Returns whether the plan was declined or blocked, which ends the command. */
     boolean isStopped() {
@@ -255,6 +262,9 @@ record RecoverSession(
   private PlannedRecover withNeededOptions(PlannedRecover originalRun)
       throws IOException, InterruptedException {
     PlannedRecover plannedRun = originalRun;
+    if (wantsToIgnoreNewerVersions(plannedRun.plan())) {
+      plannedRun = plannedRun.replanWithOption(RecoverOption.IGNORE_NEWER_VERSIONS);
+    }
     if (execution.mayAsk(Question.ASSUME_OVERWRITE)
         && plannedRun.details().refusesForLackOfOverwrite()) {
       PlannedRecover overwriting =
@@ -269,6 +279,13 @@ record RecoverSession(
       plannedRun = plannedRun.replanWithOption(RecoverOption.EXACT);
     }
     return plannedRun;
+  }
+
+  /** Only a plan that needs the option gets it, so a saved plan accepts no more than it shows. */
+  private boolean wantsToIgnoreNewerVersions(Plan plan) throws IOException, InterruptedException {
+    return isSnapshotChosen
+        ? plan.skipped().stream().anyMatch(skip -> skip.hasReason(ItemProblem.HAS_NEWER_VERSION))
+        : NewerVersionPrompt.wantsSnapshotValues(execution, plan);
   }
 
   /**

@@ -19,6 +19,7 @@ import vaultsnapshot.cli.plan.suggest.SuggestedRecover;
 import vaultsnapshot.cli.plan.suggest.Suggester;
 import vaultsnapshot.cli.plan.text.PlanRecap;
 import vaultsnapshot.cli.plan.text.PlanRenderer;
+import vaultsnapshot.cli.selection.SnapshotHistory;
 import vaultsnapshot.cli.selection.UnpackedSnapshot;
 import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.core.tasks.IoSupplier;
@@ -32,15 +33,22 @@ import vaultsnapshot.recovery.recover.RequestedSecret;
 import vaultsnapshot.recovery.recover.api.PlannedLiveVersion;
 import vaultsnapshot.recovery.recover.api.RetainedVersionFinder;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest.RecoverOption;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.write.api.RetainedVersion;
 
 /**
  * Offers to roll one KV v2 secret back to a live version: one that the running cluster still has.
  * This needs no unseal keys, because it picks the version by when the snapshot was taken.
+ *
+ * @param history the history that lists the snapshot, unless it is a single file
  */
 record RetainedVersionOffer(
-    RecoverSession session, RecoveryRequest request, UnpackedSnapshot file, Instant takenAt) {
+    RecoverSession session,
+    RecoveryRequest request,
+    UnpackedSnapshot file,
+    Instant takenAt,
+    Optional<SnapshotHistory> history) {
   private static final String QUESTION = "Apply? [y/N] ";
 
   sealed interface Outcome {}
@@ -52,7 +60,7 @@ record RetainedVersionOffer(
       implements Outcome {}
 
   RetainedVersionOffer withRequest(RecoveryRequest newRequest) {
-    return new RetainedVersionOffer(session, newRequest, file, takenAt);
+    return new RetainedVersionOffer(session, newRequest, file, takenAt, history);
   }
 
   /** Offers nothing unless the request is for one secret, whose path is on the command line. */
@@ -80,12 +88,7 @@ record RetainedVersionOffer(
       throws IOException, InterruptedException {
     PlanExecution execution = session.execution();
     RequestedSecret secret = RequestedSecret.withoutSnapshot(retained.secretReader());
-    boolean hasFields = request.kvChoice().hasChosenFields();
-    // A plan for the whole secret already has this notice.
-    Plan plan =
-        writePlan
-            .barePlan()
-            .plusNotices(hasFields ? List.of(retained.chosenByDateNotice()) : List.of());
+    Plan plan = writePlan.barePlan().plusNotices(List.of(retained.choiceNotice()));
     Optional<RequestedSecret> menuSecret = Optional.of(secret).filter(_ -> request.isForOneItem());
     KvSecretMenu.Entries entries =
         new KvSecretMenu(execution, menuSecret, request.withLiveVersion(retained.version()))
@@ -103,7 +106,12 @@ record RetainedVersionOffer(
           new NeedsKeys(request, Optional.of(searchOlderAnswer));
       case Answer.Simple.YES -> new Ended(execution.applyWithoutSnapshot(writePlan, report));
       // "No" only declines this version, and goes on to the snapshot. Quitting ends the run.
-      case Answer.Simple.NO -> new NeedsKeys(request, Optional.empty());
+      case Answer.Simple.NO ->
+          new NeedsKeys(
+              retained.isNewerThanSnapshot()
+                  ? request.withOption(RecoverOption.IGNORE_NEWER_VERSIONS)
+                  : request,
+              Optional.empty());
       case Answer.Simple _ ->
           new Ended(execution.recordAndPrint(report, RunResult.of(RunResult.Status.CANCELLED)));
     };
@@ -112,8 +120,9 @@ record RetainedVersionOffer(
   /** Returns nothing if only the snapshot has the exact value, as when Vault rounds a number. */
   private Optional<WritePlan> planIfExact(RetainedVersion retained)
       throws IOException, InterruptedException {
-    if (!request.kvChoice().hasChosenFields()) {
-      return retained.plan();
+    boolean isWholeValue = !request.kvChoice().hasChosenFields();
+    if (isWholeValue && retained.version().isCurrent()) {
+      return retained.planUndelete();
     }
     PlannedLiveVersion plannedRun =
         PlannedLiveVersion.planFor(
@@ -122,7 +131,8 @@ record RetainedVersionOffer(
         plannedRun.plan().changes().stream()
             .flatMap(change -> change.notes().stream())
             .filter(note -> note.is(SideEffect.MAY_ROUND_NUMBERS))
-            .allMatch(note -> Collections.disjoint(note.values(), request.kvChoice().fields()));
+            .allMatch(note ->
+                !isWholeValue && Collections.disjoint(note.values(), request.kvChoice().fields()));
     return Optional.of(plannedRun.writePlan()).filter(_ -> isExact && plannedRun.plan().canApply());
   }
 
@@ -176,9 +186,25 @@ record RetainedVersionOffer(
   }
 
   private Optional<RetainedVersion> findRetainedVersion() throws IOException, InterruptedException {
-    return file.hasClusterId(Optional.of(session.targetCluster().id()))
-        ? RetainedVersionFinder.find(request, takenAt)
-        : Optional.empty();
+    if (!file.hasClusterId(Optional.of(session.targetCluster().id()))) {
+      return Optional.empty();
+    }
+    Optional<RetainedVersion> retained =
+        RetainedVersionFinder.find(request, takenAt, session.isSnapshotChosen());
+    return retained.isPresent() && wasRestoredSinceSnapshot() ? Optional.empty() : retained;
+  }
+
+  /**
+   * A restore replaces each secret's versions, so their dates no longer tell which value the
+   * snapshot has. That includes the backup that the restore itself took.
+   */
+  private boolean wasRestoredSinceSnapshot() throws InterruptedException {
+    try {
+      return history.isPresent() && history.get().hasPreRestoreBackupFrom(file.location());
+    } catch (IOException listingFailure) {
+      // Recovering from a named snapshot must work without the permission to list the others.
+      return false;
+    }
   }
 
   private FullPath path() {

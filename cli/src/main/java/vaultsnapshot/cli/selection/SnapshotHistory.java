@@ -133,6 +133,13 @@ public interface SnapshotHistory extends AutoCloseable {
         .toList();
   }
 
+  /** Returns whether the snapshot at a location, or a newer one, is the backup before a restore. */
+  default boolean hasPreRestoreBackupFrom(String location)
+      throws IOException, InterruptedException {
+    return entriesFrom(0, positionOf(location).orElse(-1) + 1).stream()
+        .anyMatch(Entry::isPreRestoreBackup);
+  }
+
   @Override
   void close();
 }

@@ -173,6 +173,10 @@ public final class UnpackedSnapshot implements UntrustedSnapshot, AutoCloseable 
     }
   }
 
+  public Optional<SnapshotHistory> history() {
+    return selected.history();
+  }
+
   public String location() {
     return selected.location();
   }

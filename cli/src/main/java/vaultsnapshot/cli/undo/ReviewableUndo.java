@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.cli.advice.CommandRenderer;
-import vaultsnapshot.cli.advice.VaultCommands;
 import vaultsnapshot.cli.approval.CliClusterConnection;
 import vaultsnapshot.cli.approval.PauseOptions;
 import vaultsnapshot.cli.approval.ReviewableRun;
@@ -23,7 +22,6 @@ import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.text.JsonMapper;
 import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.FieldDiff;
-import vaultsnapshot.recovery.plan.KeptKvVersion;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.trust.PlanWarnings;
@@ -81,17 +79,6 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
 
   private List<Hint> hints() {
     List<Hint> hints = new ArrayList<>();
-    VaultCommands vaultCommands = new VaultCommands(inputs.target().address());
-    for (KeptKvVersion version : planned.kvVersionsBeforeWindow()) {
-      vaultCommands
-          .rollbackLine(version.namespace(), version.secretPath(), version.number())
-          .ifPresent(command ->
-              hints.add(
-                  Hint.of(
-                      version.secretPath(),
-                      "Version %d was current at your start time. To get that value instead, exclude this path, and run this, which doesn't ask:%s"
-                          .formatted(version.number(), command))));
-    }
     planned
         .policiesEditedLater()
         .forEach((path, texts) ->
@@ -135,11 +122,14 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
 
   @Override
   public ReviewableRun replanWithExclusion(FullPath path) throws IOException, InterruptedException {
-    UndoArguments narrowed = arguments.excluding(path);
+    return replanWith(arguments.excluding(path));
+  }
+
+  ReviewableUndo replanWith(UndoArguments newArguments) throws IOException, InterruptedException {
     return new ReviewableUndo(
         inputs,
-        narrowed,
-        planned.replanWithSelection(narrowed.toSelection(inputs.target().namespace())));
+        newArguments,
+        planned.replanWithSelection(newArguments.toSelection(inputs.target().namespace())));
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.approval.CliClusterConnection;
+import vaultsnapshot.cli.approval.NewerVersionPrompt;
 import vaultsnapshot.cli.approval.PlanExecution;
 import vaultsnapshot.cli.approval.PromptPolicy.Question;
 import vaultsnapshot.cli.context.CommandContext;
@@ -326,6 +327,9 @@ record UndoFlow(
     // that a refused undo prints, and that must be the refusal's own suggestion.
     reminderScope.ifPresent(
         scope -> EarlierRuns.reminders(context(), scope).forEach(context()::printStderr));
+    if (NewerVersionPrompt.wantsSnapshotValues(execution, undo.plan())) {
+      undo = undo.replanWith(arguments.ignoringNewerVersions());
+    }
     RunResult result = execution.execute(undo);
     if (undo.plan().changeAndFailurePaths().findAny().isEmpty()) {
       informOfSnapshotsInBetween(period);

@@ -6,17 +6,41 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.core.vault.discovery.ClusterDiscovery;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.tasks.IoFunction;
+import vaultsnapshot.vault.LogicalApi;
 import vaultsnapshot.vault.SessionPinning;
 
-/** Makes sure that the requests of a pause or a restore reach the active node, and no standby. */
+/** Makes sure that requests reach the active node, where a standby would give a wrong result. */
 public final class ActiveNodeRoute {
+  private static final ServerVersion UNKNOWN_OPENBAO =
+      new ServerVersion(/* isOpenBao= */ true, /* number= */ Optional.empty());
+  private static final ServerVersion FIRST_THAT_FORWARDS_READS =
+      UNKNOWN_OPENBAO.withNumber("2.7.0");
+
   private ActiveNodeRoute() {}
+
+  /**
+   * Returns a client for the reads that decide a write to OpenBao, whose standbys can lag.
+   *
+   * @param version the server's version, or an empty string if the listener hides it
+   * @param findActiveAddress only called if the standbys may be too old to forward reads. If it
+   *     finds nothing, as through a tunnel to a standby, the client keeps its address
+   */
+  public static LogicalApi forCurrentReads(
+      LogicalApi api, String clusterId, String version, IoSupplier<Optional<URI>> findActiveAddress)
+      throws IOException, InterruptedException {
+    LogicalApi forwarded = api.servedByActiveNode(clusterId);
+    return UNKNOWN_OPENBAO.withNumber(version).isOlderThan(FIRST_THAT_FORWARDS_READS)
+        ? findActiveAddress.get().map(forwarded::sentToActiveNode).orElse(forwarded)
+        : forwarded;
+  }
 
   /** Fails if a load balancer sends the requests on one connection to different nodes. */
   public static VaultSession pinForPause(VaultSession session, TargetCluster target)

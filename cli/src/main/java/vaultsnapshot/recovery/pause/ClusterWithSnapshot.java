@@ -2,8 +2,11 @@ package vaultsnapshot.recovery.pause;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
 import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
@@ -36,9 +39,12 @@ public record ClusterWithSnapshot(
   public IoSupplier<LogicalApi> lazyActiveNodeApi() {
     return IoSupplier.memoize(() -> {
       VaultSession lookup = session.withTimeout(Duration.ofMinutes(1));
-      LogicalApi api =
-          LogicalApi.of(session.withNode(lookup.client().findActiveNodeOrDiagnose()), "");
-      return target.isOpenBao() ? api.servedByActiveNode(session.node().clusterId()) : api;
+      ActiveNode node = lookup.client().findActiveNodeOrDiagnose();
+      LogicalApi api = LogicalApi.of(session.withNode(node), "");
+      return target.isOpenBao()
+          ? ActiveNodeRoute.forCurrentReads(
+              api, session.node().clusterId(), node.version(), () -> Optional.of(node.address()))
+          : api;
     });
   }
 

@@ -44,6 +44,11 @@ public enum ItemProblem implements Note.Code {
    * the secret must be rolled back to it.
    */
   VERSION_STILL_HELD,
+  /**
+   * The KV secret is deleted, but Vault still has a version that is newer than the snapshot's. The
+   * values are those of {@link #VERSION_STILL_HELD}, and the time when that version was written.
+   */
+  HAS_NEWER_VERSION,
   /** The snapshot's KV secret lacks chosen fields. The note's values are their names. */
   FIELDS_NOT_IN_SNAPSHOT,
   /** The cluster's KV version lacks chosen fields. The note's values are their names. */

@@ -26,6 +26,11 @@ public enum MergeSkipReason implements Note.Code {
    * details are the times of those later writes.
    */
   WRITTEN_AFTER_END(Kind.CONFLICT),
+  /**
+   * Vault has a version of the KV secret from after the first snapshot, but before the user's start
+   * time. The details are those of {@link ItemProblem#HAS_NEWER_VERSION}.
+   */
+  WRITTEN_BEFORE_START(Kind.CONFLICT),
   /** Another item with the same name was created after the incident. */
   CREATED_AGAIN(Kind.CONFLICT),
   /** The incident created another item with the same name, and that one was edited afterwards. */

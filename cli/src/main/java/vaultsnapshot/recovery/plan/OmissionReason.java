@@ -25,6 +25,13 @@ public enum OmissionReason implements Note.Code {
    * The KV secret keeps its {@code max_versions}, because the snapshot's would destroy versions.
    */
   KEPT_MAX_VERSIONS,
+  /** The KV secret keeps its {@code delete_version_after}, because the snapshot's is shorter. */
+  KEPT_DELETE_VERSION_AFTER,
+  /**
+   * The deleted KV secret gets the snapshot's value, as the user has chosen, although Vault has a
+   * newer version. The note's value is the number of that version.
+   */
+  NEWER_VERSION_UNUSED,
   /** The transit key gets only the versions that the snapshot has. */
   NEWER_KEY_VERSIONS,
   /**

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
@@ -27,6 +28,7 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.kv.KvSecretReader;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.write.RepairRequests;
+import vaultsnapshot.recovery.write.api.KvEngineLimits;
 import vaultsnapshot.recovery.write.api.KvVersionLimits;
 
 /**
@@ -37,6 +39,7 @@ import vaultsnapshot.recovery.write.api.KvVersionLimits;
 final class ApiWritePlanner {
   private final SnapshotMounts currentMounts;
   private final List<WantedWrite> wantedWrites;
+  private final IoSupplier<ServerVersion> server;
 
   /** By mount UUID: the reverted settings if the undo reverts them, or else the current ones. */
   private final Map<String, JsonObject> kvSettingsByMount = new HashMap<>();
@@ -44,6 +47,7 @@ final class ApiWritePlanner {
   ApiWritePlanner(SnapshotMounts currentMounts, List<WantedWrite> wantedWrites) {
     this.currentMounts = currentMounts;
     this.wantedWrites = wantedWrites;
+    this.server = IoSupplier.memoize(() -> ServerVersion.lastInstalled(currentMounts.snapshot()));
     for (WantedWrite write : wantedWrites) {
       if (write instanceof WantedWrite.Settings settings
           && settings.type().format() == RecordFormat.KV_SETTINGS) {
@@ -58,7 +62,7 @@ final class ApiWritePlanner {
         new KvVersionLimits(
             now.map(SecretState::settings).orElse(Json.of()),
             write.settings(),
-            loadSettingsOf(write.mount()));
+            KvEngineLimits.of(loadSettingsOf(write.mount()), server.get()));
     Difference difference =
         now.isPresent()
             ? describeUpdate(write, now.get(), limits)
@@ -77,9 +81,8 @@ final class ApiWritePlanner {
   }
 
   /** Describes the write of a secret that exists, although its current version may be deleted. */
-  private Difference describeUpdate(
-      WantedWrite.KvSecret write, SecretState now, KvVersionLimits limits)
-      throws IOException, InterruptedException {
+  private static Difference describeUpdate(
+      WantedWrite.KvSecret write, SecretState now, KvVersionLimits limits) {
     List<FieldDiff> settingDiffs =
         FieldDiffs.between(SecretState.FIELD_RULES, now.settings(), write.settings());
     List<FieldDiff> fields = new ArrayList<>();
@@ -114,13 +117,11 @@ final class ApiWritePlanner {
   }
 
   /** Returns whether a new value surely leaves the current one, if any, in the secret's history. */
-  private boolean keepsCurrentValue(SecretState now, KvVersionLimits limits)
-      throws IOException, InterruptedException {
+  private static boolean keepsCurrentValue(SecretState now, KvVersionLimits limits) {
     if (!hasVersions(now)) {
       return !now.hasValue(); // KV v1 overwrites the value.
     }
-    return limits.surelyKeepsCurrentVersion(
-        () -> ServerVersion.lastInstalled(currentMounts.snapshot()));
+    return limits.surelyKeepsCurrentVersion();
   }
 
   private static List<Note> describeLosses(
@@ -154,9 +155,8 @@ final class ApiWritePlanner {
   }
 
   /** Returns the current version, if the user can still roll back to it after the write. */
-  private Optional<KeptKvVersion> findKeptVersion(
-      WantedWrite.KvSecret write, SecretState now, KvVersionLimits limits)
-      throws IOException, InterruptedException {
+  private static Optional<KeptKvVersion> findKeptVersion(
+      WantedWrite.KvSecret write, SecretState now, KvVersionLimits limits) {
     boolean replacesVersion = write.revertsValue() && hasVersions(now) && now.hasValue();
     if (!replacesVersion || !keepsCurrentValue(now, limits)) {
       return Optional.empty();

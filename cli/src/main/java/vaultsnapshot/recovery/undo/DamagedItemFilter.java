@@ -67,7 +67,8 @@ final class DamagedItemFilter {
         excludedPrefixes,
         selection.oldCredentialPaths(),
         selection.unwritableIds(),
-        selection.droppedPaths().mergedWith(DroppedPaths.ofExcluded(excludedItemPaths)));
+        selection.droppedPaths().mergedWith(DroppedPaths.ofExcluded(excludedItemPaths)),
+        selection.ignoresNewerVersions());
   }
 
   /** Returns the selected damaged items that the incident changed, or may have changed. */

@@ -21,6 +21,7 @@ import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 import vaultsnapshot.recovery.snapshot.kv.KvSecretReader;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
+import vaultsnapshot.recovery.write.api.KvEngineLimits;
 import vaultsnapshot.recovery.write.api.LiveSecret;
 import vaultsnapshot.recovery.write.api.MountClient;
 
@@ -69,8 +70,7 @@ record KvSecretReverter(MountClient engine, StepWriter writer) {
   /** Without a value, writes only settings. Writing doesn't use the engine's configuration. */
   private WriteProbe.ItemState probeSecret(WantedWrite.KvSecret secret, Optional<KvSecret> value)
       throws IOException, InterruptedException {
-    LiveSecret live =
-        new LiveSecret(engine, secret.original().name(), /* engineConfig= */ Json.of());
+    LiveSecret live = new LiveSecret(engine, secret.original().name(), KvEngineLimits.UNKNOWN);
     if (isAsPlanned(live, secret)) {
       return new WriteProbe.NeedsWrite(() -> live.write(secret.settings(), value));
     }

@@ -20,6 +20,7 @@ import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.merge.UnrevertedChange;
 import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.items.ItemRecord;
@@ -28,6 +29,7 @@ import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvSecretReader;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
+import vaultsnapshot.recovery.write.api.KvEngineLimits;
 import vaultsnapshot.recovery.write.api.KvVersionLimits;
 
 /**
@@ -45,6 +47,7 @@ final class KvVersionLossFinder {
   private final UndoSelection selection;
   private final Instant incidentStart;
   private final Instant currentTime;
+  private final ServerVersion server;
 
   /** The KV configurations and secrets whose limits were edited again after the incident. */
   private final Set<String> conflictingIds;
@@ -85,6 +88,7 @@ final class KvVersionLossFinder {
     // Start one second early, because the snapshot's time is rounded to seconds.
     this.incidentStart = mountsBefore.snapshot().takenAt().minusSeconds(1);
     this.currentTime = mountsNow.snapshot().takenAt();
+    this.server = ServerVersion.lastInstalled(mountsNow.snapshot());
     this.conflictingIds =
         mainMerge.unrevertedChanges().stream()
             .filter(change ->
@@ -230,10 +234,12 @@ final class KvVersionLossFinder {
    * Returns the versions that a lowered {@code max_versions} has removed. For example, if the limit
    * went from 10 to 2, a secret at version 12 has lost the versions 3 to 10.
    */
-  private static Optional<RemovedRange> findRemovedRange(
+  private Optional<RemovedRange> findRemovedRange(
       ItemRef item, KvMetadata metadata, LimitChange limitsOfSecret, LimitChange engineLimits) {
-    long oldLimit = KvVersionLimits.maxVersions(limitsOfSecret.before(), engineLimits.before());
-    long newLimit = KvVersionLimits.maxVersions(limitsOfSecret.after(), engineLimits.after());
+    long oldLimit =
+        KvEngineLimits.of(engineLimits.before(), server).maxVersionsOf(limitsOfSecret.before());
+    long newLimit =
+        KvEngineLimits.of(engineLimits.after(), server).maxVersionsOf(limitsOfSecret.after());
     long oldestUnderOldLimit = Math.max(1, metadata.currentVersion() - oldLimit + 1);
     if (newLimit < oldLimit && oldestUnderOldLimit < metadata.oldestVersion()) {
       return Optional.of(new RemovedRange(item, oldestUnderOldLimit, metadata.oldestVersion()));

@@ -25,7 +25,6 @@ import vaultsnapshot.recovery.pause.CurrentClusterReader;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.plan.ComparedPaths;
 import vaultsnapshot.recovery.plan.DroppedPaths;
-import vaultsnapshot.recovery.plan.KeptKvVersion;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Plan;
@@ -49,7 +48,6 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
   private final ClusterWithSnapshot cluster;
   private final WritePlan writePlan;
   private final Plan plan;
-  private final List<KeptKvVersion> kvVersionsBeforeWindow;
   private Optional<PausePlan> pause = Optional.empty();
   private Optional<List<FullPath>> cachedDifferingPaths = Optional.empty();
 
@@ -79,15 +77,12 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
       UndoSelection selection,
       ClusterWithSnapshot cluster,
       WritePlan writePlan,
-      Plan plan)
-      throws IOException {
+      Plan plan) {
     this.inputs = inputs;
     this.selection = selection;
     this.cluster = cluster;
     this.writePlan = writePlan;
     this.plan = plan;
-    this.kvVersionsBeforeWindow =
-        KvVersionsBeforeWindow.find(inputs.incident(), plan, cluster.snapshot());
   }
 
   public static PlannedUndo planFor(Inputs inputs, UndoSelection requested)
@@ -146,11 +141,6 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
 
   public UndoSelection selection() {
     return selection;
-  }
-
-  /** Returns the KV versions current at the user's start time, but newer than the FROM snapshot. */
-  public List<KeptKvVersion> kvVersionsBeforeWindow() {
-    return kvVersionsBeforeWindow;
   }
 
   /** Returns how the incident changed each policy that was edited again afterwards. */

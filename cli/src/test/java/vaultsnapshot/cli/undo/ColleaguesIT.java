@@ -30,6 +30,7 @@ import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.Buckets;
 import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.servers.vault.Product;
 import vaultsnapshot.support.shell.Terminal;
 
 /** Colleagues write secrets before and after an incident, between the same two backups. */
@@ -37,7 +38,9 @@ import vaultsnapshot.support.shell.Terminal;
 final class ColleaguesIT {
   private static final String HOST = "127.0.0.1";
   private static final List<String> FOLDERS =
-      List.of("twice", "deleted", "keep", "revert", "saved", "overrun", "both", "again", "minute");
+      List.of(
+          "twice", "deleted", "keep", "revert", "saved", "overrun", "both", "again", "minute",
+          "asked", "late", "same");
 
   @AutoClose private static OperatedCluster vault;
   private static Map<String, String> variables;
@@ -55,6 +58,7 @@ final class ColleaguesIT {
     FOLDERS.forEach(folder ->
         Stream.of("/db", "/other").forEach(name -> vault.putSecret(folder + name, "right")));
     vault.putSecret("deleted/purged", "right");
+    vault.putSecret("removed/db", "right");
     vault.putSecret("expiring/db", "right");
     vault.write("secret/metadata/expiring/db", "{'delete_version_after':'2s'}");
     Stream.of("fields/once", "app/db")
@@ -66,12 +70,15 @@ final class ColleaguesIT {
     nextSecond();
     Stream.of("keep", "revert", "saved")
         .forEach(folder -> vault.putSecret(folder + "/other", "earlier"));
-    vault.putSecret("both/db", "earlier");
+    Stream.of("both/db", "asked/db", "late/db", "removed/db")
+        .forEach(name -> vault.putSecret(name, "earlier"));
+    vault.putSecret("same/db", "right");
     start = nextSecond();
     FOLDERS.forEach(folder -> vault.putSecret(folder + "/db", "wrong"));
     Stream.of("fields/once", "app/db")
         .forEach(name -> vault.write("secret/data/" + name, "{'data':{'password':'old'}}"));
     vault.putSecret("expiring/db", "wrong");
+    vault.delete("secret/data/removed/db");
     end = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     nextSecond();
     Stream.of(
@@ -260,9 +267,57 @@ final class ColleaguesIT {
   }
 
   @Test
-  void rowSaysIfOneOfItsWritesWasOutsideTheTimes() {
-    assertThat(script(undoInScript("both") + " --dry-run").assertExitCode(0).output())
+  void scriptGetsAConflictForARotationBeforeTheStart() {
+    Result conflict = script(undoInScript("both"));
+    assertThat(valuesIn("both")).containsExactly("wrong", "right");
+
+    script(advice(conflict.assertExitCode(3).out(), 1) + " --yes").assertExitCode(0);
+    assertThat(valuesIn("both")).containsExactly("earlier", "right");
+  }
+
+  @Test
+  void conflictAlsoLeadsToTheSnapshotsValue() {
+    String conflict = script(undoInScript("late")).assertExitCode(3).out();
+
+    script(advice(conflict, 0) + " --yes").assertExitCode(0);
+
+    assertThat(valuesIn("late")).containsExactly("right", "right");
+  }
+
+  @Test
+  void deletedRotationIsAConflictToo() throws IOException, InterruptedException {
+    Result conflict = script(undoInScript("removed"));
+    assertThat(vault.has("secret/data/removed/db")).isFalse();
+
+    String undelete =
+        conflict
+            .assertExitCode(3)
+            .out()
+            .replaceFirst("(?s).*\n +vault (kv undelete [^\n]*).*", "$1");
+    new Terminal(vault.file(""), variables)
+        .run(Product.chosen().program() + " " + undelete, _ -> "");
+    assertThat(vault.getSecret("removed/db")).isEqualTo("earlier");
+  }
+
+  @Test
+  void terminalAsksAboutARotationAndASavedPlanKeepsTheAnswer() {
+    String command = "undo %s %s --path secret/asked/db".formatted(start, nextBackup);
+    Path file = vault.file("asked.json");
+
+    atPrompt(command, "y").assertExitCode(3);
+    assertThat(atPrompt(command, "n", "s " + file, "q").output())
         .contains("also reverts what was written before");
+    assertThat(vault.getSecret("asked/db")).isEqualTo("wrong");
+
+    script("undo --plan %s --confirm %s".formatted(file, HOST)).assertExitCode(0);
+    assertThat(vault.getSecret("asked/db")).isEqualTo("right");
+  }
+
+  @Test
+  void earlierWriteOfTheSameValueIsNoConflict() {
+    script(undoInScript("same")).assertExitCode(0);
+
+    assertThat(valuesIn("same")).containsExactly("right", "right");
   }
 
   @Test

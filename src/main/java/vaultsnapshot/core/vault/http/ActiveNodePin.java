@@ -20,11 +20,28 @@ import vaultsnapshot.core.text.Json;
 public final class ActiveNodePin {
   private final Set<HttpClientConnection> verifiedConnections = ConcurrentHashMap.newKeySet();
 
+  private final boolean acceptsAnyActiveNode;
+
   /** Empty until the first {@code sys/leader} response of an active node arrives. */
   private Optional<String> pinnedNodeIdentity = Optional.empty();
 
   /** How many connections in a row were closed right after their {@code sys/leader} check. */
   private int consecutiveCloseCount;
+
+  public ActiveNodePin() {
+    this(/* acceptsAnyActiveNode= */ false);
+  }
+
+  private ActiveNodePin(boolean acceptsAnyActiveNode) {
+    this.acceptsAnyActiveNode = acceptsAnyActiveNode;
+  }
+
+  /**
+   * Returns a pin that only avoids standbys, so that its requests survive a restore or election.
+   */
+  public static ActiveNodePin toAnyActiveNode() {
+    return new ActiveNodePin(/* acceptsAnyActiveNode= */ true);
+  }
 
   /**
    * Returns whether a response of {@code sys/leader} comes from the pinned node. The first active
@@ -41,7 +58,7 @@ public final class ActiveNodePin {
     if (pinnedNodeIdentity.isEmpty()) {
       pinnedNodeIdentity = reportedIdentity;
     }
-    return pinnedNodeIdentity.equals(reportedIdentity);
+    return acceptsAnyActiveNode || pinnedNodeIdentity.equals(reportedIdentity);
   }
 
   /**

@@ -42,6 +42,7 @@ public final class MergeSkipTexts {
       case WRITTEN_AFTER_END ->
           "written again after your end time (%s), so it is left as it is"
               .formatted(renderer.firstTenValues());
+      case WRITTEN_BEFORE_START -> NewerVersionTexts.writtenBeforeStart(renderer);
       case DELETED_LATER -> "someone deleted it after the period being undone";
       case CREATED_AGAIN -> "a new item with this name was created after the period being undone";
       case SUCCESSOR_EDITED ->
@@ -237,6 +238,10 @@ public final class MergeSkipTexts {
               + destroySecretIdsCommands(renderer);
       // An undo with the same start time could keep the secret again.
       case WRITTEN_OUTSIDE -> REVERT_ANYWAY_PREFIX + renderer.recoverAdvice(Flag.OVERWRITE);
+      case WRITTEN_BEFORE_START ->
+          "To write the snapshot's older value, "
+              + renderer.recoverAdvice(Flag.OVERWRITE)
+              + NewerVersionTexts.getVersionBackAdvice(renderer);
       case LIFTS_REVOCATION ->
           "To revert it anyway, and let those certificates log in again, "
               + renderer.recoverAdvice(Flag.OVERWRITE);

@@ -32,6 +32,12 @@ final class OmissionTexts {
       case KEPT_MAX_VERSIONS ->
           "keeps its current max_versions, because the snapshot's lower limit would permanently delete versions. To lower it anyway, "
               + renderer.recoverAdvice(Flag.OVERWRITE);
+      case KEPT_DELETE_VERSION_AFTER ->
+          "keeps its current delete_version_after, because new versions would expire sooner under the snapshot's. To recover that setting anyway, "
+              + renderer.recoverAdvice(Flag.OVERWRITE);
+      case NEWER_VERSION_UNUSED ->
+          "gets the snapshot's value, although Vault still has the newer version "
+              + renderer.quotedValue(0);
       case NEWER_KEY_VERSIONS ->
           "gets only the key versions that are in the snapshot, not any created later";
       case UNCHECKED_REFERENCE ->

@@ -79,6 +79,7 @@ final class ProblemTexts {
           "The current value differs from the snapshot. To replace it, "
               + renderer.recoverAdvice(Flag.OVERWRITE);
       case VERSION_STILL_HELD -> retainedVersionAdvice(renderer);
+      case HAS_NEWER_VERSION -> NewerVersionTexts.deletedSecret(renderer);
       case FIELDS_NOT_IN_SNAPSHOT ->
           "In this snapshot, %s lacks %s."
               .formatted(renderer.quotedItemPath(), renderer.quotedValues());

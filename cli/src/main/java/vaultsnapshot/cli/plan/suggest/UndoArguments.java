@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.inspect.diff.DiffScope;
 import vaultsnapshot.recovery.merge.UndoSelection;
+import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
@@ -17,6 +18,8 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * @param lines the paths listed in the {@code --paths} file, one on each line
  * @param revertsRun true if the file lists only an earlier run's writes, to revert them. Otherwise
  *     absent, so that the MACs of older plans stay valid
+ * @param ignoresNewerVersions true if the user answered that KV secrets get the snapshot's value,
+ *     even if they have a version from before the start time. Otherwise absent, for the same reason
  */
 public record UndoArguments(
     List<String> paths,
@@ -25,7 +28,8 @@ public record UndoArguments(
     List<String> oldCredentials,
     boolean exact,
     TimeWindow window,
-    Optional<Boolean> revertsRun) {
+    Optional<Boolean> revertsRun,
+    Optional<Boolean> ignoresNewerVersions) {
 
   public UndoArguments excluding(FullPath path) {
     return new UndoArguments(
@@ -35,7 +39,13 @@ public record UndoArguments(
         oldCredentials,
         exact,
         window,
-        revertsRun);
+        revertsRun,
+        ignoresNewerVersions);
+  }
+
+  public UndoArguments ignoringNewerVersions() {
+    return new UndoArguments(
+        paths, lines, exclude, oldCredentials, exact, window, revertsRun, Optional.of(true));
   }
 
   /** Returns what to compare: the requested paths, or the whole namespace if there are none. */
@@ -54,7 +64,9 @@ public record UndoArguments(
         toFullPaths(lines),
         toFullPaths(exclude),
         toFullPaths(oldCredentials),
-        /* unwritableIds= */ Set.of());
+        /* unwritableIds= */ Set.of(),
+        DroppedPaths.NOTHING,
+        ignoresNewerVersions.orElse(false));
   }
 
   private static Set<FullPath> toFullPaths(List<String> paths) {

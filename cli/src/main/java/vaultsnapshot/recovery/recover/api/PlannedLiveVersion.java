@@ -26,6 +26,7 @@ import vaultsnapshot.recovery.recover.model.KvChoice;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.kv.KvVersion;
+import vaultsnapshot.recovery.write.api.KvEngineLimits;
 import vaultsnapshot.recovery.write.api.KvVersionLimits;
 import vaultsnapshot.recovery.write.api.LiveSecretReader;
 import vaultsnapshot.recovery.write.api.MountClient;
@@ -89,11 +90,11 @@ public final class PlannedLiveVersion implements PlannedRun<PlannedLiveVersion> 
       RecoveryRequest request, LiveSecretReader secret, KvVersion version, JsonObject value)
       throws IOException, InterruptedException {
     MountClient engine = secret.engine();
-    JsonObject config = engine.readKvConfig();
+    KvEngineLimits limits = KvEngineLimits.read(engine);
     // The value isn't read again, because the write can evict its version.
     IoSupplier<DifferenceAndWrite> comparison =
         () ->
-            new SecretEdit(secret, config, request.kvChoice().fields())
+            new SecretEdit(secret, limits, request.kvChoice().fields())
                 .compareWithVersion(version, value);
     Difference difference = comparison.get().difference();
     Decision decision =
@@ -107,7 +108,7 @@ public final class PlannedLiveVersion implements PlannedRun<PlannedLiveVersion> 
     WriteProbe probe =
         () -> {
           engine.requireSameMount();
-          KvVersionLimits.requireAsPlanned(engine, config);
+          KvVersionLimits.requireAsPlanned(engine, limits.config());
           return secretProbe.read();
         };
     PlannedChange change =

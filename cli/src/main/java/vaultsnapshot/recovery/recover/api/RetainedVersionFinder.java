@@ -20,8 +20,12 @@ public final class RetainedVersionFinder {
    * Returns the version that was current at {@code time}, or the version that the user asked for,
    * if Vault still has it. The result is empty unless the request is for a single secret, without
    * options such as {@code --overwrite} or {@code --to}.
+   *
+   * @param isSnapshotChosen whether the user chose the snapshot. Otherwise, the result for a
+   *     deleted secret is its newest version, even if that is newer than the snapshot
    */
-  public static Optional<RetainedVersion> find(RecoveryRequest request, Instant time)
+  public static Optional<RetainedVersion> find(
+      RecoveryRequest request, Instant time, boolean isSnapshotChosen)
       throws IOException, InterruptedException {
     List<RequestedPath> paths = request.selection().paths();
     RequestedPath wantedPath = paths.getFirst();
@@ -39,6 +43,11 @@ public final class RetainedVersionFinder {
       return Optional.empty();
     }
     String name = path.substring(engine.get().path().length());
-    return RetainedVersion.find(engine.get(), name, time, request.kvVersion());
+    boolean wantsOlderValue =
+        isSnapshotChosen
+            || request.kvVersion().isPresent()
+            || request.kvChoice().hasChosenFields()
+            || request.hasOption(RecoveryRequest.RecoverOption.IGNORE_NEWER_VERSIONS);
+    return RetainedVersion.find(engine.get(), name, time, request.kvVersion(), !wantsOlderValue);
   }
 }

@@ -121,6 +121,7 @@ record ConflictFreeMerge(
         excludedPaths,
         oldCredentialPaths,
         /* unwritableIds= */ Set.of(),
-        dropped.mergedWith(DroppedPaths.ofExcluded(exactExclusions)));
+        dropped.mergedWith(DroppedPaths.ofExcluded(exactExclusions)),
+        /* ignoresNewerVersions= */ false);
   }
 }

@@ -214,15 +214,6 @@ public final class KvMetadata {
     return version(currentVersion).map(Version::deletionTime).filter(Instant.EPOCH::isBefore);
   }
 
-  /** Ignores a version that is destroyed or has a deletion time, even a future one. */
-  public Optional<Long> undeletedVersionWrittenAt(Instant writtenAt) {
-    return versions.stream()
-        .filter(version -> version.createdAt().equals(writtenAt))
-        .filter(version -> !version.isDestroyed() && version.deletionTime().equals(Instant.EPOCH))
-        .map(Version::number)
-        .findFirst();
-  }
-
   /**
    * Finds the versions that were written after {@code writtenSince} while {@code
    * delete_version_after} was exactly {@code lifetime}, and returns their deletion times by version
@@ -313,7 +304,7 @@ public final class KvMetadata {
         .toList();
   }
 
-  List<KvVersion> versionStates(Instant takenAt) {
+  public List<KvVersion> versionStates(Instant takenAt) {
     return versions.stream()
         .map(version ->
             new KvVersion(

@@ -10,13 +10,11 @@ import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.merge.SecretState;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.recovery.snapshot.ServerVersion;
 
 /**
  * The {@code max_versions} and {@code delete_version_after} limits that decide which versions of a
@@ -25,21 +23,12 @@ import vaultsnapshot.recovery.snapshot.ServerVersion;
  *
  * @param currentSettings the secret's metadata settings in the running cluster
  * @param wantedSettings the secret's metadata settings after the write
- * @param engineConfig the KV engine's configuration at the time of the write, or an empty object if
- *     it is unknown
+ * @param engine the limits of the KV engine at the time of the write
  */
 public record KvVersionLimits(
-    JsonObject currentSettings, JsonObject wantedSettings, JsonObject engineConfig) {
+    JsonObject currentSettings, JsonObject wantedSettings, KvEngineLimits engine) {
 
   public static final List<String> FIELD_NAMES = List.of("delete_version_after", "max_versions");
-  private static final long DEFAULT_MAX_VERSIONS = 10;
-
-  /**
-   * The last OpenBao that is known to apply the higher of the secret's and the mount's {@code
-   * max_versions}. Its pull request 3998 lets the secret's own limit win.
-   */
-  private static final ServerVersion LAST_WHERE_HIGHER_LIMIT_WINS =
-      new ServerVersion(/* isOpenBao= */ true, /* number= */ Optional.empty()).withNumber("2.7.2");
 
   public static boolean changesLimits(List<FieldDiff> fields) {
     return fields.stream().map(FieldDiff::name).anyMatch(FIELD_NAMES::contains);
@@ -62,12 +51,20 @@ public record KvVersionLimits(
   }
 
   public Optional<Note> autoDeleteNote() {
-    return lifetimeText(wantedSettings, engineConfig).map(SideEffect.DELETED_AFTER::note);
+    return lifetimeText(wantedSettings, engine.config()).map(SideEffect.DELETED_AFTER::note);
   }
 
   /** Returns the shorter of the two {@code delete_version_after}, or empty if none applies. */
   public static Optional<Duration> versionLifetime(JsonObject secret, JsonObject engineConfig) {
     return lifetimeText(secret, engineConfig).map(KvVersionLimits::parseDuration);
+  }
+
+  /** Returns whether a secret's own {@code delete_version_after} gets shorter, or is turned on. */
+  boolean shortensLifetime() {
+    Optional<Duration> current = versionLifetime(currentSettings, /* engineConfig= */ Json.of());
+    return versionLifetime(wantedSettings, /* engineConfig= */ Json.of())
+        .filter(wanted -> current.isEmpty() || wanted.compareTo(current.get()) < 0)
+        .isPresent();
   }
 
   /** An engine stores any negative duration as -1s, which also turns off its secrets' expiry. */
@@ -90,7 +87,7 @@ public record KvVersionLimits(
   }
 
   boolean isOldOrNewLimitOne() {
-    return effectiveMaxVersions(currentSettings) == 1 || effectiveMaxVersions(wantedSettings) == 1;
+    return engine.maxVersionsOf(currentSettings) == 1 || engine.maxVersionsOf(wantedSettings) == 1;
   }
 
   /**
@@ -99,36 +96,18 @@ public record KvVersionLimits(
    * unknown.
    */
   public boolean likelyLosesCurrentVersion() {
-    return engineConfig.isEmpty()
-        ? isOldOrNewLimitOne()
-        : effectiveMaxVersions(wantedSettings) == 1;
+    return engine.isUnknown() ? isOldOrNewLimitOne() : engine.maxVersionsOf(wantedSettings) == 1;
   }
 
   /** Returns false whenever the outcome is uncertain, so use it for promises to the user. */
-  public boolean surelyKeepsCurrentVersion(IoSupplier<ServerVersion> readServerVersion)
-      throws IOException, InterruptedException {
-    if (isOldOrNewLimitOne() || isMaxVersionsUnknown()) {
-      return false;
-    }
-    long secretLimit = ownMaxVersions(wantedSettings);
-    if (secretLimit == 0 || secretLimit == effectiveMaxVersions(wantedSettings)) {
-      return true;
-    }
-    // The secret's limit is below the engine's. This record assumes that the higher one applies.
-    return appliesHigherLimit(readServerVersion.get());
-  }
-
-  private static boolean appliesHigherLimit(ServerVersion server) {
-    if (!server.isOpenBao()) {
-      return true;
-    }
-    return server.number().isPresent() && !LAST_WHERE_HIGHER_LIMIT_WINS.isOlderThan(server);
+  public boolean surelyKeepsCurrentVersion() {
+    return !isOldOrNewLimitOne() && !isMaxVersionsUnknown();
   }
 
   /** Warns if the write changes the limit to fewer versions than the secret has. */
   public Optional<Note> loweredLimitWarning(int versionCount) {
-    long limit = effectiveMaxVersions(wantedSettings);
-    boolean destroys = limit != effectiveMaxVersions(currentSettings) && versionCount > limit;
+    long limit = engine.maxVersionsOf(wantedSettings);
+    boolean destroys = limit != engine.maxVersionsOf(currentSettings) && versionCount > limit;
     return destroys ? Optional.of(SideEffect.DESTROYS_VERSIONS.note()) : Optional.empty();
   }
 
@@ -138,21 +117,24 @@ public record KvVersionLimits(
    * can't read, that limit could be 1.
    */
   boolean lowersLimitToAtMost(int versionCount) {
-    long limit = isMaxVersionsUnknown() ? 1 : effectiveMaxVersions(wantedSettings);
-    boolean changesOwnLimit = ownMaxVersions(wantedSettings) != ownMaxVersions(currentSettings);
+    long limit = isMaxVersionsUnknown() ? 1 : engine.maxVersionsOf(wantedSettings);
+    boolean changesOwnLimit =
+        KvEngineLimits.ownMaxVersions(wantedSettings)
+            != KvEngineLimits.ownMaxVersions(currentSettings);
     return changesOwnLimit
-        && limit < effectiveMaxVersions(currentSettings)
+        && limit < engine.maxVersionsOf(currentSettings)
         && limit <= versionCount;
   }
 
   /**
    * Returns whether a new version evicts the current one. An unreadable limit counts as 1 if the
-   * secret has lost all its earlier versions.
+   * secret has a single version, and has either lost its earlier ones, or had that limit in the
+   * snapshot. A recreated secret has no earlier versions to lose.
    */
   boolean evictsCurrentVersion(long currentVersion, int versionCount) {
     return isMaxVersionsUnknown()
-        ? versionCount == 1 && currentVersion > 1
-        : effectiveMaxVersions(wantedSettings) == 1 && currentVersion > 0;
+        ? versionCount == 1 && (currentVersion > 1 || engine.hadLimitOfOne())
+        : engine.maxVersionsOf(wantedSettings) == 1 && currentVersion > 0;
   }
 
   /** Lists the undestroyed versions that {@code max_versions} removes when a new one is written. */
@@ -161,9 +143,9 @@ public record KvVersionLimits(
     // If the token can't read the engine's max_versions, infer it: when older versions are already
     // missing, the number of remaining versions is taken as the limit.
     long limit =
-        engineConfig.isEmpty() && versionCount < currentVersion
-            ? Math.min(versionCount, effectiveMaxVersions(wantedSettings))
-            : effectiveMaxVersions(wantedSettings);
+        engine.isUnknown() && versionCount < currentVersion
+            ? Math.min(versionCount, engine.maxVersionsOf(wantedSettings))
+            : engine.maxVersionsOf(wantedSettings);
     long oldest = currentVersion - versionCount + 1;
     long newVersion = currentVersion + 1;
     long lastEvicted = Math.min(currentVersion, newVersion - limit);
@@ -173,22 +155,7 @@ public record KvVersionLimits(
 
   /** If so, the real {@code max_versions} may be lower than the default that is assumed. */
   boolean isMaxVersionsUnknown() {
-    return engineConfig.isEmpty() && ownMaxVersions(wantedSettings) == 0;
-  }
-
-  /** Returns the limit in these settings alone, or 0 if they have none. */
-  static long ownMaxVersions(JsonObject settings) {
-    return Json.wholeNumber(settings, "max_versions").orElse(0L);
-  }
-
-  private long effectiveMaxVersions(JsonObject secret) {
-    return maxVersions(secret, engineConfig);
-  }
-
-  /** Returns the higher of the two {@code max_versions}, or Vault's default if neither is set. */
-  public static long maxVersions(JsonObject secret, JsonObject engineConfig) {
-    long limit = Math.max(ownMaxVersions(secret), ownMaxVersions(engineConfig));
-    return limit == 0 ? DEFAULT_MAX_VERSIONS : limit;
+    return engine.isUnknown() && KvEngineLimits.ownMaxVersions(wantedSettings) == 0;
   }
 
   /** Omits the settings, so that data from the cluster can't end up in logs or error messages. */

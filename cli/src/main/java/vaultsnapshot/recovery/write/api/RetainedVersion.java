@@ -1,32 +1,22 @@
 package vaultsnapshot.recovery.write.api;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.tasks.IoSupplier;
-import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.apply.WriteProbe;
 import vaultsnapshot.recovery.apply.WriteStep;
-import vaultsnapshot.recovery.compare.Difference;
-import vaultsnapshot.recovery.compare.Difference.State;
-import vaultsnapshot.recovery.plan.FieldDiff;
-import vaultsnapshot.recovery.plan.FieldDiffs;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.NoteValues.RetainedVersionNote;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.kv.KvVersion;
-import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * An earlier or soft-deleted version of a KV v2 secret that the running cluster still has, so that
@@ -39,12 +29,19 @@ public final class RetainedVersion {
   private final String name;
   private final LiveSecret secretAtPlan;
   private final long number;
+  private final boolean isNewerThanSnapshot;
 
-  private RetainedVersion(MountClient engine, String name, LiveSecret secretAtPlan, long number) {
+  private RetainedVersion(
+      MountClient engine,
+      String name,
+      LiveSecret secretAtPlan,
+      long number,
+      boolean isNewerThanSnapshot) {
     this.engine = engine;
     this.name = name;
     this.secretAtPlan = secretAtPlan;
     this.number = number;
+    this.isNewerThanSnapshot = isNewerThanSnapshot;
   }
 
   /**
@@ -53,30 +50,46 @@ public final class RetainedVersion {
    *
    * @param version the version number that the user asked for, if any. It is used instead of the
    *     newest one, but must have existed at that time
+   * @param prefersNewer whether to take a deleted secret's {@link NewerVersion}, if it has one
    */
   public static Optional<RetainedVersion> find(
-      MountClient engine, String name, Instant time, Optional<Long> version)
+      MountClient engine, String name, Instant time, Optional<Long> version, boolean prefersNewer)
       throws IOException, InterruptedException {
-    LiveSecret secretAtPlan = new LiveSecret(engine, name, engine.readKvConfig());
+    LiveSecret secretAtPlan = new LiveSecret(engine, name, KvEngineLimits.read(engine));
     SecretVersions versions = secretAtPlan.versions();
-    Optional<Long> number = version.or(() -> versions.newestAt(time));
-    if (number.isEmpty()
-        || !versions.existedAt(number.get(), time)
-        || versions.isDestroyed(number.get())) {
+    Optional<Long> newerNumber =
+        versions
+            .findNewerThanSnapshotIfDeleted(time)
+            .filter(_ -> prefersNewer)
+            .map(newer -> newer.version().number());
+    Optional<Long> olderNumber =
+        version
+            .or(() -> versions.newestAt(time))
+            .filter(each -> versions.existedAt(each, time) && !versions.isDestroyed(each));
+    Optional<Long> number = newerNumber.or(() -> olderNumber);
+    if (number.isEmpty()) {
       return Optional.empty();
     }
     if (secretAtPlan.expiresNewVersions()) {
       return Optional.empty(); // Vault would delete the recovered version again.
     }
 
-    RetainedVersion retained = new RetainedVersion(engine, name, secretAtPlan, number.get());
+    RetainedVersion retained =
+        new RetainedVersion(engine, name, secretAtPlan, number.get(), newerNumber.isPresent());
     // If the token may not read the values, trust the metadata.
     boolean isUseful = IoSupplier.emptyOnPermanentFailure(retained::isWorthRecovering).orElse(true);
     return isUseful ? Optional.of(retained) : Optional.empty();
   }
 
-  /** Returns the note with the {@code vault kv} commands that make this version current. */
+  public boolean isNewerThanSnapshot() {
+    return isNewerThanSnapshot;
+  }
+
+  /** Returns the note with the commands that make this version current. */
   public Note commandsNote() {
+    if (isNewerThanSnapshot) {
+      return ItemProblem.HAS_NEWER_VERSION.noteWithValues(new NewerVersion(version()).noteValues());
+    }
     return new RetainedVersionNote(
             Long.toString(number),
             secretAtPlan.versions().isDeleted(number),
@@ -97,25 +110,44 @@ public final class RetainedVersion {
     return new LiveSecretReader(engine, name);
   }
 
-  public Note chosenByDateNotice() {
-    return PlanNotice.VERSION_CHOSEN_BY_DATE.note(
-        number, secretAtPlan.versions().createdTime(number).truncatedTo(ChronoUnit.SECONDS));
+  /** Returns the plan's notice that says why this version was chosen. */
+  public Note choiceNotice() {
+    PlanNotice notice =
+        isNewerThanSnapshot
+            ? PlanNotice.VERSION_NEWER_THAN_SNAPSHOT
+            : PlanNotice.VERSION_CHOSEN_BY_DATE;
+    return notice.note(number, version().writtenAt().truncatedTo(ChronoUnit.SECONDS));
   }
 
-  /**
-   * Returns the plan that makes this version current by undeleting it or rolling back to it.
-   * Returns empty if that isn't possible or safe, so that the value must come from the snapshot.
-   */
-  public Optional<WritePlan> plan() throws IOException, InterruptedException {
-    return number == secretAtPlan.versions().currentNumber() ? planUndelete() : planRollback();
-  }
-
-  private Optional<WritePlan> planUndelete() throws IOException, InterruptedException {
+  /** For the current version. Returns empty if it isn't deleted, or the token can't undelete it. */
+  public Optional<WritePlan> planUndelete() throws IOException, InterruptedException {
     if (!secretAtPlan.canUndelete()) {
       return Optional.empty();
     }
+    PlannedChange change =
+        secretAtPlan
+            .undeleteDifference()
+            .toPlannedChange(secretReader().path(), Optional.empty(), /* needsPause= */ false);
+    WriteStep step =
+        WriteStep.of(Phase.DATA, engine.api().namespace(), List.of(change), this::probeUndelete);
     return Optional.of(
-        planOf(secretAtPlan.undeleteDifference(), secretAtPlan::undelete, this::isUndeleted));
+        WritePlan.ofData(
+            List.of(step),
+            /* skips= */ List.of(),
+            /* notices= */ List.of(),
+            /* unchangedCount= */ 0,
+            engine.api()::requireReachable));
+  }
+
+  /** Runs before the write, and again afterwards. */
+  private WriteProbe.ItemState probeUndelete() throws IOException, InterruptedException {
+    engine.requireSameMount();
+    KvVersionLimits.requireAsPlanned(engine, secretAtPlan.currentLimits().engine().config());
+    Optional<JsonObject> metadata = engine.read("metadata/" + name);
+    if (metadata.equals(secretAtPlan.metadata())) {
+      return new WriteProbe.NeedsWrite(secretAtPlan::undelete);
+    }
+    return isUndeleted(new SecretVersions(metadata)) ? WriteProbe.AS_WANTED : WriteProbe.DRIFTED;
   }
 
   private boolean isUndeleted(SecretVersions latest) throws IOException, InterruptedException {
@@ -127,99 +159,6 @@ public final class RetainedVersion {
     }
     // If the token may not read the value, trust the metadata.
     return IoSupplier.emptyOnPermanentFailure(() -> read(number).isPresent()).orElse(true);
-  }
-
-  private Optional<WritePlan> planRollback() throws IOException, InterruptedException {
-    Optional<JsonObject> value = read(number);
-    // Under max_versions=1, a rollback would destroy the current version.
-    if (value.isEmpty()
-        || mayBeRounded(value.get())
-        || secretAtPlan.currentLimits().isOldOrNewLimitOne()) {
-      return Optional.empty();
-    }
-    Difference difference = rollbackDifference(value.get());
-    Optional<JsonObject> expectedValue = read(number); // The same value, unless just deleted.
-    return Optional.of(
-        planOf(
-            difference,
-            () -> rollBack(value.get()),
-            latest -> isRolledBack(latest, expectedValue)));
-  }
-
-  private Difference rollbackDifference(JsonObject value) throws IOException, InterruptedException {
-    KvVersionLimits limits = secretAtPlan.currentLimits();
-    List<Note> notes = new ArrayList<>(secretAtPlan.versions().evictionNotes(limits));
-    notes.add(secretAtPlan.keepsVersionNote(limits));
-    notes.addAll(laterWriteNotes());
-    Difference difference =
-        Difference.of(State.DIFFERENT, notes)
-            .withHistoryKept(secretAtPlan.surelyKeepsCurrentVersion(limits))
-            .withKeptVersion(secretAtPlan.findKeptVersion(limits));
-
-    JsonObject current = read(secretAtPlan.versions().currentNumber()).orElseGet(JsonObject::new);
-    List<FieldDiff> edits =
-        FieldDiffs.betweenSecrets(current.asMap(), value.asMap(), JsonElement::equals);
-    return difference.plusFieldDiffs(State.DIFFERENT, edits);
-  }
-
-  private boolean isRolledBack(SecretVersions latest, Optional<JsonObject> expectedValue)
-      throws IOException, InterruptedException {
-    long nextVersion = secretAtPlan.versions().currentNumber() + 1;
-    return latest.currentNumber() == nextVersion
-        && latest.isReadable(nextVersion)
-        && read(nextVersion).equals(expectedValue);
-  }
-
-  /** KV v2 rounds long numbers in its responses, so writing them back could change them. */
-  static boolean mayBeRounded(JsonElement value) {
-    return switch (value) {
-      case JsonObject object ->
-          object.asMap().values().stream().anyMatch(RetainedVersion::mayBeRounded);
-      case JsonArray array -> array.asList().stream().anyMatch(RetainedVersion::mayBeRounded);
-      case JsonPrimitive primitive ->
-          primitive.isNumber() && !primitive.getAsString().matches("-?\\d{1,15}");
-      default -> false;
-    };
-  }
-
-  /** Tells whether a secret's changed versions are the result of the planned write. */
-  @FunctionalInterface
-  private interface WriteCheck {
-    boolean isDone(SecretVersions latest) throws IOException, InterruptedException;
-  }
-
-  private WritePlan planOf(Difference difference, IoRunnable write, WriteCheck check) {
-    FullPath path = new FullPath(engine.fullPath() + name);
-    PlannedChange change =
-        difference.toPlannedChange(path, Optional.empty(), /* needsPause= */ false);
-    WriteStep step =
-        WriteStep.of(
-            Phase.DATA, engine.api().namespace(), List.of(change), () -> probe(write, check));
-    return WritePlan.ofData(
-        List.of(step),
-
-        /* skips= */ List.of(),
-        List.of(chosenByDateNotice()),
-        /* unchangedCount= */ 0,
-        engine.api()::requireReachable);
-  }
-
-  /** Runs before the write, and again afterwards. */
-  private WriteProbe.ItemState probe(IoRunnable write, WriteCheck check)
-      throws IOException, InterruptedException {
-    engine.requireSameMount();
-    KvVersionLimits.requireAsPlanned(engine, secretAtPlan.currentLimits().engineConfig());
-    Optional<JsonObject> metadata = engine.read("metadata/" + name);
-    if (metadata.equals(secretAtPlan.metadata())) {
-      return new WriteProbe.NeedsWrite(write);
-    }
-    return check.isDone(new SecretVersions(metadata)) ? WriteProbe.AS_WANTED : WriteProbe.DRIFTED;
-  }
-
-  private void rollBack(JsonObject value) throws IOException, InterruptedException {
-    JsonObject options = Json.of("cas", secretAtPlan.versions().currentNumber());
-    JsonObject body = Json.of("options", options, "data", value);
-    engine.api().writeRedacting(engine.path() + "data/" + name, body, value);
   }
 
   /** Returns whether this version still has its data, and may differ from the current value. */

@@ -88,9 +88,8 @@ public final class SecretComparer {
         && secret.canUndelete();
   }
 
-  private boolean writeKeepsCurrentVersion() throws IOException, InterruptedException {
-    return versions.currentNumber() == 0
-        || secret.surelyKeepsCurrentVersion(secret.currentLimits());
+  private boolean writeKeepsCurrentVersion() {
+    return versions.currentNumber() == 0 || secret.currentLimits().surelyKeepsCurrentVersion();
   }
 
   /** Makes the write that {@link #describeWrite} predicts, so change the two together. */
@@ -102,8 +101,7 @@ public final class SecretComparer {
     secret.write(wanted.settings(), needsVersion ? Optional.of(wanted) : Optional.empty());
   }
 
-  private Difference describeWrite(Optional<JsonElement> value, Difference settingsDiff)
-      throws IOException, InterruptedException {
+  private Difference describeWrite(Optional<JsonElement> value, Difference settingsDiff) {
     List<FieldDiff> changedSettings = secret.hasMetadata() ? settingsDiff.fieldDiffs() : List.of();
     if (secret.isWantedValue(value, wanted)) {
       return describeSameValue(changedSettings);

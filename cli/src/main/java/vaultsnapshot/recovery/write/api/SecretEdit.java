@@ -1,6 +1,9 @@
 package vaultsnapshot.recovery.write.api;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -28,19 +31,27 @@ public final class SecretEdit {
   private final List<String> chosenFields; // Top-level fields only.
 
   /** Reads the metadata. Without {@code chosenFields}, the edit replaces the whole value. */
-  public SecretEdit(LiveSecretReader reader, JsonObject engineConfig, List<String> chosenFields)
+  public SecretEdit(LiveSecretReader reader, KvEngineLimits engineLimits, List<String> chosenFields)
       throws IOException, InterruptedException {
     this.reader = reader;
-    this.secret = new LiveSecret(reader.engine(), reader.name(), engineConfig);
+    this.secret = new LiveSecret(reader.engine(), reader.name(), engineLimits);
     this.chosenFields = chosenFields;
   }
 
   /** Returns the fields that may have lost digits if KV v2's API returned this value. */
   public static List<String> possiblyRoundedFields(JsonObject value) {
-    return value.keySet().stream()
-        .filter(name -> RetainedVersion.mayBeRounded(value.get(name)))
-        .sorted()
-        .toList();
+    return value.keySet().stream().filter(name -> mayBeRounded(value.get(name))).sorted().toList();
+  }
+
+  /** KV v2 rounds long numbers in its responses, so writing them back could change them. */
+  private static boolean mayBeRounded(JsonElement value) {
+    return switch (value) {
+      case JsonObject object -> object.asMap().values().stream().anyMatch(SecretEdit::mayBeRounded);
+      case JsonArray array -> array.asList().stream().anyMatch(SecretEdit::mayBeRounded);
+      case JsonPrimitive primitive ->
+          primitive.isNumber() && !primitive.getAsString().matches("-?\\d{1,15}");
+      default -> false;
+    };
   }
 
   /**
@@ -156,8 +167,7 @@ public final class SecretEdit {
         .plusLiveValuesHash(current);
   }
 
-  private Difference describeNewVersion(Optional<JsonObject> current, List<Note> leadingNotes)
-      throws IOException, InterruptedException {
+  private Difference describeNewVersion(Optional<JsonObject> current, List<Note> leadingNotes) {
     SecretVersions versions = secret.versions();
     if (versions.currentNumber() == 0) {
       return Difference.wontWrite(ItemProblem.NO_CURRENT_VALUE.note());
@@ -190,7 +200,7 @@ public final class SecretEdit {
       difference = difference.plusFlag(Difference.WriteFlag.EVICTS_CURRENT_VERSION);
     }
     return difference
-        .withHistoryKept(secret.surelyKeepsCurrentVersion(limits))
+        .withHistoryKept(limits.surelyKeepsCurrentVersion())
         .withKeptVersion(secret.findKeptVersion(limits))
         .plusLiveValuesHash(currentVersionId);
   }

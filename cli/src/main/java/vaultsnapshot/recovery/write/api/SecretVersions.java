@@ -70,6 +70,18 @@ final class SecretVersions {
         : Optional.of(earlier.getLast());
   }
 
+  /** Returns nothing if the current version is readable, because nobody can overlook that one. */
+  Optional<NewerVersion> findNewerIfDeleted(Instant time) {
+    return has(currentNumber) && isReadable(currentNumber)
+        ? Optional.empty()
+        : NewerVersion.findBetween(newestFirst(), time, Instant.MAX);
+  }
+
+  /** Like {@link #findNewerIfDeleted}, for a version that certainly follows a rounded time. */
+  Optional<NewerVersion> findNewerThanSnapshotIfDeleted(Instant takenAt) {
+    return findNewerIfDeleted(takenAt.plus(MAX_ROUNDING_ERROR));
+  }
+
   /** Returns whether the version was certainly written before a snapshot's rounded time. */
   boolean existedAt(long version, Instant time) {
     return writtenBefore(time.minus(MAX_ROUNDING_ERROR)).contains(version);

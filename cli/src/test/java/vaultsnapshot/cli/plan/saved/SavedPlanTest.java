@@ -56,6 +56,7 @@ final class SavedPlanTest {
             List.of(),
             false,
             TimeWindow.UNLIMITED,
+            Optional.empty(),
             Optional.empty());
     SavedPlan.write(
         file, report(Operation.UNDO, plan), JsonMapper.toObject(request), MACS, SamplePlans.NOW);

@@ -167,6 +167,7 @@ final class SuggestionRoundTripTest {
             texts(paths(0)),
             random.nextBoolean(),
             TimeWindow.UNLIMITED,
+            Optional.empty(),
             Optional.empty()),
         pick(List.of("2026-11-22T13:40Z", "my file.snap")),
         pick(List.of(Optional.empty(), Optional.of("2026-11-22T13:45Z"))),

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,14 +12,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
-import vaultsnapshot.support.commands.PastedVaultCommands;
 import vaultsnapshot.support.commands.PrintedCommand;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.BackedUpCluster;
@@ -44,8 +40,7 @@ final class KeptEditsIT {
     Map.of("secret", "kv2", "kv", "kv1", "auth/approle", "approle").forEach(vault::enable);
     people =
         Stream.of("ann", "bob", "eve").map(name -> vault.identity("entity", name, "{}")).toList();
-    Stream.of("limits", "parent", "parent/child", "rotated")
-        .forEach(name -> cluster.put(name, "old"));
+    Stream.of("limits", "parent", "parent/child").forEach(name -> cluster.put(name, "old"));
     edit(people.subList(0, 2), "right", "{'max_versions':20}");
     vault.write("sys/policies/acl/once", "{'policy':'# right'}");
     cluster.backUpUntil(3);
@@ -104,24 +99,6 @@ final class KeptEditsIT {
         .containsSubsequence(
             "~ sys/policies/acl/once", "~ sys/policies/acl/text", "also reverts edits")
         .doesNotContain("vault-snapshot undo");
-  }
-
-  @Test
-  @Tag("both-products")
-  void passwordThatWasRotatedBeforeTheIncidentIsRolledBack() throws Exception {
-    cluster.put("rotated", "rotated");
-    Instant start = Instant.now().plusSeconds(1).truncatedTo(ChronoUnit.SECONDS);
-    Thread.sleep(1100);
-    cluster.put("rotated", "wrong");
-    String undo = "undo %s --path secret/rotated --dry-run".formatted(start);
-
-    PastedVaultCommands.run(cluster.script(undo).assertExitCode(0).output(), vault.variables());
-
-    assertThat(cluster.get("rotated")).isEqualTo("rotated");
-    vault.write("secret/delete/rotated", "{'versions':[2]}");
-    assertThat(cluster.script(undo).assertExitCode(0).output())
-        .contains("also reverts")
-        .doesNotContain("rollback");
   }
 
   @Test

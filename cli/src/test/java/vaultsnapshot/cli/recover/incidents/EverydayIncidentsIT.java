@@ -344,7 +344,7 @@ final class EverydayIncidentsIT {
     vault.write("expiring/data/db", "{'data':{'value':'right'}}");
     vault.delete("expiring/data/db");
 
-    assertThat(paste(run("recover expiring/db", "y"), "expiring/config", "y"))
+    assertThat(paste(run("recover expiring/db", "n", "y"), "expiring/config", "y"))
         .doesNotContain("Warning");
     run("recover expiring/db", "y");
 

@@ -7,25 +7,31 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.CommandRunner;
 import vaultsnapshot.support.commands.JsonPlan;
+import vaultsnapshot.support.commands.PrintedCommand;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.Buckets;
 import vaultsnapshot.support.operator.KvEngines;
 import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.aws.LocalAws;
 import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.Product;
+import vaultsnapshot.support.shell.Terminal;
 
 /** A deleted or overwritten KV v2 secret takes one command. Each test damages its own secrets. */
 @Tag("both-products")
@@ -54,7 +60,16 @@ final class CommonIncidentsIT {
             "declined",
             "api",
             "data/real",
-            "restored")
+            "restored",
+            "rotated/undeleted",
+            "rotated/reverted",
+            "rotated/plain",
+            "asked/db",
+            "offered",
+            "passed",
+            "overwrite",
+            "saved",
+            "destroyed")
         .forEach(name -> put(name, "old"));
     vault.write("kv/data/number", "{'options':{'cas':0}, 'data':{'a':12345678901234567891}}");
     String earlier = vault.snapshot();
@@ -78,6 +93,125 @@ final class CommonIncidentsIT {
         .containsExactly("kv/deleted");
     assertThat(recover(0, "kv/deleted").changes()).isEmpty();
     assertThat(state("deleted")).isEqualTo("old, version 1");
+  }
+
+  @Test
+  void scriptSkipsADeletedRotationAndPrintsBothCommands() throws IOException, InterruptedException {
+    rotateAndDelete("rotated/undeleted");
+    rotateAndDelete("rotated/reverted");
+    vault.delete("kv/data/rotated/plain");
+
+    Result prefix = cli.answer(vault.keys(), "recover", "kv/rotated/", "--yes");
+
+    assertThat(vault.has("kv/data/rotated/undeleted")).isFalse();
+    assertThat(vault.has("kv/data/rotated/reverted")).isFalse();
+    assertThat(state("rotated/plain")).isEqualTo("old, version 2");
+
+    pasteVaultCommand(prefix.assertExitCode(3).out(), "kv/rotated/undeleted");
+    assertThat(state("rotated/undeleted")).isEqualTo("rotated, version 2");
+
+    Result named = cli.answer(vault.keys(), "recover", "kv/rotated/reverted", "--yes");
+    assertThat(paste(named.assertExitCode(3).out())).contains("still has the newer version 2");
+    assertThat(state("rotated/reverted")).isEqualTo("old, version 3");
+  }
+
+  @Test
+  void terminalOffersADeletedRotationFirst() {
+    rotateAndDelete("offered");
+    rotateAndDelete("passed");
+
+    assertThat(cli.run("recover", "kv/offered", "--yes").assertExitCode(3).output())
+        .contains("kv undelete -versions=2")
+        .doesNotContain("rollback");
+    atTerminal(variables, "recover kv/offered", "y").assertExitCode(0);
+    atTerminal(variables, "recover kv/passed", "n", keys(), "y").assertExitCode(0);
+
+    assertThat(state("offered")).isEqualTo("rotated, version 2");
+    assertThat(state("passed")).isEqualTo("old, version 3");
+  }
+
+  @Test
+  void terminalAsksAboutADeletedRotationUnderAPrefix() {
+    rotateAndDelete("asked/db");
+
+    atTerminal(variables, "recover kv/asked/", keys(), "y");
+    assertThat(vault.has("kv/data/asked/db")).isFalse();
+
+    atTerminal(variables, "recover kv/asked/", keys(), "n", "y").assertExitCode(0);
+    assertThat(state("asked/db")).isEqualTo("old, version 3");
+  }
+
+  @Test
+  void chosenValueIsWrittenDespiteADeletedRotation() {
+    Stream.of("overwrite", "saved", "destroyed").forEach(CommonIncidentsIT::rotateAndDelete);
+    vault.write("kv/destroy/destroyed", "{'versions':[2]}");
+    String plan = vault.file("chosen.json").toString();
+
+    recover(0, "kv/overwrite --overwrite");
+    recover(0, "kv/destroyed");
+    cli.answer(vault.keys(), "recover", "kv/saved", "--snapshot", "Before_Upgrade", "--out", plan)
+        .assertExitCode(0);
+    recover(0, "--plan " + plan);
+
+    assertThat(Stream.of("overwrite", "saved", "destroyed").map(CommonIncidentsIT::state))
+        .containsOnly("old, version 3");
+  }
+
+  private static void rotateAndDelete(String name) {
+    put(name, "rotated");
+    vault.delete("kv/data/" + name);
+  }
+
+  private static void pasteVaultCommand(String output, String secret)
+      throws IOException, InterruptedException {
+    String line =
+        output
+            .lines()
+            .map(String::strip)
+            .filter(each -> each.startsWith("vault kv ") && each.endsWith(secret))
+            .findFirst()
+            .orElseThrow();
+    String command = Product.chosen().program() + line.substring("vault".length());
+    new Terminal(vault.file(""), variables).run(command, _ -> "");
+  }
+
+  private static String paste(String output) {
+    List<String> arguments = new ArrayList<>(PrintedCommand.allIn(output).getFirst().arguments());
+    arguments.add("--yes");
+    return cli.answer(vault.keys(), arguments.toArray(String[]::new)).assertExitCode(0).out();
+  }
+
+  @Test
+  void restoreSinceTheSnapshotPreventsTheOffer() throws InterruptedException {
+    put("rewound", "old");
+    String earlier = vault.snapshot();
+    put("rewound", "right");
+    // A version within a second of the snapshot can't be chosen by date.
+    Thread.sleep(1_100);
+    Path later = Path.of(vault.snapshot());
+    vault.restore(earlier);
+    Thread.sleep(1_100);
+    Map<String, String> bucket = new HashMap<>(variables);
+    bucket.putAll(Buckets.newBucket("prod"));
+    Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    List<String> names =
+        Stream.of(
+                new SnapshotName("prod", now.minusSeconds(1), Optional.empty()),
+                new SnapshotName("prod", now, Optional.of(SnapshotName.PRE_RESTORE_LABEL)))
+            .map(SnapshotName::key)
+            .toList();
+    names.forEach(name -> Buckets.put(bucket, name, later, vault.clusterId()));
+
+    for (String name : names) {
+      put("rewound", "wrong");
+      String command = "recover kv/rewound --snapshot " + name;
+
+      atTerminal(bucket, command, "y");
+      assertThat(state("rewound")).startsWith("wrong");
+
+      atTerminal(bucket, command, keys(), "y").assertExitCode(0);
+      assertThat(state("rewound")).startsWith("right");
+    }
   }
 
   @Test

@@ -484,7 +484,9 @@ final class FieldsAndVersionsIT {
   void fieldsOfADeletedValueAreRefused() {
     vault.delete("secret/data/dropped9");
 
-    assertThat(recover(3, "dropped9" + BEFORE, "f", "q")).contains("The current value is deleted");
+    assertThat(recover(3, "dropped9" + BEFORE, "q")).doesNotContain("[f]ields");
+    assertThat(recover(3, "dropped9 --field host" + BEFORE, KEYS, "n"))
+        .contains("The current value is deleted");
   }
 
   @Test

@@ -24,6 +24,8 @@ final class VersionLimitsIT {
     vault.enable("secret", "kv2");
     vault.enable("single", "kv2");
     vault.write("single/config", "{'max_versions':1}");
+    vault.enable("roomy", "kv2");
+    vault.write("roomy/config", "{'max_versions':20}");
     vault.putPolicy("data", "path \"single/+/*\" { capabilities = [\"read\", \"update\"] }");
   }
 
@@ -97,6 +99,74 @@ final class VersionLimitsIT {
     assertThat(vault.read("single/metadata/deleted", "current_version")).isEqualTo("2");
     assertThat(vault.follow(refused.out()).assertExitCode(0).out()).contains("Backup first");
     assertThat(vault.read("single/data/deleted").toString()).contains("old");
+  }
+
+  @Test
+  void recreatedSecretIsProtectedByTheSnapshotsLimitOfOne() {
+    vault.write("single/data/recreated", "{'data':{'value':'old'}}");
+    String snapshot = vault.snapshot();
+    vault.delete("single/metadata/recreated");
+    vault.write("single/data/recreated", "{'data':{'value':'new'}}");
+    TestCommandLine cli = vault.withToken(vault.logInWithPolicy("data"));
+
+    Result refused = vault.recover(cli, snapshot, "single/recreated");
+
+    assertThat(vault.read("single/data/recreated").toString()).contains("new");
+    vault.follow(refused.assertExitCode(3).out()).assertExitCode(0);
+    assertThat(vault.read("single/data/recreated").toString()).contains("old");
+  }
+
+  /** Servers differ in which limit applies, and so in whether this needs {@code --overwrite}. */
+  @Test
+  void secretsLimitOfOneUnderAHigherOneKeepsTheCurrentValue() {
+    vault.write("roomy/metadata/one", "{'max_versions':1}");
+    vault.write("roomy/data/one", "{'data':{'value':'old'}}");
+    String snapshot = vault.snapshot();
+    vault.write("roomy/data/one", "{'data':{'value':'new'}}");
+
+    vault.recover(snapshot, "roomy/one");
+
+    assertThat(vault.read("roomy/data/one?version=2").toString()).contains("new");
+  }
+
+  @Test
+  void secretsOldLimitUnderAHigherOneDestroysNoVersion() {
+    vault.write("roomy/metadata/two", "{'max_versions':2}");
+    vault.write("roomy/data/two", "{'data':{'value':'old'}}");
+    String snapshot = vault.snapshot();
+    vault.write("roomy/metadata/two", "{'max_versions':0}");
+    IntStream.range(1, 8).forEach(_ -> vault.write("roomy/data/two", "{'data':{'value':'new'}}"));
+
+    vault.recover(snapshot, "roomy/two").assertExitCode(0);
+
+    assertThat(vault.read("roomy/data/two").toString()).contains("old");
+    assertThat(vault.read("roomy/metadata/two").getAsJsonObject("versions").size()).isEqualTo(9);
+  }
+
+  @Test
+  void expiryThatWasTurnedOffStaysOffUnlessYouOverwrite() {
+    String metadata = "secret/metadata/expired";
+    vault.write(metadata, "{'delete_version_after':'1h'}");
+    vault.putSecret("expired", "old");
+    String snapshot = vault.snapshot();
+    // Like an expiry, this leaves the version with a deletion time in the past.
+    vault.delete("secret/data/expired");
+    vault.write(metadata, "{'delete_version_after':'0s'}");
+
+    Result recovered = vault.recover(snapshot, "secret/expired").assertExitCode(0);
+
+    assertThat(vault.read(metadata, "delete_version_after")).isEqualTo("0s");
+    assertThat(vault.getSecret("expired")).isEqualTo("old");
+    assertThat(
+            vault
+                .read("secret/data/expired")
+                .getAsJsonObject("metadata")
+                .get("deletion_time")
+                .getAsString())
+        .isEmpty();
+
+    vault.follow(recovered.out()).assertExitCode(0);
+    assertThat(vault.read(metadata, "delete_version_after")).isEqualTo("1h0m0s");
   }
 
   private static String overwriteSingleVersion(String name) {

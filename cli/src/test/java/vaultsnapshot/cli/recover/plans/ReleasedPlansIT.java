@@ -334,7 +334,7 @@ final class ReleasedPlansIT {
     @CsvSource({
       "recover-pki, pki/certs/revoked, revokes-certificates",
       "recover-limits, secret/raised, kept-max-versions",
-      "recover-limits, secret/single, needs-overwrite",
+      "recover-limits, secret/single, has-newer-version",
       "undo-times, secret/rotated, written-outside",
       "recover-user, auth/userpass/users/temp, restriction-missing",
       "undo-user, auth/userpass/users/temp, restriction-missing"
