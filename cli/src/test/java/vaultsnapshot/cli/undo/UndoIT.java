@@ -127,22 +127,23 @@ final class UndoIT {
     vault.enable("reused", "kv1");
     vault.write("reused/db", "{'value':'original'}");
     String from = vault.snapshot();
-    vault.move("reused", "elsewhere");
+    // An undo moves a mount to this path, so the advice must choose another one.
+    vault.move("reused", "reused-replaced");
     String to = vault.snapshot();
     vault.enable("reused", "kv1");
     vault.write("reused/db", "{'value':'later'}");
 
     assertThat(vault.undo(from, to).assertExitCode(3).output())
         .containsSubsequence(
-            "its data is now at elsewhere/",
-            "vault secrets move reused/ reused-replaced/",
-            "vault secrets move elsewhere/ reused/");
+            "its data is now at reused-replaced/",
+            "vault secrets move reused/ reused-replaced-2/",
+            "vault secrets move reused-replaced/ reused/");
 
-    vault.move("reused", "reused-replaced");
-    vault.move("elsewhere", "reused");
+    vault.move("reused", "reused-replaced-2");
+    vault.move("reused-replaced", "reused");
     vault.undo(from, to).assertExitCode(0);
     assertThat(vault.read("reused/db", "value")).isEqualTo("original");
-    assertThat(vault.read("reused-replaced/db", "value")).isEqualTo("later");
+    assertThat(vault.read("reused-replaced-2/db", "value")).isEqualTo("later");
   }
 
   @Test

@@ -22,6 +22,7 @@ import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.recovery.snapshot.items.ApiFields;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.names.IdentityPath;
+import vaultsnapshot.recovery.undo.MovedAsideNames;
 
 /**
  * Renders a note of a plan, which has only a code, paths and values, as a message. It also has the
@@ -111,8 +112,11 @@ public record NoteRenderer(
       return Optional.empty();
     }
     String move = itemPath.text().matches("(.*/)?auth/.+/") ? "auth move" : "secrets move";
-    String aside =
-        suggester.quotedPath(new FullPath(itemPath.text().replaceFirst("/?$", "-replaced/")));
+    // After an undo has moved a mount aside, that mount has the first of these names.
+    String freeName =
+        MovedAsideNames.findFreeName(
+            itemPath.text().replaceFirst("/$", ""), name -> !currentPath.text().equals(name + "/"));
+    String aside = suggester.quotedPath(new FullPath(freeName + "/"));
     return Optional.of(
         "To move it back anyway, run these commands. They revoke the leases and tokens of both mounts, and the other mount's clients must then use %s:%s%s"
             .formatted(
