@@ -62,10 +62,11 @@ final class FoldedSections {
           RowGrouping.groupRows(
               section.rows(), section.isRisky() ? maxGroups : Math.ceilDiv(maxGroups, 2)));
       for (RowGroup group : groupsBySection.getLast()) {
-        // Policies are exempt, because only more detail shows what they will allow.
+        // Only more detail shows what a policy, a user or a role will allow.
         if (section.rows().size() > MAX_NAMED_SECTION_ROWS
             && !isSmall(group)
-            && !group.holdsPolicies()) {
+            && !group.holdsPolicies()
+            && !group.showsValues()) {
           bulkGroups.add(group);
         }
         linesByGroup.put(group, truncate(group, 1));

@@ -11,6 +11,7 @@ import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Layout.Colour;
 import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.recovery.plan.FieldDiff;
 
 /**
  * Plan items (rows) with the same marker, such as + for create, that a shortened plan shows
@@ -88,6 +89,13 @@ final class RowGroup {
 
   boolean hasSameEdits() {
     return hasSameEdits;
+  }
+
+  /** Returns whether the rows' details say more than that a secret value changes. */
+  boolean showsValues() {
+    return rows.stream()
+        .flatMap(row -> row.fields().stream())
+        .anyMatch(field -> !(field instanceof FieldDiff.Sensitive));
   }
 
   boolean holdsPolicies() {

@@ -307,6 +307,22 @@ final class PlanRendererTest {
   }
 
   @Test
+  void bulkChangeDoesNotHideWhoGainsAccess() {
+    FieldDiff gain = new FieldDiff.ListDiff("token_policies", List.of(), List.of("admin"));
+    PlannedChange[] changes =
+        Stream.concat(
+                IntStream.range(0, 95).mapToObj(i -> "auth/approle/role/app" + i),
+                IntStream.range(10, 24).mapToObj(i -> "auth/userpass/users/user" + i))
+            .map(path -> change(Action.UPDATE, path, gain))
+            .toArray(PlannedChange[]::new);
+    Layout window = new Layout(120, new Layout.TerminalSize(50, 120));
+    PlanRenderer renderer =
+        new PlanRenderer(report(Operation.UNDO, plan(changes)), window, SamplePlans.NOW);
+
+    assertThat(Line.join(renderer.renderToFit("type d"))).contains("user10", "user23");
+  }
+
+  @Test
   void shortenedUndoNamesALaterWriteAndEachGrantedPolicy() {
     FieldDiff policies =
         new FieldDiff.ListDiff(
