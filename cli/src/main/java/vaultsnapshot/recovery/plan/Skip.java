@@ -50,6 +50,11 @@ public record Skip(FullPath path, Category category, List<Note> reasons, List<Fi
     return reasons.stream().anyMatch(note -> note.is(code));
   }
 
+  /** The only remedy for such a skip is a new plan, because {@code --plan} allows no selection. */
+  public boolean outdatesSavedPlan() {
+    return hasReason(ItemProblem.CHANGED_SINCE_SAVED);
+  }
+
   /** Returns whether a mount can only be recovered after a manual step. */
   public boolean mountNeedsManualStep() {
     return category == Category.BLOCKER

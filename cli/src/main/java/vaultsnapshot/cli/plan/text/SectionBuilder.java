@@ -350,7 +350,9 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
                 new NoteRenderer(report.operation(), report.suggester(), skip.path(), paths, note))
             .toList();
     List<String> notes = new ArrayList<>(renderers.stream().map(NoteRenderer::rowText).toList());
-    notes.addAll(MergeSkipTexts.remedies(renderers, outputMode));
+    if (!skip.outdatesSavedPlan()) {
+      notes.addAll(MergeSkipTexts.remedies(renderers, outputMode));
+    }
     // The user must first fix what blocks the mount, for example by registering a plugin or moving
     // another mount. Suggest repeating the command afterwards.
     if (skip.mountNeedsManualStep()) {

@@ -345,7 +345,9 @@ final class ReleasedPlansIT {
 
       assertThat(result.status()).isEqualTo("out-of-date");
       assertThat(Json.objects(result.json().getAsJsonObject("result"), "remaining"))
-          .anySatisfy(skip -> assertThat(skip.toString()).contains(path, code));
+          .anySatisfy(skip -> assertThat(skip.toString()).contains(path, code))
+          .as("--plan refuses the options that a remedy would add")
+          .allSatisfy(skip -> assertThat(skip.toString()).doesNotContain("remedies"));
     }
   }
 
