@@ -21,8 +21,10 @@ public final class EffectTexts {
    */
   public static String ofStoppedCommand(boolean hasSentWrites, boolean mayHaveLeftPause) {
     if (hasSentWrites) {
-      return "This command had already sent writes, as reported above.";
+      return "The command stopped after it had sent writes.";
     }
-    return mayHaveLeftPause ? "Only the pause's quotas were written, and no data." : UNCHANGED;
+    return mayHaveLeftPause
+        ? "The command stopped. No data was written, but the pause's quotas may remain."
+        : "The command stopped. " + UNCHANGED;
   }
 }

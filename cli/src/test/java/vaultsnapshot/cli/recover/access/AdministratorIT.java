@@ -285,7 +285,7 @@ final class AdministratorIT {
     } else {
       put(policy, held + rules);
       assertThat(run("undo", snapshot).assertExitCode(3).output())
-          .contains("had already sent writes", "lost the permission to verify")
+          .contains("after it had sent writes", "lost the permission to verify")
           .doesNotContain("not changed", "Nothing was changed");
     }
     assertThat(vault.has("kv/data/" + name)).isTrue();
@@ -403,7 +403,7 @@ final class AdministratorIT {
     cli.when("Downtime:", () -> vault.write(group + "-ops", "{'member_entity_ids':'%s'}", entity));
 
     assertThat(vault.undo(cli, snapshot).assertExitCode(3).output())
-        .contains("has changed since the plan", "was not changed")
+        .contains("has changed since the plan", "Nothing was changed")
         .doesNotContain(PauseProgress.stageMessage(RestoreStage.PAUSING));
   }
 

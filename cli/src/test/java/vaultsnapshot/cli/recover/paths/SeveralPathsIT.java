@@ -115,7 +115,7 @@ final class SeveralPathsIT {
             "auth/approle/role/old");
 
     assertThat(result.assertExitCode(2).output())
-        .contains("had already sent writes")
+        .contains("after it had sent writes")
         .doesNotContain("was not changed", "Nothing was changed");
     assertThat(vault.has("kv/deleted")).isTrue();
   }

@@ -143,7 +143,7 @@ final class RecoverWholeIT {
 
     assertThat(recover()).isNotZero();
 
-    assertThat(cli.err()).contains("was not changed", "Interrupted");
+    assertThat(cli.err()).contains("Nothing was changed", "Interrupted");
     assertThat(annCanLogIn()).isFalse();
   }
 
