@@ -96,4 +96,9 @@ record CrlSettings(MountClient engine, JsonObject wanted) {
               .formatted(TerminalText.escapeLine(engine.fullPath()), Failures.message(failure)));
     }
   }
+
+  @Override
+  public String toString() {
+    return "CRL settings";
+  }
 }
