@@ -6,8 +6,6 @@ import java.util.List;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.text.TerminalText;
-import vaultsnapshot.recovery.plan.ItemProblem;
-import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.Skip;
@@ -35,8 +33,7 @@ public final class NewerVersionPrompt {
     List<String> secrets = new ArrayList<>();
     for (Skip skip : plan.skipped()) {
       for (Note note : skip.reasons()) {
-        if (note.is(ItemProblem.HAS_NEWER_VERSION)
-            || note.is(MergeSkipReason.WRITTEN_BEFORE_START)) {
+        if (note.saysNewerVersion()) {
           secrets.add(
               "%s: version %d, written at %s"
                   .formatted(

@@ -130,6 +130,11 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
     return is(OmissionReason.ADDED) || saysAddedAccess();
   }
 
+  /** Returns whether a KV secret is skipped, because the user may want a newer version of it. */
+  public boolean saysNewerVersion() {
+    return is(ItemProblem.HAS_NEWER_VERSION) || is(MergeSkipReason.WRITTEN_BEFORE_START);
+  }
+
   public boolean saysAddedAccess() {
     return code instanceof MergeSkipReason reason
         && reason.kind() == MergeSkipReason.Kind.ADDED_ACCESS;

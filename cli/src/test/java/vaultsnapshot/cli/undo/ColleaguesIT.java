@@ -40,7 +40,7 @@ final class ColleaguesIT {
   private static final List<String> FOLDERS =
       List.of(
           "twice", "deleted", "keep", "revert", "saved", "overrun", "both", "again", "minute",
-          "asked", "late", "same");
+          "asked", "late", "same", "mixed");
 
   @AutoClose private static OperatedCluster vault;
   private static Map<String, String> variables;
@@ -59,6 +59,7 @@ final class ColleaguesIT {
         Stream.of("/db", "/other").forEach(name -> vault.putSecret(folder + name, "right")));
     vault.putSecret("deleted/purged", "right");
     vault.putSecret("removed/db", "right");
+    vault.putSecret("mixed/deleted", "right");
     vault.putSecret("expiring/db", "right");
     vault.write("secret/metadata/expiring/db", "{'delete_version_after':'2s'}");
     Stream.of("fields/once", "app/db")
@@ -70,7 +71,7 @@ final class ColleaguesIT {
     nextSecond();
     Stream.of("keep", "revert", "saved")
         .forEach(folder -> vault.putSecret(folder + "/other", "earlier"));
-    Stream.of("both/db", "asked/db", "late/db", "removed/db")
+    Stream.of("both/db", "asked/db", "late/db", "removed/db", "mixed/db", "mixed/deleted")
         .forEach(name -> vault.putSecret(name, "earlier"));
     vault.putSecret("same/db", "right");
     start = nextSecond();
@@ -78,7 +79,8 @@ final class ColleaguesIT {
     Stream.of("fields/once", "app/db")
         .forEach(name -> vault.write("secret/data/" + name, "{'data':{'password':'old'}}"));
     vault.putSecret("expiring/db", "wrong");
-    vault.delete("secret/data/removed/db");
+    vault.delete("secret/data/removed/db", "secret/data/mixed/deleted");
+    vault.putSecret("mixed/other", "wrong");
     end = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     nextSecond();
     Stream.of(
@@ -273,6 +275,19 @@ final class ColleaguesIT {
 
     script(advice(conflict.assertExitCode(3).out(), 1) + " --yes").assertExitCode(0);
     assertThat(valuesIn("both")).containsExactly("earlier", "right");
+  }
+
+  @Test
+  void commandForAWiderPeriodReportsEachConflictWithItsOwnCommands() {
+    Result refusal =
+        script("undo %s %s --path secret/mixed/ --confirm %s".formatted(start, end, HOST));
+
+    Result pasted = script(advice(refusal.assertExitCode(2).err(), 0));
+
+    assertThat(valuesIn("mixed")).containsExactly("wrong", "right");
+    assertThat(pasted.assertExitCode(3).out())
+        .contains("undelete -versions=2 secret/mixed/deleted", "secret/mixed/db --live-version 2")
+        .doesNotContain("undelete -versions=2 secret/mixed/db");
   }
 
   @Test

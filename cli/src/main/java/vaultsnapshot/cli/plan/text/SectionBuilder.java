@@ -168,8 +168,14 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
       // Without paths, the messages of items with the same reason are equal.
       List<String> messages =
           skipNotes(skip, List.of()).stream().map(DeniedRequest::withoutItemPath).toList();
+      // The values decide which commands bring a version back, and those need a path to be shown.
+      Stream<String> versionValues =
+          skip.reasons().stream()
+              .filter(Note::saysNewerVersion)
+              .flatMap(note -> note.values().stream());
       if (!messages.isEmpty()) {
-        skipsByMessages.computeIfAbsent(messages, _ -> new ArrayList<>()).add(skip);
+        List<String> key = Stream.concat(messages.stream(), versionValues).toList();
+        skipsByMessages.computeIfAbsent(key, _ -> new ArrayList<>()).add(skip);
       }
     }
     List<List<Skip>> groups =
