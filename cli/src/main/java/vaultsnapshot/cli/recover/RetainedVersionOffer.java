@@ -9,6 +9,7 @@ import java.util.Set;
 import vaultsnapshot.cli.approval.Answer;
 import vaultsnapshot.cli.approval.Choice;
 import vaultsnapshot.cli.approval.Menu;
+import vaultsnapshot.cli.approval.NewerVersionPrompt;
 import vaultsnapshot.cli.approval.PlanExecution;
 import vaultsnapshot.cli.approval.PromptPolicy.Question;
 import vaultsnapshot.cli.context.CommandContext;
@@ -28,6 +29,7 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.SideEffect;
+import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.recover.RequestedSecret;
 import vaultsnapshot.recovery.recover.api.PlannedLiveVersion;
@@ -75,12 +77,31 @@ record RetainedVersionOffer(
     if (retained.isEmpty()) {
       return needsKeys;
     }
+    if (retained.get().isNewerThanSnapshot()) {
+      return askAboutNewerVersion(retained.get(), searchOlderChoice);
+    }
     Optional<WritePlan> writePlan =
         IoSupplier.emptyOnPermanentFailure(() -> planIfExact(retained.get()))
             .orElse(Optional.empty());
     return writePlan.isEmpty()
         ? needsKeys
         : review(retained.get(), writePlan.get(), searchOlderChoice);
+  }
+
+  /** Asks before the keys are entered, because neither answer may need them. */
+  private Outcome askAboutNewerVersion(RetainedVersion newer, Optional<Choice> searchOlderChoice)
+      throws IOException, InterruptedException {
+    List<Skip> skips = List.of(new Skip(path(), Skip.Category.FAILED, newer.commandsNote()));
+    Plan plan = new Plan(List.of(), skips, List.of(), /* unchangedCount= */ 0);
+    if (NewerVersionPrompt.wantsSnapshotValues(session.execution(), plan)) {
+      RecoveryRequest older = request.withOption(RecoverOption.IGNORE_NEWER_VERSIONS);
+      return withRequest(older).offerAndApply(searchOlderChoice);
+    }
+    PlanReport report = report(plan);
+    CommandContext context = session.context();
+    context.printPlan(PlanRenderer.of(report, context, context.outputMode()).renderAllItems());
+    RunResult result = RunResult.of(List.of(), skips, List.of());
+    return new Ended(session.execution().recordAndPrint(report, result));
   }
 
   private Outcome review(
@@ -106,12 +127,7 @@ record RetainedVersionOffer(
           new NeedsKeys(request, Optional.of(searchOlderAnswer));
       case Answer.Simple.YES -> new Ended(execution.applyWithoutSnapshot(writePlan, report));
       // "No" only declines this version, and goes on to the snapshot. Quitting ends the run.
-      case Answer.Simple.NO ->
-          new NeedsKeys(
-              retained.isNewerThanSnapshot()
-                  ? request.withOption(RecoverOption.IGNORE_NEWER_VERSIONS)
-                  : request,
-              Optional.empty());
+      case Answer.Simple.NO -> new NeedsKeys(request, Optional.empty());
       case Answer.Simple _ ->
           new Ended(execution.recordAndPrint(report, RunResult.of(RunResult.Status.CANCELLED)));
     };

@@ -42,11 +42,6 @@ public enum PlanNotice implements Note.Code {
    * snapshot. The note's values are the version number and the time when it was written.
    */
   VERSION_CHOSEN_BY_DATE,
-  /**
-   * The plan brings back a deleted KV secret's version that is newer than the snapshot. The note's
-   * values are the version number and the time when it was written.
-   */
-  VERSION_NEWER_THAN_SNAPSHOT,
   /** The entities, groups and CAs that the plan recreates get new IDs. */
   NEW_IDS,
   /** Follows {@link #NEW_IDS} if {@code --exact} would keep the original IDs. */

@@ -64,9 +64,6 @@ public final class NoticeTexts {
       case VERSION_CHOSEN_BY_DATE ->
           "Version %s is from Vault's history. It was chosen by date, and nothing was compared with the snapshot. Answer n to do that, which needs the keys."
               .formatted(renderer.quotedValue(0));
-      case VERSION_NEWER_THAN_SNAPSHOT ->
-          "Version %s is newer than the snapshot (%s), so it may be a good edit, such as a rotation, or the bad write. Answer n to use the snapshot's older value instead, which needs the keys."
-              .formatted(renderer.quotedValue(0), renderer.quotedValue(1));
       case NEW_IDS ->
           "The entities, groups and CAs that this plan recreates get new IDs. Policies, MFA enforcements and OIDC assignments that use the old IDs won't apply to them.";
       case EXACT_KEEPS_IDS ->

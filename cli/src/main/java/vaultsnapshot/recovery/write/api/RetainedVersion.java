@@ -112,11 +112,8 @@ public final class RetainedVersion {
 
   /** Returns the plan's notice that says why this version was chosen. */
   public Note choiceNotice() {
-    PlanNotice notice =
-        isNewerThanSnapshot
-            ? PlanNotice.VERSION_NEWER_THAN_SNAPSHOT
-            : PlanNotice.VERSION_CHOSEN_BY_DATE;
-    return notice.note(number, version().writtenAt().truncatedTo(ChronoUnit.SECONDS));
+    return PlanNotice.VERSION_CHOSEN_BY_DATE.note(
+        number, version().writtenAt().truncatedTo(ChronoUnit.SECONDS));
   }
 
   /** For the current version. Returns empty if it isn't deleted, or the token can't undelete it. */

@@ -96,8 +96,7 @@ record SampleValues(List<String> names) {
           case "other-nodes" -> "SNAPSHOT EARLIER_SNAPSHOT FOLDER/";
           case "other-cluster" -> "CLUSTER_ID CLUSTER_NAME";
           case "newer-snapshot", "outdated-items", "items-left-behind" -> "SNAPSHOT";
-          case "version-chosen-by-date", "version-newer-than-snapshot", "from-live-version" ->
-              "VERSION TIME";
+          case "version-chosen-by-date", "from-live-version" -> "VERSION TIME";
           case "enables-engine" -> "COMMAND";
           case "issued-since" -> "SECRET_ID_COUNT TOKEN_COUNT";
           case "has-newer-version", "written-before-start" -> "VERSION true true TIME";

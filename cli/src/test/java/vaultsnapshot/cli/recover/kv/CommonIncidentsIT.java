@@ -116,15 +116,17 @@ final class CommonIncidentsIT {
   }
 
   @Test
-  void terminalOffersADeletedRotationFirst() {
+  void terminalAsksAboutADeletedRotationWithoutKeys() throws IOException, InterruptedException {
     rotateAndDelete("offered");
     rotateAndDelete("passed");
 
     assertThat(cli.run("recover", "kv/offered", "--yes").assertExitCode(3).output())
         .contains("kv undelete -versions=2")
         .doesNotContain("rollback");
-    atTerminal(variables, "recover kv/offered", "y").assertExitCode(0);
-    atTerminal(variables, "recover kv/passed", "n", keys(), "y").assertExitCode(0);
+    String skipped = atTerminal(variables, "recover kv/offered", "y").assertExitCode(3).output();
+    assertThat(vault.has("kv/data/offered")).as("a yes by habit writes nothing").isFalse();
+    pasteVaultCommand(skipped, "kv/offered");
+    atTerminal(variables, "recover kv/passed", "n", "y").assertExitCode(0);
 
     assertThat(state("offered")).isEqualTo("rotated, version 2");
     assertThat(state("passed")).isEqualTo("old, version 3");
