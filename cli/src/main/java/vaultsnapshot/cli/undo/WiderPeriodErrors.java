@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.plan.PlanReport;
@@ -18,6 +19,7 @@ import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
@@ -137,10 +139,17 @@ record WiderPeriodErrors(
             || (!undo.plan().changes().isEmpty() && undo.planned().canExcludeExactly(keptPaths));
     Optional<String> keepingCommand =
         canKeep ? render(undo, undo.inputs().suggestedFrom(), to, keptPaths) : Optional.empty();
+    Set<FullPath> namedPaths = new TreeSet<>(keptPaths);
+    if (keepingCommand.isEmpty()) {
+      // Without a start time, a secret that was written before it is no conflict either.
+      undo.plan().skipped().stream()
+          .filter(skip -> skip.hasReason(MergeSkipReason.WRITTEN_BEFORE_START))
+          .forEach(skip -> namedPaths.add(skip.path()));
+    }
     String keptClause =
-        keptPaths.isEmpty()
+        namedPaths.isEmpty()
             ? ""
-            : (keepingCommand.isPresent() ? ", except " : ", including ") + describe(keptPaths);
+            : (keepingCommand.isPresent() ? ", except " : ", including ") + describe(namedPaths);
     return keepingCommand
         .or(() -> commandWithSnapshotLocations(undo))
         .map(command -> "\n%s%s, run:%s".formatted(purpose, keptClause, command))

@@ -40,7 +40,7 @@ final class ColleaguesIT {
   private static final List<String> FOLDERS =
       List.of(
           "twice", "deleted", "keep", "revert", "saved", "overrun", "both", "again", "minute",
-          "asked", "late", "same", "mixed");
+          "asked", "late", "same", "mixed", "unnamed");
 
   @AutoClose private static OperatedCluster vault;
   private static Map<String, String> variables;
@@ -71,7 +71,14 @@ final class ColleaguesIT {
     nextSecond();
     Stream.of("keep", "revert", "saved")
         .forEach(folder -> vault.putSecret(folder + "/other", "earlier"));
-    Stream.of("both/db", "asked/db", "late/db", "removed/db", "mixed/db", "mixed/deleted")
+    Stream.of(
+            "both/db",
+            "asked/db",
+            "late/db",
+            "removed/db",
+            "mixed/db",
+            "mixed/deleted",
+            "unnamed/db")
         .forEach(name -> vault.putSecret(name, "earlier"));
     vault.putSecret("same/db", "right");
     start = nextSecond();
@@ -85,6 +92,7 @@ final class ColleaguesIT {
     nextSecond();
     Stream.of(
             "overrun/other",
+            "unnamed/other",
             "again/db",
             "again/other",
             "twice/other",
@@ -288,6 +296,14 @@ final class ColleaguesIT {
     assertThat(pasted.assertExitCode(3).out())
         .contains("undelete -versions=2 secret/mixed/deleted", "secret/mixed/db --live-version 2")
         .doesNotContain("undelete -versions=2 secret/mixed/db");
+  }
+
+  @Test
+  void commandWithoutAStartTimeNamesTheRotationThatItReverts() {
+    String command = "undo %s %s --path secret/unnamed/ --confirm %s".formatted(start, end, HOST);
+
+    assertThat(script(command).assertExitCode(2).err())
+        .containsPattern("including .*secret/unnamed/db, secret/unnamed/other");
   }
 
   @Test

@@ -10,7 +10,7 @@ final class NewerVersionTexts {
   private NewerVersionTexts() {}
 
   static String deletedSecret(NoteRenderer renderer) {
-    return "This secret is deleted, but Vault still has version %s, written at %s, which is newer than the snapshot. That may be a good edit, such as a rotation, or the bad write.%s\nTo write the snapshot's older value instead, %s"
+    return "This secret is deleted, but Vault still has version %s, which was written after the snapshot, at %s. That may be a good edit, such as a rotation, or the bad write.%s\nTo write the snapshot's older value instead, if it has one, %s"
         .formatted(
             renderer.quotedValue(0),
             renderer.quotedValue(3),
