@@ -31,6 +31,7 @@ import vaultsnapshot.support.servers.vault.Product;
 final class RestoreOutcomeIT {
   private static final String PATH = "/v1/sys/storage/raft/snapshot";
   private static final String UNCHANGED = "The cluster was not changed";
+  private static final String NOTHING_RECOVERED = "Nothing was changed";
   private static final String UNCLEAR = "may have been restored despite the error";
 
   @AutoClose private static OperatedCluster vault;
@@ -74,7 +75,7 @@ final class RestoreOutcomeIT {
 
       assertThat(upload(command, snapshot))
           .contains("returned 500", UNCLEAR)
-          .doesNotContain(UNCHANGED);
+          .doesNotContain(UNCHANGED, NOTHING_RECOVERED);
     } finally {
       awaitSecret();
     }
@@ -90,7 +91,7 @@ final class RestoreOutcomeIT {
       proxy.startNginx(ca, List.of(inner.address()), "");
 
       assertThat(upload(command, snapshot))
-          .contains("returned 413", UNCHANGED)
+          .contains("returned 413", command.equals("restore") ? UNCHANGED : NOTHING_RECOVERED)
           .doesNotContain(UNCLEAR);
     }
     assertThat(vault.has(secret)).isFalse();
