@@ -137,9 +137,10 @@ final class AddedAccessFinder {
                     .filter(later -> isRoleUserOrMapping(mount.get(), later))
                     .map(FullPath::text)
                     .toList();
+        boolean hadOwner = mountsBefore.all().stream().anyMatch(old -> old.path().equals(path));
         found.add(
             laterUsers.isEmpty()
-                ? removable(item, path)
+                ? removableUnless(hadOwner, item, path)
                 : new UnrevertedChange(item, MergeSkipReason.ADDED_WITH_LATER_USERS, laterUsers));
       }
     }
@@ -223,7 +224,10 @@ final class AddedAccessFinder {
           groups.stream().map(Identity::id).anyMatch(idsWithMfa.get()::contains)
               || anyDenies(
                   store.policiesOfGroups(groups), current.namespacePathOf(path.text()), current);
-      found.add(restricts ? restricting(item) : removable(item, path));
+      boolean hadOwner =
+          inputs.before.identitiesIn(prefix).all().stream()
+              .anyMatch(old -> old.namePath().equalsIgnoreCase(group.get().namePath()));
+      found.add(restricts ? restricting(item) : removableUnless(hadOwner, item, path));
     }
     return found;
   }
@@ -264,6 +268,17 @@ final class AddedAccessFinder {
 
   private static UnrevertedChange removable(ItemRef item, FullPath currentPath) {
     return new UnrevertedChange(item, MergeSkipReason.ADDED_ACCESS, List.of(currentPath.text()));
+  }
+
+  /**
+   * A path that belonged to another item before the incident gets no command. The user may give it
+   * back to that item first, and the command would then delete the original.
+   */
+  private static UnrevertedChange removableUnless(
+      boolean hadOwner, ItemRef item, FullPath currentPath) {
+    return hadOwner
+        ? new UnrevertedChange(item, MergeSkipReason.ADDED_ACCESS, List.of())
+        : removable(item, currentPath);
   }
 
   private static UnrevertedChange restricting(ItemRef item) {

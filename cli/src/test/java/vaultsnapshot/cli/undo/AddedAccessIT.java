@@ -191,6 +191,28 @@ final class AddedAccessIT {
   }
 
   @Test
+  void pathThatTheOriginalWantsBackGetsNoRemovalCommand() {
+    vault.enable("auth/corp", "userpass");
+    String admins = vault.identity("group", "admins", "{'policies':['reader']}");
+    String[] incident =
+        vault.around(() -> {
+          vault.move("auth/corp", "auth/corp-old");
+          vault.enable("auth/corp", "userpass");
+          vault.write("identity/group/id/" + admins, "{'name':'former-admins'}");
+          vault.identity("group", "admins", "{'policies':['reader']}");
+        });
+
+    assertThat(undo(incident).assertExitCode(ExitCode.FAILED).output())
+        .contains("2 added items with access")
+        .doesNotContain("vault auth disable", "vault delete");
+
+    vault.move("auth/corp", "auth/corp-replaced");
+    vault.move("auth/corp-old", "auth/corp");
+    assertThat(commandsIn(undo(incident).assertExitCode(ExitCode.FAILED)))
+        .anyMatch(command -> command.matches("vault auth disable .*corp-replaced/?"));
+  }
+
+  @Test
   @Tag("openbao-only")
   void commandsWorkInANamespace() throws Exception {
     vault.write("sys/namespaces/team", "{}");
@@ -229,7 +251,7 @@ final class AddedAccessIT {
             incident[0],
             incident[1]);
     assertThat(result.assertExitCode(0).out())
-        .containsSubsequence("Access that was added, and is left", "Undone");
+        .containsSubsequence("Added access that still exists", "Undone");
   }
 
   @Test
