@@ -10,17 +10,22 @@ final class NewerVersionTexts {
   private NewerVersionTexts() {}
 
   static String deletedSecret(NoteRenderer renderer) {
-    return "This secret is deleted, but Vault still has version %s, which was written after the snapshot, at %s. That may be a good edit, such as a rotation, or the bad write.%s\nTo write the snapshot's older value instead, if it has one, %s"
+    return "This secret is deleted, but Vault still has version %s, which was written after the snapshot%s. That may be a good edit, such as a rotation, or the bad write.%s\nTo write the snapshot's older value instead, if it has one, %s"
         .formatted(
             renderer.quotedValue(0),
-            renderer.quotedValue(3),
+            timeOfOneVersion(renderer),
             getVersionBackAdvice(renderer),
-            renderer.recoverAdvice());
+            renderer.suggester().recoverOlderValuesAdvice(renderer.groupedItems()));
   }
 
   static String writtenBeforeStart(NoteRenderer renderer) {
-    return "version %s (%s) is newer than the snapshot, but older than your start time, so it may be a good edit, such as a rotation, or the incident's first write"
-        .formatted(renderer.quotedValue(0), renderer.quotedValue(3));
+    return "version %s%s is newer than the snapshot, but older than your start time, so it may be a good edit, such as a rotation, or the incident's first write"
+        .formatted(renderer.quotedValue(0), timeOfOneVersion(renderer));
+  }
+
+  /** Several secrets share one message, although each was written at its own time. */
+  private static String timeOfOneVersion(NoteRenderer renderer) {
+    return renderer.groupedItems().size() == 1 ? " (at " + renderer.quotedValue(3) + ")" : "";
   }
 
   /** Starts with a line break. It is empty if no command is needed, or none is known to work. */

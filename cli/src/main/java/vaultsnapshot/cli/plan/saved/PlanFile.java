@@ -140,13 +140,13 @@ public record PlanFile(
     return new Suggester(
         CommandRenderer.standalone(header.cluster().namespace()),
         header.snapshotLocation(),
-        Json.object(json, "request").map(arguments -> commandOf(header, arguments)),
+        Json.object(json, "request").map(arguments -> commandOf(header, arguments, plan)),
         plan.changeAndFailurePaths().sorted().toList(),
         /* canSuggestInteractiveUndo= */ false,
         /* isFromOtherCluster= */ false);
   }
 
-  private static SuggestedCommand commandOf(Header header, JsonObject arguments) {
+  private static SuggestedCommand commandOf(Header header, JsonObject arguments, Plan plan) {
     List<String> snapshots =
         header.snapshots().stream().map(PlanReport.Snapshot::location).toList();
     // The header lists all exclusions. Those that aren't from --exclude were made at the prompt.
@@ -157,9 +157,10 @@ public record PlanFile(
     return switch (header.command()) {
       case RECOVER ->
           SuggestedRecover.of(
-              JsonMapper.read(arguments, RecoverArguments.class),
-              header.snapshotLocation(),
-              promptExclusions);
+                  JsonMapper.read(arguments, RecoverArguments.class),
+                  header.snapshotLocation(),
+                  promptExclusions)
+              .sparingNewerVersions(plan);
       case UNDO -> // SuggestedUndo.of adds the paths of --exclude from the arguments itself.
           SuggestedUndo.of(
               JsonMapper.read(arguments, UndoArguments.class),

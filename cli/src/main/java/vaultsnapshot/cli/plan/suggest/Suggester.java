@@ -179,6 +179,14 @@ public record Suggester(
     return recoverAdvice(command -> command.asRecoverOfPlanPaths(items, flags), flags);
   }
 
+  /** For secrets that the plan skips because of their newer versions. */
+  public String recoverOlderValuesAdvice(List<FullPath> secrets) {
+    return recoverAdvice(_ ->
+        asRecover()
+            .flatMap(
+                command -> command.withoutExclusionsOf(secrets).asRecoverOfPlanPaths(secrets)));
+  }
+
   /**
    * Suggests one {@code recover} for paths of the snapshot, which the run may not have selected.
    */

@@ -28,6 +28,7 @@ import vaultsnapshot.cli.terminal.OutputMode;
 import vaultsnapshot.core.vault.http.DeniedRequest;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.NoteValues.RetainedVersionNote;
 import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.PlannedChange;
@@ -168,11 +169,11 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
       // Without paths, the messages of items with the same reason are equal.
       List<String> messages =
           skipNotes(skip, List.of()).stream().map(DeniedRequest::withoutItemPath).toList();
-      // The values decide which commands bring a version back, and those need a path to be shown.
+      // The commands that bring a version back differ too, but need a path to be shown.
       Stream<String> versionValues =
           skip.reasons().stream()
               .filter(Note::saysNewerVersion)
-              .flatMap(note -> note.values().stream());
+              .map(note -> RetainedVersionNote.of(note).toString());
       if (!messages.isEmpty()) {
         List<String> key = Stream.concat(messages.stream(), versionValues).toList();
         skipsByMessages.computeIfAbsent(key, _ -> new ArrayList<>()).add(skip);
@@ -222,7 +223,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
     // KEPT items differ from the snapshot, and OMITTED parts are left out by design.
     return switch (category) {
       case BLOCKER -> "Must be fixed before anything is written";
-      case ADDED_ACCESS -> "Access that was added, and is left";
+      case ADDED_ACCESS -> "Added access that still exists";
       case CONFLICT -> "Conflicts, skipped";
       case FAILED ->
           report.operation() == PlanReport.Operation.UNDO ? "Not reverted" : "Not recovered";

@@ -65,6 +65,9 @@ final class CommonIncidentsIT {
             "rotated/reverted",
             "rotated/plain",
             "asked/db",
+            "spared/db",
+            "spared/changed",
+            "spared/plain",
             "offered",
             "passed",
             "overwrite",
@@ -130,6 +133,20 @@ final class CommonIncidentsIT {
 
     assertThat(state("offered")).isEqualTo("rotated, version 2");
     assertThat(state("passed")).isEqualTo("old, version 3");
+  }
+
+  @Test
+  void commandForAnotherItemSparesADeletedRotation() {
+    rotateAndDelete("spared/db");
+    put("spared/changed", "wrong");
+    vault.delete("kv/data/spared/plain");
+
+    String output = cli.answer(vault.keys(), "recover", "kv/spared/", "--yes").output();
+    assertThat(output).contains("To replace that data anyway");
+    paste(output.substring(output.lastIndexOf("To replace that data anyway")));
+
+    assertThat(state("spared/changed")).isEqualTo("old, version 3");
+    assertThat(vault.has("kv/data/spared/db")).isFalse();
   }
 
   @Test

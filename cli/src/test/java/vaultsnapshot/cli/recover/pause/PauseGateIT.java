@@ -134,7 +134,7 @@ final class PauseGateIT {
       clients.awaitMore(20);
       assertThat(clients.stopAndCountLostWrites()).isZero();
       assertThat(result.output())
-          .contains("stays possible at auth/userpass/,")
+          .contains("can still log in once at auth/userpass/,")
           .containsOnlyOnce(PauseProgress.stageMessage(RestoreStage.SENDING));
     }
     assertThat(vault.has(USER)).isTrue();
