@@ -57,7 +57,7 @@ public final class PauseTexts {
       return "Nobody can log in meanwhile, so keep your token: if this command is killed, 'end-pause' needs it.";
     }
     return TerminalText.escapeLine(
-        "Each client can still log in once at %s, but may have to log in again after the pause."
+        "Each IP address gets one login attempt at %s, whose token may be lost in the pause."
             .formatted(InputProblems.joinFirstTen(passwordMounts, ", ")));
   }
 

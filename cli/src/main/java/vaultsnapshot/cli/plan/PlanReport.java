@@ -8,7 +8,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.plan.suggest.Suggester;
 import vaultsnapshot.cli.selection.SnapshotWithFile;
+import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
@@ -37,11 +39,17 @@ public record PlanReport(
     Optional<BackupDecision> backupDecision,
     List<Hint> hints) {
 
-  /** Tells the suggester if another cluster took the snapshot, which rules out some advice. */
+  /** Tells the suggester what limits its advice: another source cluster, and secrets to spare. */
   public PlanReport {
     if (plan.notices().stream().anyMatch(notice -> notice.is(SnapshotWarning.OTHER_CLUSTER))) {
       suggester = suggester.withOtherSourceCluster();
     }
+    suggester =
+        suggester.withSparedSecrets(
+            plan.skipped().stream()
+                .filter(skip -> skip.hasReason(ItemProblem.HAS_NEWER_VERSION))
+                .map(Skip::path)
+                .toList());
   }
 
   public PlanReport(

@@ -71,7 +71,7 @@ record ReviewableRecover(Inputs inputs, PlannedRecover planned) implements Revie
             exclusions.stream().map(FullPath::new).sorted().toList(),
             Suggester.of(
                 commands,
-                command.sparingNewerVersions(plan),
+                command,
                 /* differingPaths= */ List.of(),
                 inputs.canSuggestInteractiveUndo()))
         .withAddedHints(plan().canApply() ? inputs.hints() : List.of())

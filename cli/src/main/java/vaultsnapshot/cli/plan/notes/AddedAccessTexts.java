@@ -30,7 +30,14 @@ public final class AddedAccessTexts {
             .flatMap(reason -> reason.paths().stream())
             .flatMap(path -> removalLine(vault, path).stream())
             .collect(Collectors.joining());
+    boolean lacksCommand =
+        reasons.stream()
+            .anyMatch(
+                reason -> reason.is(MergeSkipReason.ADDED_ACCESS) && reason.paths().isEmpty());
     return "'undo' deletes nothing that was added. To accept an item, exclude its path. Tokens that were already issued survive the deletion of their role, user or mapping."
+        + (lacksCommand
+            ? " If an item's path has a conflict or is about to move, run 'undo' again afterwards to get the command that removes it."
+            : "")
         + (commands.isEmpty()
             ? ""
             : " To remove what isn't intended, run this after the undo:" + commands);

@@ -1,5 +1,6 @@
 package vaultsnapshot.cli.plan.notes;
 
+import java.util.List;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.plan.suggest.SuggestedRecover;
 import vaultsnapshot.recovery.plan.NoteValues.RetainedVersionNote;
@@ -15,7 +16,10 @@ final class NewerVersionTexts {
             renderer.quotedValue(0),
             timeOfOneVersion(renderer),
             getVersionBackAdvice(renderer),
-            renderer.suggester().recoverOlderValuesAdvice(renderer.groupedItems()));
+            renderer
+                .suggester()
+                .withSparedSecrets(List.of())
+                .recoverItemsAdvice(renderer.groupedItems()));
   }
 
   static String writtenBeforeStart(NoteRenderer renderer) {

@@ -140,13 +140,14 @@ public record PlanFile(
     return new Suggester(
         CommandRenderer.standalone(header.cluster().namespace()),
         header.snapshotLocation(),
-        Json.object(json, "request").map(arguments -> commandOf(header, arguments, plan)),
+        Json.object(json, "request").map(arguments -> commandOf(header, arguments)),
         plan.changeAndFailurePaths().sorted().toList(),
         /* canSuggestInteractiveUndo= */ false,
-        /* isFromOtherCluster= */ false);
+        /* isFromOtherCluster= */ false,
+        /* sparedSecrets= */ List.of());
   }
 
-  private static SuggestedCommand commandOf(Header header, JsonObject arguments, Plan plan) {
+  private static SuggestedCommand commandOf(Header header, JsonObject arguments) {
     List<String> snapshots =
         header.snapshots().stream().map(PlanReport.Snapshot::location).toList();
     // The header lists all exclusions. Those that aren't from --exclude were made at the prompt.
@@ -157,10 +158,9 @@ public record PlanFile(
     return switch (header.command()) {
       case RECOVER ->
           SuggestedRecover.of(
-                  JsonMapper.read(arguments, RecoverArguments.class),
-                  header.snapshotLocation(),
-                  promptExclusions)
-              .sparingNewerVersions(plan);
+              JsonMapper.read(arguments, RecoverArguments.class),
+              header.snapshotLocation(),
+              promptExclusions);
       case UNDO -> // SuggestedUndo.of adds the paths of --exclude from the arguments itself.
           SuggestedUndo.of(
               JsonMapper.read(arguments, UndoArguments.class),

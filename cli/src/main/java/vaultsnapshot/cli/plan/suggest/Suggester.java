@@ -28,6 +28,8 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  *     user pick an interval, which needs a terminal and snapshots in the S3 bucket
  * @param isFromOtherCluster whether another cluster took the snapshot, so that no pause or undo can
  *     use it
+ * @param sparedSecrets the KV secrets that the plan skips for their newer versions. A suggested
+ *     {@code recover} excludes them, because its {@code --snapshot} accepts their older values
  */
 public record Suggester(
     CommandRenderer commandRenderer,
@@ -35,7 +37,8 @@ public record Suggester(
     Optional<SuggestedCommand> runningCommand,
     List<FullPath> differingPaths,
     boolean canSuggestInteractiveUndo,
-    boolean isFromOtherCluster) {
+    boolean isFromOtherCluster,
+    List<FullPath> sparedSecrets) {
   private static final String NEEDS_SOURCE_CLUSTER_ADVICE =
       "VAULT_ADDR must point to the cluster that took the snapshot.";
 
@@ -50,7 +53,8 @@ public record Suggester(
         Optional.of(command),
         differingPaths,
         canSuggestInteractiveUndo,
-        /* isFromOtherCluster= */ false);
+        /* isFromOtherCluster= */ false,
+        /* sparedSecrets= */ List.of());
   }
 
   public Suggester withOtherSourceCluster() {
@@ -60,7 +64,19 @@ public record Suggester(
         runningCommand,
         differingPaths,
         /* canSuggestInteractiveUndo= */ false,
-        /* isFromOtherCluster= */ true);
+        /* isFromOtherCluster= */ true,
+        sparedSecrets);
+  }
+
+  public Suggester withSparedSecrets(List<FullPath> secrets) {
+    return new Suggester(
+        commandRenderer,
+        snapshotArgument,
+        runningCommand,
+        differingPaths,
+        canSuggestInteractiveUndo,
+        isFromOtherCluster,
+        secrets);
   }
 
   /** These flags need a pause, which only works in the cluster that took the snapshot. */
@@ -82,7 +98,21 @@ public record Suggester(
 
   public Optional<String> adjustedCommand(
       Function<SuggestedCommand, Optional<SuggestedCommand>> adjustment) {
-    return runningCommand.flatMap(adjustment).flatMap(commandRenderer::render);
+    return runningCommand
+        .flatMap(adjustment)
+        .map(this::excludingSparedSecrets)
+        .flatMap(commandRenderer::render);
+  }
+
+  private SuggestedCommand excludingSparedSecrets(SuggestedCommand command) {
+    return command instanceof SuggestedRecover recover && asRecover().isPresent()
+        ? recover.excludingItemsOf(asRecover().orElseThrow(), sparedSecrets)
+        : command;
+  }
+
+  /** Returns what a user must add to repeat the whole run with the same snapshot. */
+  private String optionsToRepeatRun() {
+    return (snapshotOption() + " " + optionPerPath("--exclude", sparedSecrets)).strip();
   }
 
   private Optional<SuggestedUndo> asUndo() {
@@ -124,7 +154,7 @@ public record Suggester(
         // The command's other paths may have been recovered from a newer snapshot.
         .orElseGet(() ->
             "run 'recover' for only this plan's paths, with the same options and "
-                + snapshotOption());
+                + optionsToRepeatRun());
   }
 
   /** Returns "add --FLAG" and the full command. If none works, a recover also gets --snapshot. */
@@ -133,7 +163,7 @@ public record Suggester(
         + flag.option()
         + adjustedCommand(command -> command.tryRepeat(flag))
             .map(":"::concat)
-            .orElse(asRecover().isPresent() ? " " + snapshotOption() : ".");
+            .orElse(asRecover().isPresent() ? " " + optionsToRepeatRun() : ".");
   }
 
   /** Suggests the adjusted {@code recover}, or else names the {@code flags} that it needs. */
@@ -179,14 +209,6 @@ public record Suggester(
     return recoverAdvice(command -> command.asRecoverOfPlanPaths(items, flags), flags);
   }
 
-  /** For secrets that the plan skips because of their newer versions. */
-  public String recoverOlderValuesAdvice(List<FullPath> secrets) {
-    return recoverAdvice(_ ->
-        asRecover()
-            .flatMap(
-                command -> command.withoutExclusionsOf(secrets).asRecoverOfPlanPaths(secrets)));
-  }
-
   /**
    * Suggests one {@code recover} for paths of the snapshot, which the run may not have selected.
    */
@@ -206,7 +228,7 @@ public record Suggester(
     return adjustedCommand(
             command -> command.tryRepeat().or(() -> command.asRecoverOfPlanPaths(items)))
         .map(command -> "run:" + command + " --out plan.json")
-        .orElse("add --out plan.json " + snapshotOption());
+        .orElse("add --out plan.json " + optionsToRepeatRun());
   }
 
   public String recoverFromSnapshotAdvice(String otherSnapshot, List<FullPath> items) {
@@ -216,7 +238,8 @@ public record Suggester(
             asRecover().map(command -> command.withSnapshot(otherSnapshot)),
             differingPaths,
             canSuggestInteractiveUndo,
-            isFromOtherCluster)
+            isFromOtherCluster,
+            sparedSecrets)
         .recoverItemsAdvice(items);
   }
 

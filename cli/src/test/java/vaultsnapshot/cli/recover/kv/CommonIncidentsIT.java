@@ -68,6 +68,9 @@ final class CommonIncidentsIT {
             "spared/db",
             "spared/changed",
             "spared/plain",
+            "listed/db",
+            "listed/changed",
+            "listed/plain",
             "offered",
             "passed",
             "overwrite",
@@ -147,6 +150,17 @@ final class CommonIncidentsIT {
 
     assertThat(state("spared/changed")).isEqualTo("old, version 3");
     assertThat(vault.has("kv/data/spared/db")).isFalse();
+  }
+
+  @Test
+  void adviceWithoutACommandSparesADeletedRotationToo() throws IOException {
+    rotateAndDelete("listed/db");
+    put("listed/changed", "wrong");
+    vault.delete("kv/data/listed/plain");
+    Path paths = Files.writeString(vault.file("listed"), "kv/listed/\n");
+
+    assertThat(cli.answer(vault.keys(), "recover", "--paths", paths.toString(), "--yes").output())
+        .containsPattern("add --overwrite --snapshot \\S+ --exclude kv/listed/db");
   }
 
   @Test
