@@ -171,7 +171,7 @@ public record AdviceJudge(
   }
 
   /** The command must do what its sentence says. */
-  private static List<String> findShortfall(Advice advice, JsonPlan second) {
+  private List<String> findShortfall(Advice advice, JsonPlan second) {
     if (!second.skipped(Skip.Category.BLOCKER).isEmpty()) {
       boolean replacesAuthMethod =
           advice.overrides() && advice.command().valueOf("--path").orElse("").matches("auth/.+/");
@@ -181,6 +181,11 @@ public record AdviceJudge(
     }
     if (Stream.concat(Stream.of(advice.item()), advice.paths().stream())
         .anyMatch(path -> !Collections.disjoint(second.codes(path), LATER_OBSTACLES))) {
+      return List.of();
+    }
+    // A missing restriction is a later obstacle too, unless the advice was about that.
+    if (second.codes(advice.item()).contains(ItemProblem.RESTRICTION_MISSING)
+        && !first.codes(advice.item()).contains(ItemProblem.RESTRICTION_MISSING)) {
       return List.of();
     }
     List<String> faults = new ArrayList<>();
