@@ -42,7 +42,7 @@ import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.vault.LogicalApi;
 
 /** Plans and applies both commands without {@code cli}. Each needs a pause and an API write. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class PlanAndApplyIT {
   @TempDir private static Path folder;
   private static LocalCluster cluster;

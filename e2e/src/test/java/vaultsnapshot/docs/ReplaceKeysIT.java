@@ -24,7 +24,7 @@ import vaultsnapshot.support.servers.vault.Product;
 /**
  * Runs the commands of replace-keys.md. Someone has decrypted an old snapshot, and gets a new one.
  */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class ReplaceKeysIT {
   private static final Pattern NEW_KEY = Pattern.compile("Key \\d: ([\\w+/=]+)");
 

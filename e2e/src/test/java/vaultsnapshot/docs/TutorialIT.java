@@ -37,7 +37,7 @@ import vaultsnapshot.support.servers.vault.Product;
 import vaultsnapshot.support.shell.Terminal;
 
 /** Types the tutorial into the playground, as a user whose own settings all lead to a decoy. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class TutorialIT {
   private static final String PROMPT = "(playground) ~ $ ";
   private static final Pattern KEY = Pattern.compile("(?m)^  ([\\w+/=]{44,})\\r?$");

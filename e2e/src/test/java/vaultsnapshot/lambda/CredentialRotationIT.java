@@ -23,7 +23,7 @@ import vaultsnapshot.support.servers.vault.BaoSetup;
 import vaultsnapshot.support.shell.Shell;
 
 /** Rotates the secret ID as login.md describes, on a rekeyed cluster with auto-unseal. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class CredentialRotationIT {
   private final Page page = Page.read("docs/setup/login.md");
   private final String storeNew = page.section("Store a new secret ID").commandBlocks().getLast();

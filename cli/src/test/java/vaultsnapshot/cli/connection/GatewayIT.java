@@ -58,7 +58,7 @@ import vaultsnapshot.vault.VaultVariables;
  * A cluster behind nginx, which demands a header and adds a path. Both nodes advertise the gateway
  * without that path, as Vault's redirects do in any case.
  */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class GatewayIT {
   private static final String HEADERS = Json.of(HEADER, PASSWORD).toString();
 

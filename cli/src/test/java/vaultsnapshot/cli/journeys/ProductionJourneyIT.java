@@ -34,7 +34,7 @@ import vaultsnapshot.support.servers.vault.Product;
 /**
  * An operator's whole journey on a {@link ProductionCluster}. {@code -Dbalancer} selects the mode.
  */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class ProductionJourneyIT {
   private static final HaProxy.Mode MODE = HaProxy.Mode.chosen();
   private static final Pattern ROLLBACK =

@@ -34,7 +34,7 @@ import vaultsnapshot.support.shell.Shell;
  * Restores after a rekey and a rotation. {@link OwnKeysIT} does the same for copies. With {@code
  * -Dseals=all}, each test runs with both seals.
  */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class AftermathIT {
   private static final String AUTOPILOT = "sys/storage/raft/autopilot/configuration";
 

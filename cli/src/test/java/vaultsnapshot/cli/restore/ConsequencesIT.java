@@ -29,7 +29,7 @@ import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.servers.vault.Product;
 
 /** Restores a cluster whose database, ciphertexts and clients have moved on. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class ConsequencesIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Duration SHORT = Duration.ofSeconds(8);

@@ -28,7 +28,7 @@ import vaultsnapshot.support.servers.vault.KvStore;
 /**
  * The cluster ID decides what {@code restore} asks, even if the Raft addresses suggest otherwise.
  */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class CopyOrMoveIT {
   private static void useHelmAddress(JsonObject node) {
     // A single node never connects to its own address.

@@ -29,7 +29,7 @@ import vaultsnapshot.support.servers.vault.KvStore;
 import vaultsnapshot.support.servers.vault.Product;
 
 /** Staging is a copy of production. Both have been rekeyed, and both keep running. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 @ParameterizedClass
 @EnumSource(Unseal.class)
 final class OwnKeysIT {

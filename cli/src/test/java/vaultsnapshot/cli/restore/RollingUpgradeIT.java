@@ -14,7 +14,7 @@ import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.servers.vault.LocalNode;
 
 /** A restore is planned while only one standby runs the new version. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class RollingUpgradeIT {
   private static final String WARNING = "different versions";
 

@@ -25,7 +25,7 @@ import vaultsnapshot.support.commands.PrintedCommand;
 import vaultsnapshot.support.operator.OperatedCluster;
 
 /** Plans and their reverts name the access that groups keep, regain or don't regain. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class NestedGroupsIT {
   private static final String GROUPS = "identity/group/name/";
   private static final String ENTITIES = "identity/entity/name/";

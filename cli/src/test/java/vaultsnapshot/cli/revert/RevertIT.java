@@ -61,7 +61,7 @@ import vaultsnapshot.support.servers.vault.BaoSetup;
  * Confirms a wrong plan, and reverts it. The snapshot has the value "old", and the cluster has
  * "new".
  */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class RevertIT {
   private static final String BACKING_UP = "Backing up the cluster to";
   private static final String OIDC_KEY = "identity/oidc/key/overdue";

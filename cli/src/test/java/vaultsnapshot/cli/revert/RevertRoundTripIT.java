@@ -27,7 +27,7 @@ import vaultsnapshot.support.servers.backends.PostgresServer;
  * printed command twice. Clients must then see the state before the run, or the later work, unless
  * the plan warned of exactly that.
  */
-@Tag("both-products")
+@Tag("both-products-weekly")
 @Tag("vault")
 final class RevertRoundTripIT {
   @AutoClose private static OperatedCluster vault;

@@ -52,7 +52,7 @@ import vaultsnapshot.support.shell.Shell;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** Each command on the snapshots that another tool took of a real cluster. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class HistoryIT {
   enum Storage {
     S3,

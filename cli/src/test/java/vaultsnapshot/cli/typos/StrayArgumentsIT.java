@@ -20,7 +20,7 @@ import vaultsnapshot.support.commands.CommandRunner;
 import vaultsnapshot.support.commands.PrintedCommand;
 
 /** The mistyped words that only a cluster, a snapshot or a bucket can tell from valid ones. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class StrayArgumentsIT {
   private static final String KEY = "production/20261122T130000Z.snap";
 

@@ -20,7 +20,7 @@ import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.OperatedCluster;
 
 /** Files and unset variables that give a command other paths than the user meant. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class WrongInputIT {
   private static final String KEY = "q7Zr/Xk2mP9vLw4TbN8yHc3/JdF6sGa1UeR5oKi0WxYz";
   private static final String TOKEN = "hvs.CAESIJ3x9Qm4Lk8Zt7Vw2Rb6Nc5Yd1";

@@ -34,7 +34,7 @@ import vaultsnapshot.support.servers.vault.Product;
 import vaultsnapshot.support.shell.Terminal;
 
 /** Colleagues write secrets before and after an incident, between the same two backups. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class ColleaguesIT {
   private static final String HOST = "127.0.0.1";
   private static final List<String> FOLDERS =

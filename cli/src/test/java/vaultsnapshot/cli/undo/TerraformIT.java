@@ -22,7 +22,7 @@ import vaultsnapshot.support.servers.backends.PostgresServer;
 import vaultsnapshot.support.servers.vault.Product;
 
 /** Plays incidents with Terraform. After one {@code undo}, its plan and the applications judge. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 @Tag("vault")
 final class TerraformIT {
   private static final boolean HAS_AUDIT_DEVICE = Product.chosen() == Product.VAULT;

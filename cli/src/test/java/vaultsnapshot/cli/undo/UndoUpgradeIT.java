@@ -14,7 +14,7 @@ import vaultsnapshot.support.servers.vault.LocalNode;
 import vaultsnapshot.support.simulation.RandomWork;
 
 /** A real server is upgraded between the two snapshots, and one user is deleted. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class UndoUpgradeIT {
   @Test
   void onlyTheIncidentGoesBack() {

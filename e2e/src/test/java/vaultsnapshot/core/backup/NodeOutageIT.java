@@ -52,7 +52,7 @@ import vaultsnapshot.vault.SessionPinning;
  * <p>{@code -Dbackups} sets the number of backups for each state of the node and each route. {@code
  * -Doutages=all} runs each command on each route, instead of a sample.
  */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class NodeOutageIT {
   private static final int BACKUPS = Integer.getInteger("backups", 2);
 

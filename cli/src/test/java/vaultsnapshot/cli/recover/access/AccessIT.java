@@ -26,7 +26,7 @@ import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.vault.BaoSetup;
 
 /** What the plans say about access, and what {@code undo} keeps so that nobody gets in. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class AccessIT {
   private static final String PASSWORD = "{'password':'secret'}";
 

@@ -36,7 +36,7 @@ import vaultsnapshot.support.servers.vault.BaoSetup;
 import vaultsnapshot.support.shell.Terminal;
 
 /** What comes back in a pause keeps its IDs, and no run breaks what works. Logins judge that. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class ExactIdsIT {
   private static final String PASSWORD = "{'password':'secret'}";
 

@@ -29,7 +29,7 @@ import vaultsnapshot.support.servers.vault.Product;
 /**
  * Recovers items whose restrictions were deleted too. {@link RestrictionTableIT} has more cases.
  */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class MissingRestrictionsIT {
   private static final String ENTITIES = "identity/entity/name/";
   private static final String USERS = "auth/userpass/users/";

@@ -25,7 +25,7 @@ import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.OperatedCluster;
 
 /** Runs each command with exactly its documented policy, or with the one that the CLI prints. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class PermissionsIT {
   private static final String USER = "auth/userpass/users/ann";
   private static final String TYPICAL_ADMIN =

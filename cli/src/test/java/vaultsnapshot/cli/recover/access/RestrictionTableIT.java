@@ -31,7 +31,7 @@ import vaultsnapshot.support.operator.OperatedCluster;
  * the commands that the CLI prints. Every case has a login of its own, so that similar commands can
  * be joined and share a pause. By default, it runs a seeded sample. {@code -Dcases=1000} runs all.
  */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class RestrictionTableIT {
   private static final int MAX_ROUNDS = 4;
   private static final List<Layout> LAYOUTS =

@@ -41,7 +41,7 @@ import vaultsnapshot.support.servers.vault.BaoSetup;
 import vaultsnapshot.support.servers.vault.Product;
 
 /** Single failures and orders that {@link WriteSweepIT}'s incident doesn't have. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class FailedWritesIT {
   @AutoClose private static OperatedCluster vault;
   @AutoClose private static FaultyConnection connection;

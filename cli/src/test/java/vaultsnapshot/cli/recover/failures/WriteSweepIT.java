@@ -30,7 +30,7 @@ import vaultsnapshot.support.operator.OperatedCluster;
  * Fails each write request of a {@link MixedIncident} in turn. By default, it runs a seeded sample.
  * {@code -Dfaults=1000} runs them all.
  */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class WriteSweepIT {
   @AutoClose private static OperatedCluster vault;
   @AutoClose private static FaultyConnection connection;

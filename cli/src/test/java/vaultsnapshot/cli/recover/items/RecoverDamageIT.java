@@ -46,7 +46,7 @@ import vaultsnapshot.support.servers.vault.Product;
  * Passes the lines of {@code diff} to {@code recover}, after all damages of an {@link Incident} in
  * a random order. To try another order, set the system property {@code seed}.
  */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class RecoverDamageIT {
   @TempDir private static Path folder;
   @AutoClose private static PostgresServer database;

@@ -40,7 +40,7 @@ import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.vault.Product;
 
 /** What {@code --field} and {@code --live-version} write, save and refuse. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class ChosenFieldsIT {
 
   private static final List<String> FIELDS = List.of("a", "b,c", "-d", "e f");

@@ -32,7 +32,7 @@ import vaultsnapshot.support.operator.BackedUpCluster;
 import vaultsnapshot.support.operator.OperatedCluster;
 
 /** Repairs secrets with both good and bad edits, before and after the next backup. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class FieldsAndVersionsIT {
 
   /** Stands for the unseal keys among the answers. */

@@ -28,7 +28,7 @@ import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.vault.BaoAnswer;
 
 /** Items whose names mean something else in a URL, a shell or a path. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class OddNamesIT {
   private static final List<String> IN_URLS =
       List.of("a/b", "a b", "q?#x", "100%", "a%2fb", "ü", "b\\s", "a+b;c", "$1's", "*", "-x");

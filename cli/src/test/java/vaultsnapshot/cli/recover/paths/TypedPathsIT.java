@@ -24,7 +24,7 @@ import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.OperatedCluster;
 
 /** People type the paths that the API accepts, and not always those that {@code diff} prints. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class TypedPathsIT {
   @AutoClose private static OperatedCluster vault;
   private static String snapshot;

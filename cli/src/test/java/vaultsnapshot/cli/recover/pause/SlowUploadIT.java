@@ -22,7 +22,7 @@ import vaultsnapshot.support.servers.LocalCa;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /** A deleted mount of 12 MB, which needs about 5 s on the link, and a listener that allows 2 s. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class SlowUploadIT {
   @AutoClose private static OperatedCluster vault;
   @AutoClose private static SlowLink link;

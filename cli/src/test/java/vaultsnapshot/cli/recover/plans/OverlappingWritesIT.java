@@ -21,7 +21,7 @@ import vaultsnapshot.support.operator.FaultyConnection;
 import vaultsnapshot.support.operator.OperatedCluster;
 
 /** Recovers many items of one kind, which a distant user mustn't have to wait for in turn. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class OverlappingWritesIT {
   private static final int COUNT = 10;
   private static final String BLOCKING_QUOTA = "sys/quotas/rate-limit/blocking";

@@ -45,7 +45,7 @@ import vaultsnapshot.support.servers.vault.Product;
 import vaultsnapshot.support.snapshots.CraftedSnapshot;
 
 /** Records that don't decrypt, in snapshots with correct checksums and in the running cluster. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class DamagedRecordsIT {
   private static final String METADATA = "secret/app/metadata";
   private static final String VERSION = "secret/app/version";
