@@ -34,7 +34,7 @@ import vaultsnapshot.support.servers.vault.LocalNode;
  * Backups of a cluster with three nodes, of which some fail. OpenBao standbys answer with old data,
  * even after they were removed from the cluster.
  */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class ClusterIT {
   /** Bounds the search for an active node. */
   private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(15);

@@ -28,7 +28,7 @@ import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.servers.vault.LocalNode;
 
 /** The function keeps the last snapshot that has data which a real cluster has lost. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class LastCopiesIT {
   private static final Map<String, String> SECRET = Map.of("password", "correct horse");
 

@@ -27,7 +27,7 @@ import vaultsnapshot.support.servers.vault.Product;
 import vaultsnapshot.support.shell.Terminal;
 
 /** Something is deleted and created again, and people go on working with the new one. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class ReplacementsIT {
   private static final String CONFIRM = "--confirm=127.0.0.1";
 

@@ -17,7 +17,7 @@ import vaultsnapshot.support.servers.backends.PostgresServer;
 import vaultsnapshot.support.servers.vault.DynamicUsers;
 
 /** What an incident has done beyond the records that it has written. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class UndoAftereffectsIT {
   private static final String VALUE = "{'data':{'a':'%s'}}";
 

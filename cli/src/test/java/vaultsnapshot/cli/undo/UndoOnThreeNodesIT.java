@@ -27,7 +27,7 @@ import vaultsnapshot.support.servers.vault.LocalNode;
 import vaultsnapshot.support.servers.vault.Product;
 
 /** One {@code undo} takes back an incident with many kinds of items, while a client writes. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class UndoOnThreeNodesIT {
   private static final String PASSWORD = "{'password':'secret'}";
 
