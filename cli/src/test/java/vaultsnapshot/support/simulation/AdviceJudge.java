@@ -183,11 +183,6 @@ public record AdviceJudge(
         .anyMatch(path -> !Collections.disjoint(second.codes(path), LATER_OBSTACLES))) {
       return List.of();
     }
-    // A missing restriction is a later obstacle too, unless the advice was about that.
-    if (second.codes(advice.item()).contains(ItemProblem.RESTRICTION_MISSING)
-        && !first.codes(advice.item()).contains(ItemProblem.RESTRICTION_MISSING)) {
-      return List.of();
-    }
     List<String> faults = new ArrayList<>();
     boolean isCopy = advice.command().valueOf("--to").isPresent();
     if (!isCopy
@@ -199,10 +194,24 @@ public record AdviceJudge(
       faults.add("gets the same advice again");
     }
     if (!advice.code().equals("exact-keeps-ids")
+        && !waitsForFirstPlan(advice, second)
         && second.changes().keySet().stream().noneMatch(path -> isNamed(advice, path))) {
       faults.add("changes none of its paths");
     }
     return faults;
+  }
+
+  /** Advice is also tried before the first plan has brought back the item's restrictions. */
+  private boolean waitsForFirstPlan(Advice advice, JsonPlan second) {
+    List<String> missing =
+        second.notes(advice.item()).stream()
+            .filter(note -> note.is(ItemProblem.RESTRICTION_MISSING))
+            .flatMap(note -> note.paths().stream())
+            .map(FullPath::text)
+            .toList();
+    return !missing.isEmpty()
+        && first.changes().keySet().containsAll(missing)
+        && Collections.disjoint(first.written(), missing);
   }
 
   /** The command must do nothing else. */

@@ -66,6 +66,28 @@ final class AdviceJudgeTest {
   }
 
   @Test
+  void adviceMayOnlyLackARestrictionThatTheFirstPlanWouldBringBack() {
+    assertThat(judge("kv/", UNDO, planThatLacks("kv/new"))).isEmpty();
+    assertFault(judge("kv/", UNDO, planThatLacks("kv/other")), "changes none of its paths");
+  }
+
+  private static JsonObject planThatLacks(String restriction) {
+    JsonObject skip =
+        Json.of(
+            "path",
+            "kv/",
+            "category",
+            "failed",
+            "reason",
+            "restriction-missing",
+            "paths",
+            List.of(restriction));
+    JsonObject plan = plan(2, "create");
+    plan.asMap().putAll(Json.of("skipped", List.of(skip)).asMap());
+    return plan;
+  }
+
+  @Test
   void createThatBecomesAReplace() {
     assertFault(
         judge("kv/", UNDO, plan(2, "replace", "kv/new")), "replaces kv/new instead of creating it");
