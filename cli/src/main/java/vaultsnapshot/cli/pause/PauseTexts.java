@@ -57,7 +57,7 @@ public final class PauseTexts {
       return "Nobody can log in meanwhile, so keep your token: if this command is killed, 'end-pause' needs it.";
     }
     return TerminalText.escapeLine(
-        "Each IP address gets one login attempt at %s, whose token may be lost in the pause."
+        "During the pause, each IP address can try one login at %s. Its token may stop working afterwards."
             .formatted(InputProblems.joinFirstTen(passwordMounts, ", ")));
   }
 

@@ -36,7 +36,7 @@ public final class AddedAccessTexts {
                 reason -> reason.is(MergeSkipReason.ADDED_ACCESS) && reason.paths().isEmpty());
     return "'undo' deletes nothing that was added. To accept an item, exclude its path. Tokens that were already issued survive the deletion of their role, user or mapping."
         + (lacksCommand
-            ? " If an item's path has a conflict or is about to move, run 'undo' again afterwards to get the command that removes it."
+            ? " Some of these items have no removal command. If their path has a conflict or is about to move, apply this plan, resolve the conflict, and run the same 'undo' again to get one."
             : "")
         + (commands.isEmpty()
             ? ""

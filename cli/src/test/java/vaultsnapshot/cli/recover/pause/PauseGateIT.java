@@ -134,7 +134,7 @@ final class PauseGateIT {
       clients.awaitMore(20);
       assertThat(clients.stopAndCountLostWrites()).isZero();
       assertThat(result.output())
-          .contains("one login attempt at auth/userpass/,")
+          .contains("one login at auth/userpass/.")
           .containsOnlyOnce(PauseProgress.stageMessage(RestoreStage.SENDING));
     }
     assertThat(vault.has(USER)).isTrue();
