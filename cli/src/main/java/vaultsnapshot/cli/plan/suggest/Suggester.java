@@ -231,6 +231,7 @@ public record Suggester(
         .orElse("add --out plan.json " + optionsToRepeatRun());
   }
 
+  /** Spares nothing, because the plan from the other snapshot skipped none of these items. */
   public String recoverFromSnapshotAdvice(String otherSnapshot, List<FullPath> items) {
     return new Suggester(
             commandRenderer,
@@ -239,7 +240,7 @@ public record Suggester(
             differingPaths,
             canSuggestInteractiveUndo,
             isFromOtherCluster,
-            sparedSecrets)
+            /* sparedSecrets= */ List.of())
         .recoverItemsAdvice(items);
   }
 
@@ -281,9 +282,10 @@ public record Suggester(
         paths, command -> command.withPeriod(command.snapshotArgument(), Optional.empty()));
   }
 
+  /** Empty beside a spared secret, because the picked interval may include its rotation. */
   public Optional<String> interactiveUndoCommand() {
     return asRecover()
-        .filter(_ -> canSuggestInteractiveUndo)
+        .filter(_ -> canSuggestInteractiveUndo && sparedSecrets.isEmpty())
         .flatMap(SuggestedRecover::interactiveUndo)
         .flatMap(commandRenderer::render);
   }

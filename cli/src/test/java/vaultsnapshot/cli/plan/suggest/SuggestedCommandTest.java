@@ -199,6 +199,22 @@ final class SuggestedCommandTest {
   }
 
   @Test
+  void secretThatThisPlanSparesIsRecoveredFromASkippedPlansSnapshot() {
+    Suggester suggester = after(recover("kv/")).withSparedSecrets(paths("kv/db"));
+
+    assertThat(suggester.recoverFromSnapshotAdvice("newer.snap", paths("kv/db")))
+        .isEqualTo("run:\n  vs recover kv/db --snapshot newer.snap");
+  }
+
+  @Test
+  void undoIsNotSuggestedBesideASparedSecret() {
+    Suggester suggester = after(recover("kv/"));
+
+    assertThat(suggester.interactiveUndoCommand()).hasValue("\n  vs undo --path kv/");
+    assertThat(suggester.withSparedSecrets(paths("kv/db")).interactiveUndoCommand()).isEmpty();
+  }
+
+  @Test
   void whatWasNotComparedGetsNoCommand() {
     assertThat(
             Stream.of(

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.recovery.plan.ItemProblem;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.CommandRunner;
@@ -180,7 +181,8 @@ final class CommonIncidentsIT {
     vault.write("kv/destroy/destroyed", "{'versions':[2]}");
     String plan = vault.file("chosen.json").toString();
 
-    recover(0, "kv/overwrite --overwrite");
+    assertThat(recover(0, "kv/overwrite --overwrite").notes("kv/overwrite"))
+        .contains(OmissionReason.NEWER_VERSION_UNUSED.note(2));
     recover(0, "kv/destroyed");
     cli.answer(vault.keys(), "recover", "kv/saved", "--snapshot", "Before_Upgrade", "--out", plan)
         .assertExitCode(0);
