@@ -201,9 +201,13 @@ class ScriptsTest(unittest.TestCase):
         return home
 
     def copy_project(self):
-        """Copies all files but the Java code, and the service lists that name its classes."""
+        """Copies all files but the Java code, and the service lists that name its classes.
+
+        The sample snapshots stay behind too, or the launcher would spend most of a test on its start-up cache.
+        """
         project = self.folder / "project"
-        shutil.copytree(ROOT, project, ignore=lambda folder, names: {".git", "target", "java", "services"} & set(names))
+        omitted = {".git", "target", "java", "services", "openable"}
+        shutil.copytree(ROOT, project, ignore=lambda folder, names: omitted & set(names))
         shutil.rmtree(project / ".aws-sam", ignore_errors=True)
         return project
 

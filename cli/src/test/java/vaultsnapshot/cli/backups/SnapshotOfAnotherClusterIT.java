@@ -15,7 +15,7 @@ import vaultsnapshot.support.operator.Buckets;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /** The bucket's variables are production's, but {@code VAULT_ADDR} is staging's. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class SnapshotOfAnotherClusterIT {
   @AutoClose private static LocalCluster production;
   @AutoClose private static LocalCluster staging;

@@ -62,7 +62,7 @@ final class CommandLineIT {
   }
 
   @Test
-  @Tag("both-products")
+  @Tag("both-products-weekly")
   void packagedCommandTakesASnapshot() {
     Result taken =
         new CommandLineProcess(folder, cli("packaged").variables())
@@ -91,7 +91,7 @@ final class CommandLineIT {
   }
 
   @Test
-  @Tag("both-products")
+  @Tag("both-products-weekly")
   void verificationAgreesWithTheReceipt() {
     CommandRunner cli = cli("verified");
     JsonObject receipt = json(cli.run("snapshot", "--json"));
@@ -202,7 +202,7 @@ final class CommandLineIT {
   }
 
   @Test
-  @Tag("both-products")
+  @Tag("both-products-weekly")
   void snapshotIsRestoredOnlyAfterTheRightConfirmation() {
     CommandRunner cli = cli("prod");
     String key = backUp(cli);

@@ -15,7 +15,7 @@ import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /** A client keeps logging in with a secret ID that a restore has removed. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class LockedOutClientIT {
   private static final int LOCKOUT_THRESHOLD = 5;
 

@@ -48,7 +48,7 @@ import vaultsnapshot.support.servers.vault.SampleData;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 /** Clusters take snapshots of clusters with other unseal keys, and keep their own keys. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class RewrittenRestoreIT {
   private static final Map<String, String> VALUE = Map.of("value", "original");
 

@@ -31,7 +31,7 @@ import vaultsnapshot.support.operator.OperatedCluster;
  * Incidents after which the operator's rights come from somewhere else than before. The run must
  * return the old source before it removes the new one.
  */
-@Tag("both-products")
+@Tag("both-products-weekly")
 @ParameterizedClass
 @ValueSource(strings = {"undo", "recover"})
 final class OwnRightsOrderIT {

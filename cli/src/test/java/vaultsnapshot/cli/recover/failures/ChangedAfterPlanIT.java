@@ -30,7 +30,7 @@ import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /** A colleague changes the cluster while the user reads the plan of {@code recover}. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class ChangedAfterPlanIT {
   private static final JsonObject ROOT = json("{'common_name': 'CA', 'key_type': 'ec'}");
 

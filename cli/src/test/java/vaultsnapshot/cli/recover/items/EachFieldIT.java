@@ -42,7 +42,7 @@ import vaultsnapshot.vault.LogicalApi;
  * change. The server's own answers judge both. Roles are also reverted through the API, which must
  * store the original record.
  */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class EachFieldIT {
   private final SoftAssertions softly = new SoftAssertions();
   private final Set<String> tried = new HashSet<>();

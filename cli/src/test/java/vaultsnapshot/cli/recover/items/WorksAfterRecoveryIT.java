@@ -23,7 +23,7 @@ import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /** After the exit code 0, a recovered item works. Otherwise, the result says what it lacks. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class WorksAfterRecoveryIT {
   @AutoClose private static OperatedCluster vault;
 

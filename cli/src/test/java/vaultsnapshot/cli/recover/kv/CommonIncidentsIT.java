@@ -35,7 +35,7 @@ import vaultsnapshot.support.servers.vault.Product;
 import vaultsnapshot.support.shell.Terminal;
 
 /** A deleted or overwritten KV v2 secret takes one command. Each test damages its own secrets. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class CommonIncidentsIT {
   @AutoClose private static OperatedCluster vault;
   private static Map<String, String> variables;

@@ -33,7 +33,7 @@ import vaultsnapshot.support.servers.aws.LocalAws;
  *
  * <p>Each test starts with the cluster as it was at 14:23.
  */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class SeveralPathsIT {
   @AutoClose private static OperatedCluster vault;
   private static Map<String, String> variables;

@@ -24,7 +24,7 @@ import vaultsnapshot.support.servers.vault.DynamicUsers;
 import vaultsnapshot.support.servers.vault.ExpiringTokens;
 
 /** An AppRole is recovered in a cluster in which tokens expire all the time. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class BusyPauseIT {
   private static final String ROLE = "auth/approle/role/lost";
 

@@ -25,7 +25,7 @@ import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.operator.OperatedCluster;
 
 /** What plans show of a real cluster, and what they must never show. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class PlanContentIT {
   /** Every field that can hold a secret gets a value of its own in the place of {@code CANARY}. */
   private static final Map<String, String> ITEMS =

@@ -21,7 +21,7 @@ import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.OperatedCluster;
 
 /** What a reviewer learns from {@code show} and {@code diff --patch}. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class ShownChangesIT {
   private static final String ROLE = "auth/kubernetes/role/web";
 

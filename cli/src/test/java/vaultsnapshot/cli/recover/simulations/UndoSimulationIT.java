@@ -37,7 +37,7 @@ import vaultsnapshot.support.simulation.Thing;
  * Plays random incidents and random later work, and runs {@code undo} twice. {@code -Dseed=7
  * -Drounds=100} plays the seeds 7 to 106.
  */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class UndoSimulationIT {
   private static final Pattern BEFORE_WRITING =
       Pattern.compile("(?i)^(From:|To:|\\s*$)|unseal key");
