@@ -260,8 +260,8 @@ public record AdviceJudge(
   }
 
   /**
-   * A plan also lists the other end of a membership, a recreated mount's quotas, and a whole mount
-   * instead of its items.
+   * A plan also lists the other end of a membership, a recreated mount's quotas, the default that a
+   * recreated CA regains, and a whole mount instead of its items.
    */
   private boolean isImplied(Advice advice, JsonPlan second, String path) {
     if (advice.code().equals("exact-keeps-ids")) {
@@ -274,6 +274,13 @@ public record AdviceJudge(
       return second.changes().get(path).equals("create")
           && quotaPaths.getOrDefault(path, "").equals(advice.item())
           && !advice.item().isEmpty();
+    }
+    if (path.equals(advice.item().replaceFirst("/issuer/[^/]+$", "/config/issuers"))) {
+      return "create".equals(second.changes().get(advice.item()))
+          && second.fields(path).size() == 1
+          && second.fields(path).getFirst() instanceof FieldDiff.Value setting
+          && setting.name().equals("default")
+          && setting.before().equals("none");
     }
     if (path.startsWith("identity/entity/")) {
       return onlyReturnsAliases(second, path, advice.item());
