@@ -24,7 +24,7 @@ public final class NewerVersionPrompt {
     }
     // Yes is the safe answer, because a user who expects the plan's own prompt types it by habit.
     String question =
-        "Vault still has a version of these secrets that is newer than the snapshot:\n  %s\nSuch a version may be a good edit, such as a rotation, or the bad write. Answer yes to skip these secrets. The plan then shows how to get either version back (if it is shortened, run again with --all). Answer no to plan with the snapshot's older values. Skip them? [Y/n] "
+        "Vault still has a version of these secrets that is newer than the snapshot:\n  %s\nSuch a version may be a good edit, such as a rotation, or the bad write. Answer yes to skip these secrets. The plan then shows how to get either version back (if the plan is shortened, run again with --all). Answer no to plan with the snapshot's older values. Skip them? [Y/n] "
             .formatted(InputProblems.joinFirstTen(secrets, "\n  "));
     return context.askForLine(question, "yes or no").matches("(?i)n|no");
   }
