@@ -37,7 +37,7 @@ final class ClusterAfterRun {
 
   boolean hasPolicy(String namespace, PolicyName policy) throws IOException, InterruptedException {
     return writes.paths().contains(policy.pathIn(namespace))
-        || current.hasPolicy(namespace, policy);
+        || current.findPolicy(namespace, policy).isPresent();
   }
 
   boolean hasMethod(Enforcement enforcement, String id) throws IOException, InterruptedException {
@@ -75,7 +75,7 @@ final class ClusterAfterRun {
     Optional<Identity> owner =
         writtenByAliasKey.containsKey(aliasKey)
             ? Optional.of(writtenByAliasKey.get(aliasKey))
-            : current.findAliasOwner(namespace, aliasKey).flatMap(this::afterWrite);
+            : current.identitiesIn(namespace).findByAlias(aliasKey).flatMap(this::afterWrite);
     return owner
         .filter(entity -> entity.aliasKeys().contains(aliasKey))
         .filter(entity ->

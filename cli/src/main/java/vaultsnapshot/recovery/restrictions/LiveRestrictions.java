@@ -2,6 +2,8 @@ package vaultsnapshot.recovery.restrictions;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -11,8 +13,11 @@ import java.util.Set;
 import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.IdentityStore;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.names.PolicyName;
+import vaultsnapshot.recovery.snapshot.products.PolicyText;
 import vaultsnapshot.recovery.write.api.MountClient;
 import vaultsnapshot.vault.LogicalApi;
 
@@ -20,6 +25,7 @@ import vaultsnapshot.vault.LogicalApi;
 final class LiveRestrictions implements CurrentRestrictions {
   private final LogicalApi api;
   private final Map<String, Optional<JsonObject>> responsesByPath = new HashMap<>();
+  private final Set<String> refusedApiPaths = new HashSet<>();
   private final Set<FullPath> unreadable = new HashSet<>();
 
   LiveRestrictions(LogicalApi api) {
@@ -27,9 +33,10 @@ final class LiveRestrictions implements CurrentRestrictions {
   }
 
   @Override
-  public boolean hasPolicy(String namespace, PolicyName policy)
+  public Optional<PolicyText> findPolicy(String namespace, PolicyName policy)
       throws IOException, InterruptedException {
-    return read(policy.pathIn(namespace)).isPresent();
+    return read(policy.pathIn(namespace))
+        .map(data -> new PolicyText(Json.text(data, "policy").orElse("")));
   }
 
   @Override
@@ -47,24 +54,64 @@ final class LiveRestrictions implements CurrentRestrictions {
   @Override
   public Optional<Identity> findIdentity(String namespace, Identity original)
       throws IOException, InterruptedException {
+    return readByIdOrName(namespace, original).map(Identity::fromApi);
+  }
+
+  @Override
+  public Optional<Set<PolicyName>> readPoliciesOf(String namespace, Identity original)
+      throws IOException, InterruptedException {
+    Deque<JsonObject> pending = new ArrayDeque<>();
+    readByIdOrName(namespace, original).ifPresent(pending::add);
+    if (isUnreadable(StoredRestrictions.pathOf(namespace, original))) {
+      return Optional.empty();
+    }
+
+    Set<PolicyName> policies = new HashSet<>();
+    Set<String> visitedIds = new HashSet<>();
+    while (!pending.isEmpty()) {
+      JsonObject response = pending.remove();
+      Identity identity = Identity.fromApi(response);
+      policies.addAll(PolicyName.setOf(identity.policies()));
+      for (String id :
+          identity.isEntity()
+              ? Json.textList(response, "direct_group_ids")
+              : identity.parentIds()) {
+        FullPath group = FullPath.of(namespace, "identity/group/id/" + id);
+        if (visitedIds.add(id)) {
+          read(group).ifPresent(pending::add);
+        }
+        if (isUnreadable(group)) {
+          return Optional.empty();
+        }
+      }
+    }
+    return Optional.of(policies);
+  }
+
+  private Optional<JsonObject> readByIdOrName(String namespace, Identity original)
+      throws IOException, InterruptedException {
     MountClient identities =
         new MountClient(
             api.inNamespace(namespace), "identity/", Json.of(), /* existedAtPlan= */ true);
+    FullPath item = StoredRestrictions.pathOf(namespace, original);
     for (String name : List.of(original.idPath(), original.namePath())) {
       Optional<JsonObject> found =
-          readOnce(
-              identities.fullPath() + name,
-              StoredRestrictions.pathOf(namespace, original),
-              () -> identities.readIdentity(name));
+          readOnce(identities.fullPath() + name, item, () -> identities.readIdentity(name));
       if (found.isPresent()) {
-        return found.map(Identity::fromApi);
+        return found;
       }
     }
     return Optional.empty();
   }
 
   @Override
-  public Optional<Identity> findAliasOwner(String namespace, String aliasKey) {
+  public Optional<Set<PolicyName>> readAliasPolicies(
+      NamespacedMount authMethod, Optional<String> aliasName) {
+    return Optional.empty();
+  }
+
+  @Override
+  public IdentityStore identitiesIn(String namespace) {
     throw new IllegalStateException("Planning a user or role takes a snapshot of the cluster");
   }
 
@@ -83,9 +130,12 @@ final class LiveRestrictions implements CurrentRestrictions {
     if (!responsesByPath.containsKey(apiPath)) {
       Optional<Optional<JsonObject>> response = IoSupplier.emptyOnPermanentFailure(request);
       if (response.isEmpty()) {
-        unreadable.add(item);
+        refusedApiPaths.add(apiPath);
       }
       responsesByPath.put(apiPath, response.orElse(Optional.empty()));
+    }
+    if (refusedApiPaths.contains(apiPath)) {
+      unreadable.add(item);
     }
     return responsesByPath.getOrDefault(apiPath, Optional.empty());
   }

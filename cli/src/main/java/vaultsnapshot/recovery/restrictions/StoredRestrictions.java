@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,7 +46,8 @@ final class StoredRestrictions implements CurrentRestrictions {
     return FullPath.of(namespace, "identity/" + identity.namePath());
   }
 
-  IdentityStore identitiesIn(String namespace) throws IOException {
+  @Override
+  public IdentityStore identitiesIn(String namespace) throws IOException {
     IdentityStore identities = identitiesByNamespace.get(namespace);
     if (identities == null) {
       Optional<NamespacedMount> mount =
@@ -97,7 +99,8 @@ final class StoredRestrictions implements CurrentRestrictions {
     return List.copyOf(items);
   }
 
-  Optional<PolicyText> findPolicy(String namespace, PolicyName name) throws IOException {
+  @Override
+  public Optional<PolicyText> findPolicy(String namespace, PolicyName name) throws IOException {
     FullPath path = name.pathIn(namespace);
     Optional<NamespaceReader> reader = mounts.namespace(namespace);
     if (reader.isPresent() && !policiesByPath.containsKey(path)) {
@@ -129,6 +132,22 @@ final class StoredRestrictions implements CurrentRestrictions {
         .findAny();
   }
 
+  /** Returns the owner of the named alias, or else all entities and groups with an alias there. */
+  List<Identity> aliasOwnersIn(NamespacedMount authMethod, Optional<String> aliasName)
+      throws IOException {
+    IdentityStore identities = identitiesIn(authMethod.namespace());
+    if (aliasName.isPresent()) {
+      return identities.findByAlias(Identity.entityAliasKey(authMethod, aliasName.get())).stream()
+          .toList();
+    }
+    return identities.all().stream()
+        .filter(owner ->
+            owner.aliases().stream()
+                .map(Alias::mountAccessor)
+                .anyMatch(authMethod.accessor()::equals))
+        .toList();
+  }
+
   Map<FullPath, Login> loginsByPath(NamespacedMount authMethod) throws IOException {
     return loginsOf(authMethod).byPath();
   }
@@ -153,11 +172,6 @@ final class StoredRestrictions implements CurrentRestrictions {
   }
 
   @Override
-  public boolean hasPolicy(String namespace, PolicyName policy) throws IOException {
-    return findPolicy(namespace, policy).isPresent();
-  }
-
-  @Override
   public boolean hasMfaMethod(String namespace, String id) throws IOException {
     return !readMfaItems(namespace, "method/" + id).isEmpty();
   }
@@ -177,8 +191,27 @@ final class StoredRestrictions implements CurrentRestrictions {
   }
 
   @Override
-  public Optional<Identity> findAliasOwner(String namespace, String aliasKey) throws IOException {
-    return identitiesIn(namespace).findByAlias(aliasKey);
+  public Optional<Set<PolicyName>> readPoliciesOf(String namespace, Identity original)
+      throws IOException {
+    IdentityStore identities = identitiesIn(namespace);
+    return Optional.of(
+        findIdentity(namespace, original).map(identities::policiesOf).orElse(Set.of()));
+  }
+
+  @Override
+  public Optional<Set<PolicyName>> readAliasPolicies(
+      NamespacedMount authMethod, Optional<String> aliasName) throws IOException {
+    List<Identity> owners = new ArrayList<>(aliasOwnersIn(authMethod, aliasName));
+    Optional<NamespacedMount> successor =
+        findAuthMethodOf(authMethod.path())
+            .filter(other -> !other.uuid().equals(authMethod.uuid()));
+    if (successor.isPresent()) {
+      owners.addAll(aliasOwnersIn(successor.get(), aliasName));
+    }
+    IdentityStore identities = identitiesIn(authMethod.namespace());
+    Set<PolicyName> policies = new HashSet<>();
+    owners.forEach(owner -> policies.addAll(identities.policiesOf(owner)));
+    return Optional.of(policies);
   }
 
   @Override

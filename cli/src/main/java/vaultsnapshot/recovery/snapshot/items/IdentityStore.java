@@ -217,11 +217,10 @@ public final class IdentityStore {
         .toList();
   }
 
-  /** Returns the policies that an entity has by itself and through all of its groups. */
-  public Set<PolicyName> policiesOf(Identity entity) {
-    Set<PolicyName> policies = PolicyName.setOf(entity.policies());
-    policies.addAll(
-        policiesOfGroups(groupsByMemberOrParentId.getOrDefault(entity.id(), List.of())));
+  /** Returns the policies that an entity or group has by itself and through all of its groups. */
+  public Set<PolicyName> policiesOf(Identity identity) {
+    Set<PolicyName> policies = PolicyName.setOf(identity.policies());
+    policies.addAll(policiesOfGroups(directGroupsOf(identity)));
     return policies;
   }
 
