@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
+import vaultsnapshot.recovery.snapshot.items.TokenSettings;
 import vaultsnapshot.recovery.snapshot.names.PolicyName;
 
 /**
@@ -53,16 +54,6 @@ public final class FieldMerge {
           "ttl_duration", "max_ttl_duration",
           "default_ttl", "max_ttl",
           "config.default_lease_ttl", "config.max_lease_ttl");
-
-  /**
-   * Maps the current names of token settings to their deprecated names. Auth methods store both
-   * fields, and use the deprecated one if the current one is empty.
-   */
-  private static final Map<String, List<String>> DEPRECATED_NAMES =
-      Map.of(
-          "token_policies", List.of("policies", "Policies"),
-          "token_ttl", List.of("ttl", "TTL"),
-          "token_max_ttl", List.of("max_ttl", "MaxTTL"));
 
   private final FieldRules rules;
   private final JsonObject before; // The states are copies, with deprecated fields renamed.
@@ -315,7 +306,7 @@ public final class FieldMerge {
   private static JsonObject withCurrentNames(JsonObject storedFields) {
     JsonObject fields = storedFields.deepCopy();
 
-    DEPRECATED_NAMES.forEach((name, deprecatedNames) -> {
+    TokenSettings.DEPRECATED_NAMES.forEach((name, deprecatedNames) -> {
       for (String deprecatedName : deprecatedNames) {
         JsonElement value = fields.remove(deprecatedName);
         if (FieldRules.isNonZero(value) && !FieldRules.isNonZero(fields.get(name))) {
@@ -334,7 +325,7 @@ public final class FieldMerge {
     FieldRules.copyFields(changedFields, merged, fields);
     // Auth methods fall back to a deprecated field, so it must not keep a stale value.
     for (String name : changedFields) {
-      for (String deprecatedName : DEPRECATED_NAMES.getOrDefault(name, List.of())) {
+      for (String deprecatedName : TokenSettings.DEPRECATED_NAMES.getOrDefault(name, List.of())) {
         fields.remove(deprecatedName);
         if (FieldRules.isNonZero(storedBefore.get(deprecatedName))) {
           fields.add(deprecatedName, merged.get(name));

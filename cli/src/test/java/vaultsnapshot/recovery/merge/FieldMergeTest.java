@@ -39,7 +39,7 @@ final class FieldMergeTest {
           # Policy names ignore case.
           token_policies=a              | token_policies=a+Admin       | token_policies=a+admin         | token_policies=a               | ''
           token_policies=a+Admin        | token_policies=a+admin       | token_policies=a               | token_policies=a               | ''
-          token_policies=a+Admin        | token_policies=a+admin       | token_policies=a+admin         | token_policies=a+Admin         | ''
+          token_policies=a+Admin        | token_policies=a+admin       | token_policies=a+admin         | token_policies=a+admin         | ''
           # The old, empty networks and a later bind_secret_id=false would let anybody in.
           bind_secret_id=true           | bind_secret_id=true cidr=net | bind_secret_id=false cidr=net  | cidr=net                       | cidr
           # A lifetime stays below its maximum.
@@ -49,6 +49,7 @@ final class FieldMergeTest {
           token_policies=               | token_policies=admin         | token_policies=admin policies=admin | token_policies=           | ''
           token_policies=a policies=a   | token_policies=a+admin       | token_policies=admin           | token_policies=                | ''
           token_policies= policies=a    | token_policies=admin         | token_policies=admin           | token_policies=a policies=a    | ''
+          token_policies= token_period=0 | token_period=9              | token_period=9 period=9        | token_period=0                 | ''
           # Credentials are no edit, and don't go back.
           role_id=a token_num_uses=1    | role_id=b token_num_uses=2   | role_id=c token_num_uses=2     | role_id=c token_num_uses=1     | ''
           """)

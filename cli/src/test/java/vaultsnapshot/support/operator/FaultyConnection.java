@@ -1,8 +1,10 @@
 package vaultsnapshot.support.operator;
 
+import com.google.gson.JsonObject;
 import java.net.URI;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -10,6 +12,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import mockwebserver3.MockResponse;
 import mockwebserver3.RecordedRequest;
+import okio.Buffer;
+import okio.ByteString;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.support.Meeting;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.fakes.FakeVault;
@@ -116,6 +121,32 @@ public final class FaultyConnection implements AutoCloseable {
             return earlier.get(path);
           }
           return proxy.forward(request);
+        });
+  }
+
+  /** Edits the JSON of each response from a path. */
+  public void editResponses(String path, Consumer<JsonObject> edit) {
+    proxy.fault(
+        Integer.MAX_VALUE,
+        request -> pathOf(request).equals(path),
+        request -> {
+          Buffer response = new Buffer();
+          Objects.requireNonNull(proxy.forward(request).getBody()).writeTo(response);
+          JsonObject body = Json.parseObject(response.readUtf8()).orElseThrow();
+          edit.accept(body);
+          return FakeVault.json(200, body.toString());
+        });
+  }
+
+  /** Edits the JSON of each write below a path, before Vault receives it. */
+  public void editWrites(String folder, Consumer<JsonObject> edit) {
+    proxy.fault(
+        Integer.MAX_VALUE,
+        request -> isWrite(request) && pathOf(request).startsWith(folder),
+        request -> {
+          JsonObject body = Json.parseObject(FakeVault.body(request)).orElseThrow();
+          edit.accept(body);
+          return proxy.forward(request, ByteString.encodeUtf8(body.toString()));
         });
   }
 

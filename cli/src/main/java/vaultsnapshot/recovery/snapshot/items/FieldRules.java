@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.text.Json;
 
@@ -29,6 +30,7 @@ import vaultsnapshot.core.text.Json;
  *       that nobody has set, so these values are equal.
  *   <li>An entry of a map is never unset: {@code {"permit-pty": ""}} allows something. A nested
  *       object counts as a map unless it was passed to {@link #ignoreUnsetFieldsIn}.
+ *   <li>The equivalent forms of {@link TokenSettings} are equal.
  * </ul>
  *
  * <p>The methods that add rules take field names as one space-separated string. {@code a.b} is the
@@ -246,7 +248,21 @@ public final class FieldRules {
     return fields.stream()
         .filter(field -> !(hasSameUrl && downloadedFields.contains(field)))
         .filter(field -> !isSame(field, normalizedValue(one, field), normalizedValue(other, field)))
+        .filter(field -> !onlyRepeatsItsReplacement(field, one, other))
         .toList();
+  }
+
+  /** Returns whether a deprecated field adds nothing to a setting that both states share. */
+  private boolean onlyRepeatsItsReplacement(String field, JsonObject one, JsonObject other) {
+    Optional<String> replacement = TokenSettings.replacementOf(field);
+    if (replacement.isEmpty()) {
+      return false;
+    }
+    String name = replacement.get();
+    JsonElement setting = normalizedValue(one, name);
+    return isSame(name, setting, normalizedValue(other, name))
+        && Stream.of(normalizedValue(one, field), normalizedValue(other, field))
+            .allMatch(value -> value.isJsonNull() || isSame(name, setting, value));
   }
 
   /** Returns the stored names of all fields that differ, except the ignored ones. */
@@ -294,6 +310,9 @@ public final class FieldRules {
   private boolean isSame(String field, JsonElement one, JsonElement other) {
     if (objectsIgnoringUnsetFields.contains(field)) {
       return isSame(UpgradeRules.withoutZeroValues(one), UpgradeRules.withoutZeroValues(other));
+    }
+    if (field.equals(TokenSettings.POLICIES) && isScalarList(one) && isScalarList(other)) {
+      return TokenSettings.areSamePolicies(elementsOf(one), elementsOf(other));
     }
     if (visibleFields.contains(field) && isScalarList(one) && isScalarList(other)) {
       return Set.copyOf(elementsOf(one)).equals(Set.copyOf(elementsOf(other)));

@@ -2,6 +2,8 @@ package vaultsnapshot.cli.recover.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -15,9 +17,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.names.PolicyName;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.operator.FaultyConnection;
 import vaultsnapshot.support.operator.OperatedCluster;
 
 /** Both commands revert roles through the API. {@code EachFieldIT} compares the stored records. */
@@ -98,6 +102,46 @@ final class RolesWithoutPauseIT {
     vault.delete(ANN);
     assertThat(JsonPlan.of(run(command, "--json --dry-run"), 0).flagged("pause"))
         .containsExactly(WEB, ANN);
+  }
+
+  /** No server here has that version, so a proxy changes each write as it would. */
+  @ParameterizedTest
+  @ValueSource(strings = {"recover", "undo"})
+  void roleThatOpenBao274RewritesIsRepairedOnce(String command) {
+    vault.write(WEB, "{'token_policies':'Web,web,Base'}");
+    vault.write(WEB, "{'period':60}");
+    vault.write(ANN, "{'policies':'dev', 'ttl':60, 'max_ttl':90, 'bound_cidrs':'127.0.0.0/8'}");
+    snapshot = vault.snapshot();
+    vault.write(WEB, "{'token_policies':'admin', 'token_period':99}");
+    vault.write(ANN, "{'token_policies':'admin', 'token_ttl':70}");
+
+    try (FaultyConnection connection = new FaultyConnection(vault)) {
+      connection.editWrites("auth/", RolesWithoutPauseIT::canonicalize);
+
+      JsonPlan plan = JsonPlan.of(run(connection.cli(), command, "--json"), 0);
+
+      assertThat(plan.flagged("pause")).isEmpty();
+      assertThat(plan.written()).containsExactlyInAnyOrder(WEB, ANN);
+      assertThat(JsonPlan.of(run(connection.cli(), command, "--json"), 0).changes()).isEmpty();
+    } finally {
+      vault.write(WEB, "{'token_period':0}");
+    }
+    JsonObject login = vault.logIn("auth/userpass/login/ann", "{'password':'right'}");
+    assertThat(Json.textList(login, "policies")).containsExactly("default", "dev");
+    assertThat(login.get("lease_duration").getAsInt()).isEqualTo(60);
+    assertThat(Json.textList(vault.read(WEB), "token_policies")).containsExactly("base", "web");
+  }
+
+  private static void canonicalize(JsonObject role) {
+    for (String field : List.copyOf(role.keySet())) {
+      if (role.has("token_" + field)) {
+        role.remove(field);
+      }
+    }
+    JsonArray policies = new JsonArray();
+    PolicyName.setOf(Json.textList(role, "token_policies"))
+        .forEach(policy -> policies.add(policy.text()));
+    role.add("token_policies", policies);
   }
 
   @Test

@@ -38,6 +38,13 @@ final class FieldsTest {
 {'renewable':true}              | {}                              |
 {'map':{'a':null}}              | {'map':{'a':[]}}                |
 {'limits':{'rate':0}}           | {}                              |
+{'token_policies':['B',' a','b']} | {'token_policies':['a','b']}  |
+{'token_ttl':1,'TTL':1}         | {'token_ttl':1}                 |
+{'token_policies':['A'],'policies':['A']} | {'token_policies':['a']} |
+{'token_ttl':1,'ttl':2}         | {'token_ttl':1}                 | ttl
+{'token_ttl':0,'ttl':1}         | {'token_ttl':0}                 | ttl
+{'policies':['A']}              | {'policies':['a']}              | policies
+{'token_policies':['{{.Team}}']} | {'token_policies':['{{.team}}']} | token_policies
 {'a':1}                         | {}                              | a
 {'a':'0'}                       | {}                              | a
 {'a':'1'}                       | {'a':1}                         | a
