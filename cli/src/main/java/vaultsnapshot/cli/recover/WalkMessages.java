@@ -195,7 +195,8 @@ final class WalkMessages {
       }
       case INCIDENT_MAY_BE_OLDER -> {
         hasFruitlessPath = true;
-        texts.suggestIncidentIsOlder(diffSinceCommand(current.plan()));
+        texts.suggestIncidentIsOlder(
+            current.plan().plannedRun().plan(), diffSinceCommand(current.plan()));
         suggestCheckingAccess(current.plan(), request);
         suggestPreviousVersion(current, request);
       }

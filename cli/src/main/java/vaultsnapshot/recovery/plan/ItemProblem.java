@@ -139,6 +139,8 @@ public enum ItemProblem implements Note.Code {
    * the enforcement and its missing methods, and the values as for {@link #RESTRICTION_MISSING}.
    */
   ENFORCEMENT_MISSING,
+  /** The selected OIDC item or MFA method is gone, and the run doesn't pause to recover it. */
+  MISSING_NEEDS_PAUSE,
   /** Only a person may accept what the item's other note says, and none reviews this plan. */
   NEEDS_REVIEW,
   /**

@@ -8,6 +8,8 @@ public enum OmissionReason implements Note.Code {
   DIFFERS,
   /** The API can't write the item, so it was neither compared nor recovered. */
   UNCOMPARED,
+  /** The token can't list the items under this prefix, so some may have been deleted. */
+  UNLISTED,
   /** The KV secret matches, but {@code delete_version_after} will delete it. The value is when. */
   SCHEDULED_DELETION,
   /** The item is recovered without fields that the API can't set. The values are their names. */

@@ -40,6 +40,7 @@ final class ReviewCheck {
   private static final Set<Note.Code> HARMLESS_CODES =
       Set.of(
           OmissionReason.UNREADABLE_LIMITS, // what the current token can't read
+          OmissionReason.UNLISTED, // the same
           OmissionReason.CYCLIC_SUBGROUPS, // which of the snapshot's members a group regains
           SideEffect.REGAINS_ALIAS_MEMBERS, // the same
           ItemProblem.PATH_SYNTAX, // how to type a path

@@ -369,6 +369,7 @@ final class SavedPlanCheckTest {
             Set.of(
                     OmissionReason.ADDED,
                     OmissionReason.UNREADABLE_LIMITS,
+                    OmissionReason.UNLISTED,
                     OmissionReason.CYCLIC_SUBGROUPS)
                 .contains(omission));
     assertThat(outdated(plan(update("a", omission.note())), skipped)).isEmpty();

@@ -16,6 +16,7 @@ final class OmissionTexts {
               ? "not copied, because Vault's API can't write it"
               : "not compared, because that takes a snapshot of the cluster. If you suspect a change, pass this path by itself to 'recover' with "
                   + renderer.suggester().snapshotOption();
+      case UNLISTED -> "your token can't list this path, so a deleted item would go unnoticed";
       case SCHEDULED_DELETION ->
           "matches the snapshot, but Vault will delete it at %s (delete_version_after)"
               .formatted(renderer.quotedValues());

@@ -195,6 +195,7 @@ final class ProblemTexts {
       case RESTRICTION_UNREADABLE -> RestrictionTexts.unreadableRestriction(renderer);
       case NEEDS_ORIGINAL_ID -> RestrictionTexts.newId(renderer);
       case ENFORCEMENT_MISSING -> RestrictionTexts.missingEnforcement(renderer);
+      case MISSING_NEEDS_PAUSE -> missingNeedsPause(renderer);
       case NEEDS_REVIEW ->
           "Only a person may accept that: on a terminal without --yes, or in a saved plan. To save one, "
               + suggester.savePlanAdvice(renderer.groupedItems());
@@ -338,6 +339,17 @@ final class ProblemTexts {
         command
             .asRecoverOfPlanPaths(renderer.groupedItems(), flags)
             .flatMap(itemsCommand -> itemsCommand.including(renderer.note().paths()));
+  }
+
+  private static String missingNeedsPause(NoteRenderer renderer) {
+    Suggester suggester = renderer.suggester();
+    String remedy =
+        suggester.isFromOtherCluster()
+            ? "A pause only works in the cluster that took the snapshot, so create it by hand."
+            : "To recover it, which needs downtime, "
+                + suggester.recoverTogetherAdvice(renderer.groupedItems());
+    return "This item no longer exists, and Vault's API can't write it as it was. %s\nTo accept the loss instead, add: %s"
+        .formatted(remedy, suggester.optionPerPath("--exclude", renderer.groupedItems()));
   }
 
   private static String retainedVersionAdvice(NoteRenderer renderer) {

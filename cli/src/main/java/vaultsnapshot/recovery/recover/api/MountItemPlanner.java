@@ -105,6 +105,7 @@ final class MountItemPlanner {
     for (String name : items.deletedNames()) {
       skips.add(omissionAt(oldMount.path().append(name), MergeSkipReason.ALREADY_DELETED.note()));
     }
+    DeletedIdentityItems deleted = refuseDeletedIdentityItems();
     List<ApiItem> settings = selectSettings();
     if (selection.paths().stream().noneMatch(draft.pathMatches()::isFound)) {
       return new Result(identityPaths, skips, List.of(), List.of());
@@ -116,7 +117,7 @@ final class MountItemPlanner {
     List<Note> noticesIfWritten = new ArrayList<>();
     planTargetMount().ifPresent(noticesIfWritten::add);
     noticesIfWritten.addAll(goneEngineNotices(liveMounts));
-    skips.addAll(findUncomparedItems());
+    skips.addAll(findUncomparedItems(deleted.unlistedPrefixes()));
     skips.addAll(items.findBlockers(path -> draft.willWrite(path.text())));
     addStep(settings);
     return new Result(identityPaths, skips, noticesIfWritten, mountChangeNotices());
@@ -262,7 +263,8 @@ final class MountItemPlanner {
   }
 
   /** Returns a skip for each item under a requested prefix that the API can't compare. */
-  private List<Skip> findUncomparedItems() throws IOException, InterruptedException {
+  private List<Skip> findUncomparedItems(Set<String> unlistedPrefixes)
+      throws IOException, InterruptedException {
     if (kind == ApiMountKind.KV || selection.paths().stream().noneMatch(RequestedPath::isPrefix)) {
       return List.of();
     }
@@ -272,9 +274,34 @@ final class MountItemPlanner {
     if (isEngineGone()) {
       return List.of();
     }
-    return paths.stream()
-        .map(path -> omissionAt(new FullPath(path), OmissionReason.UNCOMPARED.note()))
-        .toList();
+    List<Skip> skips = new ArrayList<>();
+    for (String path : paths) {
+      List<Note> reasons = new ArrayList<>(List.of(OmissionReason.UNCOMPARED.note()));
+      if (unlistedPrefixes.contains(path)) {
+        reasons.addFirst(OmissionReason.UNLISTED.note());
+      }
+      skips.add(new Skip(new FullPath(path), Skip.Category.OMITTED, reasons));
+    }
+    return skips;
+  }
+
+  /** The run would otherwise count as complete, although selected items are still gone. */
+  private DeletedIdentityItems refuseDeletedIdentityItems()
+      throws IOException, InterruptedException {
+    if (kind != ApiMountKind.IDENTITY || !selection.selects(oldMount.fullPathText())) {
+      return DeletedIdentityItems.NONE;
+    }
+    DeletedIdentityItems deleted =
+        DeletedIdentityItems.find(
+            context,
+            path -> trySelectForApi(path) && !draft.decisions().containsKey(path),
+            enforcement ->
+                selection.exclusions().contains(enforcement) || draft.isDropped(enforcement));
+    for (String path : deleted.paths()) {
+      draft.pathMatches().markFound(selection, path);
+      draft.refuse(path, ItemProblem.MISSING_NEEDS_PAUSE.note());
+    }
+    return deleted;
   }
 
   private void addStep(List<ApiItem> settings) {
