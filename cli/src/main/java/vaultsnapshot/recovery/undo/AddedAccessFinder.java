@@ -12,17 +12,17 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
-import vaultsnapshot.recovery.merge.DenyPolicies;
 import vaultsnapshot.recovery.merge.ItemRef;
 import vaultsnapshot.recovery.merge.MergeInputs;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.merge.UnrevertedChange;
 import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
-import vaultsnapshot.recovery.snapshot.NamespaceReader;
+import vaultsnapshot.recovery.restrictions.RestrictionsInSnapshots;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.items.Identity;
@@ -37,10 +37,11 @@ import vaultsnapshot.recovery.snapshot.names.PolicyName;
 
 /**
  * Finds the ways in that an incident added and that still exist: auth methods, their roles, users
- * and mappings, and groups that have policies. An undo keeps them, because they may be good work,
- * but isn't complete until the user has removed or excluded them.
+ * and mappings, and entities and groups that have policies. An undo keeps them, because they may be
+ * good work, but isn't complete until the user has removed or excluded them.
  *
  * <p>An item that replaced a deleted one isn't among them, because the merge reverts or reports it.
+ * The merge loses sight of an auth method once that has left the original's path, so it then is.
  */
 final class AddedAccessFinder {
 
@@ -48,6 +49,9 @@ final class AddedAccessFinder {
 
   /** The paths of each added auth method's items at the end of the incident. */
   private final Map<NamespacedMount, Set<String>> itemsByAuthMethod = new HashMap<>();
+
+  /** The UUIDs of the added auth methods that took the path of a deleted one. */
+  private final Set<String> replacementUuids = new HashSet<>();
 
   /** The roles, users and mappings that were added to older auth methods, and those methods. */
   private final Map<StoredItem, NamespacedMount> authMethodsByItem = new HashMap<>();
@@ -61,7 +65,8 @@ final class AddedAccessFinder {
     this.mountsBefore = mountsBefore;
     Map<String, NamespacedMount> authMethodsByKey = new HashMap<>();
     for (ChangedItem item : changes) {
-      if (item.change().kind() != Change.Kind.ADDED || item.change().createdAgain()) {
+      if (item.change().kind() != Change.Kind.ADDED
+          || (item.change().createdAgain() && !item.change().isMount())) {
         continue;
       }
       FullPath path = pathOf(item);
@@ -72,6 +77,9 @@ final class AddedAccessFinder {
       } else if (authMethod.isPresent() && item.change().isMount()) {
         itemsByAuthMethod.put(
             authMethod.get(), new MountContents(mountsAfter, authMethod.get()).itemPaths());
+        if (item.change().createdAgain()) {
+          replacementUuids.add(authMethod.get().uuid());
+        }
       } else if (authMethod.isPresent() && isRoleUserOrMapping(authMethod.get(), path)) {
         authMethodsByKey.put(item.parsedKey().storageKey(), authMethod.get());
       }
@@ -115,40 +123,58 @@ final class AddedAccessFinder {
   List<UnrevertedChange> find(
       MergeInputs inputs, SnapshotMounts current, List<WantedWrite> writes, UndoSelection selection)
       throws IOException {
-    List<UnrevertedChange> found = new ArrayList<>(findAuthMethods(current));
-    found.addAll(findItemsOfAuthMethods(current, writes));
-    found.addAll(findGroups(inputs, current));
+    // The undo may bring back the restrictions from before the incident.
+    RestrictionsInSnapshots restrictions =
+        new RestrictionsInSnapshots(List.of(mountsBefore, current));
+    List<UnrevertedChange> found =
+        new ArrayList<>(findItemsOfAuthMethods(current, writes, restrictions));
+    found.addAll(findIdentities(inputs, current, writes, restrictions));
     found.removeIf(change -> !selection.selects(change.item()));
+    found.addAll(findAuthMethods(current, selection));
     return found;
   }
 
-  private List<UnrevertedChange> findAuthMethods(SnapshotMounts current) throws IOException {
+  private List<UnrevertedChange> findAuthMethods(SnapshotMounts current, UndoSelection selection)
+      throws IOException {
     List<UnrevertedChange> found = new ArrayList<>();
     for (Map.Entry<NamespacedMount, Set<String>> added : itemsByAuthMethod.entrySet()) {
       Optional<NamespacedMount> mount = current.byUuid(added.getKey().uuid());
-      if (mount.isPresent()) {
-        FullPath path = mount.get().path();
-        ItemRef item = refOf(added.getKey().path(), path);
-        List<String> laterUsers =
-            new MountContents(current, mount.get())
-                .itemPaths().stream()
-                    .filter(name -> !added.getValue().contains(name))
-                    .map(path::append)
-                    .filter(later -> isRoleUserOrMapping(mount.get(), later))
-                    .map(FullPath::text)
-                    .toList();
-        boolean hadOwner = mountsBefore.all().stream().anyMatch(old -> old.path().equals(path));
-        found.add(
-            laterUsers.isEmpty()
-                ? removableUnless(hadOwner, item, path)
-                : new UnrevertedChange(item, MergeSkipReason.ADDED_WITH_LATER_USERS, laterUsers));
+      if (mount.isEmpty()) {
+        continue;
       }
+      FullPath path = mount.get().path();
+      ItemRef item = refOf(added.getKey().path(), path);
+      if (!selection.selects(item)) {
+        continue;
+      }
+      if (replacementUuids.contains(mount.get().uuid())) {
+        // Its former path now stands for the original, which the user must not disable by mistake.
+        item = refOf(path, path);
+        if (path.equals(added.getKey().path()) || selection.mustNotWrite(item)) {
+          continue;
+        }
+      }
+
+      List<String> laterUsers =
+          new MountContents(current, mount.get())
+              .itemPaths().stream()
+                  .filter(name -> !added.getValue().contains(name))
+                  .map(path::append)
+                  .filter(later -> isRoleUserOrMapping(mount.get(), later))
+                  .map(FullPath::text)
+                  .toList();
+      boolean hadOwner = mountsBefore.all().stream().anyMatch(old -> old.path().equals(path));
+      found.add(
+          laterUsers.isEmpty()
+              ? removableUnless(hadOwner, item, path)
+              : new UnrevertedChange(item, MergeSkipReason.ADDED_WITH_LATER_USERS, laterUsers));
     }
     return found;
   }
 
   private List<UnrevertedChange> findItemsOfAuthMethods(
-      SnapshotMounts current, List<WantedWrite> writes) throws IOException {
+      SnapshotMounts current, List<WantedWrite> writes, RestrictionsInSnapshots restrictions)
+      throws IOException {
     Map<String, StoredItem> currentItems =
         readItems(
             current,
@@ -175,7 +201,7 @@ final class AddedAccessFinder {
       if (kind.isEmpty() || movingUuids.contains(mount.get().uuid())) {
         // A plugin's storage key may not be its API path, and a path changes with its mount's.
         found.add(new UnrevertedChange(item, MergeSkipReason.ADDED_ACCESS, List.of()));
-      } else if (isRestrictingMapping(now, kind.get(), mount.get().namespace(), current)) {
+      } else if (isRestrictingMapping(now, kind.get(), mount.get().namespace(), restrictions)) {
         found.add(restricting(item));
       } else {
         found.add(removable(item, path));
@@ -185,8 +211,8 @@ final class AddedAccessFinder {
   }
 
   /** Unlike a role or user, a mapping isn't needed to log in, so its deletion can widen access. */
-  private boolean isRestrictingMapping(
-      StoredItem item, AuthMethodKind kind, String namespace, SnapshotMounts current)
+  private static boolean isRestrictingMapping(
+      StoredItem item, AuthMethodKind kind, String namespace, RestrictionsInSnapshots restrictions)
       throws IOException {
     if (kind.policyMapPrefixes().isEmpty()) {
       return false;
@@ -195,75 +221,69 @@ final class AddedAccessFinder {
     // user's entry can also assign groups, whose policies may deny something.
     return kind == AuthMethodKind.RADIUS
         || !Json.textList(item.fields(), "Groups").stream().allMatch(String::isBlank)
-        || anyDenies(AuthMethodKind.policiesIn(item.fields()), namespace, current);
+        || restrictions.anyDenies(namespace, AuthMethodKind.policiesIn(item.fields()));
   }
 
-  private List<UnrevertedChange> findGroups(MergeInputs inputs, SnapshotMounts current)
+  private List<UnrevertedChange> findIdentities(
+      MergeInputs inputs,
+      SnapshotMounts current,
+      List<WantedWrite> writes,
+      RestrictionsInSnapshots restrictions)
       throws IOException {
+    // An entity can replace a deleted one under another name, by taking its alias.
+    Set<String> deletedIds = new HashSet<>();
+    for (WantedWrite write : writes) {
+      if (write instanceof WantedWrite.EntityOrGroup each && each.wanted().isEmpty()) {
+        each.current().map(Identity::id).ifPresent(deletedIds::add);
+      }
+    }
+
     List<UnrevertedChange> found = new ArrayList<>();
-    Optional<Set<String>> idsWithMfa = Optional.empty();
     for (ChangedItem added : identities) {
       String prefix = added.parsedKey().mountStoragePrefix();
-      IdentityStore store = inputs.now.identitiesIn(prefix);
-      Optional<Identity> group =
+      IdentityStore before = inputs.before.identitiesIn(prefix);
+      IdentityStore now = inputs.now.identitiesIn(prefix);
+      Optional<Identity> identity =
           added.ids().stream()
-              .flatMap(id -> store.get(id).stream())
-              .filter(identity -> !identity.isEntity() && !identity.policies().isEmpty())
+              .flatMap(id -> now.get(id).stream())
+              .filter(each -> !each.policies().isEmpty() && !deletedIds.contains(each.id()))
               .findFirst();
-      if (group.isEmpty()) {
+      if (identity.isEmpty()) {
         continue;
       }
-      if (idsWithMfa.isEmpty()) {
-        idsWithMfa = Optional.of(readGroupIdsWithMfa(current));
-      }
-      FullPath path = new FullPath(added.parsedKey().mountPath() + group.get().namePath());
+
+      FullPath path = new FullPath(added.parsedKey().mountPath() + identity.get().namePath());
       ItemRef item = refOf(pathOf(added), path);
-      // The members also lose what they get from the group's ancestors.
-      List<Identity> groups = store.withAncestors(List.of(group.get()));
+      List<Identity> sources = withGroups(identity.get(), before, now);
       boolean restricts =
-          groups.stream().map(Identity::id).anyMatch(idsWithMfa.get()::contains)
-              || anyDenies(
-                  store.policiesOfGroups(groups), current.namespacePathOf(path.text()), current);
-      boolean hadOwner =
-          inputs.before.identitiesIn(prefix).all().stream()
-              .anyMatch(old -> old.namePath().equalsIgnoreCase(group.get().namePath()));
+          identity.get().isDisabled()
+              || restrictions.anyNeedsMfa(sources)
+              || restrictions.anyDenies(
+                  current.namespacePathOf(path.text()),
+                  PolicyName.setOf(
+                      sources.stream().flatMap(each -> each.policies().stream()).toList()));
+      boolean hadOwner = before.findWithSameName(identity.get()).isPresent();
       found.add(restricts ? restricting(item) : removableUnless(hadOwner, item, path));
     }
     return found;
   }
 
-  /** Includes the enforcements from before the incident, which the undo may bring back. */
-  private Set<String> readGroupIdsWithMfa(SnapshotMounts current) throws IOException {
-    Set<String> ids = new HashSet<>();
-    for (SnapshotMounts mounts : List.of(mountsBefore, current)) {
-      List<String> prefixes =
-          mounts.all().stream()
-              .filter(mount -> mount.tableEntry().baseType().equals("system"))
-              .map(mount -> mounts.storagePrefixOf(mount) + "login-mfa/enforcement/")
-              .toList();
-      UnsealedSnapshot snapshot = mounts.snapshot();
-      StoredItem.find(snapshot, new StorageKeyParser(snapshot), prefixes, (_, _) -> true)
-          .values()
-          .forEach(item -> ids.addAll(Json.textList(item.fields(), "identity_group_ids")));
-    }
-    return ids;
-  }
-
-  /** Includes the policies' texts from before the incident, which the undo may bring back. */
-  private boolean anyDenies(Set<PolicyName> policies, String namespace, SnapshotMounts current)
-      throws IOException {
-    for (SnapshotMounts mounts : List.of(mountsBefore, current)) {
-      Optional<NamespaceReader> reader = mounts.namespace(namespace);
-      if (reader.isPresent() && !DenyPolicies.readWithDenyRule(policies, reader.get()).isEmpty()) {
-        return true;
-      }
-    }
-    return false;
+  /**
+   * Returns an entity or group with all groups above it, which its deletion takes from its logins
+   * too. Includes those groups' policies and parents from before the incident, which may return.
+   */
+  private static List<Identity> withGroups(
+      Identity identity, IdentityStore before, IdentityStore now) {
+    List<Identity> groups = now.withAncestors(now.directGroupsOf(identity));
+    List<Identity> formerGroups =
+        before.withAncestors(
+            groups.stream().flatMap(group -> before.get(group.id()).stream()).toList());
+    return Stream.of(List.of(identity), groups, formerGroups).flatMap(List::stream).toList();
   }
 
   /** An ID only serves to exclude unwritable items, and these items aren't written. */
-  private static ItemRef refOf(FullPath pathAfterIncident, FullPath currentPath) {
-    return new ItemRef(/* id= */ "", pathAfterIncident, List.of(currentPath));
+  private static ItemRef refOf(FullPath shownPath, FullPath currentPath) {
+    return new ItemRef(/* id= */ "", shownPath, List.of(currentPath));
   }
 
   private static UnrevertedChange removable(ItemRef item, FullPath currentPath) {

@@ -1,6 +1,8 @@
 package vaultsnapshot.recovery.undo;
 
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * Chooses a new name, such as {@code NAME-replaced}, for a mount or key that has taken the name of
@@ -10,6 +12,12 @@ public final class MovedAsideNames {
   static final String SUFFIX = "-replaced";
 
   private MovedAsideNames() {}
+
+  /** Returns whether {@link #findFreeName} could choose a path for a mount. Both end in a slash. */
+  static boolean isPathFor(FullPath mount, FullPath path) {
+    String name = mount.text().replaceFirst("/$", "") + SUFFIX;
+    return path.text().matches(Pattern.quote(name) + "(-\\d+)?/");
+  }
 
   public static String findFreeName(String name, Predicate<String> isFree) {
     String candidate = name + SUFFIX;

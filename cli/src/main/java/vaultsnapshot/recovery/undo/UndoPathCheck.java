@@ -66,11 +66,21 @@ public final class UndoPathCheck {
     // Excluding a restriction that was deleted later allows recreating an item without it.
     for (FullPath path : toCheck.exclusions()) {
       if (!knownPrefixes.contains(path)
-          && RestrictionCheck.mayBeRestriction(incident.mountsBefore(), path)) {
+          && (RestrictionCheck.mayBeRestriction(incident.mountsBefore(), path)
+              || isAuthMethodMovedAside(path, incident))) {
         knownPrefixes.add(path);
       }
     }
     requireKnownPaths("--exclude", toCheck.exclusions(), knownPrefixes, toCheck, incident);
+  }
+
+  /** Neither snapshot has the path to which a plan told the user to move a replacement. */
+  private static boolean isAuthMethodMovedAside(FullPath path, Incident incident) {
+    return incident.changes().stream()
+        .filter(item -> item.change().subject() == Change.Subject.LOGIN_METHOD)
+        .filter(item -> item.change().createdAgain())
+        .flatMap(item -> item.fullPaths().stream())
+        .anyMatch(mount -> MovedAsideNames.isPathFor(new FullPath(mount), path.asPrefix()));
   }
 
   /** Includes locked namespaces and damaged items, which may hide changes, and moved paths. */

@@ -144,6 +144,106 @@ final class AddedAccessIT {
         .contains("4 added items with access", "auth/adopted/users/colleague");
   }
 
+  @Test
+  void entityWithAPolicyIsAddedAccess() throws Exception {
+    vault.write("auth/userpass/users/mallory", "{'password':'p'}");
+    String accessor = vault.read("sys/auth/userpass", "accessor");
+    String[] incident =
+        vault.around(() -> {
+          vault.alias(
+              vault.identity("entity", "backdoor", "{'policies':['reader']}"), accessor, "mallory");
+          vault.identity("entity", "harmless", "{}");
+        });
+
+    Result result = undo(incident).assertExitCode(ExitCode.FAILED);
+
+    assertThat(readsSecret("auth/userpass/login/mallory")).isTrue();
+    assertThat(commandsIn(result)).singleElement().asString().contains("entity/name/backdoor");
+    undo(incident, "--exclude", "identity/entity/name/backdoor").assertExitCode(0);
+    paste(vault, commandsIn(result));
+    assertThat(readsSecret("auth/userpass/login/mallory")).isFalse();
+    undo(incident).assertExitCode(0);
+  }
+
+  @Test
+  void noCommandDeletesARestrictedEntity() {
+    String method =
+        vault.write("identity/mfa/method/totp", "{'issuer':'acme'}").get("method_id").getAsString();
+    vault.write("auth/userpass/users/suspended", USER);
+    String accessor = vault.read("sys/auth/userpass", "accessor");
+    String[] incident =
+        vault.around(() -> {
+          String denied = vault.identity("entity", "denied", "{'policies':['reader','denier']}");
+          vault.alias(denied, accessor, "suspended");
+          vault.identity("entity", "disabled", "{'policies':['reader'],'disabled':true}");
+          String listed = vault.identity("entity", "listed", "{'policies':['reader']}");
+          String member = vault.identity("entity", "member", "{'policies':['reader']}");
+          vault.write(
+              "identity/mfa/login-enforcement/people",
+              "{'mfa_method_ids':'%s','identity_entity_ids':'%s','identity_group_ids':'%s'}",
+              method,
+              listed,
+              vault.identity("group", "with-mfa", "{'member_entity_ids':'%s'}", member));
+        });
+
+    Result result = undo(incident).assertExitCode(ExitCode.FAILED);
+
+    assertThat(result.output()).contains("4 added items with access");
+    assertThat(commandsIn(result)).isEmpty();
+    assertThat(readsSecret("auth/userpass/login/suspended")).isFalse();
+  }
+
+  @Test
+  void entityThatTheUndoReplacesDoesNotCount() {
+    vault.write("auth/userpass/users/bea", "{'password':'p'}");
+    String accessor = vault.read("sys/auth/userpass", "accessor");
+    vault.alias(vault.identity("entity", "bea", "{}"), accessor, "bea");
+    String[] incident =
+        vault.around(() -> {
+          vault.delete("identity/entity/name/bea");
+          vault.alias(vault.identity("entity", "bea", "{'policies':['reader']}"), accessor, "bea");
+        });
+
+    undo(incident, "--dry-run").assertExitCode(0);
+    undo(incident).assertExitCode(0);
+
+    assertThat(readsSecret("auth/userpass/login/bea")).isFalse();
+  }
+
+  @Test
+  void replacementThatWasMovedAsideStaysAddedAccess() throws Exception {
+    vault.enable("auth/staff", "userpass");
+    vault.write("auth/staff/users/ann", USER);
+    String[] incident =
+        vault.around(() -> {
+          vault.delete("sys/auth/staff");
+          vault.enable("auth/staff", "userpass");
+          vault.write("auth/staff/users/admin", USER);
+        });
+    assertThat(undo(incident).assertExitCode(ExitCode.FAILED).output())
+        .doesNotContain("Added access");
+    vault.move("auth/staff", "auth/staff-replaced");
+    undo(incident, "--exclude", "auth/staff-replacd/").assertExitCode(2);
+    JsonPlan accepting =
+        JsonPlan.of(undo(incident, "--exclude", "auth/staff-replaced/", "--dry-run", "--json"), 0);
+    assertThat(accepting.changes()).containsOnlyKeys("auth/staff/");
+
+    Result result = undo(incident).assertExitCode(ExitCode.FAILED);
+
+    assertThat(readsSecret("auth/staff/login/ann")).isTrue();
+    assertThat(readsSecret("auth/staff-replaced/login/admin")).isTrue();
+    assertThat(result.err()).contains("Still granting access: auth/staff-replaced/");
+    undo(incident, "--path", "auth/staff/").assertExitCode(ExitCode.FAILED);
+    paste(vault, commandsIn(result));
+    assertThat(vault.has("sys/auth/staff-replaced")).isFalse();
+    assertThat(readsSecret("auth/staff/login/ann")).isTrue();
+    undo(incident).assertExitCode(0);
+  }
+
+  private static boolean readsSecret(String login) {
+    return vault.mayRead(vault.logIn(login, "{'password':'p'}"), SECRET);
+  }
+
   /** OpenBao has these methods only as plugins. */
   @Test
   @Tag("vault")

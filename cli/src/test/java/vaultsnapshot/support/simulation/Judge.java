@@ -131,24 +131,37 @@ public record Judge(
     for (Thing thing : added) {
       // A replacement is reported through its original, and an item through its added mount.
       boolean standsAlone =
-          from.values().stream().noneMatch(old -> isInPlaceOf(old, thing))
+          (isMovedReplacement(thing)
+                  || from.values().stream().noneMatch(old -> isInPlaceOf(old, thing)))
               && from.keySet().containsAll(thing.needs());
-      if (standsAlone && isChosen(thing.id()) && !named.contains(thing.path())) {
+      if (standsAlone && isChosen(thing.id()) && !named.contains(reportedPathOf(thing))) {
         faults.add("added access isn't named: " + describe(thing.id()));
       }
     }
     named.stream()
-        .filter(each -> added.stream().map(Thing::path).noneMatch(each::equals))
+        .filter(each -> added.stream().map(this::reportedPathOf).noneMatch(each::equals))
         .forEach(each -> faults.add("named as added access without a reason: " + each));
     return faults;
   }
 
+  private String reportedPathOf(Thing added) {
+    return isMovedReplacement(added) ? after.get(added.id()).path() : added.path();
+  }
+
+  /** Returns whether an auth method took a deleted one's path, and has left it since. */
+  private boolean isMovedReplacement(Thing added) {
+    return added.kind() == Kind.ENGINE
+        && !after.get(added.id()).path().equals(added.path())
+        && from.values().stream()
+            .anyMatch(old -> old.path().equals(added.path()) && !to.containsKey(old.id()));
+  }
+
   private boolean isWayIn(Thing thing) {
-    boolean isGroupWithPolicies =
-        thing.path().startsWith("identity/group/")
+    boolean isIdentityWithPolicies =
+        thing.path().matches("identity/(entity|group)/.+")
             && thing.fields().keySet().stream().anyMatch(field -> field.startsWith("policy "));
     return !thing.isLink()
-        && (isGroupWithPolicies
+        && (isIdentityWithPolicies
             || isLogin(thing.id())
             || (thing.kind() == Kind.ENGINE && thing.path().startsWith("auth/")));
   }

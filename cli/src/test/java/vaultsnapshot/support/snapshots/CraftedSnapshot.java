@@ -46,7 +46,11 @@ public final class CraftedSnapshot {
 
   /** Adds a record that the keyring encrypts. */
   public CraftedSnapshot with(String key, JsonObject content) {
-    records.put(key, original.keyring().encrypt(key, content.toString().getBytes(UTF_8)));
+    return with(key, content.toString().getBytes(UTF_8));
+  }
+
+  public CraftedSnapshot with(String key, byte[] content) {
+    records.put(key, original.keyring().encrypt(key, content));
     return this;
   }
 

@@ -12,7 +12,9 @@ import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
-/** The advice for the auth methods, roles, users, mappings and groups that an incident added. */
+/**
+ * The advice for the auth methods, roles, users, mappings and identities that an incident added.
+ */
 public final class AddedAccessTexts {
 
   /** The group is the namespace. Vault reserves both names, so no namespace has one of them. */
