@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.net.URI;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -96,6 +97,11 @@ public record NodeApi(RequestSender sender) {
   /** Returns the leader's {@code api_addr}, if the node reports it. */
   public Optional<String> readLeaderAddress(URI node) throws VaultException, InterruptedException {
     return new NodeStatusReader(sender).readLeaderAddress(node);
+  }
+
+  /** Returns when the node became active, or nothing if the address doesn't lead to that node. */
+  public Optional<Instant> readActiveTime(URI node) throws VaultException, InterruptedException {
+    return new NodeStatusReader(sender).pollForActiveNode(node).activeSince();
   }
 
   public void unseal(URI node, Secret key) throws VaultException, InterruptedException {

@@ -12,6 +12,7 @@ import vaultsnapshot.cli.approval.Menu;
 import vaultsnapshot.cli.approval.NewerVersionPrompt;
 import vaultsnapshot.cli.approval.PlanExecution;
 import vaultsnapshot.cli.approval.PromptPolicy.Question;
+import vaultsnapshot.cli.cluster.SafetyBackup;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.notes.NoteRenderer;
@@ -207,14 +208,23 @@ record RetainedVersionOffer(
     }
     Optional<RetainedVersion> retained =
         RetainedVersionFinder.find(request, takenAt, session.isSnapshotChosen());
-    return retained.isPresent() && wasRestoredSinceSnapshot() ? Optional.empty() : retained;
+    return retained.isPresent() && mayBeRestoredSinceSnapshot() ? Optional.empty() : retained;
   }
 
   /**
    * A restore replaces each secret's versions, so their dates no longer tell which value the
-   * snapshot has. That includes the backup that the restore itself took.
+   * snapshot has. That includes the backup that the restore itself took. No trace proves a restore,
+   * and none is certain to exist: only OpenBao resets its active time, as every election does too.
    */
-  private boolean wasRestoredSinceSnapshot() throws InterruptedException {
+  private boolean mayBeRestoredSinceSnapshot() throws IOException, InterruptedException {
+    // A snapshot's time is rounded to the nearest second.
+    Instant earliest = takenAt.minusMillis(500);
+    return SafetyBackup.hasLocalFileSince(session.context(), earliest)
+        || hasBackupInHistory()
+        || session.connection().readActiveTime().filter(earliest::isBefore).isPresent();
+  }
+
+  private boolean hasBackupInHistory() throws InterruptedException {
     try {
       return history.isPresent() && history.get().hasPreRestoreBackupFrom(file.location());
     } catch (IOException listingFailure) {

@@ -599,13 +599,19 @@ final class RevertIT {
   }
 
   @Test
-  void shortcutTakesABackupIfItCannotReadTheMountsLimit() {
+  void shortcutTakesABackupIfItCannotReadTheMountsLimit() throws InterruptedException {
+    // The shortcut needs a snapshot that is a second apart from other tests' pauses, and from
+    // writes.
+    Thread.sleep(1_100);
+    Path fresh = Path.of(vault.snapshot());
+    Thread.sleep(1_100);
     vault.putSecret("held", "new");
     // Only a snapshot's metadata in S3 tells its cluster without keys.
     variables.putAll(new CommandRunner(Buckets.newBucket("prod")).variables());
     variables.putAll(LocalAws.shared().environment());
-    String key = new SnapshotName("prod", takenAt, Optional.empty()).key();
-    Buckets.put(variables, key, Path.of(snapshot), vault.clusterId());
+    Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    String key = new SnapshotName("prod", now, Optional.empty()).key();
+    Buckets.put(variables, key, fresh, vault.clusterId());
     variables.put("VAULT_TOKEN", vault.logInWithPolicy("blind"));
     TestCommandLine cli = TestCommandLine.onTerminal(variables);
     Result run = cli.answer(List.of("y"), "recover", "secret/held", "--snapshot", key);

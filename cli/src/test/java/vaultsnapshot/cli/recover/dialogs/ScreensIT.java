@@ -8,7 +8,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
@@ -18,6 +21,7 @@ import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.vault.BaoSetup;
 
 /** Records what a real terminal shows after everyday repairs, once the status line is erased. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ScreensIT {
   private static final String HOST = "127.0.0.1";
   private static final String ROUTES = "path \"apps/data/routes/*\" { capabilities = [\"read\"] }";
@@ -119,6 +123,7 @@ final class ScreensIT {
   }
 
   @Test
+  @Order(1) // After another test's pause, recover would no longer offer a version by its date.
   void droppedFields() throws Exception {
     // A version within a second of the snapshot can't be chosen by date.
     Thread.sleep(1_100);

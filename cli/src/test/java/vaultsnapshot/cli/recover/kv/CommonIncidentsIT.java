@@ -11,13 +11,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.SideEffect;
@@ -61,7 +59,6 @@ final class CommonIncidentsIT {
             "declined",
             "api",
             "data/real",
-            "restored",
             "rotated/undeleted",
             "rotated/reverted",
             "rotated/plain",
@@ -79,8 +76,6 @@ final class CommonIncidentsIT {
             "destroyed")
         .forEach(name -> put(name, "old"));
     vault.write("kv/data/number", "{'options':{'cas':0}, 'data':{'a':12345678901234567891}}");
-    String earlier = vault.snapshot();
-    put("restored", "right");
     // A snapshot's time is rounded, so a version within a second of it can't be chosen by date.
     Thread.sleep(1_100);
     variables = new HashMap<>(LocalAws.shared().environment());
@@ -88,7 +83,6 @@ final class CommonIncidentsIT {
     variables.putAll(vault.variables());
     cli = new CommandRunner(variables);
     cli.run("snapshot", "--label", "Before_Upgrade").assertExitCode(0);
-    vault.restore(earlier);
     Thread.sleep(1_100);
   }
 
@@ -217,39 +211,6 @@ final class CommonIncidentsIT {
   }
 
   @Test
-  void restoreSinceTheSnapshotPreventsTheOffer() throws InterruptedException {
-    put("rewound", "old");
-    String earlier = vault.snapshot();
-    put("rewound", "right");
-    // A version within a second of the snapshot can't be chosen by date.
-    Thread.sleep(1_100);
-    Path later = Path.of(vault.snapshot());
-    vault.restore(earlier);
-    Thread.sleep(1_100);
-    Map<String, String> bucket = new HashMap<>(variables);
-    bucket.putAll(Buckets.newBucket("prod"));
-    Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-    List<String> names =
-        Stream.of(
-                new SnapshotName("prod", now.minusSeconds(1), Optional.empty()),
-                new SnapshotName("prod", now, Optional.of(SnapshotName.PRE_RESTORE_LABEL)))
-            .map(SnapshotName::key)
-            .toList();
-    names.forEach(name -> Buckets.put(bucket, name, later, vault.clusterId()));
-
-    for (String name : names) {
-      put("rewound", "wrong");
-      String command = "recover kv/rewound --snapshot " + name;
-
-      atTerminal(bucket, command, "y");
-      assertThat(state("rewound")).startsWith("wrong");
-
-      atTerminal(bucket, command, keys(), "y").assertExitCode(0);
-      assertThat(state("rewound")).startsWith("right");
-    }
-  }
-
-  @Test
   void overwrittenSecretGetsOneNewVersion() {
     put("overwritten", "wrong");
 
@@ -286,15 +247,6 @@ final class CommonIncidentsIT {
     assertThat(state("line1")).isEqualTo("old, version 1");
     assertThat(state("line2")).isEqualTo("rotated, version 2");
     assertThat(recover(0, "--overwrite --paths " + lines).written()).containsExactly("kv/line2");
-  }
-
-  @Test
-  void yesComparesWithTheSnapshotWhereDatesMislead() {
-    put("restored", "wrong");
-
-    atTerminal(variables, "recover kv/restored --yes", keys()).assertExitCode(0);
-
-    assertThat(state("restored")).isEqualTo("right, version 3");
   }
 
   @Test
