@@ -50,6 +50,7 @@ final class IdentityDecisions {
   /** Shows what only {@code --overwrite} would write. With that option, it is {@link #applied}. */
   private final MergeOutcome preview;
 
+  private final Copies copies;
   private final Map<String, List<WantedWrite.EntityOrGroup>> previewWritesById;
   private final Map<String, List<UnrevertedChange>> unrevertedById;
   private final Map<FullPath, Set<FullPath>> cyclicSubgroups;
@@ -72,13 +73,15 @@ final class IdentityDecisions {
       IdentityComparer comparer,
       PlanDraft draft,
       MergeOutcome applied,
-      MergeOutcome preview) {
+      MergeOutcome preview,
+      Copies copies) {
     this.request = request;
     this.mountPath = mountPath;
     this.comparer = comparer;
     this.draft = draft;
     this.applied = applied;
     this.preview = preview;
+    this.copies = copies;
     this.previewWritesById = preview.merged().writesById();
     this.unrevertedById =
         applied.merged().mergeResult().unrevertedChanges().stream()
@@ -124,7 +127,7 @@ final class IdentityDecisions {
     if (preview.conflictsById().containsKey(original.id()) && !isCreated) {
       return Verdict.BLOCKED;
     }
-    if (!request.allowsOverwrite() && isUnfinishedCopy(original)) {
+    if (!request.allowsOverwrite() && copies.isUnfinished(original)) {
       return Verdict.FINISHED;
     }
     // Without --overwrite, an existing group is only written to regain a recovered member, which
@@ -137,66 +140,6 @@ final class IdentityDecisions {
       return Verdict.ENTITY_MISSING;
     }
     return Verdict.UNCHANGED;
-  }
-
-  /** A link to an entity or group that this run creates doesn't count: its own entry shows it. */
-  private boolean isUnfinishedCopy(Identity original) {
-    return copyGainsAlias(original) || !idsThatCopyGainsLinksTo(original).isEmpty();
-  }
-
-  private List<String> idsThatCopyGainsLinksTo(Identity original) {
-    Optional<Identity> copy = findCopy(original);
-    Optional<Identity> finished = applied.merged().identityAfterMerge(original);
-    if (copy.isEmpty() || finished.isEmpty()) {
-      return List.of();
-    }
-    Set<String> linkedIds =
-        applied.beforeMerge().directlyRelatedTo(copy.get()).stream()
-            .map(Identity::id)
-            .collect(Collectors.toSet());
-    return applied.merged().identitiesAfterMerge().directlyRelatedTo(finished.get()).stream()
-        .map(Identity::id)
-        .filter(id -> !linkedIds.contains(id) && applied.beforeMerge().get(id).isPresent())
-        .toList();
-  }
-
-  private boolean copyGainsAlias(Identity original) {
-    List<String> finishedKeys =
-        applied.merged().identityAfterMerge(original).map(Identity::aliasKeys).orElse(List.of());
-    return findCopy(original)
-        .filter(copy -> !copy.aliasKeys().containsAll(finishedKeys))
-        .isPresent();
-  }
-
-  private Optional<Identity> findCopy(Identity original) {
-    return findCurrent(original)
-        .filter(
-            current -> applied.options().finishesCopies() && !current.id().equals(original.id()));
-  }
-
-  /**
-   * Notes that a copy could be someone's newer work: a blank entity, or a group that was recreated
-   * without some members on purpose. A member that is a copy too shows that a run created both.
-   */
-  private Difference withNamesakeNote(Difference difference, Identity original, Verdict verdict) {
-    boolean mayBeNewerWork;
-    if (original.isEntity()) {
-      boolean isBlank =
-          findCopy(original)
-              .filter(copy ->
-                  copy.policies().isEmpty()
-                      && copy.metadata().isEmpty()
-                      && copy.aliases().isEmpty())
-              .isPresent();
-      mayBeNewerWork = isBlank && (verdict == Verdict.FINISHED || copyGainsAlias(original));
-    } else {
-      Collection<String> copyIds = applied.merged().recreatedIdByOriginalId().values();
-      mayBeNewerWork =
-          verdict == Verdict.FINISHED && !copyIds.containsAll(idsThatCopyGainsLinksTo(original));
-    }
-    return mayBeNewerWork
-        ? difference.plusRemarks(State.DIFFERENT, List.of(SideEffect.MAY_BE_NAMESAKE.note()))
-        : difference;
   }
 
   private void addRequestedDecision(
@@ -214,7 +157,10 @@ final class IdentityDecisions {
         };
 
     difference = withLostIdNotes(difference, original);
-    difference = withNamesakeNote(difference, original, verdict);
+    if (copies.mayBeNewerWork(original)) {
+      difference =
+          difference.plusRemarks(State.DIFFERENT, List.of(SideEffect.MAY_BE_NAMESAKE.note()));
+    }
     difference = withUnrevertedChangeNotes(difference, original, verdict);
     difference = withCyclicSubgroupNote(difference, findCurrent(original).orElse(original));
     // Finishing a copy only adds what is missing, so it needs no --overwrite.
