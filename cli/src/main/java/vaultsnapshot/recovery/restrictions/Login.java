@@ -93,6 +93,13 @@ record Login(
         isUnder(key, authMethod, kind.policyMapPrefixes()));
   }
 
+  /** Otherwise, it is a mapping or the settings. No auth method has both kinds. */
+  boolean isUserOrRole() {
+    return AuthMethodKind.of(authMethod.tableEntry().baseType())
+        .filter(kind -> !kind.roleOrUserPrefixes().isEmpty())
+        .isPresent();
+  }
+
   Optional<String> aliasKey() {
     return aliasName.map(name -> Identity.entityAliasKey(authMethod, name));
   }

@@ -2,97 +2,79 @@ package vaultsnapshot.recovery.restrictions;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.recovery.access.Hierarchy;
+import java.util.stream.Collectors;
 import vaultsnapshot.recovery.restrictions.ClusterAfterRun.Counterpart;
-import vaultsnapshot.recovery.snapshot.items.Alias;
 import vaultsnapshot.recovery.snapshot.items.Identity;
-import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.names.PolicyName;
-import vaultsnapshot.recovery.snapshot.products.PolicyText;
 
 /**
- * Follows an item's links in the snapshot to what restricted it, and finds what will be missing.
+ * Follows an item's links in the snapshot to what restricted it, and finds what will be missing: a
+ * restriction itself, or an entity or group that led to one.
  *
- * <p>A restriction is a policy with a deny rule, an MFA enforcement, a disabled entity, or an
- * entity or group that leads to one of those. It only has to exist, because an edit may be
- * intended. For the same reason, a membership counts only if one of its sides was deleted.
+ * <p>A restriction only has to exist, because an edit may be intended. For the same reason, a
+ * membership counts only if one of its sides was deleted.
  */
 final class LossFinder {
   private final StoredRestrictions snapshot;
+  private final RestrictionFinder restrictions;
   private final ClusterAfterRun after;
-  private final Set<FullPath> acceptedLosses;
-  private final Map<String, Losses> lossesByGroupId = new HashMap<>();
 
-  LossFinder(StoredRestrictions snapshot, ClusterAfterRun after, Set<FullPath> acceptedLosses) {
+  LossFinder(StoredRestrictions snapshot, RestrictionFinder restrictions, ClusterAfterRun after) {
     this.snapshot = snapshot;
+    this.restrictions = restrictions;
     this.after = after;
-    this.acceptedLosses = acceptedLosses;
   }
 
-  Losses ofLogin(Login login) throws IOException, InterruptedException {
-    String namespace = login.authMethod().namespace();
-    Losses losses = ofAuthMethod(login.authMethod());
-    addPolicies(namespace, login.policies(), losses);
+  List<Loss> ofLogin(Login login) throws IOException, InterruptedException {
+    List<Loss> losses = missingAmong(restrictions.on(login));
     if (login.aliasKey().isPresent()) {
-      String aliasKey = login.aliasKey().get();
-      Optional<Identity> entity = snapshot.identitiesIn(namespace).findByAlias(aliasKey);
-      if (entity.isPresent()) {
-        Losses inherited = ofIdentity(namespace, entity.get(), Set.of());
-        if (inherited.isRestricted()) {
-          Optional<Counterpart> owner = after.findAliasOwner(namespace, aliasKey, entity.get());
-          addLink(namespace, entity.get(), owner, inherited, losses);
-        }
-      }
+      losses.addAll(ofAlias(login.authMethod().namespace(), login.aliasKey().get()));
     }
     return losses;
   }
 
-  Losses ofAuthMethod(NamespacedMount authMethod) throws IOException, InterruptedException {
-    Losses losses = new Losses();
-    for (Enforcement enforcement : snapshot.enforcementsFor(authMethod.namespace())) {
-      if (enforcement.covers(authMethod)) {
-        losses.addAll(ofEnforcement(enforcement));
-      }
-    }
-    return losses;
+  List<Loss> ofAuthMethod(NamespacedMount authMethod) throws IOException, InterruptedException {
+    return missingAmong(restrictions.on(authMethod));
   }
 
   /** Includes the restrictions of the logins and members that get its policies. */
-  Losses ofEntityOrGroup(String namespace, Identity original)
+  List<Loss> ofEntityOrGroup(String namespace, Identity original)
       throws IOException, InterruptedException {
-    Losses losses = ofIdentity(namespace, original, Set.of());
-    addAliases(namespace, original, losses);
-    if (!original.isEntity()) {
-      addMembers(namespace, original, losses);
+    List<Loss> losses = missingAmong(restrictions.on(namespace, original));
+    losses.addAll(missingAmong(restrictions.onLoginsOf(original)));
+    losses.addAll(ofGroupsAbove(namespace, original, /* ignoredIds= */ Set.of()));
+
+    List<Identity> members = snapshot.identitiesIn(namespace).withDescendants(original);
+    Set<String> ids = members.stream().map(Identity::id).collect(Collectors.toSet());
+    for (Identity member : members) {
+      // The members that the run creates are checked by themselves.
+      if (!member.id().equals(original.id()) && !after.isCreatedByRun(member)) {
+        losses.addAll(ofExistingMember(namespace, member, /* ignoredIds= */ ids));
+      }
     }
     return losses;
   }
 
   /** A missing enforcement's methods are lost too, because nobody can log in without them. */
-  Losses ofEnforcement(Enforcement enforcement) throws IOException, InterruptedException {
-    Losses losses = new Losses();
-    if (acceptedLosses.contains(enforcement.path())) {
-      return losses;
+  List<Loss> ofEnforcement(Enforcement enforcement) throws IOException, InterruptedException {
+    if (after.find(enforcement).isPresent()) {
+      return List.of();
     }
-    losses.markRestricted();
-    if (after.find(enforcement).isEmpty()) {
-      losses.add(enforcement.path());
-      losses.requireExact();
-      for (String id : enforcement.methodIds()) {
-        if (!after.hasMethod(enforcement, id)) {
-          losses.add(enforcement.pathOfMethod(id));
-        }
+    List<FullPath> paths = new ArrayList<>(List.of(enforcement.path()));
+    for (String id : enforcement.methodIds()) {
+      if (!after.hasMethod(enforcement, id)) {
+        paths.add(enforcement.pathOfMethod(id));
       }
     }
-    return losses;
+    return paths.stream()
+        .map(path -> new Loss(path, Loss.Kind.DELETED_MFA_PART, new Restriction.Mfa(enforcement)))
+        .toList();
   }
 
   /**
@@ -106,56 +88,133 @@ final class LossFinder {
       return paths;
     }
     Optional<Identity> copy = counterpart.filter(Counterpart::existsNow).map(Counterpart::identity);
-    for (Enforcement enforcement : snapshot.enforcementsFor(namespace)) {
-      if (enforcement.lists(original) && !acceptedLosses.contains(enforcement.path())) {
-        Enforcement later = after.find(enforcement).orElse(enforcement);
-        if (later.lists(original) && copy.filter(later::lists).isEmpty()) {
-          paths.add(enforcement.path());
-        }
+    for (Enforcement enforcement : restrictions.enforcementsListing(namespace, original)) {
+      Enforcement later = after.find(enforcement).orElse(enforcement);
+      if (later.lists(original) && copy.filter(later::lists).isEmpty()) {
+        paths.add(enforcement.path());
       }
     }
     return paths;
   }
 
-  private Losses ofIdentity(String namespace, Identity original, Set<String> ignoredGroupIds)
+  private List<Loss> missingAmong(List<Restriction> candidates)
       throws IOException, InterruptedException {
-    return ofIdentity(namespace, original, PolicyName.setOf(original.policies()), ignoredGroupIds);
-  }
-
-  private Losses ofIdentity(
-      String namespace, Identity original, Set<PolicyName> policies, Set<String> ignoredGroupIds)
-      throws IOException, InterruptedException {
-    Losses losses = new Losses();
-    if (original.isDisabled()) {
-      losses.markRestricted();
-    }
-    addPolicies(namespace, policies, losses);
-    for (Enforcement enforcement : snapshot.enforcementsFor(namespace)) {
-      if (enforcement.lists(original)) {
-        losses.addAll(ofEnforcement(enforcement));
+    List<Loss> losses = new ArrayList<>();
+    for (Restriction restriction : candidates) {
+      switch (restriction) {
+        case Restriction.Denial denial -> {
+          if (!after.hasPolicy(denial.namespace(), denial.policy())) {
+            losses.add(new Loss(denial.path(), Loss.Kind.DELETED, denial));
+          }
+        }
+        case Restriction.Mfa mfa -> losses.addAll(ofEnforcement(mfa.enforcement()));
+        case Restriction.DisabledEntity _ -> {} // It is only lost with the link to the entity.
       }
     }
-    for (Identity group : snapshot.identitiesIn(namespace).directGroupsOf(original)) {
-      if (!ignoredGroupIds.contains(group.id())) {
-        Losses inherited = ofGroup(namespace, group);
-        if (inherited.isRestricted()) {
-          addLink(namespace, group, findGroupOf(namespace, original, group), inherited, losses);
+    return losses;
+  }
+
+  private List<Loss> ofAlias(String namespace, String aliasKey)
+      throws IOException, InterruptedException {
+    Optional<Identity> found = snapshot.identitiesIn(namespace).findByAlias(aliasKey);
+    if (found.isEmpty()) {
+      return List.of();
+    }
+    Identity entity = found.get();
+    List<Restriction> inherited = restrictionsThrough(namespace, entity);
+    if (inherited.isEmpty()) {
+      return List.of();
+    }
+    FullPath path = StoredRestrictions.pathOf(namespace, entity);
+    Optional<Loss.Kind> gap =
+        findGap(namespace, entity, after.findAliasOwner(namespace, aliasKey, entity));
+    if (gap.isPresent() && restrictions.isLossAccepted(path)) {
+      return List.of();
+    }
+
+    List<Loss> losses = missingAmong(restrictions.on(namespace, entity));
+    losses.addAll(ofGroupsAbove(namespace, entity, /* ignoredIds= */ Set.of()));
+    gap.ifPresent(kind -> inherited.forEach(each -> losses.add(new Loss(path, kind, each))));
+    return losses;
+  }
+
+  private List<Loss> ofExistingMember(String namespace, Identity member, Set<String> ignoredIds)
+      throws IOException, InterruptedException {
+    List<Loss> own = missingAmong(restrictions.on(namespace, member));
+    List<Loss> losses = missingAmong(restrictions.onLoginsOf(member));
+    losses.addAll(ofGroupsAbove(namespace, member, ignoredIds));
+    // Look the member up only now, because a group can have thousands.
+    Optional<Counterpart> later =
+        own.isEmpty() && losses.isEmpty() ? Optional.empty() : after.find(namespace, member);
+    if (later.isEmpty()) {
+      return List.of();
+    }
+
+    // Detaching a policy is an edit, so recreating that policy would restrict nobody.
+    Set<PolicyName> keptPolicies = PolicyName.setOf(later.get().identity().policies());
+    own.removeIf(loss ->
+        loss.restriction() instanceof Restriction.Denial denial
+            && !keptPolicies.contains(denial.policy()));
+    losses.addAll(own);
+    return losses;
+  }
+
+  /** Asks the cluster only about the groups that lead to a restriction. */
+  private List<Loss> ofGroupsAbove(String namespace, Identity start, Set<String> ignoredIds)
+      throws IOException, InterruptedException {
+    List<Loss> losses = new ArrayList<>();
+    for (Identity member : withGroupsAbove(namespace, start, ignoredIds)) {
+      for (Identity group : directGroupsOf(namespace, member, ignoredIds)) {
+        List<Restriction> inherited = restrictionsThrough(namespace, group);
+        if (!inherited.isEmpty()) {
+          FullPath path = StoredRestrictions.pathOf(namespace, group);
+          findGap(namespace, group, findGroupOf(namespace, member, group))
+              .ifPresent(kind -> inherited.forEach(each -> losses.add(new Loss(path, kind, each))));
+          losses.addAll(missingAmong(restrictions.on(namespace, group)));
         }
       }
     }
     return losses;
   }
 
-  private Losses ofGroup(String namespace, Identity group)
+  /** Returns the restrictions of an entity or group, and of all groups above it. */
+  private List<Restriction> restrictionsThrough(String namespace, Identity start)
       throws IOException, InterruptedException {
-    Losses losses = lossesByGroupId.get(group.id());
-    if (losses == null) {
-      // Store it before the search, which then ends even if the groups form a cycle.
-      losses = new Losses();
-      lossesByGroupId.put(group.id(), losses);
-      losses.addAll(ofIdentity(namespace, group, Set.of()));
+    List<Restriction> all = new ArrayList<>();
+    for (Identity each : withGroupsAbove(namespace, start, /* ignoredIds= */ Set.of())) {
+      all.addAll(restrictions.on(namespace, each));
     }
-    return losses;
+    return all;
+  }
+
+  /** Lists each group once, so it ends even if the groups form a cycle. */
+  private List<Identity> withGroupsAbove(String namespace, Identity start, Set<String> ignoredIds)
+      throws IOException, InterruptedException {
+    List<Identity> found = new ArrayList<>(List.of(start));
+    Set<String> foundIds = new HashSet<>(Set.of(start.id()));
+    for (int next = 0; next < found.size(); next++) {
+      for (Identity group : directGroupsOf(namespace, found.get(next), ignoredIds)) {
+        if (foundIds.add(group.id())) {
+          found.add(group);
+        }
+      }
+    }
+    return found;
+  }
+
+  /** Accepting the loss of a group also accepts the loss of everything that it led to. */
+  private List<Identity> directGroupsOf(String namespace, Identity member, Set<String> ignoredIds)
+      throws IOException, InterruptedException {
+    List<Identity> groups = new ArrayList<>();
+    for (Identity group : snapshot.identitiesIn(namespace).directGroupsOf(member)) {
+      boolean isAcceptedLoss =
+          restrictions.isLossAccepted(StoredRestrictions.pathOf(namespace, group))
+              && findGap(namespace, group, findGroupOf(namespace, member, group)).isPresent();
+      if (!isAcceptedLoss && !ignoredIds.contains(group.id())) {
+        groups.add(group);
+      }
+    }
+    return groups;
   }
 
   /** Returns the group's counterpart, unless a deletion keeps the member out of it. */
@@ -185,98 +244,22 @@ final class LossFinder {
   }
 
   /**
-   * Adds an entity or group through which an item was restricted.
+   * Returns why an entity or group will no longer pass on its restrictions, if that is so.
    *
    * @param linked its counterpart, if the item will still be linked to that
-   * @param inherited what the entity or group loses itself
    */
-  private void addLink(
-      String namespace,
-      Identity original,
-      Optional<Counterpart> linked,
-      Losses inherited,
-      Losses losses)
+  private Optional<Loss.Kind> findGap(
+      String namespace, Identity original, Optional<Counterpart> linked)
       throws IOException, InterruptedException {
     Optional<Counterpart> counterpart =
         linked.isPresent() ? linked : after.find(namespace, original);
     boolean needsId = !enforcementsNeedingIdOf(namespace, original, counterpart).isEmpty();
-    if (linked.isEmpty() || needsId) {
-      FullPath path = StoredRestrictions.pathOf(namespace, original);
-      if (acceptedLosses.contains(path)) {
-        return;
-      }
-      losses.add(path);
-      if (needsId || counterpart.filter(other -> !other.hasOriginalId()).isPresent()) {
-        losses.requireExact();
-      }
-      if (counterpart.isPresent()) {
-        losses.requireOverwrite();
-      }
+    if (linked.isPresent() && !needsId) {
+      return Optional.empty();
     }
-    losses.addAll(inherited);
-  }
-
-  private void addPolicies(String namespace, Set<PolicyName> policies, Losses losses)
-      throws IOException, InterruptedException {
-    for (PolicyName policy : policies) {
-      if (!acceptedLosses.contains(policy.pathIn(namespace))
-          && snapshot.findPolicy(namespace, policy).filter(PolicyText::hasDeny).isPresent()) {
-        losses.markRestricted();
-        if (!after.hasPolicy(namespace, policy)) {
-          losses.add(policy.pathIn(namespace));
-        }
-      }
+    if (counterpart.isEmpty()) {
+      return Optional.of(needsId ? Loss.Kind.DELETED_MFA_PART : Loss.Kind.DELETED);
     }
-  }
-
-  private void addAliases(String namespace, Identity owner, Losses losses)
-      throws IOException, InterruptedException {
-    for (Alias alias : owner.aliases()) {
-      Optional<NamespacedMount> authMethod = snapshot.findAuthMethodOf(alias);
-      if (authMethod.isPresent()) {
-        losses.addAll(ofAuthMethod(authMethod.get()));
-        Optional<Login> login = snapshot.findLogin(authMethod.get(), owner.aliasKey(alias));
-        addPolicies(namespace, login.map(Login::policies).orElse(Set.of()), losses);
-      }
-    }
-  }
-
-  /** Leaves out the members that the run creates, which are checked by themselves. */
-  private void addMembers(String namespace, Identity group, Losses losses)
-      throws IOException, InterruptedException {
-    IdentityStore identities = snapshot.identitiesIn(namespace);
-    Set<String> ids =
-        Hierarchy.reachableFrom(
-            List.of(group.id()),
-            id ->
-                identities.get(id).stream()
-                    .flatMap(each -> identities.directMembersOf(each).stream())
-                    .map(Identity::id)
-                    .toList());
-    for (String id : ids) {
-      Identity member = identities.get(id).orElseThrow();
-      if (!id.equals(group.id()) && !after.isCreatedByRun(member)) {
-        losses.addAll(ofExistingMember(namespace, member, /* ignoredGroupIds= */ ids));
-      }
-    }
-  }
-
-  private Losses ofExistingMember(String namespace, Identity member, Set<String> ignoredGroupIds)
-      throws IOException, InterruptedException {
-    Losses losses = ofIdentity(namespace, member, ignoredGroupIds);
-    addAliases(namespace, member, losses);
-    // Look the member up only now, because a group can have thousands.
-    Optional<Counterpart> later =
-        losses.paths().isEmpty() ? Optional.empty() : after.find(namespace, member);
-    if (later.isEmpty()) {
-      return new Losses();
-    }
-
-    // Detaching a policy is an edit, so recreating that policy would restrict nobody.
-    Set<PolicyName> keptPolicies = new HashSet<>(PolicyName.setOf(member.policies()));
-    keptPolicies.retainAll(PolicyName.setOf(later.get().identity().policies()));
-    Losses remaining = ofIdentity(namespace, member, keptPolicies, ignoredGroupIds);
-    addAliases(namespace, member, remaining);
-    return remaining;
+    return Optional.of(counterpart.get().hasOriginalId() ? Loss.Kind.UNLINKED : Loss.Kind.REPLACED);
   }
 }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
@@ -24,7 +25,11 @@ import vaultsnapshot.recovery.snapshot.products.PolicyText;
 
 /**
  * Finds the items that a plan recreates without what restricted them in the snapshot. Each such
- * restriction must exist in the cluster, with any content, or be in the plan.
+ * restriction must exist in the cluster, with any content, or be in the plan. A deny rule counts
+ * only if it overlaps a grant that the item brings.
+ *
+ * <p>{@link LossFinder} finds what is missing, {@link GrantFinder} what the item brings, and {@link
+ * Remedy} the command that repairs it.
  *
  * <p>The cluster is asked only about restrictions that the snapshot has, so other runs need no
  * permission for this. Skipping an item can take away another's restriction, so check again without
@@ -33,7 +38,8 @@ import vaultsnapshot.recovery.snapshot.products.PolicyText;
 public final class RestrictionCheck {
   private final StoredRestrictions snapshot;
   private final CurrentRestrictions current;
-  private final Set<FullPath> acceptedLosses;
+  private final RestrictionFinder restrictions;
+  private final GrantFinder grants;
 
   /**
    * An item that would lack a restriction.
@@ -49,7 +55,8 @@ public final class RestrictionCheck {
       SnapshotMounts oldMounts, CurrentRestrictions current, Set<FullPath> exclusions) {
     this.snapshot = new StoredRestrictions(oldMounts);
     this.current = current;
-    this.acceptedLosses = exclusions;
+    this.restrictions = new RestrictionFinder(snapshot, exclusions);
+    this.grants = new GrantFinder(snapshot, current);
   }
 
   /** Returns whether a snapshot has a policy, enforcement, entity or group at this path. */
@@ -75,7 +82,7 @@ public final class RestrictionCheck {
 
   public List<Finding> run(PlannedWrites writes) throws IOException, InterruptedException {
     ClusterAfterRun after = new ClusterAfterRun(current, writes);
-    LossFinder finder = new LossFinder(snapshot, after, acceptedLosses);
+    LossFinder finder = new LossFinder(snapshot, restrictions, after);
     List<Finding> findings = new ArrayList<>();
     for (FullPath path : writes.createdPaths()) {
       Optional<NamespacedMount> authMethod = snapshot.findAuthMethodOf(path);
@@ -105,13 +112,14 @@ public final class RestrictionCheck {
       String namespace, Predicate<FullPath> isSelected, PlannedWrites writes)
       throws IOException, InterruptedException {
     LossFinder finder =
-        new LossFinder(snapshot, new ClusterAfterRun(current, writes), acceptedLosses);
+        new LossFinder(snapshot, restrictions, new ClusterAfterRun(current, writes));
     Map<FullPath, Note> problems = new HashMap<>();
     for (Enforcement enforcement : snapshot.enforcementsIn(namespace)) {
-      if (isSelected.test(enforcement.path())) {
-        Losses losses = finder.ofEnforcement(enforcement);
-        if (!losses.paths().isEmpty()) {
-          problems.put(enforcement.path(), problemOf(losses, ItemProblem.ENFORCEMENT_MISSING));
+      if (isSelected.test(enforcement.path()) && !restrictions.isLossAccepted(enforcement.path())) {
+        List<Loss> losses = finder.ofEnforcement(enforcement);
+        if (!losses.isEmpty()) {
+          problems.put(
+              enforcement.path(), problemOf(Remedy.of(losses), ItemProblem.ENFORCEMENT_MISSING));
         }
       }
     }
@@ -124,24 +132,46 @@ public final class RestrictionCheck {
       throws IOException, InterruptedException {
     Map<FullPath, Login> logins = snapshot.loginsByPath(authMethod);
     Login login = logins.get(path);
-    Losses losses = login == null ? new Losses() : finder.ofLogin(login);
+    List<Loss> allLosses = login == null ? List.of() : finder.ofLogin(login);
+    List<Loss> losses = new ArrayList<>();
+    if (login != null) {
+      losses.addAll(thatMatter(allLosses, () -> grants.ofLogin(login)));
+    }
     if (path.equals(authMethod.path())) {
       losses.addAll(finder.ofAuthMethod(authMethod));
       for (Login each : logins.values()) {
         if (!writes.omittedStorageKeys().contains(each.storageKey())) {
-          losses.addAll(finder.ofLogin(each));
+          losses.addAll(thatMatter(finder.ofLogin(each), () -> grants.ofLogin(each)));
         }
       }
     }
-    if (losses.paths().isEmpty()) {
+    if (losses.isEmpty()) {
       return Optional.empty();
     }
     boolean removesAccess =
         login != null
             && login.isMapping()
-            && onlyDeny(authMethod.namespace(), login.policies(), losses);
-    Note problem = problemOf(losses, ItemProblem.RESTRICTION_MISSING);
+            && onlyDeny(authMethod.namespace(), login.policies(), allLosses);
+    Note problem = problemOf(Remedy.of(losses), ItemProblem.RESTRICTION_MISSING);
     return Optional.of(new Finding(path, Optional.empty(), problem, removesAccess));
+  }
+
+  /** Reads the item's grants only if a deny rule is missing, because that needs permissions. */
+  private static List<Loss> thatMatter(List<Loss> losses, IoSupplier<Grants> readGrants)
+      throws IOException, InterruptedException {
+    Set<Restriction.Denial> harmless = new HashSet<>();
+    for (Loss loss : losses) {
+      if (loss.restriction() instanceof Restriction.Denial denial) {
+        harmless.add(denial);
+      }
+    }
+    if (!harmless.isEmpty()) {
+      harmless.removeIf(readGrants.get()::overlap);
+    }
+    return losses.stream()
+        .filter(loss ->
+            !(loss.restriction() instanceof Restriction.Denial denial && harmless.contains(denial)))
+        .toList();
   }
 
   private static boolean recreatesItOrAnAlias(WantedWrite.EntityOrGroup write) {
@@ -210,37 +240,30 @@ public final class RestrictionCheck {
       return Optional.empty();
     }
     Identity original = found.get();
-    Losses losses = finder.ofEntityOrGroup(namespace, original);
+    List<Loss> allLosses = finder.ofEntityOrGroup(namespace, original);
+    List<Loss> losses = thatMatter(allLosses, () -> grants.ofEntityOrGroup(namespace, original));
     List<FullPath> needingId =
         finder.enforcementsNeedingIdOf(namespace, original, after.find(namespace, original));
-    if (losses.paths().isEmpty() && needingId.isEmpty()) {
+    if (losses.isEmpty() && needingId.isEmpty()) {
       return Optional.empty();
     }
 
-    Set<PolicyName> policies =
-        original.isEntity()
-            ? originals.policiesOf(original)
-            : originals.policiesOfGroups(List.of(original));
     boolean removesAccess =
         losesAccessByOtherWrite
             || wanted.isDisabled()
             || write.current().filter(now -> losesPolicyOrAlias(now, wanted)).isPresent()
-            || onlyDeny(namespace, policies, losses);
-    if (!needingId.isEmpty()) {
-      losses.requireExact();
-    }
+            || onlyDeny(namespace, originals.policiesOf(original), allLosses);
+    ItemProblem code =
+        losses.isEmpty() ? ItemProblem.NEEDS_ORIGINAL_ID : ItemProblem.RESTRICTION_MISSING;
+    Remedy remedy =
+        losses.isEmpty()
+            ? Remedy.ofOriginalId(needingId)
+            : Remedy.of(losses).withExactIf(!needingId.isEmpty());
     // The command that recovers the restrictions must then replace the item.
-    if (write.current().isPresent() || (removesAccess && losses.needsExact())) {
-      losses.requireOverwrite();
-    }
-    ItemProblem code = ItemProblem.RESTRICTION_MISSING;
-    if (losses.paths().isEmpty()) {
-      code = ItemProblem.NEEDS_ORIGINAL_ID;
-      needingId.forEach(losses::add);
-    }
+    boolean replacesItem = write.current().isPresent() || (removesAccess && remedy.needsExact());
+    Note problem = problemOf(remedy.withOverwriteIf(replacesItem), code);
     return Optional.of(
-        new Finding(
-            write.item().path(), Optional.of(wanted.id()), problemOf(losses, code), removesAccess));
+        new Finding(write.item().path(), Optional.of(wanted.id()), problem, removesAccess));
   }
 
   private static boolean losesPolicyOrAlias(Identity now, Identity wanted) {
@@ -249,20 +272,21 @@ public final class RestrictionCheck {
   }
 
   /** Returns whether none of the policies grants anything, and one that denies will exist. */
-  private boolean onlyDeny(String namespace, Set<PolicyName> policies, Losses losses)
+  private boolean onlyDeny(String namespace, Set<PolicyName> policies, List<Loss> losses)
       throws IOException {
     for (PolicyName policy : policies) {
       if (snapshot.findPolicy(namespace, policy).filter(PolicyText::onlyDenies).isEmpty()) {
         return false;
       }
     }
-    return policies.stream().anyMatch(policy -> !losses.paths().contains(policy.pathIn(namespace)));
+    Set<FullPath> lostPaths = losses.stream().map(Loss::path).collect(Collectors.toSet());
+    return policies.stream().anyMatch(policy -> !lostPaths.contains(policy.pathIn(namespace)));
   }
 
-  private Note problemOf(Losses losses, ItemProblem code) {
-    List<FullPath> unreadable = losses.paths().stream().filter(current::isUnreadable).toList();
+  private Note problemOf(Remedy remedy, ItemProblem code) {
+    List<FullPath> unreadable = remedy.paths().stream().filter(current::isUnreadable).toList();
     return unreadable.isEmpty()
-        ? losses.toNote(code)
+        ? remedy.toNote(code)
         : ItemProblem.RESTRICTION_UNREADABLE.noteAbout(unreadable);
   }
 }

@@ -1,21 +1,40 @@
 package vaultsnapshot.cli.plan.notes;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
 import vaultsnapshot.cli.plan.suggest.Suggester;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
+import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 
 /** The wording for an item that would be recovered without what restricted it. */
 final class RestrictionTexts {
   private RestrictionTexts() {}
 
   static String missingRestriction(NoteRenderer renderer) {
-    return "This item could give more access than in the snapshot without %s. %s"
+    return "This item could give more access than in the snapshot without %s. %s%s"
         .formatted(
             renderer.firstTenPaths(),
+            grantWarning(renderer),
             remedy(renderer, "To recover them together", renderer.note().paths()));
+  }
+
+  /** The policy may have been deleted on purpose, to end that access. */
+  private static String grantWarning(NoteRenderer renderer) {
+    List<String> policies =
+        renderer.note().paths().stream()
+            .filter(path -> renderer.note().values().contains(path.text()))
+            .map(renderer.suggester()::quotedPath)
+            .toList();
+    return policies.isEmpty()
+        ? ""
+        : "Recovering %s also gives back the access that %s. "
+            .formatted(
+                InputProblems.joinFirstTen(policies, ", "),
+                policies.size() == 1 ? "it grants" : "they grant");
   }
 
   static String missingEnforcement(NoteRenderer renderer) {
@@ -50,16 +69,24 @@ final class RestrictionTexts {
               .map("run:"::concat)
               .orElse("add: " + exclusions);
     }
-    Flag[] flags =
-        Stream.of(Flag.EXACT, Flag.OVERWRITE)
-            .filter(flag ->
-                options.contains(
-                    flag == Flag.EXACT ? ItemProblem.WITH_EXACT : ItemProblem.WITH_OVERWRITE))
-            .toArray(Flag[]::new);
     List<FullPath> paths =
         Stream.concat(renderer.groupedItems().stream(), missing.stream()).distinct().toList();
+    List<Flag> flags = new ArrayList<>();
+    // Unlike undo, recover gives entities and groups new IDs by default.
+    boolean keepsIds =
+        renderer.isUndo()
+            && paths.stream().anyMatch(path -> IdentityPath.parse(path.text()).isPresent());
+    if (keepsIds || options.contains(ItemProblem.WITH_EXACT)) {
+      flags.add(Flag.EXACT);
+    }
+    if (options.contains(ItemProblem.WITH_OVERWRITE)) {
+      flags.add(Flag.OVERWRITE);
+    }
     return "%s, %s\nTo accept the loss instead, add: %s"
-        .formatted(purpose, suggester.recoverTogetherAdvice(paths, flags), exclusions);
+        .formatted(
+            purpose,
+            suggester.recoverTogetherAdvice(paths, flags.toArray(Flag[]::new)),
+            exclusions);
   }
 
   /** An MFA method is only needed for its enforcement, so excluding that is enough. */

@@ -247,6 +247,21 @@ public final class IdentityStore {
     return visited;
   }
 
+  /** Returns an entity or group, and all its direct and indirect members, each once. */
+  public List<Identity> withDescendants(Identity start) {
+    List<Identity> visited = new ArrayList<>();
+    Set<String> visitedIds = new HashSet<>();
+    Deque<Identity> pending = new ArrayDeque<>(List.of(start));
+    while (!pending.isEmpty()) {
+      Identity identity = pending.remove();
+      if (visitedIds.add(identity.id())) {
+        visited.add(identity);
+        pending.addAll(directMembersOf(identity));
+      }
+    }
+    return visited;
+  }
+
   /**
    * Returns the IDs of the identities that share a name or an alias with another one. A server that
    * starts with two such entities merges them, and either one can lose its ID. So a write that

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.text.Json;
 
@@ -45,6 +46,9 @@ public record PolicyText(String text) {
   private static final Pattern REQUIRED_PARAMETERS_PATTERN =
       Pattern.compile("(?i)\\brequired_parameters\"?\\s*[=:{](?!\\s*\\[\\s*])");
 
+  private static final Pattern CAPABILITY_SETTING =
+      Pattern.compile("(?i)\\b(capabilities\"?\\s*[=:]\\s*\\[|policy\"?\\s*[=:]\\s*\")");
+
   private static final Pattern DENY_PATTERN = capabilityPattern("deny", "deny");
 
   private static final Pattern GRANT_PATTERN =
@@ -70,6 +74,32 @@ public record PolicyText(String text) {
 
   public boolean onlyDenies() {
     return hasDeny() && !GRANT_PATTERN.matcher(text).find();
+  }
+
+  /** Returns the paths of the deny rules, or {@code *} if the rules can't be told apart. */
+  public List<String> deniedPaths() {
+    return pathsOfRules(PolicyText::hasDeny);
+  }
+
+  /**
+   * Returns the paths of the other rules, or {@code *} if the rules can't be told apart. A rule
+   * that shows no capabilities counts, because they may follow a nested block.
+   */
+  public List<String> grantedPaths() {
+    return pathsOfRules(body -> !body.onlyDenies());
+  }
+
+  private List<String> pathsOfRules(Predicate<PolicyText> hasBody) {
+    List<PathRule> rules = PathRule.parseAll(this);
+    // A surplus setting belongs to a rule that wasn't found, such as one with an unquoted path.
+    long rulesWithSetting =
+        rules.stream()
+            .filter(rule -> CAPABILITY_SETTING.matcher(rule.body().text()).find())
+            .count();
+    if (CAPABILITY_SETTING.matcher(text).results().count() > rulesWithSetting) {
+      return hasBody.test(this) ? List.of("*") : List.of();
+    }
+    return rules.stream().filter(rule -> hasBody.test(rule.body())).map(PathRule::path).toList();
   }
 
   /** Returns whether the rule can refuse a request despite granting its capability. */

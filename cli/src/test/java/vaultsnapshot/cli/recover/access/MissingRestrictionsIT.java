@@ -27,7 +27,8 @@ import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.servers.vault.Product;
 
 /**
- * Recovers items whose restrictions were deleted too. {@link RestrictionTableIT} has more cases.
+ * Recovers items whose restrictions were deleted too. {@link RestrictionTableIT} and {@link
+ * MissingDenyIT} have more cases.
  */
 @Tag("both-products-weekly")
 final class MissingRestrictionsIT {
@@ -53,8 +54,11 @@ final class MissingRestrictionsIT {
     addUser("plain", "{'policies':'default'}");
     addUser("kept", "{'disabled':true}");
     vault.identity(
-        "group", "temps", "{'policies':'no-hr','member_entity_ids':'%s'}", addUser("temp", "{}"));
-    vault.write(ROLE, "{'role_id':'its-id'}");
+        "group",
+        "temps",
+        "{'policies':'no-hr','member_entity_ids':'%s'}",
+        addUser("temp", "{'policies':'hr'}"));
+    vault.write(ROLE, "{'role_id':'its-id','token_policies':'hr'}");
     vault.alias(
         vault.identity("entity", "robot", "{'policies':'no-hr'}"),
         vault.read("sys/auth/approle", "accessor"),
@@ -404,12 +408,13 @@ final class MissingRestrictionsIT {
   void namespaceHasItsOwnEntitiesAndPolicies() {
     vault.write("sys/namespaces/team", "{}");
     vault.write("team/sys/auth/userpass", "{'type':'userpass'}");
-    vault.write("team/" + USERS + "ann", "{'password':'p'}");
+    vault.write("team/" + USERS + "ann", "{'password':'p','token_policies':'all'}");
+    vault.admin().post("team/sys/policies/acl/own", Json.of("policy", DENY_HR));
     vault
         .admin()
         .post(
-            "team/sys/policies/acl/own",
-            Json.of("policy", vault.read("sys/policies/acl/no-hr", "policy")));
+            "team/sys/policies/acl/all",
+            Json.of("policy", vault.read("sys/policies/acl/hr", "policy")));
     vault.write(
         "team/identity/entity-alias",
         "{'name':'ann','canonical_id':%s,'mount_accessor':'%s'}",

@@ -29,8 +29,21 @@ record RestrictedLogin(
     ENFORCEMENT
   }
 
-  /** Which part has the policy {@code hr}, which has the deny policy, and which needs MFA. */
-  record Layout(Part granted, Optional<Part> denied, Optional<Part> enforced) {
+  /**
+   * Which part has the policy {@code hr}, which has the deny policy, and which needs MFA.
+   *
+   * @param deniedPath what the deny policy denies
+   */
+  record Layout(Part granted, Optional<Part> denied, Optional<Part> enforced, String deniedPath) {
+    Layout(Part granted, Optional<Part> denied, Optional<Part> enforced) {
+      this(granted, denied, enforced, "hr/pay");
+    }
+
+    /** Returns a layout whose denial overlaps no grant. */
+    static Layout harmless(Part granted, Part denied) {
+      return new Layout(granted, Optional.of(denied), Optional.empty(), "legal/*");
+    }
+
     List<Part> parts() {
       return Stream.of(Part.values())
           .filter(part -> part != Part.POLICY || denied.isPresent())
@@ -52,7 +65,8 @@ record RestrictedLogin(
 
   void create(String accessor, String mfaMethod) {
     if (layout.denied().isPresent()) {
-      vault.putPolicy(name, "path \"hr/pay\" { capabilities = [\"deny\"] }");
+      vault.putPolicy(
+          name, "path \"%s\" { capabilities = [\"deny\"] }".formatted(layout.deniedPath()));
     }
     vault.write(
         pathOf(Part.LOGIN),

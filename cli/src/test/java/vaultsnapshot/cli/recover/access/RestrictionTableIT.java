@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -30,6 +31,7 @@ import vaultsnapshot.support.operator.OperatedCluster;
  * Deletes each subset of a {@link RestrictedLogin}'s parts, recovers each deleted part, and runs
  * the commands that the CLI prints. Every case has a login of its own, so that similar commands can
  * be joined and share a pause. By default, it runs a seeded sample. {@code -Dcases=1000} runs all.
+ * {@link MissingDenyIT} has the layouts that need a live token or another auth method.
  */
 @Tag("both-products-weekly")
 final class RestrictionTableIT {
@@ -43,13 +45,20 @@ final class RestrictionTableIT {
           new Layout(Part.GROUP, Optional.empty(), Optional.of(Part.GROUP)),
           new Layout(Part.ENTITY, Optional.empty(), Optional.of(Part.ENTITY)));
 
+  private static final List<Layout> HARMLESS_LAYOUTS =
+      List.of(
+          Layout.harmless(Part.LOGIN, Part.LOGIN),
+          Layout.harmless(Part.LOGIN, Part.GROUP),
+          Layout.harmless(Part.ENTITY, Part.LOGIN),
+          Layout.harmless(Part.GROUP, Part.ENTITY));
+
   @AutoClose private final OperatedCluster vault = new OperatedCluster(1);
   private final Map<RestrictedLogin, Set<String>> accessInSnapshot = new HashMap<>();
   private final Map<RestrictedLogin, Set<String>> accessNow = new HashMap<>();
 
   @Test
   void nobodyComesBackWithMoreAccess() {
-    List<RestrictedLogin> logins = createLogins();
+    List<RestrictedLogin> logins = createLogins(LAYOUTS, _ -> true);
     logins.forEach(login -> accessInSnapshot.put(login, login.access()));
     String snapshot = vault.snapshot();
     logins.forEach(RestrictedLogin::damage);
@@ -66,7 +75,32 @@ final class RestrictionTableIT {
     assertThat(logins).filteredOn(login -> !login.isRecovered()).isEmpty();
   }
 
-  private List<RestrictedLogin> createLogins() {
+  /** An alias without its role, or on an entity that exists, needs repair for other reasons. */
+  @Test
+  void denialThatOverlapsNothingHoldsNothingBack() {
+    List<RestrictedLogin> logins =
+        createLogins(
+            HARMLESS_LAYOUTS,
+            login ->
+                login.recovered() != Part.ALIAS
+                    && (login.recovered() != Part.ENTITY || !login.deleted().contains(Part.LOGIN)));
+    logins.forEach(login -> accessInSnapshot.put(login, login.access()));
+    String snapshot = vault.snapshot();
+    logins.forEach(RestrictedLogin::damage);
+
+    for (List<String> paths : firstCommands(logins)) {
+      vault.recover(snapshot, paths.toArray(String[]::new)).assertExitCode(0);
+    }
+
+    assertThat(logins).filteredOn(login -> !login.isRecovered()).isEmpty();
+    assertThat(logins)
+        .filteredOn(
+            login -> EnumSet.of(login.recovered(), Part.POLICY).containsAll(login.deleted()))
+        .allSatisfy(login -> assertThat(login.access()).isEqualTo(accessInSnapshot.get(login)));
+  }
+
+  private List<RestrictedLogin> createLogins(
+      List<Layout> layouts, Predicate<RestrictedLogin> isWanted) {
     String accessor = vault.enable("auth/table", "approle");
     vault.enable("hr", "kv1");
     Stream.of("hr/pay", "hr/menu").forEach(path -> vault.write(path, "{'a':'b'}"));
@@ -75,7 +109,7 @@ final class RestrictionTableIT {
         vault.write("identity/mfa/method/totp", "{'issuer':'acme'}").get("method_id").getAsString();
 
     List<RestrictedLogin> all = new ArrayList<>();
-    for (Layout layout : LAYOUTS) {
+    for (Layout layout : layouts) {
       for (Set<Part> deleted : subsetsOf(layout.parts())) {
         for (Part part : deleted) {
           all.add(new RestrictedLogin(vault, "case-" + all.size(), layout, deleted, part));
@@ -83,7 +117,8 @@ final class RestrictionTableIT {
       }
     }
     Collections.shuffle(all, Seed.random());
-    List<RestrictedLogin> sample = all.stream().limit(Integer.getInteger("cases", 60)).toList();
+    List<RestrictedLogin> sample =
+        all.stream().filter(isWanted).limit(Integer.getInteger("cases", 60)).toList();
     sample.forEach(login -> login.create(accessor, method));
     return sample;
   }

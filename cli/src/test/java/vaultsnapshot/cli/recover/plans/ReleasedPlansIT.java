@@ -29,6 +29,7 @@ import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.vault.BaoApi;
+import vaultsnapshot.support.servers.vault.BaoSetup;
 import vaultsnapshot.support.servers.vault.ClusterKeys;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 import vaultsnapshot.support.servers.vault.LocalNode;
@@ -328,6 +329,9 @@ final class ReleasedPlansIT {
       clusterKeys = readKeys("0.16-warned/keys", "s.");
       cluster = new OperatedCluster(LocalCluster.builder().product(Product.OPENBAO).start());
       forceRestore(cluster, "0.16-warned/after.snap", clusterKeys);
+      // The user temp has this policy, so it needs the deny rule of its deleted entity.
+      new BaoSetup(cluster.admin().withToken(clusterKeys.rootToken()))
+          .policy("app", "path \"hr/*\" { capabilities = [\"read\"] }");
     }
 
     @ParameterizedTest

@@ -39,6 +39,24 @@ final class PolicyTextTest {
       quoteCharacter = '`',
       textBlock =
           """
+          # granted | denied | policy
+          a/* | a/b | path "a/*" { capabilities = ["read"] } path "/a/b" { policy = "deny" }
+          a   | ``  | path "a" { capabilities = ["read"] } # path "b" { capabilities = ["deny"] }
+          a f | ``  | path "a" { control_group = { factor "f" { } } capabilities = ["read"] }
+          *   | *   | path "a" { capabilities = ["read"] } path b { capabilities = ["deny"] }
+          *   | ``  | path a { capabilities = ["read"] }
+          """)
+  void rulesThatCannotBeToldApartCoverEveryPath(String granted, String denied, String text) {
+    assertThat(String.join(" ", policy(text).grantedPaths())).isEqualTo(granted);
+    assertThat(String.join(" ", policy(text).deniedPaths())).isEqualTo(denied);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
           true  | path "a" { denied_parameters = { token_policies = ["admin"] } }
           true  | path "a" { denied_parameters { "}" = [] b = [ 1 ] } }
           true  | {"path": {"a": {"denied_parameters": {"a": ["b"]}}}}

@@ -1,0 +1,185 @@
+package vaultsnapshot.recovery.restrictions;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.recovery.snapshot.items.Alias;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.IdentityStore;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
+import vaultsnapshot.recovery.snapshot.names.PolicyName;
+import vaultsnapshot.recovery.snapshot.products.PolicyText;
+
+/**
+ * Finds the {@link Grants} of an item, both in the snapshot and now. A policy that is missing now
+ * counts, because it may be recovered next. One that can't be read may grant anything.
+ */
+final class GrantFinder {
+  private static final PolicyName DEFAULT_POLICY = new PolicyName("default");
+  private static final List<String> ANY_PATH = List.of("*");
+
+  private final StoredRestrictions snapshot;
+  private final CurrentRestrictions current;
+
+  // An auth method's roles share their aliases and many of their policies.
+  private final Map<NamespacedMount, Policies> aliasPoliciesByMethod = new HashMap<>();
+  private final Map<FullPath, List<PathPattern>> pathsByPolicy = new HashMap<>();
+
+  /** The token may be unable to read an entity or group, whose policies are then unknown. */
+  private record Policies(Set<PolicyName> names, boolean isComplete) {
+    static Policies of(Set<PolicyName> names) {
+      return new Policies(names, /* isComplete= */ true);
+    }
+
+    static Policies ofRead(Optional<Set<PolicyName>> names) {
+      return new Policies(names.orElse(Set.of()), names.isPresent());
+    }
+
+    static Policies join(List<Policies> parts) {
+      return new Policies(
+          parts.stream().flatMap(part -> part.names().stream()).collect(Collectors.toSet()),
+          parts.stream().allMatch(Policies::isComplete));
+    }
+  }
+
+  GrantFinder(StoredRestrictions snapshot, CurrentRestrictions current) {
+    this.snapshot = snapshot;
+    this.current = current;
+  }
+
+  /** A token has one user's or role's policies, but those of the settings and of any mappings. */
+  Grants ofLogin(Login login) throws IOException, InterruptedException {
+    List<Policies> parts = new ArrayList<>();
+    parts.add(Policies.of(login.policies()));
+    parts.add(Policies.of(Set.of(DEFAULT_POLICY)));
+    parts.add(aliasPoliciesOf(login));
+    if (!login.isUserOrRole()) {
+      snapshot
+          .loginsByPath(login.authMethod())
+          .values()
+          .forEach(other -> parts.add(Policies.of(other.policies())));
+    }
+    Policies policies = Policies.join(parts);
+    return new Grants(pathsOf(login.authMethod().namespace(), policies), policies.isComplete());
+  }
+
+  Grants ofEntityOrGroup(String namespace, Identity original)
+      throws IOException, InterruptedException {
+    Policies policies = policiesOf(namespace, List.of(original));
+    Map<FullPath, List<PathPattern>> paths = templatesFilledBy(namespace, original);
+    paths.putAll(pathsOf(namespace, policies));
+    return new Grants(paths, policies.isComplete());
+  }
+
+  private Policies aliasPoliciesOf(Login login) throws IOException, InterruptedException {
+    NamespacedMount method = login.authMethod();
+    Policies policies = aliasPoliciesByMethod.get(method);
+    if (policies == null) {
+      policies =
+          Policies.join(
+              List.of(
+                  policiesOf(method.namespace(), snapshot.aliasOwnersIn(method, login.aliasName())),
+                  Policies.ofRead(current.readAliasPolicies(method, login.aliasName()))));
+      if (login.aliasName().isEmpty()) {
+        aliasPoliciesByMethod.put(method, policies);
+      }
+    }
+    return policies;
+  }
+
+  /** Includes the groups above them, each of which may have gained policies or parents since. */
+  private Policies policiesOf(String namespace, List<Identity> originals)
+      throws IOException, InterruptedException {
+    IdentityStore identities = snapshot.identitiesIn(namespace);
+    List<Identity> withGroups = new ArrayList<>(originals);
+    originals.forEach(original -> withGroups.addAll(identities.directGroupsOf(original)));
+    List<Policies> parts = new ArrayList<>();
+    for (Identity each : identities.withAncestors(withGroups)) {
+      parts.add(Policies.of(PolicyName.setOf(each.policies())));
+      parts.add(Policies.ofRead(current.readPoliciesOf(namespace, each)));
+    }
+    return Policies.join(parts);
+  }
+
+  /**
+   * A rule such as {@code secret/{{identity.entity.name}}/*} grants nothing without the entity or
+   * group that it names. So that brings the rule, even if a member or a login has the policy.
+   */
+  private Map<FullPath, List<PathPattern>> templatesFilledBy(String namespace, Identity original)
+      throws IOException, InterruptedException {
+    String template = original.isEntity() ? "identity.entity." : "identity.groups.";
+    Map<FullPath, List<PathPattern>> paths = new HashMap<>();
+    for (PolicyName policy : policiesOfMembersAndLogins(namespace, original)) {
+      List<String> templated =
+          readGrantedPaths(snapshot, namespace, policy).stream()
+              .filter(path -> path.contains(template))
+              .toList();
+      paths.put(policy.pathIn(namespace), PathPattern.allIn(namespace, templated));
+    }
+    return paths;
+  }
+
+  private Set<PolicyName> policiesOfMembersAndLogins(String namespace, Identity original)
+      throws IOException {
+    IdentityStore identities = snapshot.identitiesIn(namespace);
+    Set<PolicyName> policies = new HashSet<>();
+    Set<NamespacedMount> methodsWithUnknownLogin = new HashSet<>();
+    for (Identity member : identities.withDescendants(original)) {
+      policies.addAll(identities.policiesOf(member));
+      for (Alias alias : member.aliases()) {
+        Optional<NamespacedMount> method = snapshot.findAuthMethodOf(alias);
+        if (method.isPresent()) {
+          snapshot
+              .findLogin(method.get(), member.aliasKey(alias))
+              .ifPresentOrElse(
+                  login -> policies.addAll(login.policies()),
+                  () -> methodsWithUnknownLogin.add(method.get()));
+        }
+      }
+    }
+    for (NamespacedMount method : methodsWithUnknownLogin) {
+      snapshot.loginsByPath(method).values().stream()
+          .filter(login -> login.aliasName().isEmpty())
+          .forEach(login -> policies.addAll(login.policies()));
+    }
+    return policies;
+  }
+
+  private Map<FullPath, List<PathPattern>> pathsOf(String namespace, Policies policies)
+      throws IOException, InterruptedException {
+    Map<FullPath, List<PathPattern>> paths = new HashMap<>();
+    for (PolicyName policy : policies.names()) {
+      FullPath policyPath = policy.pathIn(namespace);
+      List<PathPattern> granted = pathsByPolicy.get(policyPath);
+      if (granted == null) {
+        List<String> thenAndNow = new ArrayList<>(readGrantedPaths(snapshot, namespace, policy));
+        thenAndNow.addAll(readGrantedPaths(current, namespace, policy));
+        granted = PathPattern.allIn(namespace, thenAndNow);
+        pathsByPolicy.put(policyPath, granted);
+      }
+      paths.put(policyPath, granted);
+    }
+    return paths;
+  }
+
+  private static List<String> readGrantedPaths(
+      CurrentRestrictions source, String namespace, PolicyName policy)
+      throws IOException, InterruptedException {
+    try {
+      Optional<PolicyText> text = source.findPolicy(namespace, policy);
+      return source.isUnreadable(policy.pathIn(namespace))
+          ? ANY_PATH
+          : text.map(PolicyText::grantedPaths).orElse(List.of());
+    } catch (DamagedArchiveException damagedRecord) {
+      return ANY_PATH;
+    }
+  }
+}
