@@ -124,7 +124,8 @@ public enum ItemProblem implements Note.Code {
   RESTRICTING_ENTITY_MISSING,
   /**
    * The item would lack what restricted it in the snapshot: the policies, entities, groups and MFA
-   * items at the paths. The values may be {@link #WITH_EXACT} and {@link #WITH_OVERWRITE}.
+   * items at the paths. The values may be {@link #WITH_EXACT}, {@link #WITH_OVERWRITE}, and the
+   * paths of those policies that also grant access.
    */
   RESTRICTION_MISSING,
   /** The token can't tell whether the restrictions at the paths still exist. */
