@@ -104,7 +104,8 @@ final class PlanAndApplyIT {
               TimeWindow.UNLIMITED,
               false);
       PlannedUndo.Inputs inputs =
-          new PlannedUndo.Inputs(incident, false, false, connection, reader, _ -> Map.of());
+          new PlannedUndo.Inputs(
+              incident, "before.snap", false, false, connection, reader, _ -> Map.of());
 
       assertRecovers("shop", PlannedUndo.planFor(inputs, everything));
     }

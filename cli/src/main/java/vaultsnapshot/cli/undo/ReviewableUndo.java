@@ -122,10 +122,7 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
 
   @Override
   public ReviewableRun replanWithExclusion(FullPath path) throws IOException, InterruptedException {
-    return replanWith(arguments.excluding(path));
-  }
-
-  ReviewableUndo replanWith(UndoArguments newArguments) throws IOException, InterruptedException {
+    UndoArguments newArguments = arguments.excluding(path);
     return new ReviewableUndo(
         inputs,
         newArguments,

@@ -9,6 +9,7 @@ import vaultsnapshot.cli.selection.SnapshotGap;
 import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.TerminalText;
+import vaultsnapshot.recovery.plan.TimeWindow;
 
 /**
  * The arguments FROM and TO of an undo, as the user typed them, and the snapshots that they select.
@@ -54,6 +55,31 @@ record SelectedEnds(
                   context.historyOption().commandSuffix()));
     }
     return ends;
+  }
+
+  /**
+   * Removes each time that identifies its snapshot exactly, because that counts as the snapshot's
+   * name. An end that was extended to its whole minute remains.
+   */
+  TimeWindow withoutSnapshotTimes(TimeWindow window) throws IOException, InterruptedException {
+    Optional<Instant> typedEnd = typedTo.flatMap(TimeConverter::parseDateTime);
+    boolean startIsName = isTimeOf(selectedFrom, TimeConverter.parseDateTime(typedFrom));
+    boolean endIsName =
+        selectedTo.isPresent()
+            && typedEnd.equals(window.end())
+            && isTimeOf(selectedTo.get(), typedEnd);
+    return new TimeWindow(
+        window.start().filter(_ -> !startIsName), window.end().filter(_ -> !endIsName));
+  }
+
+  /** The time in a snapshot's name is earlier than its real time if the backup started late. */
+  private static boolean isTimeOf(SelectedSnapshot snapshot, Optional<Instant> time)
+      throws IOException, InterruptedException {
+    if (time.isEmpty() || snapshot.history().isEmpty()) {
+      return false;
+    }
+    return time.equals(snapshot.takenAt())
+        || time.equals(snapshot.history().get().timeOf(snapshot.location()));
   }
 
   boolean selectsSameSnapshot() {

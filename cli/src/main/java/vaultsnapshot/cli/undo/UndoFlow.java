@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.approval.CliClusterConnection;
-import vaultsnapshot.cli.approval.NewerVersionPrompt;
 import vaultsnapshot.cli.approval.PlanExecution;
 import vaultsnapshot.cli.approval.PromptPolicy.Question;
 import vaultsnapshot.cli.context.CommandContext;
@@ -25,16 +25,16 @@ import vaultsnapshot.cli.selection.SnapshotWithFile;
 import vaultsnapshot.cli.selection.TimeConverter;
 import vaultsnapshot.cli.selection.UnpackedSnapshot;
 import vaultsnapshot.cli.terminal.TextKind;
-import vaultsnapshot.core.errors.ExplainedException;
-import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.inspect.diff.DiffScope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.pause.CurrentClusterReader;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.trust.CheckedSnapshot;
 import vaultsnapshot.recovery.trust.SnapshotCheckResults;
@@ -48,8 +48,9 @@ import vaultsnapshot.recovery.undo.UndoPathCheck;
  *
  * <p>An undo reverts the period between two snapshots: its <em>start</em>, which FROM selects, and
  * its <em>end</em>, which can be the running cluster. The <em>window</em> between the typed times
- * rarely matches snapshots, so the period can be wider. A person must review a wider end, and a
- * wider start if the plan changes access.
+ * rarely matches snapshots, so the period can be wider. That only matters for changes that Vault
+ * doesn't date. A person must review those if the end is wider, and if the start is wider, those
+ * that change access.
  *
  * @param optionalPaths the lines of {@code --paths} that don't have to match a change
  */
@@ -86,12 +87,13 @@ record UndoFlow(
   }
 
   /**
-   * The period for the typed times, and the reasons to refuse its end.
+   * The period for the typed times, and what may be wrong with its end.
    *
-   * @param isRefused the result of {@link #mustRefuseEndTime}
+   * @param unreviewedChanges the result of {@link #findUnreviewedChanges}
    * @param missedWrite a write in the minute of TO that came after the period's end
    */
-  private record EndTimeVerdict(Period period, boolean isRefused, Optional<Instant> missedWrite) {}
+  private record EndTimeVerdict(
+      Period period, List<ChangedItem> unreviewedChanges, Optional<Instant> missedWrite) {}
 
   RunResult run() throws IOException, InterruptedException {
     try (CurrentClusterReader reader = new CurrentClusterReader(connection());
@@ -105,10 +107,7 @@ record UndoFlow(
       if (verdict.missedWrite().isPresent()) {
         throw planAndBuildAmbiguousEndError(verdict.period(), verdict.missedWrite().get(), reader);
       }
-      if (verdict.isRefused()) {
-        throw planAndBuildEndTimeError(verdict.period(), reader);
-      }
-      return planAndExecute(verdict.period(), reader);
+      return planAndExecute(verdict.period(), verdict.unreviewedChanges(), reader);
     }
   }
 
@@ -150,29 +149,33 @@ record UndoFlow(
       throws IOException, InterruptedException {
     try (UnpackedSnapshot file = UnpackedSnapshot.unpackAndHash(context(), selected);
         UnsealedSnapshot end = open(file, runningCluster).decrypted()) {
-      boolean isRefused = mustRefuseEndTime(start, end, runningCluster);
+      List<ChangedItem> unreviewedChanges = findUnreviewedChanges(start, end, runningCluster);
       Period period = periodOf(start, end, Optional.of(file));
       Optional<Instant> missedWrite =
           endsWithWholeMinute()
-              ? period.incident().findLastWriteMissedBy(end, runningCluster)
+              ? period
+                  .incident()
+                  .findLastWriteMissedBy(
+                      end, runningCluster, arguments.toSelection(cluster.namespace()))
               : Optional.empty();
-      return new EndTimeVerdict(period, isRefused, missedWrite);
+      return new EndTimeVerdict(period, unreviewedChanges, missedWrite);
     }
   }
 
   private EndTimeVerdict readUpToNow(StartSnapshot start, UnsealedSnapshot runningCluster)
       throws IOException, InterruptedException {
-    boolean isRefused = mustRefuseEndTime(start, /* end= */ runningCluster, runningCluster);
+
     return new EndTimeVerdict(
         periodOf(start, runningCluster, Optional.empty()),
-        isRefused,
+        findUnreviewedChanges(start, /* end= */ runningCluster, runningCluster),
         /* missedWrite= */ Optional.empty());
   }
 
   /** A TO without seconds selects a snapshot by its minute's start, but the window includes it. */
   private boolean endsWithWholeMinute() {
     Optional<Instant> typedEnd = ends.typedTo().flatMap(TimeConverter::parseDateTime);
-    return typedEnd.isPresent() && !typedEnd.equals(arguments.window().end());
+    Optional<Instant> windowEnd = arguments.window().end();
+    return typedEnd.isPresent() && windowEnd.isPresent() && !typedEnd.equals(windowEnd);
   }
 
   /** {@code end} may be closed afterwards. {@code endFile} is empty for the running cluster. */
@@ -196,37 +199,41 @@ record UndoFlow(
   }
 
   /**
-   * Returns whether the undo must be refused because it may revert changes made after the requested
-   * end time. Only a person who reviews the plan may accept that, so it requires {@code --out}, or
-   * a terminal without {@code --confirm}.
+   * Returns what differs between the snapshots before and after the end time, and so may be later
+   * work. It is empty if a person reviews the plan, which requires {@code --out}, or a terminal
+   * without {@code --confirm}.
    */
-  private boolean mustRefuseEndTime(
+  private List<ChangedItem> findUnreviewedChanges(
       StartSnapshot start, UnsealedSnapshot end, UnsealedSnapshot runningCluster)
       throws IOException, InterruptedException {
-    return ends.endTimeGap().isPresent()
-        && !execution.mayAsk(Question.WIDER_PERIOD)
-        && !isUnchangedAroundEndTime(start, end, runningCluster);
+    if (ends.endTimeGap().isEmpty() || execution.mayAsk(Question.WIDER_PERIOD)) {
+      return List.of();
+    }
+
+    DiffScope scope = new DiffScope(FullPath.namespacePrefix(cluster.namespace()), "");
+    if (ends.selectsSameSnapshot()) {
+      return SnapshotDiff.between(start.snapshotWithFile().snapshot(), end, scope).items();
+    }
+    // The earlier snapshot is only compared here, so its checks against its neighbors can wait.
+    try (UnpackedSnapshot file =
+            UnpackedSnapshot.unpack(context(), ends.selectedTo().orElseThrow());
+        UnsealedSnapshot beforeEndTime =
+            open(file.postponeRaftChecks(), runningCluster).decrypted()) {
+      return SnapshotDiff.between(beforeEndTime, end, scope).items();
+    }
   }
 
   /**
-   * If the snapshots before and after the end time are equal, either gives the same plan. The
-   * earlier one is only compared here, so its checks against its neighbors can wait.
+   * Returns whether the plan may revert one of these changes without knowing its date. A KV v2
+   * secret affects only its own row, while other items can affect others, as a group its members.
    */
-  private boolean isUnchangedAroundEndTime(
-      StartSnapshot start, UnsealedSnapshot snapshotAfter, UnsealedSnapshot runningCluster)
-      throws IOException, InterruptedException {
-    DiffScope scope = new DiffScope(FullPath.namespacePrefix(cluster.namespace()), "");
-    if (ends.selectsSameSnapshot()) {
-      return SnapshotDiff.between(start.snapshotWithFile().snapshot(), snapshotAfter, scope)
-          .items()
-          .isEmpty();
-    }
-    try (UnpackedSnapshot file =
-            UnpackedSnapshot.unpack(context(), ends.selectedTo().orElseThrow());
-        UnsealedSnapshot snapshotBefore =
-            open(file.postponeRaftChecks(), runningCluster).decrypted()) {
-      return SnapshotDiff.between(snapshotBefore, snapshotAfter, scope).items().isEmpty();
-    }
+  private static boolean mayRevertUndated(List<ChangedItem> changes, ReviewableUndo undo) {
+    Set<FullPath> undatedPaths = undo.planned().undatedPaths();
+    Predicate<ChangedItem> mayBeReverted =
+        item ->
+            item.parsedKey().type().format() != RecordFormat.KV_METADATA
+                || item.fullPaths().stream().map(FullPath::new).anyMatch(undatedPaths::contains);
+    return !undatedPaths.isEmpty() && changes.stream().anyMatch(mayBeReverted);
   }
 
   /**
@@ -266,45 +273,8 @@ record UndoFlow(
         period.incident().endTime(), missedWrite, arguments, suggestedFrom(period), choices);
   }
 
-  /** Plans up to each snapshot next to the end time, to suggest only commands that work. */
-  private InvalidInputException planAndBuildEndTimeError(Period period, CurrentClusterReader reader)
-      throws IOException, InterruptedException {
-    Optional<ReviewableUndo> widerUndo = Optional.empty();
-    try {
-      widerUndo = Optional.of(plan(period, reader));
-      showPlanIfDryRun(widerUndo.get());
-    } catch (ExplainedException failure) {
-      context().printStderr("The changes can't be planned. " + Failures.messageAsSentence(failure));
-    }
-    // A command with another end would be refused for its start, while a saved plan settles both.
-    Optional<SnapshotGap> startGap =
-        widerUndo.isPresent() ? findUnreviewedStartGap(widerUndo.get()) : Optional.empty();
-    if (startGap.isPresent()) {
-      return errors.startTimeError(startGap.get(), widerUndo.orElseThrow());
-    }
-    StartSnapshot start = period.start();
-    return errors.endTimeError(
-        start.description().takenAt(), widerUndo, planNarrowerPeriod(start, reader));
-  }
-
-  /** Plans up to the last snapshot before the end time, if that gives a plan that may apply. */
-  private Optional<ReviewableUndo> planNarrowerPeriod(
-      StartSnapshot start, CurrentClusterReader reader) throws IOException, InterruptedException {
-    if (ends.selectsSameSnapshot()) {
-      return Optional.empty();
-    }
-    try (UnpackedSnapshot file =
-            UnpackedSnapshot.unpackAndHash(context(), ends.selectedTo().orElseThrow());
-        UnsealedSnapshot end = open(file, freshSnapshot(reader)).decrypted()) {
-      ReviewableUndo undo = plan(periodOf(start, end, Optional.of(file)), reader);
-      return findUnreviewedStartGap(undo).isEmpty() ? Optional.of(undo) : Optional.empty();
-    } catch (ExplainedException failure) {
-      // For example, a --path has no change in the narrower period.
-      return Optional.empty();
-    }
-  }
-
-  private RunResult planAndExecute(Period period, CurrentClusterReader reader)
+  private RunResult planAndExecute(
+      Period period, List<ChangedItem> unreviewedChanges, CurrentClusterReader reader)
       throws IOException, InterruptedException {
     Optional<EarlierRuns.UndoScope> reminderScope = scopeForReminders(period);
     ReviewableUndo undo;
@@ -322,14 +292,15 @@ record UndoFlow(
       showPlanIfDryRun(undo);
       throw errors.startTimeError(startGap.get(), undo);
     }
+    if (mayRevertUndated(unreviewedChanges, undo)) {
+      showPlanIfDryRun(undo);
+      throw errors.endTimeError(ends.endTimeGap().orElseThrow(), undo);
+    }
 
     // Print reminders with commands only after the last refusal. A script may run the first command
     // that a refused undo prints, and that must be the refusal's own suggestion.
     reminderScope.ifPresent(
         scope -> EarlierRuns.reminders(context(), scope).forEach(context()::printStderr));
-    if (NewerVersionPrompt.wantsSnapshotValues(execution, undo.plan())) {
-      undo = undo.replanWith(arguments.ignoringNewerVersions());
-    }
     RunResult result = execution.execute(undo);
     if (undo.plan().changeAndFailurePaths().findAny().isEmpty()) {
       informOfSnapshotsInBetween(period);
@@ -425,20 +396,29 @@ record UndoFlow(
 
   /**
    * Returns FROM for suggested commands. 'newest' or a date could select another snapshot later, so
-   * it becomes the snapshot's time. A typed time stays, so that a plan can flag earlier writes.
+   * it becomes the snapshot's time. A time stays, because it dates the KV v2 secrets.
    */
   private String suggestedFrom(Period period) {
-    boolean maySelectAnotherLater =
-        arguments.window().start().isEmpty()
-            && SnapshotSelector.parseAsOfTime(ends.typedFrom()).isPresent();
-    return maySelectAnotherLater
-        ? period.start().description().takenAt().toString()
-        : ends.typedFrom();
+    if (TimeConverter.parseDateTime(ends.typedFrom()).isPresent()) {
+      return ends.typedFrom();
+    }
+    if (SnapshotSelector.parseAsOfTime(ends.typedFrom()).isPresent()) {
+      return period.start().description().takenAt().toString();
+    }
+    // A saved plan names its snapshots, but may have been made for a start time.
+    return arguments
+        .window()
+        .start()
+        .filter(_ -> ends.selectedFrom().history().isPresent())
+        .map(Instant::toString)
+        .orElse(ends.typedFrom());
   }
 
   /** Returns TO for suggested commands: the typed time, or else the snapshot at the end. */
   private Optional<String> suggestedTo(Period period) {
-    return arguments.window().end().isPresent() ? ends.typedTo() : period.endLocation();
+    return ends.typedTo()
+        .filter(to -> TimeConverter.parseDateTime(to).isPresent())
+        .or(period::endLocation);
   }
 
   private PlannedUndo planWrites(Period period, CurrentClusterReader reader)
@@ -449,6 +429,7 @@ record UndoFlow(
     return PlannedUndo.planFor(
         new PlannedUndo.Inputs(
             period.incident(),
+            period.start().description().location(),
             /* writesRolesInPause= */ arguments.exact(),
             isWiderThanRequested(period),
             connection(),

@@ -72,7 +72,7 @@ public record ClusterState(
     return Optional.ofNullable(settingsAndSystemItems.get(id));
   }
 
-  Optional<SecretState> secret(String id) {
+  public Optional<SecretState> secret(String id) {
     return Optional.ofNullable(secrets.get(id));
   }
 

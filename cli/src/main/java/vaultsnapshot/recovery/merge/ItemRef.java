@@ -24,7 +24,7 @@ public record ItemRef(String id, FullPath path, List<FullPath> otherPaths) {
     return of(record.id(), new FullPath(record.path()));
   }
 
-  ItemRef withOtherPath(FullPath other) {
+  public ItemRef withOtherPath(FullPath other) {
     Stream<FullPath> paths = Stream.concat(otherPaths.stream(), Stream.of(other));
     return other.equals(path) ? this : new ItemRef(id, path, paths.toList());
   }

@@ -1,17 +1,12 @@
 package vaultsnapshot.recovery.merge;
 
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
-import vaultsnapshot.recovery.plan.TimeWindow;
-import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
@@ -73,65 +68,6 @@ public record MergeResult(
         change.reason() == MergeSkipReason.NAMESPACE_DELETED
             && change.item().path().selfAndParents().stream().anyMatch(namespaces::contains));
     return new MergeResult(wantedWrites, List.copyOf(remaining));
-  }
-
-  /**
-   * Downgrades a KV secret's "edited later" conflict to an informational note, if the secret's
-   * writes between the two snapshots were all outside the time window that the user gave. Those
-   * writes aren't part of the incident. A deleted secret remains a conflict.
-   */
-  public MergeResult withOutsideWindowEditsAsNotes(
-      MergeInputs inputs, Map<FullPath, WriteTimes> writeTimes) {
-    List<UnrevertedChange> changes = new ArrayList<>();
-    for (UnrevertedChange change : unrevertedChanges) {
-      ItemRef item = change.item();
-      WriteTimes times = writeTimes.getOrDefault(item.path(), WriteTimes.UNKNOWN);
-      boolean isEditedOutside =
-          change.reason() == MergeSkipReason.EDITED_LATER && times.areAllOutsideWindow();
-      if (isEditedOutside && hasValue(inputs.after, item) && hasValue(inputs.now, item)) {
-        List<String> details = toDetails(times.instants());
-        changes.add(new UnrevertedChange(item, MergeSkipReason.EDITED_OUTSIDE, details));
-      } else {
-        changes.add(change);
-      }
-    }
-    return new MergeResult(wantedWrites, List.copyOf(changes));
-  }
-
-  /**
-   * Keeps the value of each KV secret that has a write that isn't part of the incident: because all
-   * its writes are outside the user's time window, or because one follows it. A write before the
-   * window doesn't protect a secret that the incident then overwrote.
-   */
-  public MergeResult withoutRevertsOutsideWindow(
-      TimeWindow window, Map<FullPath, WriteTimes> writeTimes) {
-    List<WantedWrite> writes = new ArrayList<>();
-    List<UnrevertedChange> kept = new ArrayList<>(unrevertedChanges);
-    for (WantedWrite write : wantedWrites) {
-      ItemRef item = write.item();
-      WriteTimes times = writeTimes.getOrDefault(item.path(), WriteTimes.UNKNOWN);
-      List<Instant> laterTimes = times.instants().stream().filter(window::isAfterEnd).toList();
-      boolean needsCheck = write instanceof WantedWrite.KvSecret secret && secret.revertsValue();
-      if (needsCheck && times.areAllOutsideWindow()) {
-        kept.add(
-            new UnrevertedChange(
-                item, MergeSkipReason.WRITTEN_OUTSIDE, toDetails(times.instants())));
-      } else if (needsCheck && !laterTimes.isEmpty()) {
-        kept.add(
-            new UnrevertedChange(item, MergeSkipReason.WRITTEN_AFTER_END, toDetails(laterTimes)));
-      } else {
-        writes.add(write);
-      }
-    }
-    return new MergeResult(List.copyOf(writes), List.copyOf(kept));
-  }
-
-  private static List<String> toDetails(List<Instant> times) {
-    return times.stream().map(time -> time.truncatedTo(ChronoUnit.SECONDS).toString()).toList();
-  }
-
-  private static boolean hasValue(ClusterState state, ItemRef secret) {
-    return state.secret(secret.id()).flatMap(SecretState::valueHash).isPresent();
   }
 
   public static MergeResult join(Stream<MergeResult> parts) {

@@ -83,6 +83,9 @@ final class SecretMerge {
 
   /** Versions before the old value are only reported: the merge writes back just that value. */
   private static List<String> earlierVersionsDestroyed(SecretState before, SecretState after) {
+    if (before.heldValue().isPresent()) {
+      return List.of(); // The first snapshot may not have the versions before a later one.
+    }
     return after.destroyedVersions().stream()
         .filter(number -> Long.parseLong(number) < before.version())
         .filter(number -> !before.destroyedVersions().contains(number))

@@ -14,8 +14,8 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
 
 /**
- * A KV secret in one state of the cluster. It holds only hashes of the secret's value, because the
- * values of all secrets may not fit into memory.
+ * A KV secret in one state of the cluster. It usually holds only hashes of the secret's value,
+ * because the values of all secrets may not fit into memory.
  *
  * @param name the secret's path below the engine
  * @param valueHash the hash of the newest version's value, or empty if that version is deleted or
@@ -27,6 +27,7 @@ import vaultsnapshot.recovery.snapshot.items.FieldRules;
  * @param writtenAt when the newest version was written; empty without a version
  * @param deletionTime the newest version's deletion time, past or scheduled
  * @param versionCount how many versions the metadata lists
+ * @param heldValue the value itself, if an undo may write it and the first snapshot doesn't have it
  */
 public record SecretState(
     String engineUuid,
@@ -38,9 +39,10 @@ public record SecretState(
     String writtenAt,
     Optional<Instant> deletionTime,
     List<String> destroyedVersions,
-    int versionCount) {
+    int versionCount,
+    Optional<JsonElement> heldValue) {
 
-  /** Stands in for the hash of a value that exists, but that no comparison needs to read. */
+  /** Stands in for the hash of a value that exists or existed, but that wasn't read. */
   public static final Optional<String> UNREAD_HASH = Optional.of("unread");
 
   public static final FieldRules FIELD_RULES =
@@ -66,7 +68,59 @@ public record SecretState(
         writtenAt,
         deletionTime,
         destroyedVersions,
-        versionCount);
+        versionCount,
+        heldValue);
+  }
+
+  public SecretState holding(JsonElement value) {
+    return new SecretState(
+        engineUuid,
+        name,
+        valueHash,
+        entryHashes,
+        settings,
+        version,
+        writtenAt,
+        deletionTime,
+        destroyedVersions,
+        versionCount,
+        Optional.of(value));
+  }
+
+  /** Returns this secret with another current version, of which only the hash is known. */
+  public SecretState atVersion(
+      long number,
+      String newWrittenAt,
+      Optional<String> newValueHash,
+      Optional<Instant> newDeletionTime) {
+    return new SecretState(
+        engineUuid,
+        name,
+        newValueHash,
+        Map.of(),
+        settings,
+        number,
+        newWrittenAt,
+        newDeletionTime,
+        destroyedVersions,
+        versionCount,
+        Optional.empty());
+  }
+
+  /** Returns this secret's settings and history, with the other state's current version. */
+  public SecretState withValueOf(SecretState other) {
+    return new SecretState(
+        engineUuid,
+        name,
+        other.valueHash,
+        other.entryHashes,
+        settings,
+        other.version,
+        other.writtenAt,
+        other.deletionTime,
+        destroyedVersions,
+        versionCount,
+        other.heldValue);
   }
 
   public boolean hasValue() {

@@ -17,8 +17,9 @@ public enum MergeSkipReason implements Note.Code {
   EDITED_BESIDE(Kind.CONFLICT),
   DELETED_LATER(Kind.CONFLICT),
   /**
-   * All writes of a KV secret between the two snapshots were outside the time window that the user
-   * gave. The details are the times of those writes.
+   * A KV secret was only written outside the user's time range, and that range looks wrong: the
+   * user has named the secret, or nothing else has changed. The details are the times of the
+   * writes.
    */
   WRITTEN_OUTSIDE(Kind.CONFLICT),
   /**
@@ -27,10 +28,17 @@ public enum MergeSkipReason implements Note.Code {
    */
   WRITTEN_AFTER_END(Kind.CONFLICT),
   /**
-   * Vault has a version of the KV secret from after the first snapshot, but before the user's start
-   * time. The details are those of {@link ItemProblem#HAS_NEWER_VERSION}.
+   * Only in plans of 0.18: Vault has a version of the KV secret from after the first snapshot, but
+   * before the user's start time. The details are those of {@link ItemProblem#HAS_NEWER_VERSION}.
    */
   WRITTEN_BEFORE_START(Kind.CONFLICT),
+  /**
+   * The KV version that was current at the start time is destroyed, and newer than the first
+   * snapshot. The details are its number, its time, and whether that snapshot has an older value.
+   */
+  START_VERSION_DESTROYED(Kind.CONFLICT),
+  /** Replaces {@link #KEPT_ROLLBACK} if the user has named the secret. */
+  ROLLED_BACK(Kind.CONFLICT),
   /** Another item with the same name was created after the incident. */
   CREATED_AGAIN(Kind.CONFLICT),
   /** The incident created another item with the same name, and that one was edited afterwards. */
@@ -137,10 +145,22 @@ public enum MergeSkipReason implements Note.Code {
   ADDED_WITH_LATER_USERS(Kind.ADDED_ACCESS),
 
   /**
-   * Replaces {@link #EDITED_LATER} for a KV secret whose writes between the two snapshots were all
-   * outside the time window that the user gave. The details are the times of those writes.
+   * Only in plans of 0.18 or earlier: a KV secret was written outside the user's time range, and
+   * edited again after the second snapshot. The details are the times of the former writes.
    */
   EDITED_OUTSIDE(Kind.INFO),
+  /**
+   * The incident didn't change a KV secret's value, which dates from between the first snapshot and
+   * the start time. The details are the times of its writes outside the time range.
+   */
+  KEPT_FROM_BEFORE_START(Kind.INFO),
+  /** Like {@link #KEPT_FROM_BEFORE_START}, but the current value dates from after the end time. */
+  KEPT_FROM_AFTER_END(Kind.INFO),
+  /**
+   * A KV secret has a value again that it had before the version at the start time. The details are
+   * those of {@link ItemProblem#HAS_NEWER_VERSION}, for that version.
+   */
+  KEPT_ROLLBACK(Kind.INFO),
   /** The item keeps its current passwords or keys. The details name them. */
   KEPT_CREDENTIALS(Kind.INFO),
   /**

@@ -78,7 +78,7 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
     return Long.parseLong(requireTextMatching(index, "\\d{1,18}"));
   }
 
-  boolean booleanAt(int index) {
+  public boolean booleanAt(int index) {
     return Boolean.parseBoolean(requireTextMatching(index, "true|false"));
   }
 
@@ -132,7 +132,15 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
 
   /** Returns whether a KV secret is skipped, because the user may want a newer version of it. */
   public boolean saysNewerVersion() {
-    return is(ItemProblem.HAS_NEWER_VERSION) || is(MergeSkipReason.WRITTEN_BEFORE_START);
+    return is(ItemProblem.HAS_NEWER_VERSION)
+        || is(MergeSkipReason.WRITTEN_BEFORE_START)
+        || is(MergeSkipReason.ROLLED_BACK)
+        || is(MergeSkipReason.KEPT_ROLLBACK);
+  }
+
+  /** Returns whether an undo keeps a KV secret, because it isn't part of the incident. */
+  public boolean saysKeptForItsTimes() {
+    return is(MergeSkipReason.KEPT_FROM_BEFORE_START) || is(MergeSkipReason.KEPT_FROM_AFTER_END);
   }
 
   public boolean saysAddedAccess() {

@@ -5,8 +5,16 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
 /** The codes of the notes that are caveats about a mount, or about a whole plan or result. */
 public enum PlanNotice implements Note.Code {
-  /** The snapshots of an undo span a longer period than the user asked for. */
+  /** An undo reverts undated changes, and its snapshots span more than the user's time range. */
   WIDER_THAN_REQUESTED,
+  /** An undo keeps KV secrets, and no selected item was edited or deleted within its time range. */
+  NOTHING_WITHIN_TIMES,
+  /**
+   * The KV secrets at the paths have values from between an undo's first snapshot and its start
+   * time. The values are the earliest one's time, that snapshot, and whether none of the secrets
+   * was written within the time range.
+   */
+  VALUES_FROM_BEFORE_START,
   /** The undo reverts an earlier recover or undo, which wrote every line of {@code --paths}. */
   REVERTS_RUN,
   /**

@@ -23,6 +23,11 @@ public enum SideEffect implements Note.Code {
   HAS_LATER_VERSIONS,
   /** The data comes from the running cluster. The values are its version's number and time. */
   FROM_LIVE_VERSION,
+  /**
+   * The data is the KV version that was current at the start time of an undo, and that is newer
+   * than the first snapshot. The values are its number and time.
+   */
+  FROM_START_VERSION,
   /** KV v2 may have rounded the numbers that are written. The values are their fields' names. */
   MAY_ROUND_NUMBERS,
   /** The write lowers {@code max_versions}, so writing a value destroys the oldest versions. */

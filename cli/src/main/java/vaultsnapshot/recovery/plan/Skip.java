@@ -50,6 +50,10 @@ public record Skip(FullPath path, Category category, List<Note> reasons, List<Fi
     return reasons.stream().anyMatch(note -> note.is(code));
   }
 
+  public boolean isKeptForItsTimes() {
+    return reasons.stream().allMatch(Note::saysKeptForItsTimes);
+  }
+
   /** The only remedy for such a skip is a new plan, because {@code --plan} allows no selection. */
   public boolean outdatesSavedPlan() {
     return hasReason(ItemProblem.CHANGED_SINCE_SAVED);

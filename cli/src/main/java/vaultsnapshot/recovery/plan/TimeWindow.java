@@ -15,7 +15,15 @@ public record TimeWindow(Optional<Instant> start, Optional<Instant> end) {
   public static final TimeWindow UNLIMITED = new TimeWindow(Optional.empty(), Optional.empty());
 
   public boolean isOutside(Instant time) {
-    return start.filter(time::isBefore).isPresent() || isAfterEnd(time);
+    return isBeforeStart(time) || isAfterEnd(time);
+  }
+
+  public boolean contains(Instant time) {
+    return !isOutside(time);
+  }
+
+  public boolean isBeforeStart(Instant time) {
+    return start.filter(time::isBefore).isPresent();
   }
 
   /** The window includes the whole second of its end. */

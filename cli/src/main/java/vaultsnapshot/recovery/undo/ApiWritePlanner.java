@@ -3,6 +3,7 @@ package vaultsnapshot.recovery.undo;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -67,7 +68,23 @@ final class ApiWritePlanner {
         now.isPresent()
             ? describeUpdate(write, now.get(), limits)
             : describeRecreation(write, limits);
-    return RoutedWrite.throughApi(write, difference);
+    return RoutedWrite.throughApi(write, withStartVersion(difference, write));
+  }
+
+  /**
+   * Names the version that is written, unless it is the first snapshot's. Its hash ties a saved
+   * plan to that value, which eviction could otherwise replace with the snapshot's.
+   */
+  private static Difference withStartVersion(Difference difference, WantedWrite.KvSecret write) {
+    SecretState original = write.original();
+    if (!write.revertsValue() || original.heldValue().isEmpty()) {
+      return difference;
+    }
+    String writtenAt = SecretTimeline.format(Instant.parse(original.writtenAt()));
+    Note note = SideEffect.FROM_START_VERSION.note(original.version(), writtenAt);
+    return difference
+        .plusRemarks(State.DIFFERENT, List.of(note))
+        .plusLiveValuesHash(original.valueHash());
   }
 
   private static Difference describeRecreation(WantedWrite.KvSecret write, KvVersionLimits limits) {

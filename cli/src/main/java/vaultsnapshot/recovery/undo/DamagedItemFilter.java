@@ -67,8 +67,7 @@ final class DamagedItemFilter {
         excludedPrefixes,
         selection.oldCredentialPaths(),
         selection.unwritableIds(),
-        selection.droppedPaths().mergedWith(DroppedPaths.ofExcluded(excludedItemPaths)),
-        selection.ignoresNewerVersions());
+        selection.droppedPaths().mergedWith(DroppedPaths.ofExcluded(excludedItemPaths)));
   }
 
   /** Returns the selected damaged items that the incident changed, or may have changed. */

@@ -40,10 +40,12 @@ record KvSecretReverter(MountClient engine, StepWriter writer) {
         engine.api().parallelism(),
         calls -> {
           for (WantedWrite.KvSecret secret : secrets) {
-            if (secret.revertsValue()) {
-              valueReverts.put(secret.original().name(), secret);
-            } else {
+            if (!secret.revertsValue()) {
               calls.add(() -> writeIfAsPlanned(secret, Optional::empty));
+            } else if (secret.original().heldValue().isPresent()) {
+              calls.add(() -> writeIfAsPlanned(secret, () -> heldValueOf(secret)));
+            } else {
+              valueReverts.put(secret.original().name(), secret);
             }
           }
           Set<String> names = valueReverts.keySet();
@@ -58,6 +60,15 @@ record KvSecretReverter(MountClient engine, StepWriter writer) {
                     calls.add(() -> writeIfAsPlanned(secret, () -> Optional.of(value.read())));
                   });
         });
+  }
+
+  private static Optional<KvSecret> heldValueOf(WantedWrite.KvSecret secret) {
+    String path = secret.item().path().text();
+    return secret
+        .original()
+        .heldValue()
+        .map(data ->
+            new KvSecret(path, data, Optional.empty(), secret.settings(), /* isDeleted= */ false));
   }
 
   /** Probes first, but afterwards only on an error, as {@link UndoVerdict} verifies all writes. */

@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -74,7 +75,8 @@ final class KvStateReader {
                           /* writtenAt= */ "",
                           /* deletionTime= */ Optional.empty(),
                           /* destroyedVersions= */ List.of(),
-                          /* versionCount= */ 0)
+                          /* versionCount= */ 0,
+                          /* heldValue= */ Optional.empty())
                       .withHashesOf(parseValue(content.read())));
             }
           });
@@ -91,7 +93,7 @@ final class KvStateReader {
         keys.size() < MIN_SECRETS_FOR_FULL_SCAN
             && keys.stream().allMatch(key -> key.startsWith(mount.secretsPrefix()));
     Instant takenAt = snapshot.takenAt();
-    Map<String, KvMetadata> secretsNeedingValue = new HashMap<>();
+    List<KvVersionReader.Version> neededVersions = new ArrayList<>();
     snapshot.scan(
         seeksByKey ? keys : List.of(mount.secretsPrefix()),
         (key, content) -> {
@@ -100,17 +102,18 @@ final class KvStateReader {
             boolean hasValue = !metadata.isDeletedOrGone(takenAt);
             addState(stateWithoutValue(metadata, hasValue));
             if (hasValue && needsValue.test(storagePrefix + metadata.name())) {
-              secretsNeedingValue.put(metadata.name(), metadata);
+              neededVersions.add(new KvVersionReader.Version(metadata, metadata.currentVersion()));
             }
           }
         });
-    KvVersionReader.readNewest(
+    KvVersionReader.readVersions(
         namespace,
         mount,
-        secretsNeedingValue.values(),
-        (name, value) ->
+        neededVersions,
+        (version, value) ->
             states.computeIfPresent(
-                storagePrefix + name, (_, state) -> state.withHashesOf(parseValue(value))));
+                storagePrefix + version.metadata().name(),
+                (_, state) -> state.withHashesOf(parseValue(value))));
   }
 
   private SecretState stateWithoutValue(KvMetadata metadata, boolean hasValue) {
@@ -125,7 +128,8 @@ final class KvStateReader {
         metadata.versionCreatedTime(metadata.currentVersion()),
         metadata.newestDeletionTime(),
         metadata.destroyedVersions().stream().map(String::valueOf).toList(),
-        metadata.undestroyedVersions().size() + metadata.destroyedVersions().size());
+        metadata.undestroyedVersions().size() + metadata.destroyedVersions().size(),
+        /* heldValue= */ Optional.empty());
   }
 
   private void addState(SecretState state) {
@@ -136,7 +140,7 @@ final class KvStateReader {
    * Wraps a value as a string if it isn't a JSON object, so that one bad value doesn't abort the
    * reading of the other secrets. A later attempt to write that secret fails with the reason.
    */
-  private static JsonElement parseValue(byte[] value) {
+  static JsonElement parseValue(byte[] value) {
     String text = new String(value, UTF_8);
     return Json.parseObject(text)
         .map(JsonElement.class::cast)

@@ -18,6 +18,7 @@ import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
+import vaultsnapshot.recovery.merge.MergeInputs;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.pause.ClusterConnection;
 import vaultsnapshot.recovery.pause.ClusterWithSnapshot;
@@ -54,11 +55,13 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
   /**
    * The inputs that stay the same when an undo is planned again.
    *
+   * @param firstSnapshot the location of the snapshot from before the incident
    * @param writesRolesInPause whether to write roles during a pause even if the API could
    * @param isWiderThanRequested whether the snapshots span a longer period than the user asked for
    */
   public record Inputs(
       Incident incident,
+      String firstSnapshot,
       boolean writesRolesInPause,
       boolean isWiderThanRequested,
       ClusterConnection connection,
@@ -91,12 +94,24 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
     UndoSelection selection = incident.renamedPaths().toOriginalPaths(requested);
     // BlockerFinder checks the permission to pause, and only if the plan needs a pause.
     ClusterWithSnapshot cluster = inputs.clusterReader().readIgnoringPausePermission();
-    WritePlan writePlan = incident.planUndo(cluster, selection, inputs.writesRolesInPause());
+    MergeInputs states = incident.readStates(cluster);
+    WritePlan writePlan =
+        incident.planUndo(states, cluster, selection, inputs.writesRolesInPause());
 
     Plan barePlan = writePlan.barePlan();
+    DatedSecrets secrets = incident.datedSecrets();
     Plan plan =
-        barePlan.mapChanges(change -> change.withWriteTimes(incident.writeTimesOf(change.path())));
-    if (!barePlan.changes().isEmpty()) {
+        barePlan.mapChanges(change -> change.withWriteTimes(secrets.writeTimesOf(change.path())));
+    if (plan.skipped().stream().anyMatch(skip -> skip.hasReason(MergeSkipReason.WRITTEN_OUTSIDE))
+        && !secrets.hasChangeWithinRange(selection)) {
+      plan = plan.plusNotices(List.of(PlanNotice.NOTHING_WITHIN_TIMES.note()));
+    }
+    if (barePlan.changes().isEmpty()) {
+      // After writes, the result has this notice.
+      plan =
+          plan.plusNotices(
+              secrets.noticeOfEarlyValues(states.now, selection, inputs.firstSnapshot()));
+    } else {
       plan = plan.plusNotices(noticesAboutChanges(inputs, selection, barePlan, cluster));
     }
     if (incident.revokedTokenCount() != 0) {
@@ -114,7 +129,7 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
       throws IOException, InterruptedException {
     Incident incident = inputs.incident();
     List<Note> notices = new ArrayList<>();
-    if (inputs.isWiderThanRequested()) {
+    if (inputs.isWiderThanRequested() && !undatedPaths(plan, incident).isEmpty()) {
       notices.add(PlanNotice.WIDER_THAN_REQUESTED.note());
     }
     if (incident.undoMode().revertsEarlierRun()) {
@@ -137,6 +152,18 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
           }
         });
     return notices;
+  }
+
+  /** Returns the planned changes that Vault doesn't date, which may be from outside the times. */
+  public Set<FullPath> undatedPaths() {
+    return undatedPaths(plan, inputs.incident());
+  }
+
+  private static Set<FullPath> undatedPaths(Plan plan, Incident incident) {
+    return plan.changes().stream()
+        .map(PlannedChange::path)
+        .filter(path -> !incident.datedSecrets().isDated(path))
+        .collect(Collectors.toSet());
   }
 
   public UndoSelection selection() {
@@ -275,7 +302,14 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
       UndoVerdict verdict =
           UndoVerdict.of(inputs.incident(), selection, reader.readIgnoringPausePermission());
       cachedDifferingPaths = Optional.of(changedOrDeletedPaths(verdict.totalDiff()));
-      return verdict.correctedResult(plan, writeResult);
+      List<Note> earlyValues =
+          inputs
+              .incident()
+              .datedSecrets()
+              .noticeOfEarlyValues(verdict.stateAfterUndo(), selection, inputs.firstSnapshot());
+      return verdict
+          .correctedResult(plan, writeResult)
+          .mergedWith(RunResult.of(List.of(), List.of(), earlyValues));
     } catch (ExplainedException failure) {
       if (!PermissionCheck.isDenial(failure)) {
         throw failure;

@@ -11,6 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
+import vaultsnapshot.recovery.merge.ClusterState;
+import vaultsnapshot.recovery.merge.MergeInputs;
 import vaultsnapshot.recovery.merge.MergeResult;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.pause.ClusterWithSnapshot;
@@ -29,13 +31,16 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * @param totalDiff all differences between the snapshot from before the incident and the cluster
  *     after the undo, including work done after the incident
  */
-public record UndoVerdict(MergeResult mergeResult, SnapshotDiff totalDiff) {
+public record UndoVerdict(
+    MergeResult mergeResult, ClusterState stateAfterUndo, SnapshotDiff totalDiff) {
   public static UndoVerdict of(
       Incident incident, UndoSelection selection, ClusterWithSnapshot clusterAfterUndo)
       throws IOException, InterruptedException {
-    MergeResult mergeResult =
-        incident.merge(incident.readStates(clusterAfterUndo), clusterAfterUndo, selection);
-    return new UndoVerdict(mergeResult, incident.diffSinceStart(clusterAfterUndo.snapshot()));
+    MergeInputs states = incident.readStates(clusterAfterUndo);
+    return new UndoVerdict(
+        incident.merge(states, clusterAfterUndo, selection),
+        states.now,
+        incident.diffSinceStart(clusterAfterUndo.snapshot()));
   }
 
   public RunResult correctedResult(Plan plan, RunResult reportedResult) {

@@ -158,16 +158,18 @@ final class HistoryIT {
     Instant to = lastTime.plusSeconds(1);
     writePolicy(own, "bad");
     lastTime = to;
-    String next = take();
+    take();
     writePolicy(own + "-later", "new");
     take();
 
     Result refused = run(2, List.of(), "undo", from.toString(), to.toString(), "--confirm", host());
     assertThat(refused.err()).contains("No snapshot matches your end time");
     PrintedCommand advice = PrintedCommand.allIn(refused.err()).getFirst();
-    assertThat(advice.arguments()).contains(next);
+    assertThat(advice.arguments()).contains(from.toString(), to.toString());
     assertThat(advice.valueOf("--history")).contains(history());
-    runPlain(0, List.of(), advice.arguments());
+    Path plan = folder.resolve("plan.json");
+    runPlain(0, List.of(), advice.withPlanFile(plan).arguments());
+    run(0, List.of(), "undo", "--plan", plan.toString(), "--confirm", host());
 
     assertThat(policy(own)).contains("good");
     assertThat(policy(own + "-later")).contains("new");

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.support.Repository;
 import vaultsnapshot.support.commands.CommandLineProcess;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
@@ -30,24 +29,20 @@ import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.Buckets;
 import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.aws.LocalAws;
-import vaultsnapshot.support.servers.vault.Product;
 import vaultsnapshot.support.shell.Terminal;
 
 /** Colleagues write secrets before and after an incident, between the same two backups. */
 @Tag("both-products-weekly")
 final class ColleaguesIT {
   private static final String HOST = "127.0.0.1";
-  private static final List<String> FOLDERS =
-      List.of(
-          "twice", "deleted", "keep", "revert", "saved", "overrun", "both", "again", "minute",
-          "asked", "late", "same", "mixed", "unnamed");
+  private static final List<String> FOLDERS = List.of("overrun", "again", "minute");
 
   @AutoClose private static OperatedCluster vault;
   private static Map<String, String> variables;
   private static CommandRunner runner;
   private static Instant start;
   private static Instant end;
-  private static String nextBackup;
+
   private static Path firstSnapshot;
 
   @BeforeAll
@@ -57,9 +52,7 @@ final class ColleaguesIT {
     vault.enable("secret", "kv2");
     FOLDERS.forEach(folder ->
         Stream.of("/db", "/other").forEach(name -> vault.putSecret(folder + name, "right")));
-    vault.putSecret("deleted/purged", "right");
-    vault.putSecret("removed/db", "right");
-    vault.putSecret("mixed/deleted", "right");
+    vault.putSecret("overrun/purged", "right");
     vault.putSecret("expiring/db", "right");
     vault.write("secret/metadata/expiring/db", "{'delete_version_after':'2s'}");
     Stream.of("fields/once", "app/db")
@@ -69,41 +62,19 @@ final class ColleaguesIT {
     nextSecond();
     backUp();
     nextSecond();
-    Stream.of("keep", "revert", "saved")
-        .forEach(folder -> vault.putSecret(folder + "/other", "earlier"));
-    Stream.of(
-            "both/db",
-            "asked/db",
-            "late/db",
-            "removed/db",
-            "mixed/db",
-            "mixed/deleted",
-            "unnamed/db")
-        .forEach(name -> vault.putSecret(name, "earlier"));
-    vault.putSecret("same/db", "right");
     start = nextSecond();
     FOLDERS.forEach(folder -> vault.putSecret(folder + "/db", "wrong"));
     Stream.of("fields/once", "app/db")
         .forEach(name -> vault.write("secret/data/" + name, "{'data':{'password':'old'}}"));
     vault.putSecret("expiring/db", "wrong");
-    vault.delete("secret/data/removed/db", "secret/data/mixed/deleted");
-    vault.putSecret("mixed/other", "wrong");
+    vault.delete("secret/metadata/overrun/purged");
     end = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     nextSecond();
-    Stream.of(
-            "overrun/other",
-            "unnamed/other",
-            "again/db",
-            "again/other",
-            "twice/other",
-            "deleted/other",
-            "deleted/purged")
+    Stream.of("overrun/other", "again/db", "again/other")
         .forEach(name -> vault.putSecret(name, "later"));
     vault.write("secret/data/app/db", "{'data':{'password':'rotated'}}");
     nextSecond();
-    nextBackup = backUp();
-    vault.putSecret("twice/other", "latest");
-    vault.delete("secret/data/deleted/other", "secret/metadata/deleted/purged");
+    backUp();
     variables.putAll(LocalAws.shared().environment());
     variables.putAll(vault.variables());
     runner = new CommandRunner(variables);
@@ -115,12 +86,11 @@ final class ColleaguesIT {
     return Instant.now().truncatedTo(ChronoUnit.SECONDS);
   }
 
-  private static String backUp() {
+  private static void backUp() {
     String key =
         new SnapshotName("prod", Instant.now().truncatedTo(ChronoUnit.SECONDS), Optional.empty())
             .key();
     Buckets.put(variables, key, Path.of(vault.snapshot()), vault.clusterId());
-    return key;
   }
 
   private static List<String> valuesIn(String folder) {
@@ -133,10 +103,6 @@ final class ColleaguesIT {
 
   private static Result atPrompt(String command, String... answers) {
     return vault.run(TestCommandLine.onTerminal(variables), List.of(answers), command.split(" "));
-  }
-
-  private static String undoInScript(String folder) {
-    return "undo %s %s --path secret/%s/ --confirm %s".formatted(start, nextBackup, folder, HOST);
   }
 
   @Test
@@ -185,50 +151,10 @@ final class ColleaguesIT {
   }
 
   @Test
-  void secretThatWasEditedTwiceOutsideTheTimesIsNoConflict() {
-    Result result = atPrompt("undo %s %s --path secret/twice/".formatted(start, end), HOST);
-
-    assertThat(result.assertExitCode(0).output())
-        .containsPattern("only written outside your times \\(20")
-        .doesNotContain("anyway");
-    assertThat(result.out().lines().toList().getLast()).contains("Undone.", "secret/twice/other");
-    assertThat(valuesIn("twice")).containsExactly("right", "latest");
-  }
-
-  @Test
-  void deletionStaysAConflict() {
-    JsonPlan plan =
-        JsonPlan.of(
-            atPrompt("undo %s %s --path secret/deleted/ --dry-run --json".formatted(start, end)),
-            3);
-
-    assertThat(plan.skipped(Skip.Category.CONFLICT))
-        .containsExactly("secret/deleted/other", "secret/deleted/purged");
-  }
-
-  @Test
   void expiryAfterTheEndIsNotAColleaguesWrite() {
     String command = "undo %s %s --path secret/expiring/ --dry-run --json".formatted(start, end);
 
     assertThat(JsonPlan.of(atPrompt(command), 0).changes()).containsOnlyKeys("secret/expiring/db");
-  }
-
-  @Test
-  void scriptKeepsAnEarlierWrite() {
-    Result result = script(undoInScript("keep")).assertExitCode(3);
-
-    assertThat(result.err()).contains("Kept 1 secret with a write before");
-    assertThat(valuesIn("keep")).containsExactly("right", "earlier");
-    script(undoInScript("keep") + " --exclude secret/keep/other").assertExitCode(0);
-  }
-
-  @Test
-  void keptSecretIsListedWithTheCommandThatRevertsIt() {
-    String plan = script(undoInScript("revert")).assertExitCode(3).out();
-
-    script(advice(plan, 0) + " --yes").assertExitCode(0);
-
-    assertThat(valuesIn("revert")).containsExactly("right", "right");
   }
 
   @Test
@@ -265,100 +191,17 @@ final class ColleaguesIT {
   }
 
   @Test
-  void commandForAnOverrunEndTimeKeepsALaterWrite() {
-    String refusal =
-        script(undoInScript("overrun").replace(nextBackup, end.toString()))
-            .assertExitCode(2)
-            .output();
+  void refusalOfAnUndatedChangeKeepsBothTimes() {
+    String command = "undo %s %s --path secret/overrun/ --confirm %s".formatted(start, end, HOST);
+    String refusal = script(command).assertExitCode(2).err();
+    assertThat(refusal).contains("later work: secret/overrun/purged.");
+    assertThat(valuesIn("overrun")).containsExactly("wrong", "later");
 
-    script(advice(refusal, 0)).assertExitCode(0);
+    Path file = vault.file("plan.json");
+    script(advice(refusal, 0).replace("plan.json", file.toString())).assertExitCode(0);
+    script("undo --plan %s --confirm %s".formatted(file, HOST)).assertExitCode(0);
 
     assertThat(valuesIn("overrun")).containsExactly("right", "later");
-  }
-
-  @Test
-  void scriptGetsAConflictForARotationBeforeTheStart() {
-    Result conflict = script(undoInScript("both"));
-    assertThat(valuesIn("both")).containsExactly("wrong", "right");
-
-    script(advice(conflict.assertExitCode(3).out(), 1) + " --yes").assertExitCode(0);
-    assertThat(valuesIn("both")).containsExactly("earlier", "right");
-  }
-
-  @Test
-  void commandForAWiderPeriodReportsEachConflictWithItsOwnCommands() {
-    Result refusal =
-        script("undo %s %s --path secret/mixed/ --confirm %s".formatted(start, end, HOST));
-
-    Result pasted = script(advice(refusal.assertExitCode(2).err(), 0));
-
-    assertThat(valuesIn("mixed")).containsExactly("wrong", "right");
-    assertThat(pasted.assertExitCode(3).out())
-        .contains("undelete -versions=2 secret/mixed/deleted", "secret/mixed/db --live-version 2")
-        .doesNotContain("undelete -versions=2 secret/mixed/db");
-  }
-
-  @Test
-  void commandWithoutAStartTimeNamesTheRotationThatItReverts() {
-    String command = "undo %s %s --path secret/unnamed/ --confirm %s".formatted(start, end, HOST);
-
-    assertThat(script(command).assertExitCode(2).err())
-        .containsPattern("including .*secret/unnamed/db, secret/unnamed/other");
-  }
-
-  @Test
-  void conflictAlsoLeadsToTheSnapshotsValue() {
-    String conflict = script(undoInScript("late")).assertExitCode(3).out();
-
-    script(advice(conflict, 0) + " --yes").assertExitCode(0);
-
-    assertThat(valuesIn("late")).containsExactly("right", "right");
-  }
-
-  @Test
-  void deletedRotationIsAConflictToo() throws IOException, InterruptedException {
-    Result conflict = script(undoInScript("removed"));
-    assertThat(vault.has("secret/data/removed/db")).isFalse();
-
-    String undelete =
-        conflict
-            .assertExitCode(3)
-            .out()
-            .replaceFirst("(?s).*\n +vault (kv undelete [^\n]*).*", "$1");
-    new Terminal(vault.file(""), variables)
-        .run(Product.chosen().program() + " " + undelete, _ -> "");
-    assertThat(vault.getSecret("removed/db")).isEqualTo("earlier");
-  }
-
-  @Test
-  void terminalAsksAboutARotationAndASavedPlanKeepsTheAnswer() {
-    String command = "undo %s %s --path secret/asked/db".formatted(start, nextBackup);
-    Path file = vault.file("asked.json");
-
-    atPrompt(command, "y").assertExitCode(3);
-    assertThat(atPrompt(command, "n", "s " + file, "q").output())
-        .contains("also reverts what was written before");
-    assertThat(vault.getSecret("asked/db")).isEqualTo("wrong");
-
-    script("undo --plan %s --confirm %s".formatted(file, HOST)).assertExitCode(0);
-    assertThat(vault.getSecret("asked/db")).isEqualTo("right");
-  }
-
-  @Test
-  void earlierWriteOfTheSameValueIsNoConflict() {
-    script(undoInScript("same")).assertExitCode(0);
-
-    assertThat(valuesIn("same")).containsExactly("right", "right");
-  }
-
-  @Test
-  void savedPlanKeepsAnEarlierWrite() {
-    Path file = vault.file("plan.json");
-
-    script(undoInScript("saved") + " --out " + file).assertExitCode(3);
-    script("undo --plan %s --confirm %s".formatted(file, HOST)).assertExitCode(3);
-
-    assertThat(valuesIn("saved")).containsExactly("right", "earlier");
   }
 
   private static String advice(String refusal, int choice) {

@@ -87,25 +87,27 @@ final class UndoTimesIT {
   }
 
   @Test
-  void scriptGetsTheCommandThatWorks() {
+  void scriptGetsTheCommandThatWorks(@TempDir Path folder) {
     String output = run("undo 13:40 13:45 --confirm 127.0.0.1").assertExitCode(2).output();
 
     assertThat(vault.has("kv/db")).isFalse();
     assertThat(output)
-        .contains("cover a longer period: 2025-12-24T13:23:00Z to 2025-12-24T14:23:00Z")
+        .contains("the next snapshot is from 2025-12-24T14:23:00Z", "kv/db")
         .doesNotContain("before-restore");
-    assertThat(
-            run(output.replaceFirst("(?s).*run:\n  \\S+ \\S+ vault-snapshot ([^\n]*).*", "$1"))
-                .assertExitCode(0)
-                .output())
-        .contains("covers more time", "that no snapshot captured", "Undone.");
+
+    String file = folder.resolve("plan.json").toString();
+    String printed = String.join(" ", PrintedCommand.allIn(output).getFirst().arguments());
+    assertThat(printed).contains("13:40Z", "13:45Z");
+    assertThat(run(printed.replace("plan.json", file)).assertExitCode(0).output())
+        .contains("covers more time", "that no snapshot captured");
+    run("undo --confirm 127.0.0.1 --plan " + file).assertExitCode(0);
     assertThat(vault.has("kv/db")).isTrue();
   }
 
   @Test
   void scriptsDryRunShowsThePlanThatOverrunsItsEndTime() {
     assertThat(run("undo 13:40 13:45 --dry-run").assertExitCode(2).output())
-        .contains("+ kv/db", "cover a longer period", "No snapshot matches your end time");
+        .contains("+ kv/db", "No snapshot matches your end time");
 
     JsonPlan plan = JsonPlan.of(run("undo 13:40 13:45 --dry-run --json"), 2);
     assertThat(plan.changes()).containsEntry("kv/db", "create");
@@ -117,10 +119,7 @@ final class UndoTimesIT {
   @Test
   void fullHoursDoNotTakeBackTheGoodWorkBefore() {
     assertThat(run("undo 13:00 14:00 --confirm 127.0.0.1").assertExitCode(2).output())
-        .contains(
-            "repeat your command with --dry-run",
-            "over by 2025-12-24T13:23:00Z, and you want to revert every change from 2025-12-24T12:23:00Z");
-
+        .contains("kv/good", "--out plan.json");
     assertThat(vault.read("kv/good", "a")).isEqualTo("new");
   }
 
@@ -198,6 +197,8 @@ final class UndoTimesIT {
     CommandRunner cli = new CommandRunner(other);
 
     String typed = "undo 10:00 %s --confirm 127.0.0.1".formatted(minute.replace(":00Z", "Z"));
+    // Only a selected secret makes the end ambiguous.
+    run(cli, typed + " --dry-run --path secret/first").assertExitCode(0);
     String refusal = run(cli, typed).assertExitCode(2).err();
 
     assertThat(refusal).contains("ambiguous");
@@ -220,7 +221,7 @@ final class UndoTimesIT {
     vault.write("kv/later", "{'a':'b'}");
 
     assertThat(run("undo 13:40 15:45 --dry-run").assertExitCode(2).output())
-        .contains("including work done after the incident", "undo 2025-12-24T13:40Z --dry-run");
+        .contains("so the plan reaches up to now", "undo 2025-12-24T13:40Z 2025-12-24T15:45Z");
   }
 
   @ParameterizedTest
@@ -322,6 +323,6 @@ final class UndoTimesIT {
   @Test
   void suggestedCommandHasNoAgeThatWouldDrift() {
     assertThat(run("undo 120m 115m --dry-run", AT_15_40).assertExitCode(2).output())
-        .containsPattern("undo 2025-12-24T13:4\\S+ prod/20251224T142300Z.snap --dry-run");
+        .containsPattern("undo 2025-12-24T13:4\\S+ 2025-12-24T13:4\\S+ --dry-run");
   }
 }

@@ -4,15 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.support.plans.SampleMerge.states;
 import static vaultsnapshot.support.plans.SampleMerge.undo;
 
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.plan.WriteTimes;
-import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.support.plans.SampleMerge;
 import vaultsnapshot.support.plans.SampleState;
 
@@ -214,29 +209,5 @@ final class SecretMergeTest {
 
     assertThat(((WantedWrite.KvSecret) merge.wantedWrites().getFirst()).isFromDestroyedVersion())
         .isEqualTo(isDestroyed);
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      textBlock =
-          """
-          # to         | now          | outside | result
-          secret A s 2 | secret A s 3 | true    | EDITED_OUTSIDE a/s (1970-01-01T00:00:00Z)
-          secret A s 2 | secret A s 3 | false   | EDITED_LATER a/s (value)
-          secret A s - | secret A s 3 | true    | EDITED_LATER a/s (value)
-          secret A s 2 | secret A s - | true    | EDITED_LATER a/s (value)
-          """)
-  void onlyAnEditOutsideTheTimeWindowIsNoConflict(
-      String to, String now, boolean isOutside, String result) {
-    MergeInputs inputs = states("engine A a/", "secret A s 1", to, now);
-    Map<FullPath, WriteTimes> times =
-        Map.of(new FullPath("a/s"), new WriteTimes(List.of(Instant.EPOCH), isOutside));
-
-    MergeResult merge =
-        MergeResult.of(inputs, SampleMerge.selection(""))
-            .withOutsideWindowEditsAsNotes(inputs, times);
-
-    assertThat(SampleMerge.describe(merge)).isEqualTo(result);
   }
 }

@@ -117,7 +117,7 @@ final class VerdictTest {
 
   @Test
   void addedItemsAndNewCredentialsAreReportedWithoutFailing() {
-    RunResult result = new UndoVerdict(merge("good"), laterChanges).correctedResult(plan(), run());
+    RunResult result = verdict("good", laterChanges).correctedResult(plan(), run());
 
     assertThat(result.status()).isEqualTo(Status.COMPLETE);
     assertThat(result.notices())
@@ -134,7 +134,11 @@ final class VerdictTest {
   }
 
   private static UndoVerdict verdict(String textAfterwards) {
-    return new UndoVerdict(merge(textAfterwards), noLaterChanges);
+    return verdict(textAfterwards, noLaterChanges);
+  }
+
+  private static UndoVerdict verdict(String textAfterwards, SnapshotDiff diff) {
+    return new UndoVerdict(merge(textAfterwards), SampleMerge.states("", "", "", "").now, diff);
   }
 
   private static MergeResult merge(String textAfterwards) {

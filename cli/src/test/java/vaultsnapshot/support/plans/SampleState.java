@@ -199,7 +199,8 @@ public final class SampleState {
             .or(() -> Optional.of(words.hashCode()).filter(_ -> words.contains("ends")))
             .map(Instant::ofEpochSecond),
         marked(words, "destroyed:"),
-        0);
+        0,
+        Optional.empty());
   }
 
   private void addQuota(List<String> words, JsonObject fields) {

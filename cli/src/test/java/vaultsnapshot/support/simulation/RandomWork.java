@@ -25,6 +25,9 @@ import vaultsnapshot.support.servers.vault.Product;
  * and a round has few topics, so that both often hit the same items.
  */
 public final class RandomWork {
+  /** An engine at this path is left alone. */
+  public static final String RESERVED_ENGINE = "colleagues";
+
   private static final Map<String, String> MOUNTS =
       new TreeMap<>(
           Map.of(
@@ -474,6 +477,7 @@ public final class RandomWork {
         ClusterView.mounts(api).entrySet().stream()
             .filter(mount -> ClusterView.typeOf(mount.getValue()).equals(type))
             .map(Map.Entry::getKey)
+            .filter(path -> !path.equals(RESERVED_ENGINE + "/"))
             .toList();
     return paths.isEmpty() ? "none/" : pick(paths);
   }

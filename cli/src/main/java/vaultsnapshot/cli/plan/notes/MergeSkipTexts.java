@@ -36,13 +36,19 @@ public final class MergeSkipTexts {
       case EDITED_BESIDE -> // The later edit changed other fields than the incident did.
           "the later edit changed %s, and combining that edit with the old settings could be unsafe"
               .formatted(renderer.quotedFieldNames());
-      case WRITTEN_OUTSIDE ->
+      case WRITTEN_OUTSIDE, KEPT_FROM_BEFORE_START, KEPT_FROM_AFTER_END ->
           "only written outside your times (%s), so it is left as it is"
               .formatted(renderer.firstTenValues());
       case WRITTEN_AFTER_END ->
           "written again after your end time (%s), so it is left as it is"
               .formatted(renderer.firstTenValues());
       case WRITTEN_BEFORE_START -> NewerVersionTexts.writtenBeforeStart(renderer);
+      case START_VERSION_DESTROYED ->
+          "version %s (%s) was current at your start time, but someone has destroyed it"
+              .formatted(renderer.quotedValue(0), renderer.quotedValue(1));
+      case ROLLED_BACK -> NewerVersionTexts.rolledBack(renderer);
+      case KEPT_ROLLBACK ->
+          NewerVersionTexts.rolledBack(renderer) + NewerVersionTexts.getVersionBackAdvice(renderer);
       case DELETED_LATER -> "someone deleted it after the period being undone";
       case CREATED_AGAIN -> "a new item with this name was created after the period being undone";
       case SUCCESSOR_EDITED ->
@@ -241,6 +247,13 @@ public final class MergeSkipTexts {
       case WRITTEN_BEFORE_START ->
           "To write the snapshot's older value, "
               + renderer.recoverAdvice(Flag.OVERWRITE)
+              + NewerVersionTexts.getVersionBackAdvice(renderer);
+      case START_VERSION_DESTROYED ->
+          renderer.note().booleanAt(2)
+              ? "To write the snapshot's older value, " + renderer.recoverAdvice(Flag.OVERWRITE)
+              : "The first snapshot doesn't have this secret, so write the right value by hand.";
+      case ROLLED_BACK ->
+          "If that rollback was the incident, write the newer version again."
               + NewerVersionTexts.getVersionBackAdvice(renderer);
       case LIFTS_REVOCATION ->
           "To revert it anyway, and let those certificates log in again, "

@@ -27,6 +27,11 @@ final class NewerVersionTexts {
         .formatted(renderer.quotedValue(0), timeOfOneVersion(renderer));
   }
 
+  static String rolledBack(NoteRenderer renderer) {
+    return "version %s%s was current at your start time, but someone has since rolled the secret back to an older value, which it keeps"
+        .formatted(renderer.quotedValue(0), timeOfOneVersion(renderer));
+  }
+
   /** Several secrets share one message, although each was written at its own time. */
   private static String timeOfOneVersion(NoteRenderer renderer) {
     return renderer.groupedItems().size() == 1 ? " (at " + renderer.quotedValue(3) + ")" : "";

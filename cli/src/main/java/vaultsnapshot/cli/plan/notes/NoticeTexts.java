@@ -27,6 +27,8 @@ public final class NoticeTexts {
   /** What the values of {@link PlanNotice#ISSUED_SINCE} count. */
   private static final List<String> ISSUED_CREDENTIAL_NOUNS = List.of("secret ID", "token");
 
+  private static final int MAX_PATHS_IN_COMMAND = 10;
+
   private NoticeTexts() {}
 
   static String message(PlanNotice code, NoteRenderer renderer) {
@@ -35,7 +37,10 @@ public final class NoticeTexts {
     return switch (code) {
       case WIDER_THAN_REQUESTED ->
           WIDER_PERIOD_WARNING
-              + "\n'undo' can only work between snapshots. Review every path, and use --exclude for changes that you want to keep.\nThe plan marks KV v2 changes made outside your time range, but can't tell when other items changed. A value that no snapshot captured can't be recovered.";
+              + "\n'undo' can only work between snapshots. Review every path, and use --exclude for changes that you want to keep.\nVault dates only the writes of KV v2 secrets, so the plan can't tell when other changes were made. A value that no snapshot captured can't be recovered.";
+      case NOTHING_WITHIN_TIMES ->
+          "Warning: Nothing that you selected was changed within your time range. Check the times, which are UTC unless they have an offset.";
+      case VALUES_FROM_BEFORE_START -> earlyValuesMessage(renderer);
       case REVERTS_RUN ->
           "This plan reverts an earlier run. It keeps what that run created, and passwords that were set since.";
       case CREATED_ACCESS_MAY_WIDEN ->
@@ -210,6 +215,36 @@ public final class NoticeTexts {
     String from = suggester.snapshotArgument();
     return "review the items:"
         + suggester.commandRenderer().diffCommandLine(from, Optional.empty(), List.of());
+  }
+
+  private static String earlyValuesMessage(NoteRenderer renderer) {
+    Note note = renderer.note();
+    String subject =
+        note.paths().size() == 1
+            ? "1 secret has a value from before your start time (%s). If the incident began earlier, revert it too. To do so, "
+            : note.paths().size()
+                + " secrets have values from before your start time, the earliest from %s. If the incident began earlier, revert them too. To do so, ";
+    return subject.formatted(renderer.quotedValue(0)) + earlierStartAdvice(renderer);
+  }
+
+  /**
+   * An undo of the same period is shorter than a list of many paths. But it would take this undo's
+   * own writes for later work, so it only suits secrets that the incident didn't touch.
+   */
+  private static String earlierStartAdvice(NoteRenderer renderer) {
+    Note note = renderer.note();
+    String firstSnapshot = note.valueAt(1);
+    boolean suitsSamePeriod = note.paths().size() > MAX_PATHS_IN_COMMAND && note.booleanAt(2);
+    return renderer
+        .suggester()
+        .undoFromCommand(firstSnapshot)
+        .filter(_ -> suitsSamePeriod)
+        .map("run:"::concat)
+        .orElseGet(() ->
+            renderer
+                .suggester()
+                .undoAdvice(
+                    note.paths(), undo -> undo.withPeriod(firstSnapshot, Optional.empty())));
   }
 
   private static String skippedPlanAdvice(NoteRenderer renderer) {

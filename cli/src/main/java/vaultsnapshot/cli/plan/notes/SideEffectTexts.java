@@ -25,7 +25,7 @@ final class SideEffectTexts {
       case HAS_LATER_VERSIONS ->
           "was written %s since the recovered version, so a later one may have newer values"
               .formatted(renderer.countAt(0, "time"));
-      case FROM_LIVE_VERSION ->
+      case FROM_LIVE_VERSION, FROM_START_VERSION ->
           "uses version %s (written %s)"
               .formatted(renderer.quotedValue(0), renderer.quotedValue(1));
       case MAY_ROUND_NUMBERS ->

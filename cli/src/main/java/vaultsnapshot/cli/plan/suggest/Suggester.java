@@ -277,6 +277,13 @@ public record Suggester(
         .formatted(ShellText.quote(from), revertsCredentials ? ", and --old-credentials" : "");
   }
 
+  /** Returns the running {@code undo} with another FROM. */
+  public Optional<String> undoFromCommand(String from) {
+    return asUndo()
+        .flatMap(command -> command.withPeriod(from, command.toArgument()).tryRepeat())
+        .flatMap(commandRenderer::render);
+  }
+
   public String undoUpToNowAdvice(List<FullPath> paths) {
     return undoAdvice(
         paths, command -> command.withPeriod(command.snapshotArgument(), Optional.empty()));

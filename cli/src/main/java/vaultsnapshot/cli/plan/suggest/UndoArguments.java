@@ -18,8 +18,8 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * @param lines the paths listed in the {@code --paths} file, one on each line
  * @param revertsRun true if the file lists only an earlier run's writes, to revert them. Otherwise
  *     absent, so that the MACs of older plans stay valid
- * @param ignoresNewerVersions true if the user answered that KV secrets get the snapshot's value,
- *     even if they have a version from before the start time. Otherwise absent, for the same reason
+ * @param ignoresNewerVersions the answer to a question that only plans of 0.18 have. It changes
+ *     nothing, but is part of such a file's MACs
  */
 public record UndoArguments(
     List<String> paths,
@@ -43,9 +43,9 @@ public record UndoArguments(
         ignoresNewerVersions);
   }
 
-  public UndoArguments ignoringNewerVersions() {
+  public UndoArguments withWindow(TimeWindow other) {
     return new UndoArguments(
-        paths, lines, exclude, oldCredentials, exact, window, revertsRun, Optional.of(true));
+        paths, lines, exclude, oldCredentials, exact, other, revertsRun, ignoresNewerVersions);
   }
 
   /** Returns what to compare: the requested paths, or the whole namespace if there are none. */
@@ -65,8 +65,7 @@ public record UndoArguments(
         toFullPaths(exclude),
         toFullPaths(oldCredentials),
         /* unwritableIds= */ Set.of(),
-        DroppedPaths.NOTHING,
-        ignoresNewerVersions.orElse(false));
+        DroppedPaths.NOTHING);
   }
 
   private static Set<FullPath> toFullPaths(List<String> paths) {

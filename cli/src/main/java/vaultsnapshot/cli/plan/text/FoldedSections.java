@@ -60,7 +60,7 @@ final class FoldedSections {
     for (Section section : sections) {
       groupsBySection.add(
           RowGrouping.groupRows(
-              section.rows(), section.isRisky() ? maxGroups : Math.ceilDiv(maxGroups, 2)));
+              section.listedRows(), section.isRisky() ? maxGroups : Math.ceilDiv(maxGroups, 2)));
       for (RowGroup group : groupsBySection.getLast()) {
         // Only more detail shows what a policy, a user or a role will allow.
         if (section.rows().size() > MAX_NAMED_SECTION_ROWS
@@ -77,7 +77,7 @@ final class FoldedSections {
   /** Shortens the sections if necessary, and then adds a {@code hint} on how to see everything. */
   static List<Line> fit(List<Section> sections, Layout layout, int maxHeight, String hint) {
     // Counting the rows first avoids rendering thousands that can't fit.
-    if (sections.stream().mapToInt(section -> section.rows().size()).sum()
+    if (sections.stream().mapToInt(section -> section.listedRows().size()).sum()
         <= Math.max(maxHeight, 0)) {
       List<Line> all = Section.renderInFull(sections, layout);
       if (all.isEmpty() || Line.height(all, layout) <= maxHeight) {

@@ -10,6 +10,7 @@ import vaultsnapshot.cli.terminal.Layout.Colour;
 import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.cli.terminal.OutputMode;
 import vaultsnapshot.cli.terminal.TextKind;
+import vaultsnapshot.core.errors.InputProblems;
 
 /**
  * One section of a plan or result: a heading with its rows.
@@ -58,9 +59,16 @@ record Section(
                 row.marker() == Row.Marker.UNTOUCHED
                     && row.notesSupplier().get().isEmpty()
                     && (row.fields().isEmpty() || !outputMode.shows(TextKind.EXPLANATION)));
-    return needsOnlyPaths
-        ? new Section(title, isRisky, rows, sharedMessages, List.of(), /* isInline= */ true)
-        : withCommandsInFooter();
+    return needsOnlyPaths ? inline() : withCommandsInFooter();
+  }
+
+  Section inline() {
+    return new Section(title, isRisky, rows, sharedMessages, List.of(), /* isInline= */ true);
+  }
+
+  /** Returns the rows that get lines of their own. */
+  List<Row> listedRows() {
+    return isInline ? List.of() : rows;
   }
 
   private Section withCommandsInFooter() {
@@ -92,17 +100,19 @@ record Section(
   }
 
   private List<Line> headingAndRows(Layout layout) {
-    if (isInline) {
-      String paths = ShellText.quoteAndJoin(rows.stream().map(Row::path).toList());
-      return Line.wrap("", "%s (%d): %s".formatted(title, rows.size(), paths), Colour.NONE, layout);
-    }
     List<Line> lines = new ArrayList<>(heading(layout));
-    rows.forEach(row -> lines.addAll(row.lines(layout)));
+    listedRows().forEach(row -> lines.addAll(row.lines(layout)));
     return lines;
   }
 
   List<Line> heading(Layout layout) {
-    return Line.wrap("", "%s (%d)".formatted(title, rows.size()), Colour.BOLD, layout);
+    String heading = "%s (%d)".formatted(title, rows.size());
+    if (!isInline) {
+      return Line.wrap("", heading, Colour.BOLD, layout);
+    }
+    List<String> paths = rows.stream().map(Row::path).map(ShellText::quote).toList();
+    return Line.wrap(
+        "", heading + ": " + InputProblems.joinFirstTen(paths, ", "), Colour.NONE, layout);
   }
 
   static List<Line> renderInFull(List<Section> sections, Layout layout) {

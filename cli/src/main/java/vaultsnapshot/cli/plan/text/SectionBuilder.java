@@ -25,6 +25,7 @@ import vaultsnapshot.cli.plan.suggest.SuggestedCommand;
 import vaultsnapshot.cli.plan.text.Row.Marker;
 import vaultsnapshot.cli.terminal.ArgumentRedactor;
 import vaultsnapshot.cli.terminal.OutputMode;
+import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.vault.http.DeniedRequest;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
@@ -106,6 +107,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
             switch (skips.getFirst().category()) {
               case ABSENT -> Stream.of(absentSection(skips));
               case ADDED -> sectionsForAdded(skips).stream();
+              case OMITTED -> sectionsForOmitted(skips).stream();
               case ADDED_ACCESS -> Stream.of(addedAccessSection(skips));
               default -> sectionsByReason(skips).stream();
             })
@@ -143,6 +145,33 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
       sections.addAll(sectionsByReason(otherSkips));
     }
     return sections;
+  }
+
+  /** A busy cluster has many secrets that aren't part of the incident, so they share a section. */
+  private List<Section> sectionsForOmitted(List<Skip> skips) {
+    Map<Boolean, List<Skip>> byIsKept =
+        skips.stream().collect(Collectors.partitioningBy(Skip::isKeptForItsTimes));
+    List<Skip> kept = byIsKept.getOrDefault(true, List.of());
+    List<Skip> others = byIsKept.getOrDefault(false, List.of());
+
+    List<Section> sections =
+        new ArrayList<>(others.isEmpty() ? List.of() : sectionsByReason(others));
+    if (!kept.isEmpty()) {
+      String title =
+          "Written %s, and kept".formatted(PlanTimes.describeOutside(report.incidentWindow()));
+      Section section =
+          new Section(title, /* isRisky= */ false, kept.stream().map(this::keptRow).toList());
+      sections.add(outputMode.isCompact() ? section.inline() : section);
+    }
+    return sections;
+  }
+
+  private Row keptRow(Skip skip) {
+    List<String> times = skip.reasons().getFirst().values();
+    String note =
+        "written "
+            + InputProblems.joinFirstTen(times.stream().map(ShellText::quote).toList(), ", ");
+    return skipRow(skip, () -> List.of(note));
   }
 
   /**
@@ -273,7 +302,9 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
             change.notes().stream(),
             report.plan().changes().size() == 1 ? report.plan().notices().stream() : Stream.empty())
         .filter(note ->
-            note.is(SideEffect.FROM_LIVE_VERSION) || note.is(PlanNotice.VERSION_CHOSEN_BY_DATE))
+            note.is(SideEffect.FROM_LIVE_VERSION)
+                || note.is(SideEffect.FROM_START_VERSION)
+                || note.is(PlanNotice.VERSION_CHOSEN_BY_DATE))
         .findFirst()
         .map(note ->
             "%s version %s (%s)"
@@ -300,6 +331,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
     for (Note note : change.notes()) {
       boolean isRepeated =
           note.is(SideEffect.FROM_LIVE_VERSION)
+              || note.is(SideEffect.FROM_START_VERSION)
               || (!change.diffFromReplacedItem().isEmpty()
                   && CODES_SHOWN_IN_DIFF.contains(note.code()));
       boolean isHarmless = note.is(SideEffect.LOSES_VALUE) && change.onlyAddsFields();

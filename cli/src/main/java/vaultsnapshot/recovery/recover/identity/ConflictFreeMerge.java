@@ -121,7 +121,6 @@ record ConflictFreeMerge(
         excludedPaths,
         oldCredentialPaths,
         /* unwritableIds= */ Set.of(),
-        dropped.mergedWith(DroppedPaths.ofExcluded(exactExclusions)),
-        /* ignoresNewerVersions= */ false);
+        dropped.mergedWith(DroppedPaths.ofExcluded(exactExclusions)));
   }
 }

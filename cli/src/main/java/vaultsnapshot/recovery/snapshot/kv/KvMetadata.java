@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -228,48 +229,32 @@ public final class KvMetadata {
     return deletionTimes;
   }
 
+  /** Returns whether this is a later state of the same secret, with no recreation in between. */
+  boolean continues(KvMetadata earlier) {
+    return Arrays.equals(encodedCreatedTime, earlier.encodedCreatedTime)
+        && currentVersion >= earlier.currentVersion
+        && version(earlier.currentVersion).stream()
+            .allMatch(same -> earlier.newestWriteTime().equals(Optional.of(same.createdAt())));
+  }
+
+  Optional<Instant> newestWriteTime() {
+    return version(currentVersion).map(Version::createdAt);
+  }
+
+  /** Returns when a version was deleted or expired, if that was before the snapshot was taken. */
+  Optional<Instant> pastDeletionTime(long number, Instant takenAt) {
+    return version(number).filter(each -> each.isDeletedAt(takenAt)).map(Version::deletionTime);
+  }
+
   /**
-   * Returns the sorted times at which versions were written or deleted since an earlier state of
-   * the secret's metadata. The list is empty if any change has no timestamp: a changed setting, or
-   * a version that was destroyed, undeleted, or both written and pruned between the two states.
+   * Returns the deletion time that {@code delete_version_after} gave a version. Unlike a deletion,
+   * an expiry follows the creation by whole seconds.
    */
-  public List<Instant> changeTimesSince(KvMetadata earlier, Instant takenAt) {
-    if (!settings().equals(earlier.settings())
-        || currentVersion < earlier.currentVersion
-        || oldestVersion() > earlier.currentVersion + 1) {
-      return List.of();
-    }
-    List<Instant> times = new ArrayList<>();
-    for (Version later : versions) {
-      Version earlierVersion =
-          earlier
-              .version(later.number())
-              .orElse(
-                  new Version(
-                      later.number(),
-                      later.createdAt(),
-                      Instant.EPOCH,
-                      /* isDestroyed= */ false,
-                      later.author()));
-      boolean isNew = later.number() > earlier.currentVersion;
-      boolean hasNewDeletionTime = !later.deletionTime().equals(earlierVersion.deletionTime());
-      boolean isDeleted = isDeletedOrGone(later.number(), takenAt);
-      if (!later.createdAt().equals(earlierVersion.createdAt())
-          || later.isDestroyed() != earlierVersion.isDestroyed()
-          || (hasNewDeletionTime && !isDeleted && !isNew)) {
-        return List.of();
-      }
-      if (isNew) {
-        times.add(later.createdAt());
-      }
-      // An expiry isn't a write. Unlike a deletion, it follows the creation by whole seconds.
-      boolean hasExpired =
-          isNew && Duration.between(later.createdAt(), later.deletionTime()).toNanosPart() == 0;
-      if (hasNewDeletionTime && isDeleted && !hasExpired) {
-        times.add(later.deletionTime());
-      }
-    }
-    return times.stream().sorted().toList();
+  public Optional<Instant> expiryTime(long number) {
+    return version(number)
+        .filter(each -> Duration.between(each.createdAt(), each.deletionTime()).toNanosPart() == 0)
+        .map(Version::deletionTime)
+        .filter(Instant.EPOCH::isBefore);
   }
 
   /** Returns the oldest version that {@code max_versions} hasn't removed, or 0 if there is none. */

@@ -38,7 +38,7 @@ public final class KvVersionReader {
   private final NamespaceReader namespace;
   private final KvMount mount;
 
-  private record Version(KvMetadata metadata, long number) {}
+  public record Version(KvMetadata metadata, long number) {}
 
   KvVersionReader(NamespaceReader namespace, KvMount mount) {
     this.namespace = namespace;
@@ -109,36 +109,33 @@ public final class KvVersionReader {
   }
 
   /**
-   * Passes the name of each given secret to the receiver, with the stored JSON data of its newest
-   * version. The data is an empty array if it is missing from the snapshot.
+   * Passes each version to the receiver, with its stored JSON data. The data is an empty array if
+   * it is missing from the snapshot.
    */
-  public static void readNewest(
+  public static void readVersions(
       NamespaceReader namespace,
       KvMount mount,
-      Collection<KvMetadata> secrets,
-      BiConsumer<String, byte[]> receiver)
+      List<Version> versions,
+      BiConsumer<Version, byte[]> receiver)
       throws IOException, InterruptedException {
-    KvVersionReader versions = new KvVersionReader(namespace, mount);
-    List<Version> newestVersions =
-        secrets.stream().map(metadata -> new Version(metadata, metadata.currentVersion())).toList();
+    KvVersionReader versionReader = new KvVersionReader(namespace, mount);
     List<Version> missing;
     try (EntryReader reader = namespace.openEntryReader()) {
       missing =
-          versions.readData(
+          versionReader.readData(
               reader,
-              newestVersions,
+              versions,
               (version, content) ->
                   receiver.accept(
-                      version.metadata().name(),
+                      version,
                       ProtobufMessage.read(
-                          versions.path(version),
+                          versionReader.path(version),
                           content.read(),
                           message -> message.bytes(KvVersionField.DATA))));
     }
     // Pass missing data as empty instead of failing, so that the other secrets can still be
     // recovered. Writing the affected secret later fails with an explanation.
-    missing.forEach(
-        missingVersion -> receiver.accept(missingVersion.metadata().name(), new byte[0]));
+    missing.forEach(missingVersion -> receiver.accept(missingVersion, new byte[0]));
   }
 
   @FunctionalInterface

@@ -45,6 +45,18 @@ final class CodesPage {
               ItemProblem.VERSION_STILL_HELD,
               "Vault still has version VERSION, from before the snapshot"),
           entry(ItemProblem.ALIAS_IN_USE, "Another entity has a conflicting alias"),
+          entry(
+              MergeSkipReason.KEPT_FROM_BEFORE_START,
+              "The secret isn't part of the incident, and keeps a value from before your start time"),
+          entry(
+              MergeSkipReason.KEPT_FROM_AFTER_END,
+              "The secret isn't part of the incident, and keeps a value from after your end time"),
+          entry(
+              MergeSkipReason.ROLLED_BACK,
+              "Like `kept-rollback`, but a conflict, because you named the secret"),
+          entry(
+              PlanNotice.VALUES_FROM_BEFORE_START,
+              "The secrets in `paths` have values from between the first snapshot and your start time"),
           entry(MergeSkipReason.ALIAS_TAKEN, "Another entity has a conflicting alias"),
           entry(
               SnapshotWarning.OTHER_SEAL_KEY,

@@ -40,7 +40,14 @@ record SampleValues(List<String> names) {
               "VERSIONS";
           case "bound-to-revived-secret-ids" -> "ACCESSOR";
           case "reverts-writes" -> "COUNT TIMES";
-          case "edited-outside", "written-outside", "written-after-end" -> "TIMES";
+          case "edited-outside",
+              "written-outside",
+              "written-after-end",
+              "kept-from-before-start",
+              "kept-from-after-end" ->
+              "TIMES";
+          case "start-version-destroyed" -> "VERSION TIME true";
+          case "values-from-before-start" -> "TIME SNAPSHOT true";
           case "deleted-after" -> "DURATION";
           case "expires-at", "scheduled-deletion" -> "TIME";
           case "with-secret-ids",
@@ -96,10 +103,12 @@ record SampleValues(List<String> names) {
           case "other-nodes" -> "SNAPSHOT EARLIER_SNAPSHOT FOLDER/";
           case "other-cluster" -> "CLUSTER_ID CLUSTER_NAME";
           case "newer-snapshot", "outdated-items", "items-left-behind" -> "SNAPSHOT";
-          case "version-chosen-by-date", "from-live-version" -> "VERSION TIME";
+          case "version-chosen-by-date", "from-live-version", "from-start-version" ->
+              "VERSION TIME";
           case "enables-engine" -> "COMMAND";
           case "issued-since" -> "SECRET_ID_COUNT TOKEN_COUNT";
-          case "has-newer-version", "written-before-start" -> "VERSION true true TIME";
+          case "has-newer-version", "written-before-start", "rolled-back", "kept-rollback" ->
+              "VERSION true true TIME";
           case "version-still-held" -> "VERSION true true";
           default -> "UNNAMED UNNAMED UNNAMED";
         };

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.JsonPlan;
+import vaultsnapshot.support.commands.PrintedCommand;
 import vaultsnapshot.support.operator.BackedUpCluster;
 import vaultsnapshot.support.operator.Buckets;
 import vaultsnapshot.support.operator.OperatedCluster;
@@ -26,10 +27,13 @@ import vaultsnapshot.support.simulation.AdviceJudge;
 
 /**
  * Pastes advice that follows a refusal or a partial recovery into a fresh shell. Each refused
- * {@code undo} has its own mount, with a good write before the typed time and a bad one after it.
+ * {@code undo} has its own mount, with a good write before the typed time, a bad one after it, and
+ * a deletion that Vault doesn't date.
  */
 final class RefusalAdviceIT {
   private static final String CONFIRM = " --confirm 127.0.0.1";
+  private static final List<String> MOUNTS = List.of("root", "between", "late", "file", "team/kv");
+
   @AutoClose private static BackedUpCluster cluster;
   private static OperatedCluster vault;
   private static Instant start;
@@ -45,6 +49,7 @@ final class RefusalAdviceIT {
     vault.awaitReadable("team/kv/config");
     putInAll("good", "old");
     putInAll("bad", "old");
+    putInAll("purged", "old");
     cluster.backUpUntil(1);
     putInAll("good", "new");
     start = nextSecond();
@@ -52,8 +57,7 @@ final class RefusalAdviceIT {
     backUp();
     end = nextSecond();
     nextSecond();
-    Stream.of("root", "team/kv")
-        .forEach(mount -> vault.write(mount + "/data/later", "{'data':{'value':'new'}}"));
+    MOUNTS.forEach(mount -> vault.delete(mount + "/metadata/purged"));
     backUp();
   }
 
@@ -70,8 +74,7 @@ final class RefusalAdviceIT {
   }
 
   private static void putInAll(String name, String value) {
-    Stream.of("root", "between", "late", "file", "team/kv")
-        .forEach(mount -> vault.write(mount + "/data/" + name, "{'data':{'value':'%s'}}", value));
+    MOUNTS.forEach(mount -> vault.write(mount + "/data/" + name, "{'data':{'value':'%s'}}", value));
   }
 
   private static List<String> goodAndBad(String mount) {
@@ -85,36 +88,44 @@ final class RefusalAdviceIT {
     return BackedUpCluster.commands(refusal.assertExitCode(2).output(), " undo ");
   }
 
-  private static void paste(String command) throws IOException, InterruptedException {
-    assertThat(cluster.type("unset VAULT_ADDR; export BAO_NAMESPACE=wrong\n" + command))
+  private static Result dryRun(PrintedCommand command) {
+    PrintedCommand withFile = command.withPlanFile(vault.file("dry-run.json"));
+    return cluster.script(String.join(" ", withFile.asJsonDryRun().arguments()));
+  }
+
+  /** Pastes the command that saves a plan, and applies that plan. */
+  private static void pasteAndApply(String command, String namespace)
+      throws IOException, InterruptedException {
+    String apply =
+        "VAULT_NAMESPACE=%s vault-snapshot undo --plan plan.json%s".formatted(namespace, CONFIRM);
+    assertThat(
+            cluster.type(
+                "rm -f plan.json; unset VAULT_ADDR; export BAO_NAMESPACE=wrong\n" + command))
         .endsWith("exit 0\n");
+    assertThat(cluster.type(apply)).endsWith("exit 0\n");
   }
 
   @Test
   void commandKeepsANamespaceThatWasSetForOneCommand() throws IOException, InterruptedException {
     String screen =
         cluster.type("VAULT_NAMESPACE=team vault-snapshot undo " + start + " " + end + CONFIRM);
-    paste(BackedUpCluster.commands(screen, " undo ").getLast());
+    pasteAndApply(BackedUpCluster.commands(screen, " undo ").getLast(), "team");
     assertThat(goodAndBad("team/kv")).containsExactly("new", "old");
     assertThat(goodAndBad("root")).containsOnly("new");
   }
 
   @Test
-  void bothCommandsForAnEndBetweenSnapshotsWork() throws IOException, InterruptedException {
+  void commandForAnEndBetweenSnapshotsWorks() throws IOException, InterruptedException {
     String typed = "undo %s %s --path between/%s".formatted(start, end, CONFIRM);
     Result dryRun = cluster.script(typed + " --dry-run --json");
     assertThat(
-            new AdviceJudge(
-                    JsonPlan.of(dryRun, 2),
-                    dryRun.err(),
-                    Map.of(),
-                    command -> cluster.script(String.join(" ", command.asJsonDryRun().arguments())))
+            new AdviceJudge(JsonPlan.of(dryRun, 2), dryRun.err(), Map.of(), RefusalAdviceIT::dryRun)
                 .findFaults())
         .isEmpty();
 
     List<String> commands = advice(cluster.script(typed));
-    assertThat(commands).hasSize(2);
-    paste(commands.getLast());
+    assertThat(commands).hasSize(1);
+    pasteAndApply(commands.getFirst(), "");
     assertThat(goodAndBad("between")).containsExactly("new", "old");
   }
 
@@ -130,10 +141,10 @@ final class RefusalAdviceIT {
 
   @Test
   void argumentsFromAFileAreRepeated() throws IOException, InterruptedException {
-    Path paths = Files.writeString(vault.file("paths"), "file/good\nfile/bad\n");
+    Path paths = Files.writeString(vault.file("paths"), "file/purged\nfile/bad\n");
     Path file =
         Files.writeString(vault.file("args"), start + " " + end + " --paths " + paths + CONFIRM);
-    paste(advice(cluster.script("undo @" + file)).getFirst());
+    pasteAndApply(advice(cluster.script("undo @" + file)).getFirst(), "");
     assertThat(goodAndBad("file")).containsExactly("new", "old");
   }
 

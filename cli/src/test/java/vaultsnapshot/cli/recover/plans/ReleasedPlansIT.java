@@ -355,6 +355,52 @@ final class ReleasedPlansIT {
     }
   }
 
+  /**
+   * The plans in {@code 0.18} have a cluster of their own. In it, {@code secret/rotated} was
+   * rotated before the incident. One plan has that as a conflict, and one approves the retired
+   * value.
+   */
+  @Nested
+  final class SavedByVersion18 {
+    @AutoClose private static OperatedCluster cluster;
+    private static ClusterKeys clusterKeys;
+    private static BaoApi root;
+
+    @BeforeAll
+    static void startTheCluster() throws IOException {
+      clusterKeys = readKeys("0.18/keys", "s.");
+      cluster = new OperatedCluster(LocalCluster.builder().product(Product.OPENBAO).start());
+      forceRestore(cluster, "0.18/now.snap", clusterKeys);
+      root = cluster.admin().withToken(clusterKeys.rootToken());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+      "undo-times, --confirm=127.0.0.1, 3, partial, first",
+      "undo-older-value, --confirm=127.0.0.1, 3, out-of-date, wrong",
+      "recover-field, --yes, 0, complete, first"
+    })
+    void planWritesOnlyWhatItsReviewerApproved(
+        String name, String option, int exitCode, String status, String damagedValue)
+        throws IOException {
+      cluster.restore(FIXTURES.resolve("0.18/now.snap").toString(), root);
+
+      JsonPlan result = apply(cluster, clusterKeys, read("0.18/" + name), option, exitCode);
+
+      assertThat(result.status()).isEqualTo(status);
+      assertThat(Stream.of("damaged", "rotated", "outside", "twice").map(SavedByVersion18::valueOf))
+          .containsExactly(damagedValue, "wrong", "colleague", "latest");
+    }
+
+    private static String valueOf(String secret) {
+      return root.get("secret/data/" + secret)
+          .data()
+          .getAsJsonObject("data")
+          .get("value")
+          .getAsString();
+    }
+  }
+
   @Nested
   final class Applied {
     @Test

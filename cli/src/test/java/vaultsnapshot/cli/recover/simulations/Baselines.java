@@ -49,7 +49,8 @@ final class Baselines {
 
   /** Runs a command of this build, and remembers how to repeat it. */
   Result observe(String token, List<String> arguments, Supplier<Result> command) {
-    if (JAR.isEmpty()) {
+    // The last release runs as a script, which may refuse times.
+    if (JAR.isEmpty() || arguments.stream().anyMatch(word -> word.startsWith("--history"))) {
       return command.get();
     }
     String snapshot = vault.snapshot();

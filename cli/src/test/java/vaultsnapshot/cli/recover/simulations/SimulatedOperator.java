@@ -3,6 +3,7 @@ package vaultsnapshot.cli.recover.simulations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -165,6 +166,12 @@ final class SimulatedOperator {
 
   TestCommandLine cli() {
     return vault.withToken(token);
+  }
+
+  TestCommandLine terminal() {
+    Map<String, String> variables = new HashMap<>(vault.variables());
+    variables.put("VAULT_TOKEN", token);
+    return TestCommandLine.onTerminal(variables);
   }
 
   /**

@@ -3,6 +3,7 @@ package vaultsnapshot.cli.recover.simulations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -65,9 +66,22 @@ final class UndoSimulationIT {
       Map<String, Thing> view,
       Map<String, String> kvVersions,
       Map<String, String> kvExpiries,
-      String snapshot) {}
+      String snapshot) {
+    Moment withSnapshot(String other) {
+      return new Moment(view, kvVersions, kvExpiries, other);
+    }
+  }
 
-  private record Incident(Moment from, Moment to) {
+  /** With {@code times}, the operator types those, and the moments' snapshots lie outside them. */
+  private record Incident(Moment from, Moment to, List<String> times) {
+    Incident(Moment from, Moment to) {
+      this(from, to, List.of());
+    }
+
+    List<String> periodArguments() {
+      return times.isEmpty() ? List.of(from.snapshot(), to.snapshot()) : times;
+    }
+
     Set<String> secretsWithANewExpiry() {
       Map<String, String> expiries = new HashMap<>(to.kvExpiries());
       expiries.entrySet().removeAll(from.kvExpiries().entrySet());
@@ -100,7 +114,8 @@ final class UndoSimulationIT {
     Course course = Course.values()[(int) (seed % Course.values().length)];
     work.note(course.name());
     switch (course) {
-      case ONE_RUN -> undo(incident(), work.pick(List.of("", "--path", "--exclude")));
+      case ONE_RUN ->
+          undo(incidentBetweenColleaguesWrites(), work.pick(List.of("", "--path", "--exclude")));
       case PART_FIRST -> {
         Incident incident = incident();
         undo(incident, "--path");
@@ -144,6 +159,32 @@ final class UndoSimulationIT {
   /** Plays an incident, and the work after it. */
   private Incident incident() {
     Moment from = now();
+    Runnable workInReplacement = playAccident();
+    Moment to = now();
+    playLaterWork(workInReplacement);
+    return new Incident(from, to);
+  }
+
+  /** Like {@link #incident}, with writes between each snapshot and the incident's times. */
+  private Incident incidentBetweenColleaguesWrites() {
+    ColleaguesSecrets colleagues = new ColleaguesSecrets(vault, seed);
+    String first = colleagues.backUp();
+    Instant start = colleagues.writeBeforeStart();
+    Moment from = now().withSnapshot(first);
+    Runnable workInReplacement = playAccident();
+    colleagues.damage();
+    Moment to = now();
+    Instant end = colleagues.writeAfterEnd();
+    String second = colleagues.backUp();
+    playLaterWork(workInReplacement);
+
+    List<String> times =
+        List.of(start.toString(), end.toString(), "--history=" + colleagues.history());
+    return new Incident(from, to.withSnapshot(second), times);
+  }
+
+  /** Returns the work that someone may later do in an item that the accident has replaced. */
+  private Runnable playAccident() {
     work.note("the accident");
     if (work.pick(List.of(true, false)) && vault.has("secret/config")) {
       work.note("secret/ gets delete_version_after");
@@ -152,13 +193,15 @@ final class UndoSimulationIT {
     work.play(4, 12);
     Runnable workInReplacement = work.replaceSomething();
     operator.playIncident();
-    Moment to = now();
+    return workInReplacement;
+  }
+
+  private void playLaterWork(Runnable workInReplacement) {
     work.note("later work");
     if (work.pick(List.of(true, false))) {
       workInReplacement.run();
     }
     work.play(0, 8);
-    return new Incident(from, to);
   }
 
   private void undo(Incident incident, String option) {
@@ -195,7 +238,7 @@ final class UndoSimulationIT {
     Map<String, Thing> from = incident.from().view();
     Map<String, Thing> to = incident.to().view();
     String[] arguments =
-        Stream.of(incident.from().snapshot(), incident.to().snapshot(), option, typed, "--json")
+        Stream.concat(incident.periodArguments().stream(), Stream.of(option, typed, "--json"))
             .filter(word -> !word.isEmpty())
             .toArray(String[]::new);
     work.note("undo " + String.join(" ", arguments));
@@ -204,7 +247,13 @@ final class UndoSimulationIT {
     Set<String> rewritten = secretsWrittenSince(incident.to());
     String earlierPlan = before.apply(arguments);
     List<String> command = Stream.concat(Stream.of("undo"), Stream.of(arguments)).toList();
-    Supplier<Result> undo = () -> vault.undo(operator.cli(), arguments);
+    // Only a person may revert undated changes by times that lie between snapshots.
+    boolean needsPerson = !incident.times().isEmpty();
+    Supplier<Result> undo =
+        needsPerson
+            ? () ->
+                vault.run(operator.terminal(), List.of("127.0.0.1"), command.toArray(String[]::new))
+            : () -> vault.undo(operator.cli(), arguments);
     Optional<Result> judged = operator.run(command, undo);
     List<MatchResult> advice =
         ADVICE.matcher(judged.map(Result::err).orElse("")).results().toList();
@@ -243,10 +292,13 @@ final class UndoSimulationIT {
     faults.addAll(gains.findFaults(plans, List.of(from, to, now), after));
     faults.addAll(clients.findFaults(after));
     faults.addAll(option.equals("--exclude") ? List.of() : clients.findDoomedVersions(after));
-    faults.addAll(vault.judgeAdvice(first, from));
+    faults.addAll(needsPerson ? List.of() : vault.judgeAdvice(first, from));
     String firstStory = story(first);
     assertThat(faults)
-        .as(() -> firstStory + "\n# diff\n" + vault.diff(arguments[0], arguments[1]))
+        .as(() ->
+            firstStory
+                + "\n# diff\n"
+                + vault.diff(incident.from().snapshot(), incident.to().snapshot()))
         .isEmpty();
 
     Result second = undo.get();
