@@ -110,7 +110,11 @@ record RetainedVersionOffer(
       throws IOException, InterruptedException {
     PlanExecution execution = session.execution();
     RequestedSecret secret = RequestedSecret.withoutSnapshot(retained.secretReader());
-    Plan plan = writePlan.barePlan().plusNotices(List.of(retained.choiceNotice()));
+    Plan plan =
+        writePlan
+            .barePlan()
+            .mapChanges(change -> change.plusNotes(retained.destroyedNewerVersionNotes()))
+            .plusNotices(List.of(retained.choiceNotice()));
     Optional<RequestedSecret> menuSecret = Optional.of(secret).filter(_ -> request.isForOneItem());
     KvSecretMenu.Entries entries =
         new KvSecretMenu(execution, menuSecret, request.withLiveVersion(retained.version()))
@@ -179,6 +183,9 @@ record RetainedVersionOffer(
       String name = request.relativePath(path().text());
       for (Note warning : retained.get().laterWriteNotes()) {
         context.warn("Warning: %s %s if you roll it back.".formatted(name, textOf(warning)));
+      }
+      for (Note warning : retained.get().destroyedNewerVersionNotes()) {
+        context.warn("Warning: %s: %s.".formatted(name, textOf(warning)));
       }
       context.print(name + ": " + textOf(retained.get().commandsNote()));
     }

@@ -34,6 +34,11 @@ public enum OmissionReason implements Note.Code {
    * newer version. The note's value is the number of that version.
    */
   NEWER_VERSION_UNUSED,
+  /**
+   * The KV secret gets a value that a later version had replaced, perhaps in a rotation. That
+   * version is destroyed, and the note's value is its number.
+   */
+  NEWER_VERSION_DESTROYED,
   /** The transit key gets only the versions that the snapshot has. */
   NEWER_KEY_VERSIONS,
   /**

@@ -41,6 +41,7 @@ final class ReviewCheck {
       Set.of(
           OmissionReason.UNREADABLE_LIMITS, // what the current token can't read
           OmissionReason.UNLISTED, // the same
+          OmissionReason.NEWER_VERSION_DESTROYED, // that no better value is left
           OmissionReason.CYCLIC_SUBGROUPS, // which of the snapshot's members a group regains
           SideEffect.REGAINS_ALIAS_MEMBERS, // the same
           ItemProblem.PATH_SYNTAX, // how to type a path

@@ -370,6 +370,7 @@ final class SavedPlanCheckTest {
                     OmissionReason.ADDED,
                     OmissionReason.UNREADABLE_LIMITS,
                     OmissionReason.UNLISTED,
+                    OmissionReason.NEWER_VERSION_DESTROYED,
                     OmissionReason.CYCLIC_SUBGROUPS)
                 .contains(omission));
     assertThat(outdated(plan(update("a", omission.note())), skipped)).isEmpty();

@@ -39,6 +39,9 @@ final class OmissionTexts {
       case NEWER_VERSION_UNUSED ->
           "gets the snapshot's value, although Vault still has the newer version "
               + renderer.quotedValue(0);
+      case NEWER_VERSION_DESTROYED ->
+          "the newer version %s was destroyed. If that was a rotation, the recovered value is outdated"
+              .formatted(renderer.quotedValue(0));
       case NEWER_KEY_VERSIONS ->
           "gets only the key versions that are in the snapshot, not any created later";
       case UNCHECKED_REFERENCE ->

@@ -102,6 +102,11 @@ public final class RetainedVersion {
     return secretAtPlan.versions().laterWriteNotes(number);
   }
 
+  /** Returns a note if a version that follows this one was destroyed. */
+  public List<Note> destroyedNewerVersionNotes() {
+    return secretAtPlan.versions().destroyedAfterNotes(version().writtenAt());
+  }
+
   public KvVersion version() {
     return secretAtPlan.versions().toKvVersion(number);
   }

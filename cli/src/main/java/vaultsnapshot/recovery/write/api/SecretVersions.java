@@ -92,6 +92,15 @@ final class SecretVersions {
     return has(version) && createdTime(version).equals(createdAt);
   }
 
+  /** Returns a note about the newest destroyed version, if that was written after a time. */
+  List<Note> destroyedAfterNotes(Instant time) {
+    return numbers()
+        .filter(number -> isDestroyed(number) && createdTime(number).isAfter(time))
+        .max(Comparator.naturalOrder())
+        .map(number -> List.of(OmissionReason.NEWER_VERSION_DESTROYED.note(number)))
+        .orElse(List.of());
+  }
+
   List<Long> destroyedBefore(long version) {
     return numbers().filter(number -> number < version && isDestroyed(number)).toList();
   }

@@ -27,6 +27,7 @@ record SampleValues(List<String> names) {
               "from-destroyed-version",
               "key-trimmed",
               "newer-version-unused",
+              "newer-version-destroyed",
               "live-version-deleted",
               "live-version-missing",
               "trimmed" ->

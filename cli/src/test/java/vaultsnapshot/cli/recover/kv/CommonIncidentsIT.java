@@ -73,7 +73,9 @@ final class CommonIncidentsIT {
             "passed",
             "overwrite",
             "saved",
-            "destroyed")
+            "destroyed",
+            "shredded",
+            "shredded-held")
         .forEach(name -> put(name, "old"));
     vault.write("kv/data/number", "{'options':{'cas':0}, 'data':{'a':12345678901234567891}}");
     // A snapshot's time is rounded, so a version within a second of it can't be chosen by date.
@@ -208,6 +210,31 @@ final class CommonIncidentsIT {
     List<String> arguments = new ArrayList<>(PrintedCommand.allIn(output).getFirst().arguments());
     arguments.add("--yes");
     return cli.answer(vault.keys(), arguments.toArray(String[]::new)).assertExitCode(0).out();
+  }
+
+  @Test
+  void planSaysThatANewerVersionWasDestroyed() {
+    for (String name : List.of("shredded", "shredded-held")) {
+      put(name, "rotated");
+      vault.write("kv/destroy/" + name, "{'versions':[2]}");
+    }
+    String warning = "newer version 2 was destroyed";
+
+    assertThat(cli.answer(vault.keys(), "recover", "kv/shredded", "--yes").assertExitCode(0).out())
+        .contains(warning);
+    assertThat(cli.run("recover", "kv/shredded-held", "--yes").assertExitCode(3).output())
+        .containsSubsequence("kv rollback", warning);
+    assertThat(
+            TestCommandLine.compact(variables)
+                .answer(List.of("y"), "recover", "kv/shredded-held")
+                .assertExitCode(0)
+                .out())
+        .containsSubsequence(warning, "Apply?");
+
+    assertThat(Stream.of("shredded", "shredded-held").map(CommonIncidentsIT::state))
+        .containsOnly("old, version 3");
+    assertThat(cli.answer(vault.keys(), "recover", "kv/shredded", "--yes").output())
+        .doesNotContain(warning);
   }
 
   @Test
