@@ -138,7 +138,7 @@ public enum MergeSkipReason implements Note.Code {
    */
   ADDED_ACCESS(Kind.ADDED_ACCESS),
 
-  /** The incident added this group or mapping, and deleting it could widen its users' access. */
+  /** The incident added this entity, group or mapping, and deleting it could widen access. */
   ADDED_WITH_RESTRICTION(Kind.ADDED_ACCESS),
 
   /** The incident added this auth method. The details are the roles and users added to it since. */

@@ -133,7 +133,12 @@ final class RestoredSecretIT {
     Result result = recover(List.of("y")).assertExitCode(0);
 
     assertThat(vault.getSecret("db")).isEqualTo("retired");
-    assertThat(result.out()).contains(OFFER, "nothing was compared with the snapshot");
+    assertThat(result.out())
+        .containsSubsequence(
+            "rolls back to version 1 " + OFFER,
+            "may not be the snapshot's value",
+            "Apply?",
+            "Recovered secret/db by a rollback to version 1 " + OFFER);
   }
 
   @Test
