@@ -108,7 +108,6 @@ final class TemplateTest {
             .contains("\"Value\": \"" + tag + "\"}]}}, \"Expiration\": {\"Days\": " + days + "}"));
   }
 
-  /** CloudFormation may refuse a rule that has no other action. */
   @Test
   void deleteMarkersExpireInARuleWithAnotherAction() {
     for (JsonElement rule :
