@@ -26,6 +26,7 @@ import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultResponse;
+import vaultsnapshot.core.vault.login.VaultToken;
 import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
 import vaultsnapshot.recovery.cluster.ClientPause;
 import vaultsnapshot.recovery.cluster.PauseState;
@@ -83,7 +84,7 @@ public final class EndPauseCommand implements Callable<Integer> {
     environment.problems().throwIfAny("Configuration error");
     try (VaultClient vault = ClusterLogin.newClient(context)) {
       try {
-        return confirmAndEndPause(ClusterLogin.openSession(context, vault));
+        return confirmAndEndPause(openSession(vault));
       } catch (VaultException.PermissionDenied denied) {
         throw new ExplainedException(
             "Vault denied the request (HTTP 403), because your token has expired or can't manage sys/quotas/. Set VAULT_TOKEN to an administrator's existing token. "
@@ -102,6 +103,17 @@ public final class EndPauseCommand implements Callable<Integer> {
         throw failure;
       }
     }
+  }
+
+  /**
+   * Skips the usual check for a wrapping token. A pause refuses that request, and Vault Proxy would
+   * retry it for a minute while the clients stay blocked.
+   */
+  private VaultSession openSession(VaultClient vault) throws IOException, InterruptedException {
+    return new VaultSession(
+        vault,
+        ClusterLogin.awaitLeader(context, vault::findActiveNodeOrDiagnose),
+        VaultToken.fromUser(ClusterLogin.token(context)));
   }
 
   private int confirmAndEndPause(VaultSession session) throws IOException, InterruptedException {

@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.cluster;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -16,6 +17,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.tasks.DeadlineCall;
 import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.TerminalText;
@@ -48,6 +50,9 @@ public final class PauseGate {
    */
   private static final Duration TRY_TIME = Duration.ofSeconds(30);
 
+  /** How long the probe may add to the downtime. A later response still counts. */
+  private static final Duration PROBE_WAIT = Duration.ofSeconds(1);
+
   /** No client requests these paths, and no endpoint has them. */
   private static final String UNUSED_PATH = "sys/vault-snapshot-unused";
 
@@ -63,6 +68,9 @@ public final class PauseGate {
 
   /** Every quota that the cluster should have now, by its API path. */
   private final Map<String, JsonObject> expectedQuotas;
+
+  /** The result of {@link #isProbeRefused}, if {@link #close} didn't wait for it. */
+  private volatile Optional<Future<Boolean>> lateProbe = Optional.empty();
 
   /** The API must lead to the active node, and must not wait when a quota rejects a request. */
   public PauseGate(LogicalApi api, ClientPause pause, ServerVersion version, InstantSource clock) {
@@ -133,7 +141,7 @@ public final class PauseGate {
         setAside(accepted);
       }
     }
-    deleteExcept(PauseQuotas.REHEARSAL, List.of());
+    deleteExisting(PauseQuotas.REHEARSAL);
     return hasWorked;
   }
 
@@ -168,22 +176,41 @@ public final class PauseGate {
       // A simultaneous run uses the same names, so only the one whose state is stored may go on.
       pause.requireNotReplaced(api);
       List<String> accepted = writeAtOnce(PauseQuotas.GATE, quota);
-      if (accepted.size() >= 2 && refusesRequests()) {
-        // Keep only two, so that deleting one lets the clients in.
-        List<String> gate = accepted.subList(0, 2);
-        deleteExcept(PauseQuotas.GATE, gate);
-        gate.forEach(path -> expectedQuotas.put(path, quota));
+      if (accepted.containsAll(PauseQuotas.GATE) && refusesRequests()) {
+        accepted.forEach(path -> expectedQuotas.put(path, quota));
         return true;
       }
       setAside(accepted);
     }
-    deleteExcept(PauseQuotas.GATE, List.of());
+    deleteExisting(PauseQuotas.GATE);
     return false;
   }
 
+  /**
+   * Vault Proxy and Agent retry a 500 for a minute instead of passing it on, while the server
+   * answers an admitted probe at once. So silence counts as a refusal, provided that it lasts until
+   * {@link #requireIntact}, while the pause's other requests get their responses.
+   */
+  private boolean refusesRequests() throws IOException, InterruptedException {
+    FutureTask<Boolean> probe = new FutureTask<>(this::isProbeRefused);
+    if (Thread.startVirtualThread(probe).join(PROBE_WAIT)) {
+      return IoSupplier.await(probe);
+    }
+    lateProbe = Optional.of(probe);
+    return true;
+  }
+
   /** Only the status counts, because a gateway may replace the body of a 500. */
-  private boolean refusesRequests() throws VaultException, InterruptedException {
-    VaultResponse response = api.readResponse(PROBE_PATH);
+  private boolean isProbeRefused() throws VaultException, InterruptedException {
+    VaultResponse response;
+    try {
+      response = api.withoutThrottle().readResponse(PROBE_PATH);
+    } catch (VaultException failure) {
+      if (isUnanswered(failure)) {
+        return true;
+      }
+      throw failure;
+    }
     if (response.status() == 500) {
       return true;
     }
@@ -195,6 +222,13 @@ public final class PauseGate {
       throw ActiveNodePin.noLongerActiveError(api.node());
     }
     return false;
+  }
+
+  private static boolean isUnanswered(VaultException failure) {
+    return failure.outcome() != VaultException.Outcome.NOT_SENT
+        && Failures.causeChain(failure).stream()
+            .anyMatch(cause ->
+                cause instanceof DeadlineCall.TimedOut || cause instanceof SocketTimeoutException);
   }
 
   /** Writes one quota under each API path at the same time, and returns the accepted paths. */
@@ -239,13 +273,11 @@ public final class PauseGate {
   }
 
   /** Lists the quotas first, because a write that timed out may have created one too. */
-  private void deleteExcept(List<String> apiPaths, List<String> keptPaths)
-      throws IOException, InterruptedException {
-    List<String> surplus = new ArrayList<>(RateLimits.listQuotaPaths(api));
-    surplus.retainAll(apiPaths);
-    surplus.removeAll(keptPaths);
+  private void deleteExisting(List<String> apiPaths) throws IOException, InterruptedException {
+    List<String> existing = new ArrayList<>(RateLimits.listQuotaPaths(api));
+    existing.retainAll(apiPaths);
     ParallelCalls.run(calls -> {
-      for (String path : surplus) {
+      for (String path : existing) {
         calls.add(() -> api.delete(path));
       }
     });
@@ -280,7 +312,7 @@ public final class PauseGate {
   /**
    * Fails if somebody else has changed a quota or the quota configuration during the pause. That
    * may have let clients in. The change would also be lost, because the pause's restore brings back
-   * the quotas from before the pause.
+   * the quotas from before the pause. Also fails if the probe has turned out to be admitted.
    *
    * @param connections see {@link RateLimits#read(LogicalApi, int)}
    */
@@ -295,6 +327,11 @@ public final class PauseGate {
     if (!isIntact) {
       throw new ExplainedException(
           "The recovery stopped, because someone else changed the rate limit quotas that it uses to block clients (directly, or with 'end-pause'). Run this command again.");
+    }
+    Optional<Future<Boolean>> endedProbe = lateProbe.filter(Future::isDone);
+    if (endedProbe.isPresent() && !IoSupplier.await(endedProbe.get())) {
+      throw new ExplainedException(
+          "The recovery stopped, because Vault answered a request that the pause should have blocked, so a client's write could be lost. Set VAULT_ADDR to the active node's own address, and run this command again.");
     }
   }
 

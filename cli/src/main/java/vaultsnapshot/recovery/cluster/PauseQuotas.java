@@ -27,13 +27,13 @@ final class PauseQuotas {
    */
   static final String FALLBACK = "sys/" + Quotas.PAUSE_QUOTA_PREFIX;
 
-  /** The global quotas that are written at once. Any two of them are the gate. */
-  static final List<String> GATE = numbered("gate", 8);
-
   /**
-   * Only two, because Vault answers a third write with 500, which load balancers may hold against
-   * it.
+   * The global quotas that are written at once. Only two, because Vault answers a third write with
+   * 500. Load balancers may hold that against the node, and Vault Proxy repeats the write, even
+   * after the pause.
    */
+  static final List<String> GATE = numbered("gate", 2);
+
   static final List<String> REHEARSAL = numbered("rehearsal", 2);
 
   /**
@@ -141,9 +141,9 @@ final class PauseQuotas {
     return UNLISTED.contains(apiPath) || ADDED_PATTERN.matcher(apiPath).matches();
   }
 
-  /** Returns whether this is one of the global quotas that a pause adds. */
+  /** Returns whether a pause adds this as a global quota. Version 0.18 had eight gate names. */
   static boolean isAddedToBlock(String apiPath) {
-    return apiPath.equals(FALLBACK) || GATE.contains(apiPath);
+    return apiPath.equals(FALLBACK) || apiPath.startsWith(FALLBACK + "-gate-");
   }
 
   /** Up to version 0.17, a pause lowered the user's quotas instead of parking them. */

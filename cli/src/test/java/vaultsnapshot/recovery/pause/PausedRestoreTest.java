@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -267,6 +269,24 @@ final class PausedRestoreTest {
     assertEnded(result, RestoreEffect.APPLIED);
     assertThat(quotas).singleElement().asString().contains("\"block_interval\":86400");
     assertThat(result.mayHaveLostWrites()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, APPLIED", "false, UNCHANGED"})
+  void lateResponseToTheProbeDecides(boolean hasGate, RestoreEffect effect) throws Exception {
+    if (!hasGate) {
+      cluster.ignoreConflictingQuotas();
+    }
+    PausePlan plan = plan();
+    CompletableFuture<Boolean> mayRespond = new CompletableFuture<>();
+    cluster.beforeProbe(mayRespond::join);
+    cluster.onDownload(() -> {
+      mayRespond.complete(true);
+      // The CLI gives no sign that the response has arrived.
+      LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+    });
+
+    assertEnded(run(plan, false), effect);
   }
 
   private void breakGate(boolean failsRehearsal) {

@@ -78,6 +78,7 @@ public final class SimulatedCluster implements AutoCloseable {
   private volatile Duration timePerByte = Duration.ZERO;
   private volatile boolean acceptsConflicts = true;
   private volatile boolean refusesOnConflict = true;
+  private volatile Runnable beforeProbe = () -> {};
   private final AtomicInteger activations = new AtomicInteger();
   private volatile boolean auditFails;
   private volatile String deniedRequest = "";
@@ -287,6 +288,11 @@ public final class SimulatedCluster implements AutoCloseable {
     refusesOnConflict = false;
   }
 
+  /** Runs before the server responds to the pause's probe. */
+  public void beforeProbe(Runnable action) {
+    beforeProbe = action;
+  }
+
   /** The server writes without a request, as for an expiry. */
   public void writeByItself() {
     index.incrementAndGet();
@@ -306,6 +312,9 @@ public final class SimulatedCluster implements AutoCloseable {
     String path = exchange.getRequestURI().getPath().substring("/v1/".length());
     boolean get = exchange.getRequestMethod().equals("GET");
     byte[] body = exchange.getRequestBody().readAllBytes();
+    if (path.equals("sys/vault-snapshot-probe")) {
+      beforeProbe.run();
+    }
     if (roundTrip.isPositive()) {
       skip(roundTrip.plus(timePerByte.multipliedBy(body.length)));
     }
