@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import mockwebserver3.MockResponse;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.vault.VaultClient;
@@ -13,6 +16,7 @@ import vaultsnapshot.support.Closeables;
 import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.FakeVault;
 import vaultsnapshot.support.fakes.LoopbackServer;
+import vaultsnapshot.support.fakes.RecordedResponses;
 import vaultsnapshot.support.fakes.RefusingPort;
 
 final class LeaderWaitTest {
@@ -63,6 +67,34 @@ final class LeaderWaitTest {
     duringWait = node::asLeader;
     assertThat(choose(node.address())).isEqualTo(node.address());
     assertThat(notes).isOne();
+  }
+
+  @Test
+  void failingGatewayGetsOneRequestForEachFurtherSearch() throws Exception {
+    for (String path : List.of(FakeVault.HEALTH, FakeVault.LEADER)) {
+      node.answer(path, LoopbackServer.text(502, "Bad Gateway"));
+    }
+    List<Integer> counts = new ArrayList<>();
+    duringWait = () -> counts.add(node.requests().size());
+
+    assertThatThrownBy(() -> choose(node.address())).hasMessageContaining("no healthy node");
+
+    assertThat(counts).hasSize(2);
+    assertThat(node.requests()).hasSize(counts.getFirst() + 2);
+  }
+
+  @Test
+  void gatewayThatHasRecoveredIsSearchedAgain() throws Exception {
+    VaultClient vault = client(node.address());
+    MockResponse failure = LoopbackServer.text(502, "Bad Gateway");
+    node.answer(FakeVault.HEALTH, failure).answer(FakeVault.LEADER, failure);
+    assertThatThrownBy(vault::findActiveNode).hasMessageContaining("502");
+    node.asLeader();
+    vault.findActiveNode();
+
+    node.answer(FakeVault.HEALTH, failure, RecordedResponses.answer("standby-health"));
+
+    assertThat(vault.findActiveNode().address()).isEqualTo(node.address());
   }
 
   @Test

@@ -233,8 +233,16 @@ public final class ClusterDiscovery {
 
   /** Reconnects repeatedly, because a load balancer or a DNS name can lead to several nodes. */
   private void searchBehindBalancers(NodeSurvey survey) throws InterruptedException {
+    if (addresses.stream().anyMatch(transport::isMarkedWithoutTarget)) {
+      transport.preferNextIpAddress();
+    }
     for (URI address : addresses) {
       VaultException firstFailure = survey.failures().get(address);
+      boolean hasNoTarget = firstFailure instanceof VaultException.NoTarget;
+      if (hasNoTarget && transport.isMarkedWithoutTarget(address)) {
+        // Callers repeat the search every second, which would flood a gateway that is failing.
+        continue;
+      }
       boolean couldNotServe =
           firstFailure != null && NodeStatusReader.mayWorkOnNewConnection(firstFailure);
       boolean failedTransiently = firstFailure != null && firstFailure.canRetry();
@@ -257,6 +265,9 @@ public final class ClusterDiscovery {
           survey.addNode(status);
         }
       } catch (VaultException requestFailure) {
+        if (hasNoTarget) {
+          transport.markWithoutTarget(address);
+        }
         // If only this try couldn't connect, the address also leads to an unreachable node.
         if (isConnectionFailure(requestFailure) && !isConnectionFailure(firstFailure)) {
           survey.addFailureBehindBalancer(requestFailure);

@@ -95,6 +95,7 @@ public final class HttpTransport implements Closeable {
 
   private final Set<URI> addressesAskingForCertificate = ConcurrentHashMap.newKeySet();
   private final Set<URI> deprioritizedAddresses = ConcurrentHashMap.newKeySet();
+  private final Set<URI> addressesWithoutTarget = ConcurrentHashMap.newKeySet();
 
   /** {@link OpenResponse} adds each address at which Vault itself, not a gateway, responds. */
   private final Set<URI> knownVaultAddresses = ConcurrentHashMap.newKeySet();
@@ -174,6 +175,9 @@ public final class HttpTransport implements Closeable {
         // Unlike the other methods, executeOpen returns before the body is read.
         ClassicHttpResponse response = client.executeOpen(null, exchange, context);
         hasRespondedByAddress.put(address, true);
+        if (response.getCode() < 500) {
+          addressesWithoutTarget.remove(address);
+        }
         VaultRequest redacting = request.alsoRedacting(settings.headers().secrets());
         return new OpenResponse(redacting, address, exchange, response, knownVaultAddresses);
       } catch (RequestExecutor.UnprovenConnectionException notVerifiedToReachPinnedNode) {
@@ -201,6 +205,15 @@ public final class HttpTransport implements Closeable {
   /** Lets discovery ask a configured address last, until it responds. Backups never do this. */
   public void deprioritize(URI address) {
     deprioritizedAddresses.add(address);
+  }
+
+  /** Records that a gateway has failed on every connection. It holds until a request succeeds. */
+  public void markWithoutTarget(URI address) {
+    addressesWithoutTarget.add(address);
+  }
+
+  public boolean isMarkedWithoutTarget(URI address) {
+    return addressesWithoutTarget.contains(address);
   }
 
   ConnectionProgress progressOf(URI address) {
