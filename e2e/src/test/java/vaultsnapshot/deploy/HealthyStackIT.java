@@ -153,8 +153,18 @@ final class HealthyStackIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"s3:ListBucket", "events:DescribeRule", "cloudwatch:GetMetricData"})
-  void whatCantBeReadIsUnknown(String action) {
+  @ValueSource(strings = {"s3:ListBucket", "events:DescribeRule", "events:ListTargetsByRule"})
+  void checkFailsIfItCantReadWhatBackupsDependOn(String action) {
+    try (GuardedCommands limited = StatusIT.commands(Policies.allBut(action))) {
+      assertThat(limited.run("status").assertExitCode(1).out()).contains("  unknown", action);
+      assertThat(limited.run("check --cluster " + STACK.name).assertExitCode(1).out())
+          .containsPattern("warning +.*" + action);
+    }
+  }
+
+  @Test
+  void unreadableRestoreTestIsOnlyANote() {
+    String action = "cloudwatch:GetMetricData";
     try (GuardedCommands limited = StatusIT.commands(Policies.allBut(action))) {
       assertThat(limited.run("status").assertExitCode(1).out()).contains("  unknown", action);
       assertThat(limited.run("check --cluster " + STACK.name).assertExitCode(0).out())

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import vaultsnapshot.stack.StackVersion;
+import vaultsnapshot.stack.check.StackCheck.StackFinding;
 
 /**
  * The current health of a cluster's backups, in the columns that {@code status} shows.
@@ -58,15 +59,28 @@ public record BackupStatus(
         stackNotes);
   }
 
-  /** Leaves out the findings on the alarms that {@code check} lists among its own. */
+  /**
+   * Returns why the alarms alert nobody, and what couldn't be read although backups or alerts
+   * depend on it. Each of these findings fails {@code check}.
+   */
+  public List<StackFinding> findingsForCheck() {
+    return Stream.of(
+            lastBackup.findingsForCheck("last backup", "the bucket has a recent backup"),
+            schedule.findingsForCheck("schedule", "the schedules are enabled"),
+            alarms.findingsForCheck(AlarmReader.CHECK_NAME, "the alarms can alert you"))
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  /** Leaves out what {@link #findingsForCheck} returns. */
   public BackupStatus withoutFindingsPrintedByCheck() {
     return new BackupStatus(
         cluster,
         stack,
         region,
         version,
-        lastBackup,
-        schedule,
+        lastBackup.withoutFindingsPrintedByCheck(),
+        schedule.withoutFindingsPrintedByCheck(),
         lastAudit,
         replication,
         restoreTest,

@@ -94,19 +94,20 @@ public record StatusColumn(
   }
 
   /**
-   * For the column of the alarms, returns why they alert nobody, or why that is unknown. Each of
-   * these findings fails {@code check}.
+   * Returns why the column couldn't be read, and its findings that fail {@code check}.
+   *
+   * @param question the text that completes the sentence "Couldn't check whether ..."
    */
-  public List<StackFinding> findingsForCheck() {
-    Stream<StackFinding> unreadAlarms =
+  List<StackFinding> findingsForCheck(String check, String question) {
+    Stream<StackFinding> unread =
         directProblems.stream()
             .filter(problem -> problem.severity() == Severity.UNKNOWN)
             .map(problem ->
                 new StackFinding(
                     Result.WARNING,
-                    AlarmReader.CHECK_NAME,
-                    "Couldn't check whether the alarms can alert you. " + problem.message()));
-    return Stream.concat(unreadAlarms, findings.stream().filter(StackFinding::isProblem)).toList();
+                    check,
+                    "Couldn't check whether %s. %s".formatted(question, problem.message())));
+    return Stream.concat(unread, findings.stream().filter(StackFinding::isProblem)).toList();
   }
 
   StatusColumn withoutFindingsPrintedByCheck() {
