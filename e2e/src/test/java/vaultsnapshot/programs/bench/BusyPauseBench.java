@@ -5,9 +5,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.restore.send.RestoreStage;
+import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.ExpiringTokens;
 
@@ -25,7 +27,8 @@ public final class BusyPauseBench {
   private static final int MAX_QUIET_ROUNDS = 5;
 
   /** The times of one round, in seconds. */
-  private record Round(boolean atFirstAttempt, double errors, double estimated) {}
+  private record Round(
+      boolean atFirstAttempt, double errors, double standbyErrors, double estimated) {}
 
   private BusyPauseBench() {}
 
@@ -47,8 +50,8 @@ public final class BusyPauseBench {
         busy.add(measure(cluster));
       }
       System.out.println(
-          "| cluster | back at the first attempt | clients get errors | at most | the plan's estimate |");
-      System.out.println("|---|---:|---:|---:|---:|");
+          "| cluster | back at the first attempt | clients get errors | at most | on a standby, at most | the plan's estimate |");
+      System.out.println("|---|---:|---:|---:|---:|---:|");
       System.out.println(row("quiet", quiet));
       System.out.println(row("ten expiries a second", busy));
     }
@@ -80,13 +83,21 @@ public final class BusyPauseBench {
   }
 
   private static Round measure(BenchCluster cluster) throws IOException, InterruptedException {
-    try (ReadingClient client = new ReadingClient(cluster.api(), "kept/app")) {
+    BaoApi standby = cluster.api().through(cluster.server().standbys().getFirst().address());
+    try (ReadingClient client = new ReadingClient(cluster.api(), "kept/app");
+        ReadingClient standbyClient = new ReadingClient(standby, "kept/app")) {
       boolean isBack = recover(cluster);
       String output = cluster.output();
+      // A standby can still be loading the snapshot when the command ends.
+      Waiting.until(
+          "the standby",
+          Duration.ofMinutes(2),
+          () -> standby.statusOf("kept/app").equals(Optional.of(200)));
       Round round =
           new Round(
               isBack && !output.contains(PauseProgress.stageMessage(RestoreStage.RETRYING_PAUSE)),
               client.longestGapSeconds(),
+              standbyClient.longestGapSeconds(),
               PauseBench.seconds(PauseBench.ESTIMATE, output));
       System.out.println(round.atFirstAttempt() ? round : round + "\n" + output);
       return round;
@@ -96,12 +107,13 @@ public final class BusyPauseBench {
   private static String row(String name, List<Round> rounds) {
     return String.format(
         Locale.ROOT,
-        "| %s | %d of %d | %.1f s | %.1f s | %.0f s |",
+        "| %s | %d of %d | %.1f s | %.1f s | %.1f s | %.0f s |",
         name,
         rounds.stream().filter(Round::atFirstAttempt).count(),
         rounds.size(),
         Candidate.median(rounds, Round::errors),
         rounds.stream().mapToDouble(Round::errors).max().orElseThrow(),
+        rounds.stream().mapToDouble(Round::standbyErrors).max().orElseThrow(),
         Candidate.median(rounds, Round::estimated));
   }
 }
