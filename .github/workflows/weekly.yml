@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [seeds, vault, audit, shuffled, sweeps, balancers, aftermath, runbooks, forgeries, terraform, mutations]
+        part: [seeds, vault, audit, shuffled, sweeps, balancers, aftermath, rebuilds, runbooks, forgeries, terraform, mutations]
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:

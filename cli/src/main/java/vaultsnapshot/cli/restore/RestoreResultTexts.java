@@ -257,9 +257,12 @@ final class RestoreResultTexts {
 
   private static String restartStep(ClusterComparison comparison, List<Node> nodes) {
     Seal seal = comparison.target().seal();
-    return "Restart these nodes in this order, so that each uses the restored data. Each must be unsealed before you restart the next one."
+    boolean hasStandbys = !comparison.target().standbyAddresses().isEmpty();
+    return (hasStandbys
+            ? "Restart these nodes in this order, so that each uses the restored data. Each must be unsealed before you restart the next one."
+            : "Restart this node, so that it loads the snapshot's TLS keys for traffic between nodes. No other node can join the cluster until then.")
         + (seal.isShamir() ? " Repeat the unseal command for each key share." : "")
-        + (comparison.target().isOpenBao()
+        + (hasStandbys && comparison.target().isOpenBao()
             ? " If a node was down during the restore, start it, let it catch up, and then restart it."
             : "")
         + (nodes.stream().anyMatch(Node::isAddressShared)

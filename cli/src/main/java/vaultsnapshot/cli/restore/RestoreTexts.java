@@ -151,7 +151,10 @@ final class RestoreTexts {
             .map(texts -> texts.rows(hasBackup, impact.isBackupVersionNewer(), plan.isRewritten()))
             .orElse("")
         + row("Unchecked", tamperingWarning(plan), uncheckedWarning(plan, hasBackup))
-        + row("Login", impact.accessAfterRestore().map(RestoreTexts::loginWarning).orElse(""));
+        + row(
+            "Login",
+            impact.accessAfterRestore().map(RestoreTexts::loginWarning).orElse(""),
+            lockoutWarning(plan));
   }
 
   private static String warningRow(
@@ -366,6 +369,21 @@ final class RestoreTexts {
         + TerminalText.escapeLine(String.join(", ", logins));
   }
 
+  /** The snapshot's auth methods can depend on systems that were lost with its cluster. */
+  private static String lockoutWarning(RestorePlan plan) {
+    boolean isMove =
+        plan.purpose() != RestorePurpose.TEST_COPY
+            && plan.comparison().sourceRelation() != SourceRelation.SAME_CLUSTER;
+    boolean keepsNoToken =
+        plan.impact()
+            .accessAfterRestore()
+            .filter(access -> access.invalidatesOperatorToken() && !access.keepsRootTokens())
+            .isPresent();
+    return isMove && keepsNoToken
+        ? "You may be locked out, because this cluster keeps no working token. Kubernetes and JWT auth, for example, still trust only the old Kubernetes cluster. Before you continue, read docs/outage/cluster-lost.md#avoid-a-lockout"
+        : "";
+  }
+
   /** Warns because restarting another node after the restore could cost the cluster its quorum. */
   static String unavailableNodesWarning(RestorePlan plan) {
     return plan.unavailableNodes().isEmpty()
@@ -469,7 +487,9 @@ final class RestoreTexts {
   static String sealChangeAdvice(ClusterComparison comparison) {
     Seal currentSeal = comparison.target().seal();
     Seal snapshotSeal = comparison.snapshotOrigin().seal();
-    if (comparison.needsRewriting() || !comparison.changesSealKey()) {
+    boolean mayChangeSeal =
+        comparison.changesSealKey() || (comparison.mayEndSealed() && !currentSeal.isShamir());
+    if (comparison.needsRewriting() || !mayChangeSeal) {
       return "";
     }
     if (!snapshotSeal.isKnown()) {
@@ -480,7 +500,7 @@ final class RestoreTexts {
       return "Remove the '%s' seal stanza from each node's configuration, because the snapshot uses Shamir unseal keys."
           .formatted(currentSeal.type());
     }
-    return currentSeal.type().equals(snapshotSeal.type())
+    return currentSeal.type().equals(snapshotSeal.type()) && snapshotSeal.isKeyNamedInSnapshot()
         ? ("Make sure that the snapshot's seal key %s still exists and that each node has permission to use"
                 + " it.")
             .formatted(snapshotSeal.describeKey())

@@ -384,7 +384,8 @@ public final class Drill implements AutoCloseable {
         // An overloaded machine can miss autopilot's tick.
         .doesNotContainPattern("Warning(?!: The CLI couldn't observe autopilot)")
         .contains("Avoid 'newest'")
-        .containsAnyOf("No node needs a restart", "Restart these nodes in this order");
+        .containsAnyOf(
+            "No node needs a restart", "Restart these nodes in this order", "Restart this node");
   }
 
   private static boolean restores(String block) {

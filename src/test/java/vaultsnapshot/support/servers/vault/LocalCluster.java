@@ -267,6 +267,23 @@ public final class LocalCluster implements AutoCloseable {
     return node;
   }
 
+  /**
+   * Starts an empty node that the caller joins to the cluster. Unlike {@link #addNode}, this never
+   * restarts another node.
+   *
+   * @param keys the keys for auto-unseal, as in {@link ClusterBuilder#autoUnseal}
+   */
+  public LocalNode startEmptyNode(Consumer<JsonObject> changes, String... keys) {
+    List<Integer> ports = LoopbackPorts.free(2);
+    String id = "node" + (nodes.size() + 1);
+    LocalNode node =
+        new LocalNode(
+            product, program, id, folder, ports.getFirst(), ports.getLast(), ca, changes, keys);
+    node.start();
+    nodes.add(node);
+    return node;
+  }
+
   /** Restarts the only node on empty storage, initializes it, and returns its new keys. */
   public ClusterKeys startEmpty() throws IOException {
     LocalNode node = nodes.getFirst();

@@ -118,9 +118,13 @@ public final class Restore {
    * mounts. A node that was unsealed has already reloaded them. The active node comes last, as in
    * {@link TargetCluster#addresses}: restarted standbys use the restored keys for cluster traffic,
    * and can't reach a node that has the previous keys.
+   *
+   * @param mayReplaceRaftTlsKeys whether the snapshot may have other keys for cluster traffic. Then
+   *     even a single node needs a restart: it keeps its old keys, but gives joining nodes the
+   *     restored ones
    */
-  public List<URI> nodesToRestart() {
-    return target.standbyAddresses().isEmpty()
+  public List<URI> nodesToRestart(boolean mayReplaceRaftTlsKeys) {
+    return target.standbyAddresses().isEmpty() && !mayReplaceRaftTlsKeys
         ? List.of()
         : target.addresses().stream().filter(node -> !unsealer.hasUnsealed(node)).toList();
   }

@@ -31,7 +31,7 @@ final class RestoreTest {
     cluster.onRestore(() -> cluster.after(Duration.ofSeconds(10), cluster::applySnapshot));
     run();
     assertThat(restore.effect()).isEqualTo(RestoreEffect.APPLIED);
-    assertThat(restore.nodesToRestart())
+    assertThat(restore.nodesToRestart(/* mayReplaceRaftTlsKeys= */ false))
         .containsExactly(cluster.address(1), cluster.address(2), cluster.address(0));
   }
 
@@ -227,7 +227,8 @@ final class RestoreTest {
     restore.unsealIfSealed(List.of(new byte[32]));
 
     assertThat(restore.effect()).isEqualTo(RestoreEffect.APPLIED);
-    assertThat(restore.nodesToRestart()).containsExactly(cluster.address(2));
+    assertThat(restore.nodesToRestart(/* mayReplaceRaftTlsKeys= */ false))
+        .containsExactly(cluster.address(2));
   }
 
   /** Only the last node can lead, and it seals itself long after the first one. */
@@ -250,7 +251,8 @@ final class RestoreTest {
     restore.unsealIfSealed(List.of(new byte[32]));
 
     assertThat(restore.effect()).isEqualTo(RestoreEffect.APPLIED);
-    assertThat(restore.nodesToRestart()).containsExactly(cluster.address(1));
+    assertThat(restore.nodesToRestart(/* mayReplaceRaftTlsKeys= */ false))
+        .containsExactly(cluster.address(1));
   }
 
   @Test
@@ -265,7 +267,7 @@ final class RestoreTest {
 
     restore.unsealIfSealed(List.of(new byte[32]));
 
-    assertThat(restore.nodesToRestart()).isEmpty();
+    assertThat(restore.nodesToRestart(/* mayReplaceRaftTlsKeys= */ false)).isEmpty();
   }
 
   private void run() throws IOException, InterruptedException {
