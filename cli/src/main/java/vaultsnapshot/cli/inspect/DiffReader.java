@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.cli.cluster.LiveSnapshots;
 import vaultsnapshot.cli.context.CommandContext;
-import vaultsnapshot.cli.inspect.DiffPrinter.Comparison;
 import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.selection.DamageFilter;
 import vaultsnapshot.cli.selection.SelectedSnapshot;

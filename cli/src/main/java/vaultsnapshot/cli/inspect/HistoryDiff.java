@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.context.CommandContext;
-import vaultsnapshot.cli.inspect.DiffPrinter.Comparison;
 import vaultsnapshot.cli.selection.SnapshotDownloads;
 import vaultsnapshot.cli.selection.SnapshotHistory;
 import vaultsnapshot.cli.selection.SnapshotHistory.Entry;
@@ -78,7 +77,7 @@ record HistoryDiff(CommandContext context, SnapshotHistory history, DiffReader r
   /** Compares each snapshot with the next newer one that isn't damaged. */
   Result compare(Series series) throws IOException, InterruptedException {
     List<Entry> entries = series.readableNewestFirst();
-    context.printStderr(TextKind.PROGRESS, DiffPrinter.downloadMessage(entries));
+    context.printStderr(TextKind.PROGRESS, HistoryPrinter.downloadMessage(entries));
     List<Comparison> comparisons = new ArrayList<>();
     List<Entry> damaged = new ArrayList<>();
     // At most two snapshots are open, the newer one first, because each takes disk space.

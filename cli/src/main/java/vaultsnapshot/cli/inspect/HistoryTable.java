@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.Function;
-import vaultsnapshot.cli.inspect.DiffPrinter.Comparison;
 import vaultsnapshot.cli.plan.text.IntervalSummary;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.TextTable;

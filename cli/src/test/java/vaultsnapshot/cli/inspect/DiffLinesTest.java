@@ -118,13 +118,11 @@ final class DiffLinesTest {
 
     new DiffPrinter(
             context,
-            DiffScope.EVERYTHING,
             /* printsJson= */ false,
             /* showsPatch= */ true,
-            Optional.empty(),
-            Set.of())
-        .printChanges(
-            new DiffPrinter.Comparison(
+            new DiffAdvice(context, DiffScope.EVERYTHING, Optional.empty(), Set.of()))
+        .print(
+            new Comparison(
                 "a", "b", Instant.EPOCH, Instant.EPOCH, diff, Map.of(), Optional.empty()),
             "a");
 
