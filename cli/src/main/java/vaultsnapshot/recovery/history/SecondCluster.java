@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -20,6 +21,13 @@ import java.util.stream.Stream;
 public record SecondCluster(HistoryFile newest, List<HistoryFile> ofOtherClusters) {
   /** Limits the requests. A stopped job is overlooked once the other has stored this many files. */
   private static final int MAX_FILES_TO_COMPARE = 1_000;
+
+  /**
+   * The prefix ends before the first number, or it would leave out later snapshots. Only a century
+   * stays long enough, and tells vault-2027 from vault-qa-2027.
+   */
+  private static final Pattern LASTING_PREFIX =
+      Pattern.compile("(?s)^(?<prefix>\\D*(?<century>20(?=\\d\\d))?).*");
 
   public static Optional<SecondCluster> find(StoredHistory history)
       throws IOException, InterruptedException {
@@ -47,29 +55,36 @@ public record SecondCluster(HistoryFile newest, List<HistoryFile> ofOtherCluster
   private static List<HistoryFile> findInParallelSeries(StoredHistory history, HistoryFile newest)
       throws IOException, InterruptedException {
     String ownName = seriesOf(newest.name());
-    if (history.fileNames().stream().allMatch(name -> seriesOf(name).equals(ownName))) {
+    boolean hasOneSeries =
+        history.fileNames().stream().allMatch(name -> seriesOf(name).equals(ownName));
+    if (hasOneSeries) {
       return List.of();
     }
 
-    Map<String, List<HistoryFile>> newestFirstBySeries =
-        history
-            .timeline()
-            .listIncludingDuplicates(newest::equals, Instant.MIN, MAX_FILES_TO_COMPARE)
-            .stream()
-            .filter(file -> file.isSelectableByTime() && !file.nodeAddresses().isEmpty())
-            .collect(Collectors.groupingBy(file -> seriesOf(file.name())));
+    Map<String, List<HistoryFile>> newestFirstBySeries = readSeries(history, newest);
     List<HistoryFile> own = newestFirstBySeries.get(ownName);
     if (own == null) {
       return List.of();
     }
 
     Set<String> ownNodes = nodesOf(own);
+    Instant ownStart = own.getLast().takenAt();
     return newestFirstBySeries.values().stream()
         .filter(series -> Collections.disjoint(nodesOf(series), ownNodes))
         .map(List::getFirst)
-        .filter(last -> !last.takenAt().isBefore(own.getLast().takenAt()))
+        .filter(newestOfSeries -> !newestOfSeries.takenAt().isBefore(ownStart))
         .sorted(HistoryFile.NEWEST_FIRST)
         .toList();
+  }
+
+  private static Map<String, List<HistoryFile>> readSeries(
+      StoredHistory history, HistoryFile newest) throws IOException, InterruptedException {
+    return history
+        .timeline()
+        .listIncludingDuplicates(newest::equals, Instant.MIN, MAX_FILES_TO_COMPARE)
+        .stream()
+        .filter(file -> file.isSelectableByTime() && !file.nodeAddresses().isEmpty())
+        .collect(Collectors.groupingBy(file -> seriesOf(file.name())));
   }
 
   /** The file names of a series differ only in their numbers, whichever folders they are in. */
@@ -93,9 +108,7 @@ public record SecondCluster(HistoryFile newest, List<HistoryFile> ofOtherCluster
    */
   public List<HistoryLocation> narrowerHistories(HistoryLocation history) {
     List<Optional<HistoryLocation>> histories =
-        lastFiles()
-            .map(wanted -> narrow(history, wanted, filesFromOtherNodesThan(wanted)))
-            .toList();
+        lastFiles().map(wanted -> singleOut(history, wanted)).toList();
     return histories.stream().allMatch(Optional::isPresent)
         ? histories.stream().flatMap(Optional::stream).distinct().toList()
         : List.of();
@@ -111,15 +124,22 @@ public record SecondCluster(HistoryFile newest, List<HistoryFile> ofOtherCluster
         .toList();
   }
 
-  private static Optional<HistoryLocation> narrow(
-      HistoryLocation history, HistoryFile wanted, List<HistoryFile> unwanted) {
-    // The prefix ends before the first number, or it would leave out later snapshots. Only a
-    // century stays long enough, and tells vault-2027 from vault-qa-2027.
-    String prefix = fileNameOf(wanted.name()).replaceFirst("(?s)^(\\D*(20(?=\\d\\d))?).*", "$1");
-    if (unwanted.stream().noneMatch(file -> fileNameOf(file.name()).startsWith(prefix))) {
-      return Optional.of(new HistoryLocation(history.folder(), prefix));
-    }
+  private Optional<HistoryLocation> singleOut(HistoryLocation history, HistoryFile wanted) {
+    List<HistoryFile> unwanted = filesFromOtherNodesThan(wanted);
+    return narrowByName(history, wanted, unwanted)
+        .or(() -> narrowByTier(history, wanted, unwanted));
+  }
 
+  private static Optional<HistoryLocation> narrowByName(
+      HistoryLocation history, HistoryFile wanted, List<HistoryFile> unwanted) {
+    String prefix = LASTING_PREFIX.matcher(fileNameOf(wanted.name())).replaceFirst("${prefix}");
+    return unwanted.stream().noneMatch(file -> fileNameOf(file.name()).startsWith(prefix))
+        ? Optional.of(new HistoryLocation(history.folder(), prefix))
+        : Optional.empty();
+  }
+
+  private static Optional<HistoryLocation> narrowByTier(
+      HistoryLocation history, HistoryFile wanted, List<HistoryFile> unwanted) {
     return SubfolderFilter.DATES_ONLY
         .skippedAncestorOf(wanted.name())
         .filter(tier -> unwanted.stream().noneMatch(file -> file.name().startsWith(tier)))

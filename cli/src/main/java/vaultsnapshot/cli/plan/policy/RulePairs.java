@@ -27,23 +27,19 @@ final class RulePairs {
   private static final int MAX_UNCHANGED_VALUES = 10;
 
   private static final String STRING_REGEX = "\"(?:\\\\.|[^\"\\\\])*+\"";
-  private static final Pattern VALUE = Pattern.compile(STRING_REGEX + "|[\\w.+-]++");
+  private static final String UNQUOTED_VALUE_REGEX = "[\\w.+-]++";
+  private static final String VALUE_REGEX = STRING_REGEX + "|" + UNQUOTED_VALUE_REGEX;
+  private static final String LIST_REGEX = "\\[(?<contents>(?:" + VALUE_REGEX + "|[, ])*+)]";
+  private static final Pattern VALUE = Pattern.compile(VALUE_REGEX);
 
   /** Captures a list's contents. Strings match too, so that their brackets don't start a list. */
-  private static final Pattern LIST_OR_STRING =
-      Pattern.compile(STRING_REGEX + "|\\[((?:" + STRING_REGEX + "|[\\w.+, -])*+)]");
+  private static final Pattern LIST_OR_STRING = Pattern.compile(STRING_REGEX + "|" + LIST_REGEX);
 
   private RulePairs() {}
 
   /** Lists each removed rule, followed by the added rule for the same path if there is one. */
   static List<String> pairedDiffLines(List<String> removedRules, List<String> addedRules) {
-    Map<String, Deque<Integer>> addedIndexesByPath = new HashMap<>();
-    for (int i = 0; i < addedRules.size(); i++) {
-      Optional<String> path = PolicyFormatter.ruleHeader(addedRules.get(i));
-      if (path.isPresent()) {
-        addedIndexesByPath.computeIfAbsent(path.get(), _ -> new ArrayDeque<>()).add(i);
-      }
-    }
+    Map<String, Deque<Integer>> addedIndexesByPath = indexesByPath(addedRules);
     List<String> lines = new ArrayList<>();
     BitSet pairedIndexes = new BitSet();
     for (String oldRule : removedRules) {
@@ -66,6 +62,17 @@ final class RulePairs {
     return lines;
   }
 
+  private static Map<String, Deque<Integer>> indexesByPath(List<String> rules) {
+    Map<String, Deque<Integer>> indexes = new HashMap<>();
+    for (int i = 0; i < rules.size(); i++) {
+      Optional<String> path = PolicyFormatter.ruleHeader(rules.get(i));
+      if (path.isPresent()) {
+        indexes.computeIfAbsent(path.get(), _ -> new ArrayDeque<>()).add(i);
+      }
+    }
+    return indexes;
+  }
+
   private static String shortenLongLists(String rule, String otherRule) {
     // Show the rule in full if more than its lists has changed. The same values can then have a new
     // meaning, such as denied instead of allowed parameters.
@@ -75,17 +82,23 @@ final class RulePairs {
     Iterator<MatchResult> counterparts = LIST_OR_STRING.matcher(otherRule).results().iterator();
     return LIST_OR_STRING
         .matcher(rule)
-        .replaceAll(match -> Matcher.quoteReplacement(shorten(match, counterparts.next())));
+        .replaceAll(
+            match -> Matcher.quoteReplacement(withoutUnchangedValues(match, counterparts.next())));
   }
 
   private static String withEmptyLists(String rule) {
-    return LIST_OR_STRING.matcher(rule).replaceAll(match -> match.group(1) == null ? "$0" : "[]");
+    return LIST_OR_STRING.matcher(rule).replaceAll(match -> isList(match) ? "[]" : "$0");
   }
 
-  private static String shorten(MatchResult list, MatchResult counterpart) {
+  private static boolean isList(MatchResult listOrString) {
+    return listOrString.group("contents") != null;
+  }
+
+  private static String withoutUnchangedValues(MatchResult list, MatchResult counterpart) {
     List<String> values = valuesOf(list);
     Set<String> otherValues = Set.copyOf(valuesOf(counterpart));
-    if (values.stream().distinct().filter(otherValues::contains).count() <= MAX_UNCHANGED_VALUES) {
+    long unchangedCount = values.stream().distinct().filter(otherValues::contains).count();
+    if (unchangedCount <= MAX_UNCHANGED_VALUES) {
       return list.group();
     }
     List<String> shownValues = new ArrayList<>(values);
@@ -96,7 +109,7 @@ final class RulePairs {
 
   private static List<String> valuesOf(MatchResult list) {
     return VALUE
-        .matcher(Objects.requireNonNullElse(list.group(1), ""))
+        .matcher(Objects.requireNonNullElse(list.group("contents"), ""))
         .results()
         .map(MatchResult::group)
         .toList();
