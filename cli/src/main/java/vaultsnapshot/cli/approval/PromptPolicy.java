@@ -53,25 +53,38 @@ public record PromptPolicy(
       // Don't let the user alter a saved plan. With fewer paths, it could write something that
       // wasn't reviewed, such as an entity with a new ID.
       case EXCLUDE, CORRECT_PATH -> isOnTerminal && !appliesSavedPlan;
-      case ASSUME_OVERWRITE, FIELDS_OR_VERSION -> isReviewedByPerson();
-      case NEWER_VERSIONS -> isReviewedByPerson() && !hasConfirmOption;
-      case RETAINED_VERSION, SEARCH_FOR_OTHER_PLAN -> isReviewedByPerson() && !needsSinglePlan();
+      case ASSUME_OVERWRITE, FIELDS_OR_VERSION -> mayAdjustPlan();
+      case NEWER_VERSIONS -> mayAdjustPlan() && isAttended();
+      case RETAINED_VERSION, SEARCH_FOR_OTHER_PLAN -> mayAdjustPlan() && !needsSinglePlan();
       case PAUSE_TO_KEEP_IDS -> isOnTerminal && !isDryRun && !appliesSavedPlan;
       case OTHER_SEAL_KEY -> !isDryRun;
       case SEARCH_FOR_ABSENT -> !isDryRun && !needsSinglePlan();
-      case PICK_INCIDENT -> isOnTerminal && !hasConfirmOption;
+      case PICK_INCIDENT -> isAttended();
       // This means that a person reviews the plan: at the prompt, or with --out, in the saved file.
-      case WIDER_PERIOD -> hasOutOption || (isOnTerminal && !hasConfirmOption);
+      case WIDER_PERIOD -> hasOutOption || isAttended();
     };
   }
 
   /** Returns whether a person approves the plan of {@code recover}, at the prompt or as a file. */
   public boolean hasReviewer() {
-    return hasOutOption || appliesSavedPlan || (isOnTerminal && !hasYesOption);
+    return hasOutOption || appliesSavedPlan || isApprovedAtPrompt();
   }
 
-  private boolean isReviewedByPerson() {
-    return isOnTerminal && !isDryRun && !hasYesOption && !appliesSavedPlan;
+  private boolean isApprovedAtPrompt() {
+    return isOnTerminal && !hasYesOption;
+  }
+
+  /**
+   * Returns whether a person is there for further questions. This can't be merged with {@link
+   * #isApprovedAtPrompt}: with only {@code --yes}, a person still types the host name, and with
+   * only {@code --confirm}, a person still approves the plan of {@code recover}.
+   */
+  private boolean isAttended() {
+    return isOnTerminal && !hasConfirmOption;
+  }
+
+  private boolean mayAdjustPlan() {
+    return isApprovedAtPrompt() && !isDryRun && !appliesSavedPlan;
   }
 
   /** A JSON document describes one plan, and a search of older snapshots would produce more. */
