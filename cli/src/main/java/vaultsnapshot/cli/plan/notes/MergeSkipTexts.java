@@ -26,6 +26,23 @@ import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 public final class MergeSkipTexts {
   private static final String REVERT_ANYWAY_PREFIX = "To revert it anyway, ";
 
+  /**
+   * Advice for a conflict.
+   *
+   * @param purpose the start of the advice, or all of it if there is no {@code revertCommand}
+   * @param revertCommand a line break and the command that reverts the item, if the user needs to
+   *     know nothing else. A list of conflicts can then state the purpose only once
+   */
+  public record Remedy(String purpose, Optional<String> revertCommand) {
+    private Remedy(String text) {
+      this(text, Optional.empty());
+    }
+
+    public String text() {
+      return purpose + revertCommand.map("run:"::concat).orElse("");
+    }
+  }
+
   private MergeSkipTexts() {}
 
   static String message(MergeSkipReason code, NoteRenderer renderer) {
@@ -180,32 +197,24 @@ public final class MergeSkipTexts {
     return renderer.note().paths().size() > 1;
   }
 
-  /** For each conflict of a skipped path, says how to revert it anyway, and how to exclude it. */
-  public static List<String> remedies(List<NoteRenderer> renderers) {
-    return remedies(renderers, OutputMode.FULL);
+  public static List<String> remedyTexts(NoteRenderer renderer) {
+    return remedies(List.of(renderer), OutputMode.FULL).stream().map(Remedy::text).toList();
   }
 
-  public static List<String> remedies(List<NoteRenderer> renderers, OutputMode outputMode) {
-    Set<String> revertRemedies = new LinkedHashSet<>();
-    Set<String> excludeRemedies = new LinkedHashSet<>();
+  /** For each conflict of a skipped path, says how to revert it anyway, and how to exclude it. */
+  public static List<Remedy> remedies(List<NoteRenderer> renderers, OutputMode outputMode) {
+    Set<Remedy> revertRemedies = new LinkedHashSet<>();
+    Set<Remedy> excludeRemedies = new LinkedHashSet<>();
     for (NoteRenderer renderer : renderers) {
       if (renderer.note().code() instanceof MergeSkipReason reason
           && reason.kind() == MergeSkipReason.Kind.CONFLICT) {
-        revertRemedies.add(revertAdvice(reason, renderer));
-        excludeRemedies.add(excludeAdvice(reason, renderer));
+        revertRemedies.add(revertRemedy(reason, renderer));
+        excludeRemedies.add(new Remedy(excludeAdvice(reason, renderer)));
       }
     }
     return outputMode.shows(TextKind.EXPLANATION)
         ? Stream.concat(revertRemedies.stream(), excludeRemedies.stream()).toList()
         : List.copyOf(revertRemedies);
-  }
-
-  /** Returns a remedy's command, if it reads exactly "To revert it anyway, run:" and a command. */
-  public static Optional<String> extractSoleCommand(String remedy) {
-    List<String> lines = remedy.lines().toList();
-    return lines.size() == 2 && lines.getFirst().equals(REVERT_ANYWAY_PREFIX + "run:")
-        ? Optional.of(lines.getLast())
-        : Optional.empty();
   }
 
   private static String excludeAdvice(MergeSkipReason reason, NoteRenderer renderer) {
@@ -226,65 +235,97 @@ public final class MergeSkipTexts {
     return caveat + ", add: " + renderer.suggester().optionPerPath("--exclude", all);
   }
 
-  private static String revertAdvice(MergeSkipReason reason, NoteRenderer renderer) {
+  private static Remedy revertRemedy(MergeSkipReason reason, NoteRenderer renderer) {
     Suggester suggester = renderer.suggester();
     List<FullPath> items = renderer.groupedItems();
     return switch (reason) {
       case LINK_TO_NAMESAKE ->
-          "To add the membership anyway, run this afterwards:" + addMemberCommand(renderer);
-      case UNKNOWN_RECORD ->
-          REVERT_ANYWAY_PREFIX
-              + (renderer.isUndo()
-                  ? suggester.undoUpToNowAdvice(items)
-                  : renderer.recoverAdvice(Flag.OVERWRITE));
+          new Remedy(
+              "To add the membership anyway, run this afterwards:" + addMemberCommand(renderer));
+      case UNKNOWN_RECORD -> renderer.isUndo() ? undoAnyway(renderer) : recoverAnyway(renderer);
       case BOUND_TO_PASSWORD, BOUND_TO_RUN_CREDENTIALS ->
-          "To revert both the settings and the password or key, " + oldCredentialsAdvice(renderer);
+          new Remedy(
+              "To revert both the settings and the password or key, "
+                  + oldCredentialsAdvice(renderer));
       case BOUND_TO_REVIVED_SECRET_IDS ->
-          "To revert it, repeat this 'undo' after you destroy those secret IDs:"
-              + destroySecretIdsCommands(renderer);
+          new Remedy(
+              "To revert it, repeat this 'undo' after you destroy those secret IDs:"
+                  + destroySecretIdsCommands(renderer));
       // An undo with the same start time could keep the secret again.
-      case WRITTEN_OUTSIDE -> REVERT_ANYWAY_PREFIX + renderer.recoverAdvice(Flag.OVERWRITE);
+      case WRITTEN_OUTSIDE -> recoverAnyway(renderer);
       case WRITTEN_BEFORE_START ->
-          "To write the snapshot's older value, "
-              + renderer.recoverAdvice(Flag.OVERWRITE)
-              + NewerVersionTexts.getVersionBackAdvice(renderer);
+          new Remedy(
+              "To write the snapshot's older value, "
+                  + renderer.recoverAdvice(Flag.OVERWRITE)
+                  + NewerVersionTexts.getVersionBackAdvice(renderer));
       case START_VERSION_DESTROYED ->
-          renderer.note().booleanAt(2)
-              ? "To write the snapshot's older value, " + renderer.recoverAdvice(Flag.OVERWRITE)
-              : "The first snapshot doesn't have this secret, so write the right value by hand.";
+          new Remedy(
+              renderer.note().booleanAt(2)
+                  ? "To write the snapshot's older value, " + renderer.recoverAdvice(Flag.OVERWRITE)
+                  : "The first snapshot doesn't have this secret, so write the right value by hand.");
       case ROLLED_BACK ->
-          "If that rollback was the incident, write the newer version again."
-              + NewerVersionTexts.getVersionBackAdvice(renderer);
+          new Remedy(
+              "If that rollback was the incident, write the newer version again."
+                  + NewerVersionTexts.getVersionBackAdvice(renderer));
       case LIFTS_REVOCATION ->
-          "To revert it anyway, and let those certificates log in again, "
-              + renderer.recoverAdvice(Flag.OVERWRITE);
+          new Remedy(
+              "To revert it anyway, and let those certificates log in again, "
+                  + renderer.recoverAdvice(Flag.OVERWRITE));
       case TRIMMED ->
-          "To recover those versions as a separate key, " + renderer.copyKeyAdvice("-untrimmed");
-      case NEW_MOUNT_EDITED -> replaceMountAdvice(renderer);
+          new Remedy(
+              "To recover those versions as a separate key, "
+                  + renderer.copyKeyAdvice("-untrimmed"));
+      case NEW_MOUNT_EDITED -> new Remedy(replaceMountAdvice(renderer));
       case NEW_KV_MOUNT_EDITED ->
-          "To add the lost secrets to the new mount, keeping its values and without downtime, %s\n%s"
-              .formatted(
-                  suggester.recoverAdvice(command -> command.asRecoverOfSnapshotPaths(items)),
-                  replaceMountAdvice(renderer));
+          new Remedy(
+              "To add the lost secrets to the new mount, keeping its values and without downtime, %s\n%s"
+                  .formatted(
+                      suggester.recoverAdvice(command -> command.asRecoverOfSnapshotPaths(items)),
+                      replaceMountAdvice(renderer)));
       case ENGINE_DISABLED ->
-          "To recover the mount anyway, " + suggester.undoUpToNowAdvice(renderer.note().paths());
-      case NAME_TAKEN -> nameTakenAdvice(renderer);
+          new Remedy(
+              "To recover the mount anyway, "
+                  + suggester.undoUpToNowAdvice(renderer.note().paths()));
+      case NAME_TAKEN -> new Remedy(nameTakenAdvice(renderer));
       case ALIAS_TAKEN ->
-          "To revert it anyway, look up the conflicting alias's ID, and delete that alias:%s\nThen %s%s"
-              .formatted(
-                  suggester.commandRenderer().deleteAliasLines(renderer.relatedPath()),
-                  suggester.undoAdvice(items, command -> command),
-                  ProblemTexts.ALIAS_WARNING);
-      case CREATED_AGAIN, SUCCESSOR_EDITED ->
-          replaceRecreatedPrefix(renderer) + suggester.undoUpToNowAdvice(items);
+          new Remedy(
+              "To revert it anyway, look up the conflicting alias's ID, and delete that alias:%s\nThen %s%s"
+                  .formatted(
+                      suggester.commandRenderer().deleteAliasLines(renderer.relatedPath()),
+                      suggester.undoAdvice(items, command -> command),
+                      ProblemTexts.ALIAS_WARNING));
+      case CREATED_AGAIN, SUCCESSOR_EDITED -> replaceRecreated(renderer);
       case CYCLE ->
-          "To revert it anyway, remove the subgroup membership that causes the cycle, and "
-              + suggester.undoUpToNowAdvice(items);
+          undoAfter(
+              "To revert it anyway, remove the subgroup membership that causes the cycle, and ",
+              renderer);
       case ENGINE_ELSEWHERE ->
-          "To revert it anyway, move the mount back to its original path, and "
-              + suggester.undoUpToNowAdvice(items);
-      default -> REVERT_ANYWAY_PREFIX + suggester.undoUpToNowAdvice(items);
+          undoAfter(
+              "To revert it anyway, move the mount back to its original path, and ", renderer);
+      default -> undoAnyway(renderer);
     };
+  }
+
+  private static Remedy undoAnyway(NoteRenderer renderer) {
+    Optional<String> command = renderer.suggester().undoUpToNowCommand(renderer.groupedItems());
+    return command.isPresent()
+        ? new Remedy(REVERT_ANYWAY_PREFIX, command)
+        : undoAfter(REVERT_ANYWAY_PREFIX, renderer);
+  }
+
+  private static Remedy undoAfter(String firstWords, NoteRenderer renderer) {
+    return new Remedy(firstWords + renderer.suggester().undoUpToNowAdvice(renderer.groupedItems()));
+  }
+
+  private static Remedy recoverAnyway(NoteRenderer renderer) {
+    List<FullPath> items = renderer.groupedItems();
+    Optional<String> command =
+        renderer
+            .suggester()
+            .adjustedCommand(run -> run.asRecoverOfPlanPaths(items, Flag.OVERWRITE));
+    return command.isPresent()
+        ? new Remedy(REVERT_ANYWAY_PREFIX, command)
+        : new Remedy(REVERT_ANYWAY_PREFIX + renderer.recoverAdvice(Flag.OVERWRITE));
   }
 
   private static String nameTakenAdvice(NoteRenderer renderer) {
@@ -305,16 +346,20 @@ public final class MergeSkipTexts {
             .formatted(renderer.quotedRelatedPath(), suggester.undoUpToNowAdvice(items)));
   }
 
-  private static String replaceRecreatedPrefix(NoteRenderer renderer) {
+  private static Remedy replaceRecreated(NoteRenderer renderer) {
     if (RequestedPath.of(renderer.itemPath().text()).isIdentity()) {
       // The original can't replace it while a later membership or policy refers to its new ID.
-      return "To keep both, rename the new one%s\nThen repeat this 'undo' for the same period.\nTo revert it anyway, remove any references to the new one, and "
-          .formatted(renderer.renameIdentityAdvice());
+      return undoAfter(
+          "To keep both, rename the new one%s\nThen repeat this 'undo' for the same period.\nTo revert it anyway, remove any references to the new one, and "
+              .formatted(renderer.renameIdentityAdvice()),
+          renderer);
     }
     boolean isAuthMethod = renderer.itemPath().text().matches("(.*/)?auth/.+/");
     return isAuthMethod
-        ? "To revert it anyway, the new auth method must make room. To see how, and whose logins that affects, "
-        : REVERT_ANYWAY_PREFIX;
+        ? undoAfter(
+            "To revert it anyway, the new auth method must make room. To see how, and whose logins that affects, ",
+            renderer)
+        : undoAnyway(renderer);
   }
 
   private static String replaceMountAdvice(NoteRenderer renderer) {

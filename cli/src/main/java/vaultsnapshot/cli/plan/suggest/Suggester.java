@@ -263,9 +263,7 @@ public record Suggester(
   /** Suggests the running {@code undo} for only these paths, after the {@code adjustment}. */
   public String undoAdvice(List<FullPath> paths, UnaryOperator<SuggestedUndo> adjustment) {
     Optional<SuggestedUndo> undo = asUndo().map(adjustment);
-    Optional<String> command =
-        undo.flatMap(all -> all.limitedTo(paths, this::hasChangesBelow))
-            .flatMap(commandRenderer::render);
+    Optional<String> command = undo.flatMap(all -> renderLimitedTo(paths, all));
     if (command.isPresent()) {
       return "run:" + command.get();
     }
@@ -284,9 +282,20 @@ public record Suggester(
         .flatMap(commandRenderer::render);
   }
 
+  private Optional<String> renderLimitedTo(List<FullPath> paths, SuggestedUndo undo) {
+    return undo.limitedTo(paths, this::hasChangesBelow).flatMap(commandRenderer::render);
+  }
+
   public String undoUpToNowAdvice(List<FullPath> paths) {
-    return undoAdvice(
-        paths, command -> command.withPeriod(command.snapshotArgument(), Optional.empty()));
+    return undoAdvice(paths, Suggester::upToNow);
+  }
+
+  public Optional<String> undoUpToNowCommand(List<FullPath> paths) {
+    return asUndo().flatMap(undo -> renderLimitedTo(paths, upToNow(undo)));
+  }
+
+  private static SuggestedUndo upToNow(SuggestedUndo undo) {
+    return undo.withPeriod(undo.snapshotArgument(), Optional.empty());
   }
 
   /** Empty beside a spared secret, because the picked interval may include its rotation. */

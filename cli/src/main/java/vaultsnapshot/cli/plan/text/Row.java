@@ -65,7 +65,9 @@ record Row(
     return new Row(marker, path, /* needsPause= */ false, List.of(), List.of(), List::of, "");
   }
 
-  Row withNotes(List<String> newNotes) {
+  Row withoutLastNote() {
+    List<String> notes = notesSupplier.get();
+    List<String> newNotes = notes.subList(0, notes.size() - 1);
     return new Row(marker, path, needsPause, fields, writeTimes, () -> newNotes, sourceVersionText);
   }
 

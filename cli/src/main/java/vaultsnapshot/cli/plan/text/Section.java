@@ -2,9 +2,7 @@ package vaultsnapshot.cli.plan.text;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import vaultsnapshot.cli.advice.ShellText;
-import vaultsnapshot.cli.plan.notes.MergeSkipTexts;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Layout.Colour;
 import vaultsnapshot.cli.terminal.Line;
@@ -27,7 +25,7 @@ record Section(
     List<String> sharedMessages,
     List<String> revertCommands,
     boolean isInline) {
-  private static final int MAX_ROWS_TO_CONDENSE = 10;
+  static final int MAX_ROWS_TO_CONDENSE = 10;
 
   Section(String title, boolean isRisky, List<Row> rows, List<String> sharedMessages) {
     this(title, isRisky, rows, sharedMessages, List.of(), /* isInline= */ false);
@@ -47,7 +45,7 @@ record Section(
     return new Section(title, isRisky, rows, List.of(reason));
   }
 
-  /** Puts a few skipped paths on the heading's line, or else their commands in the footer. */
+  /** Puts a few skipped paths on the heading's line. */
   Section condensed(OutputMode outputMode) {
     if (rows.size() > MAX_ROWS_TO_CONDENSE) {
       return this;
@@ -59,7 +57,7 @@ record Section(
                 row.marker() == Row.Marker.UNTOUCHED
                     && row.notesSupplier().get().isEmpty()
                     && (row.fields().isEmpty() || !outputMode.shows(TextKind.EXPLANATION)));
-    return needsOnlyPaths ? inline() : withCommandsInFooter();
+    return needsOnlyPaths ? inline() : this;
   }
 
   Section inline() {
@@ -71,19 +69,9 @@ record Section(
     return isInline ? List.of() : rows;
   }
 
-  private Section withCommandsInFooter() {
-    List<Row> shortRows = new ArrayList<>();
-    List<String> commands = new ArrayList<>();
-    for (Row row : rows) {
-      List<String> notes = row.notesSupplier().get();
-      Optional<String> command =
-          notes.isEmpty() ? Optional.empty() : MergeSkipTexts.extractSoleCommand(notes.getLast());
-      if (command.isEmpty() || rows.size() == 1) {
-        return this;
-      }
-      commands.add(command.get());
-      shortRows.add(row.withNotes(notes.subList(0, notes.size() - 1)));
-    }
+  /** Replaces each row's last note, which is its remedy, with that remedy's command. */
+  Section withCommandsInFooter(List<String> commands) {
+    List<Row> shortRows = rows.stream().map(Row::withoutLastNote).toList();
     return new Section(title, isRisky, shortRows, sharedMessages, commands, /* isInline= */ false);
   }
 
@@ -93,7 +81,7 @@ record Section(
       lines.addAll(Line.wrap("    ", message, Colour.NONE, layout));
     }
     if (!revertCommands.isEmpty()) {
-      String text = "To revert one anyway, run its command:\n" + String.join("\n", revertCommands);
+      String text = "To revert one anyway, run its command:" + String.join("", revertCommands);
       lines.addAll(Line.wrap("    ", text, Colour.NONE, layout));
     }
     return lines;

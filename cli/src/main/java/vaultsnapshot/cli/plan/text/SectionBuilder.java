@@ -20,6 +20,7 @@ import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.notes.AccessTexts;
 import vaultsnapshot.cli.plan.notes.AddedAccessTexts;
 import vaultsnapshot.cli.plan.notes.MergeSkipTexts;
+import vaultsnapshot.cli.plan.notes.MergeSkipTexts.Remedy;
 import vaultsnapshot.cli.plan.notes.NoteRenderer;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand;
 import vaultsnapshot.cli.plan.text.Row.Marker;
@@ -215,13 +216,9 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
             .limit(MAX_SHARED_REASON_SECTIONS)
             .toList();
     Set<Skip> groupedSkips = groups.stream().flatMap(List::stream).collect(Collectors.toSet());
-    List<Row> otherRows =
-        skips.stream()
-            .filter(skip -> !groupedSkips.contains(skip))
-            .map(skip -> skipRow(skip, () -> skipNotes(skip, List.of(skip.path()))))
-            .toList();
+    List<Skip> otherSkips = skips.stream().filter(skip -> !groupedSkips.contains(skip)).toList();
 
-    List<Section> sections = new ArrayList<>(List.of(new Section(title, isRisky, otherRows)));
+    List<Section> sections = new ArrayList<>(List.of(ungroupedSection(title, isRisky, otherSkips)));
     for (List<Skip> group : groups) {
       List<Row> rows = group.stream().map(skip -> skipRow(skip, /* notes= */ List::of)).toList();
       List<String> notes = skipNotes(group.getFirst(), group.stream().map(Skip::path).toList());
@@ -232,6 +229,29 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
     }
     sections.removeIf(section -> section.rows().isEmpty());
     return sections.stream().map(this::condenseIfCompact).toList();
+  }
+
+  /** In compact output, a few conflicts that need only a command each share their advice. */
+  private Section ungroupedSection(String title, boolean isRisky, List<Skip> skips) {
+    List<Row> rows =
+        skips.stream()
+            .map(skip -> skipRow(skip, () -> skipNotes(skip, List.of(skip.path()))))
+            .toList();
+    Section section = new Section(title, isRisky, rows);
+    if (!outputMode.isCompact() || rows.size() < 2 || rows.size() > Section.MAX_ROWS_TO_CONDENSE) {
+      return section;
+    }
+    List<String> commands =
+        skips.stream().flatMap(skip -> lastRevertCommand(skip).stream()).toList();
+    return commands.size() == rows.size() ? section.withCommandsInFooter(commands) : section;
+  }
+
+  /** Returns the command of the remedy that ends the skip's row, if no other note follows. */
+  private Optional<String> lastRevertCommand(Skip skip) {
+    List<Remedy> remedies = remedies(skip, renderers(skip, List.of(skip.path())));
+    return remedies.isEmpty() || skip.mountNeedsManualStep() || hintFor(skip.path()).isPresent()
+        ? Optional.empty()
+        : remedies.getLast().revertCommand();
   }
 
   private Section condenseIfCompact(Section section) {
@@ -382,16 +402,9 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
 
   /** The {@code paths} are those of all items that share these notes, for suggested commands. */
   private List<String> skipNotes(Skip skip, List<FullPath> paths) {
-    List<NoteRenderer> renderers =
-        skip.reasons().stream()
-            .filter(note -> !CODES_SHOWN_IN_HEADING.contains(note.code()))
-            .map(note ->
-                new NoteRenderer(report.operation(), report.suggester(), skip.path(), paths, note))
-            .toList();
+    List<NoteRenderer> renderers = renderers(skip, paths);
     List<String> notes = new ArrayList<>(renderers.stream().map(NoteRenderer::rowText).toList());
-    if (!skip.outdatesSavedPlan()) {
-      notes.addAll(MergeSkipTexts.remedies(renderers, outputMode));
-    }
+    remedies(skip, renderers).forEach(remedy -> notes.add(remedy.text()));
     // The user must first fix what blocks the mount, for example by registering a plugin or moving
     // another mount. Suggest repeating the command afterwards.
     if (skip.mountNeedsManualStep()) {
@@ -401,6 +414,18 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
           .ifPresent(command -> notes.add("Then run:" + command));
     }
     return notes;
+  }
+
+  private List<NoteRenderer> renderers(Skip skip, List<FullPath> paths) {
+    return skip.reasons().stream()
+        .filter(note -> !CODES_SHOWN_IN_HEADING.contains(note.code()))
+        .map(note ->
+            new NoteRenderer(report.operation(), report.suggester(), skip.path(), paths, note))
+        .toList();
+  }
+
+  private List<Remedy> remedies(Skip skip, List<NoteRenderer> renderers) {
+    return skip.outdatesSavedPlan() ? List.of() : MergeSkipTexts.remedies(renderers, outputMode);
   }
 
   private String relativePath(FullPath path) {

@@ -68,7 +68,7 @@ final class SuggestedCommandTest {
             ? PlanReport.Operation.UNDO
             : PlanReport.Operation.RECOVER;
     NoteRenderer words = new NoteRenderer(operation, suggester, new FullPath(item), note);
-    return words.text() + "\n" + String.join("\n", MergeSkipTexts.remedies(List.of(words)));
+    return words.text() + "\n" + String.join("\n", MergeSkipTexts.remedyTexts(words));
   }
 
   private static List<String> commands(Suggester suggester, String item, Note note) {

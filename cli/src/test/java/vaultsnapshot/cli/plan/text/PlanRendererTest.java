@@ -238,7 +238,7 @@ final class PlanRendererTest {
             .append(": ")
             .append(sample.withNames(words.text()))
             .append('\n');
-        MergeSkipTexts.remedies(List.of(words))
+        MergeSkipTexts.remedyTexts(words)
             .forEach(remedy -> text.append("  ").append(sample.withNames(remedy)).append('\n'));
       }
     }
