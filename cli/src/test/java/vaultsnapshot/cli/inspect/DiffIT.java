@@ -56,7 +56,7 @@ import vaultsnapshot.support.servers.vault.Product;
  *
  * <p>{@code -Dseed} selects another half. Only the nested class changes the cluster.
  */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class DiffIT {
   private static final String BUCKET = "diff";
 

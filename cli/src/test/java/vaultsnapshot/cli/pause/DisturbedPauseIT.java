@@ -34,7 +34,7 @@ import vaultsnapshot.support.servers.aws.LocalAws;
 import vaultsnapshot.support.shell.Terminal;
 
 /** The operator's terminal, their machine or a colleague gets in the way of a pause. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class DisturbedPauseIT {
   private static final String USER = "auth/userpass/users/ann";
   private static final String CTRL_S = "\u0013";

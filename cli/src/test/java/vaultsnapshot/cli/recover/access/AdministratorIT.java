@@ -38,7 +38,7 @@ import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.Waiting;
 
 /** The operator has no root token, and gets all rights through a group. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class AdministratorIT {
   private static final String ALL = "create read update delete list sudo";
   private static final String ADMIN = rule("*", ALL);

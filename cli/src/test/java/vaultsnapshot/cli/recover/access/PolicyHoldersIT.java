@@ -21,7 +21,7 @@ import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.LocalCa;
 
 /** Attaches a policy in each auth method that the server has built in. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class PolicyHoldersIT {
   private static final String POLICIES = "sys/policies/acl/";
   private static final String JWT =

@@ -29,7 +29,7 @@ import vaultsnapshot.support.operator.FaultyConnection;
 import vaultsnapshot.support.operator.OperatedCluster;
 
 /** Situations in which the usual advice would be untrue, or would do hidden harm. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class SafeAdviceIT {
   @AutoClose private static OperatedCluster vault;
   private static int tests;

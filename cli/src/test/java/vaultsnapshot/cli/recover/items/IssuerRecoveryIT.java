@@ -10,7 +10,7 @@ import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.operator.OperatorSteps;
 
 /** A recovered CA gets its CRL, and becomes the default again. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class IssuerRecoveryIT {
   @AutoClose private static OperatedCluster vault;
 

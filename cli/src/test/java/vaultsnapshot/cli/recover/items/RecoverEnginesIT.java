@@ -45,7 +45,7 @@ import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /** Loses keys, CAs, policies, engines and namespaces of a real cluster, and recovers them. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class RecoverEnginesIT {
   private static final String POLICIES = "sys/policies/acl/";
   private static final String POLICY = "path \"secret/data/app/*\" { capabilities = [\"read\"] }";

@@ -26,7 +26,7 @@ import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.vault.LocalCluster;
 
 /** Recovers a CA through the API, and checks its certificates against the CRL, as a client does. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class RevocationsIT {
   @AutoClose private static OperatedCluster vault;
   private static int tests;

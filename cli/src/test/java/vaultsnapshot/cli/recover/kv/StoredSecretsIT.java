@@ -39,7 +39,7 @@ import vaultsnapshot.support.servers.vault.BaoAnswer;
 import vaultsnapshot.support.servers.vault.BaoApi;
 
 /** Compares the secrets in a snapshot with those that the API returns, after random changes. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class StoredSecretsIT {
   private static final List<String> NAMES =
       List.of("a", "a/b", "team ü/密码", "c?d#e%20", "f'g", "h", "h/i", "j", "k", "l");

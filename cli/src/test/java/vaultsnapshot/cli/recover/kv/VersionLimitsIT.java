@@ -14,7 +14,7 @@ import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.OperatedCluster;
 
 /** Without {@code --overwrite}, {@code recover} destroys only what any other write would. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class VersionLimitsIT {
   @AutoClose private static OperatedCluster vault;
 

@@ -42,7 +42,7 @@ import vaultsnapshot.support.servers.vault.LocalNode;
 import vaultsnapshot.support.servers.vault.Product;
 
 /** Colleagues write quotas during a pause, and after its command was killed. */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class PauseWayOutIT {
   private static final String LIMITS = "sys/quotas/rate-limit";
   private static final String CONFIG = "sys/quotas/config";

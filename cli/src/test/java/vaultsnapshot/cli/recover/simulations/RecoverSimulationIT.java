@@ -36,7 +36,7 @@ import vaultsnapshot.support.simulation.Thing;
  * Plays random incidents, and runs {@code recover} twice with random paths and options. {@code
  * -Dseed=7 -Drounds=100} plays the seeds 7 to 106.
  */
-@Tag("both-products")
+@Tag("both-products-weekly")
 final class RecoverSimulationIT {
   @AutoClose private static OperatedCluster vault;
   private final Baselines baselines = new Baselines(vault);
