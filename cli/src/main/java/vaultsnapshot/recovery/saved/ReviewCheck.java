@@ -66,6 +66,7 @@ final class ReviewCheck {
           SideEffect.WITH_SECRET_IDS,
           SideEffect.INVALIDATES_SECRET_IDS,
           ItemProblem.DIFFERENT_KEY,
+          ItemProblem.RESTRICTION_MISSING,
           ItemProblem.ERROR);
 
   private final ApprovedPlan savedPlan;

@@ -269,6 +269,19 @@ final class SavedPlanCheckTest {
   }
 
   @Test
+  void otherAdviceForTheSameMissingRestrictionOutdatesNoPlan() throws Exception {
+    FullPath policy = new FullPath("sys/policies/acl/project");
+    Note reviewed = ItemProblem.RESTRICTION_MISSING.noteAbout(policy);
+    Note withGrant = ItemProblem.RESTRICTION_MISSING.noteAbout(policy, policy.text());
+
+    assertThat(
+            outdated(
+                skipping("a", Category.FAILED, reviewed),
+                skipping("a", Category.FAILED, withGrant)))
+        .isEmpty();
+  }
+
+  @Test
   void sideEffectCountsOnlyWhereTheReviewerSeesIt() throws Exception {
     Note loss = SideEffect.LOSES_VALUE.note();
     assertThat(outdated(skipping("a", Category.KEPT, loss, update("a")), plan(update("a", loss))))
