@@ -269,16 +269,16 @@ final class SavedPlanCheckTest {
   }
 
   @Test
-  void otherAdviceForTheSameMissingRestrictionOutdatesNoPlan() throws Exception {
+  void reviewedSkipIsStillReportedIfOnlyItsAdviceDiffers() throws Exception {
     FullPath policy = new FullPath("sys/policies/acl/project");
     Note reviewed = ItemProblem.RESTRICTION_MISSING.noteAbout(policy);
     Note withGrant = ItemProblem.RESTRICTION_MISSING.noteAbout(policy, policy.text());
 
-    assertThat(
-            outdated(
-                skipping("a", Category.FAILED, reviewed),
-                skipping("a", Category.FAILED, withGrant)))
-        .isEmpty();
+    DroppedPaths dropped =
+        check(skipping("a", Category.FAILED, reviewed))
+            .findUnlistedPaths(skipping("a", Category.FAILED, withGrant));
+
+    assertThat(dropped.contains(new FullPath("a"))).isFalse();
   }
 
   @Test
