@@ -137,7 +137,7 @@ public final class MergeSkipTexts {
           "This CA was revoked, and revocations are never reverted. Clients that check the CRL will reject its certificates, so issue a new CA certificate.";
       case ADDED_ACCESS -> "was added in the period being undone, and still grants access";
       case ADDED_WITH_RESTRICTION ->
-          "deleting it could lift a deny rule or an MFA requirement, so check it by hand";
+          "deleting it could lift a deny rule or an MFA requirement, or let a disabled entity's user log in, so check it by hand";
       case ADDED_WITH_LATER_USERS ->
           "disabling it would also destroy what was added after the period being undone: "
               + renderer.firstTenPaths();
