@@ -17,6 +17,8 @@ sys.path.insert(0, str(ROOT / "tools"))
 
 from local import INSTALL_FOLDER, jdk  # noqa: E402
 
+# tools/long-tests sets this.
+RUNS_ALL_VARIANTS = os.environ.get("SCRIPT_VARIANTS") == "all"
 VARIABLES = ("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
 SNAPSHOTS = ROOT / "src/test/resources/openable"
 COMPANY_OPTIONS = (
@@ -53,16 +55,19 @@ class MachineSettingsTest(unittest.TestCase):
     def test_output_has_only_what_the_command_prints(self) -> None:
         keys = "\n".join(json.loads((SNAPSHOTS / "shares.json").read_text())["unseal_keys_b64"])
         read = ["kv", "get", "secret/app/db", "--snapshot", str(SNAPSHOTS / "snapshot.snap")]
-        for launcher in (ROOT / "vault-snapshot", self.archive_launcher()):
+        for turn, launcher in enumerate((ROOT / "vault-snapshot", self.archive_launcher())):
             as_json = self.call(launcher, *read, "--json", typed=keys).stdout
             self.assertIn("third", as_json)
             for index, options in enumerate(COMPANY_OPTIONS):
+                if not RUNS_ALL_VARIANTS and index % 2 != turn:
+                    continue
                 with self.subTest(launcher=launcher, options=options):
                     everywhere = dict.fromkeys(VARIABLES, options)
                     field = self.call(launcher, *read, "--field", "password", typed=keys, variables=everywhere)
                     self.assertEqual("third", field.stdout)
-                    in_one = {VARIABLES[index % len(VARIABLES)]: options}
-                    self.assertEqual(as_json, self.call(launcher, *read, "--json", typed=keys, variables=in_one).stdout)
+                    if RUNS_ALL_VARIANTS or index < 2:
+                        in_one = {VARIABLES[index % len(VARIABLES)]: options}
+                        self.assertEqual(as_json, self.call(launcher, *read, "--json", typed=keys, variables=in_one).stdout)
 
     def test_other_options_stay_in_their_variables_as_typed(self) -> None:
         java = "#!/bin/sh\necho 'openjdk version \"25\"'; echo \"$*\"\n"
@@ -105,6 +110,8 @@ class MachineSettingsTest(unittest.TestCase):
             self.assertEqual("started\n", self.call(clone / "vault-snapshot", variables=variables).stdout)
             self.assertNotEqual(0, jar.stat().st_mtime)
             self.assertEqual(0, (self.folder / "previous.jar").stat().st_mtime)
+        if not RUNS_ALL_VARIANTS:
+            return
         with self.subTest("sam build"):
             shutil.copy(ROOT / "src/test/resources/samconfig.toml", clone)
             self.call(INSTALL_FOLDER / "linters/bin/python", "-m", "samcli", "build", variables=variables, cwd=clone)

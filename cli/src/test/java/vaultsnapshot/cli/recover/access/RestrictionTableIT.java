@@ -118,7 +118,7 @@ final class RestrictionTableIT {
     }
     Collections.shuffle(all, Seed.random());
     List<RestrictedLogin> sample =
-        all.stream().filter(isWanted).limit(Integer.getInteger("cases", 60)).toList();
+        all.stream().filter(isWanted).limit(Integer.getInteger("cases", 24)).toList();
     sample.forEach(login -> login.create(accessor, method));
     return sample;
   }

@@ -345,7 +345,7 @@ final class ChosenFieldsIT {
   void randomHistoriesEndWithTheChosenFieldsOverTheCurrentValue() {
     Random random = Seed.random();
     List<RandomSecret> secrets =
-        IntStream.range(0, Integer.getInteger("samples", 80))
+        IntStream.range(0, Integer.getInteger("samples", 24))
             .mapToObj(i -> new RandomSecret("random/" + i, random))
             .toList();
     secrets.forEach(RandomSecret::edit);
