@@ -157,8 +157,7 @@ public record PlanExecution(
     PlanReport freshReport = run.report(/* downtime= */ Optional.empty());
     savedPlan.requireSnapshots(freshReport.snapshots());
     ApprovedPlan approved = savedPlan.approvedPlan();
-    boolean isUndo = freshReport.operation() == PlanReport.Operation.UNDO;
-    SavedPlanCheck check = new SavedPlanCheck(approved, run.macs(freshReport), isUndo);
+    SavedPlanCheck check = new SavedPlanCheck(approved, run.macs(freshReport));
     RunLimitedToSavedPlan<ReviewableRun> limited = RunLimitedToSavedPlan.of(run, check);
 
     if (!limited.outdatedReasons().isEmpty()) {

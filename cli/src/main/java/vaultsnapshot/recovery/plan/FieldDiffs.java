@@ -94,7 +94,7 @@ public final class FieldDiffs {
   }
 
   /** Returns whether a field limits who may log in with a role, or what the role may issue. */
-  public static boolean isRoleConstraint(FieldDiff field) {
+  private static boolean isRoleConstraint(FieldDiff field) {
     return CONSTRAINT_FIELD.matcher(field.name()).matches()
         && !POLICIES_FIELD.matcher(field.name()).matches();
   }

@@ -1,13 +1,7 @@
 package vaultsnapshot.recovery.plan;
 
-/**
- * The hash of a mount's items and settings. It has no salt, so never print it.
- *
- * @param withoutDeletedVersions the hash that new saved plans cover
- * @param withDeletedVersions the hash that also changes when a KV version expires, which only
- *     {@code LegacyPlanRules} accepts
- */
-public record MountHash(String withoutDeletedVersions, String withDeletedVersions) {
+/** The hash of a mount's items and settings. It has no salt, so never print it. */
+public record MountHash(String hex) {
   @Override
   public String toString() {
     return "MountHash";

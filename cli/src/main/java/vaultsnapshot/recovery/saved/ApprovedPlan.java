@@ -13,14 +13,11 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  *
  * @param macs for each change's path, a MAC of the item's state that the change replaces. The file
  *     doesn't contain those states
- * @param excludedInRequest the excluded paths that are part of the saved request, and that the
- *     planner therefore applies itself
  */
 public record ApprovedPlan(
     Plan plan,
     Map<FullPath, String> macs,
     Set<FullPath> excludedPaths,
-    Set<FullPath> excludedInRequest,
     Optional<String> excludedMac) {
 
   boolean matchesMac(PlannedChange change, String mac) {

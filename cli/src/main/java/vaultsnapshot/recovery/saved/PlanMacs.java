@@ -6,7 +6,6 @@ import com.google.gson.JsonObject;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.function.Function;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiffs;
 import vaultsnapshot.recovery.plan.PlannedChange;
@@ -21,19 +20,13 @@ import vaultsnapshot.recovery.snapshot.storage.Keyring;
  * <p>Saved files depend on every string that goes into a key (a <em>label</em>) or a MAC (a
  * <em>mark</em>), so never change one. A new format adds a mark to the MAC of the exclusions or of
  * the changes that it affects, so that nobody can remove its fields and pass a file off as an older
- * one. {@link LegacyPlanRules} computes the older formats' MACs.
+ * one.
  */
 public final class PlanMacs {
-  private final Function<String, byte[]> deriveKey;
   private final byte[] key;
 
   public PlanMacs(byte[] key) {
-    this(_ -> key, "");
-  }
-
-  private PlanMacs(Function<String, byte[]> deriveKey, String label) {
-    this.deriveKey = deriveKey;
-    this.key = deriveKey.apply(label);
+    this.key = key;
   }
 
   /**
@@ -45,18 +38,12 @@ public final class PlanMacs {
   public static PlanMacs of(Keyring keyring, List<String> snapshotHashes, JsonObject request) {
     String purpose =
         "vault-snapshot saved plan [%s]%s".formatted(String.join(", ", snapshotHashes), request);
-    return new PlanMacs(
-        label -> keyring.deriveKey(purpose + label), /* label= */ " with exclusions");
+    return new PlanMacs(keyring.deriveKey(purpose + " with exclusions"));
   }
 
   /** Anyone can compute these checksums, so the hashed state must not depend on secret values. */
   public static PlanMacs unauthenticated(JsonObject request) {
     return new PlanMacs(("vault-snapshot saved plan " + request).getBytes(UTF_8));
-  }
-
-  /** Only the oldest format has another label. A key that wasn't derived stays the same. */
-  PlanMacs withKeyLabel(String label) {
-    return new PlanMacs(deriveKey, label);
   }
 
   public String macOfChange(PlannedChange change) {
@@ -72,11 +59,11 @@ public final class PlanMacs {
     // A moved mount's hash serves as the mark, so that the MAC also covers the mount's contents.
     return change
         .movedMountHash()
-        .map(hash -> macWithMark(change, hash.withoutDeletedVersions()))
+        .map(hash -> macWithMark(change, hash.hex()))
         .orElseGet(() -> macOfLiveValues(change.path(), change.liveValuesHash()));
   }
 
-  String macWithMark(PlannedChange change, String mark) {
+  private String macWithMark(PlannedChange change, String mark) {
     return hmacHex(change.liveValuesHash() + "+" + mark + " " + change.path().text());
   }
 
@@ -94,12 +81,8 @@ public final class PlanMacs {
    * the format that lists a created role's constraints (its "bindings").
    */
   public String macOfExclusions(Collection<FullPath> paths) {
-    return macOfExclusions(paths, " with bindings");
-  }
-
-  String macOfExclusions(Collection<FullPath> paths, String mark) {
-    return hmacHex(
-        Json.of("excluded", paths.stream().map(FullPath::text).sorted().toList()) + mark);
+    List<String> sorted = paths.stream().map(FullPath::text).sorted().toList();
+    return hmacHex(Json.of("excluded", sorted) + " with bindings");
   }
 
   private String hmacHex(String text) {

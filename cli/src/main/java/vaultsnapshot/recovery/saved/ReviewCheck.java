@@ -23,8 +23,8 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 /**
  * Decides whether the reviewer of a saved plan has seen a fact of a fresh plan, such as a changed
  * field or a note. A fact counts as reviewed only if the file has it with the same values, or if
- * this class or {@link LegacyPlanRules} exempts it. A fresh plan may have fewer facts than the
- * file, for example after an interrupted run.
+ * this class exempts it. A fresh plan may have fewer facts than the file, for example after an
+ * interrupted run.
  */
 final class ReviewCheck {
   /** These need no review: they follow from the item's state, which the saved MAC covers. */
@@ -71,13 +71,11 @@ final class ReviewCheck {
 
   private final ApprovedPlan savedPlan;
   private final PlanMacs macs;
-  private final LegacyPlanRules legacyRules;
   private final Map<FullPath, List<Note>> savedNotesByPath = new HashMap<>();
 
-  ReviewCheck(ApprovedPlan savedPlan, PlanMacs currentMacs, boolean isUndo) {
+  ReviewCheck(ApprovedPlan savedPlan, PlanMacs macs) {
     this.savedPlan = savedPlan;
-    this.macs = LegacyPlanRules.macsForFile(savedPlan, currentMacs);
-    this.legacyRules = new LegacyPlanRules(savedPlan, macs, isUndo);
+    this.macs = macs;
     savedPlan.plan().changes().forEach(change -> addSavedNotes(change.path(), change.notes()));
     savedPlan.plan().skipped().forEach(skip -> addSavedNotes(skip.path(), skip.reasons()));
   }
@@ -88,14 +86,12 @@ final class ReviewCheck {
 
   /** An edited file could show a path as excluded although the plan writes it. */
   boolean hasIntactExclusions() {
-    return savedPlan.matchesExclusionsMac(macs.macOfExclusions(savedPlan.excludedPaths()))
-        || legacyRules.acceptsExclusions();
+    return savedPlan.matchesExclusionsMac(macs.macOfExclusions(savedPlan.excludedPaths()));
   }
 
   boolean wasChangeReviewed(PlannedChange saved, PlannedChange fresh) {
     return startsFromSavedState(saved, fresh)
-        && (saved.accessChange().isPresent() == fresh.accessChange().isPresent()
-            || legacyRules.mayLackAccessFlag(fresh))
+        && saved.accessChange().isPresent() == fresh.accessChange().isPresent()
         && secretIds(saved).containsAll(secretIds(fresh))
         // An approved undelete must still be one, and not write a new version instead.
         && (fresh.hasNote(SideEffect.UNDELETES) || !saved.hasNote(SideEffect.UNDELETES))
@@ -113,8 +109,7 @@ final class ReviewCheck {
 
   /** Checks the saved MAC, and also the action unless the item is a KV secret without a version. */
   private boolean startsFromSavedState(PlannedChange saved, PlannedChange fresh) {
-    boolean matchesMac =
-        savedPlan.matchesMac(fresh, macs.macOfChange(fresh)) || legacyRules.acceptsMac(fresh);
+    boolean matchesMac = savedPlan.matchesMac(fresh, macs.macOfChange(fresh));
     if (!fresh.hasNote(SideEffect.HAS_NO_VERSION)) {
       return matchesMac && saved.action() == fresh.action();
     }
@@ -129,11 +124,10 @@ final class ReviewCheck {
     return Set.copyOf(change.accessChange().map(AccessChange::secretIds).orElse(List.of()));
   }
 
-  private boolean coversFields(PlannedChange saved, PlannedChange fresh) {
+  private static boolean coversFields(PlannedChange saved, PlannedChange fresh) {
     Map<String, List<FieldDiff>> savedByName =
         saved.fields().stream().collect(Collectors.groupingBy(FieldDiff::name));
     return fresh.fields().stream()
-        .filter(field -> !legacyRules.mayLackField(saved, fresh, field))
         .allMatch(field ->
             savedByName.getOrDefault(field.name(), List.of()).stream()
                 .anyMatch(savedField -> coversField(savedField, field)));
@@ -142,7 +136,7 @@ final class ReviewCheck {
   /** Like {@link #coversFields}, for what differs from a replaced entity or group. */
   private static boolean coversReplacement(PlannedChange saved, PlannedChange fresh) {
     if (saved.diffFromReplacedItem().isEmpty()) {
-      return fresh.diffFromReplacedItem().isEmpty() || LegacyPlanRules.mayLackReplacedDiff(fresh);
+      return fresh.diffFromReplacedItem().isEmpty();
     }
     // diffFromCurrent is the diff from the replaced item, or the fields if nothing is replaced.
     return fresh.diffFromCurrent().stream()
@@ -178,11 +172,10 @@ final class ReviewCheck {
     return isExemptOrListed(savedNotesByPath.getOrDefault(path, List.of()), fresh);
   }
 
-  private boolean isExemptOrListed(List<Note> saved, Note fresh) {
+  private static boolean isExemptOrListed(List<Note> saved, Note fresh) {
     return CODES_COVERED_BY_MAC.contains(fresh.code())
         || HARMLESS_CODES.contains(fresh.code())
         || SAFEGUARD_CODES.contains(fresh.code())
-        || legacyRules.mayLackNote(fresh)
         // Nothing is written for an added item, so it doesn't matter which advice it gets by now.
         || (fresh.saysAdded() && saved.stream().anyMatch(Note::saysAdded))
         || saved.stream()

@@ -94,20 +94,15 @@ final class MountContents {
    * of saved plans cover the result, so any change to its input outdates them.
    */
   MountHash hash() {
-    // Under delete_version_after, a version becomes deleted without any write, so the first hash
-    // omits deleted_versions. The second is only for plans that earlier releases saved.
-    return new MountHash(hashWithout(List.of("deleted_versions")), hashWithout(List.of()));
-  }
-
-  private String hashWithout(List<String> omittedFields) {
     MessageDigest digest = Sha256.newDigest();
     for (ItemRecord record : new TreeMap<>(recordsById).values()) {
       JsonObject fields = record.fields().deepCopy();
       record.type().fieldRules().ignoredFields().forEach(fields::remove);
-      omittedFields.forEach(fields::remove);
+      // Under delete_version_after, a version becomes deleted without any write.
+      fields.remove("deleted_versions");
       digest.update(Json.of(record.id(), fields).toString().getBytes(StandardCharsets.UTF_8));
     }
-    return HexFormat.of().formatHex(digest.digest());
+    return new MountHash(HexFormat.of().formatHex(digest.digest()));
   }
 
   private String relativePathOf(ItemRecord record) {

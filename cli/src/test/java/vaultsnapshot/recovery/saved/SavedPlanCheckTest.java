@@ -12,9 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.access.SecretId;
@@ -41,11 +39,7 @@ final class SavedPlanCheckTest {
   private static final FullPath KV = new FullPath("kv/");
   private static final FieldDiff LIFETIME = new FieldDiff.Value("delete_version_after", "1h", "0s");
 
-  private boolean isLegacy;
-  private boolean isOfVersion04;
-  private boolean isUndo = true;
   private Set<FullPath> excluded = Set.of();
-  private Set<FullPath> excludedInRequest = Set.of();
   private ComparedPaths coverage = _ -> true;
 
   private static PlannedChange change(Action action, String path, long state, FieldDiff... fields) {
@@ -94,32 +88,16 @@ final class SavedPlanCheckTest {
 
   private SavedPlanCheck check(Plan saved) throws InvalidInputException {
     Map<FullPath, String> macs =
-        saved.changes().stream()
-            .collect(
-                Collectors.toMap(
-                    PlannedChange::path,
-                    each -> MACS.macOfLiveValues(each.path(), each.liveValuesHash())));
+        saved.changes().stream().collect(Collectors.toMap(PlannedChange::path, MACS::macOfChange));
     return new SavedPlanCheck(
-        new ApprovedPlan(
-            saved,
-            macs,
-            excluded,
-            excludedInRequest,
-            Optional.of(
-                    isOfVersion04
-                        ? MACS.macOfExclusions(excluded, "")
-                        : MACS.macOfExclusions(excluded))
-                .filter(_ -> !isLegacy)),
-        MACS,
-        isUndo);
+        new ApprovedPlan(saved, macs, excluded, Optional.of(MACS.macOfExclusions(excluded))), MACS);
   }
 
   /** Returns the facts of a file that this version has saved with one change. */
   private static ReviewCheck reviewing(PlannedChange change) {
     Map<FullPath, String> macs = Map.of(change.path(), MACS.macOfChange(change));
     Optional<String> excludedMac = Optional.of(MACS.macOfExclusions(Set.of()));
-    return new ReviewCheck(
-        new ApprovedPlan(plan(change), macs, Set.of(), Set.of(), excludedMac), MACS, true);
+    return new ReviewCheck(new ApprovedPlan(plan(change), macs, Set.of(), excludedMac), MACS);
   }
 
   /** Plans again as a planner would whose items are independent. */
@@ -141,39 +119,28 @@ final class SavedPlanCheckTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "0.3, CREATE, bound_cidrs, true",
-    "0.4, CREATE, bound_cidrs, true",
-    "0.4, REPLACE, bound_cidrs, true",
-    "0.4, UPDATE, bound_cidrs, false",
-    "0.4, CREATE, allowed_policies, false",
-    "0.5, CREATE, bound_cidrs, false"
-  })
-  void onlyOlderFilesMayLackTheBindingsOfARecreatedRole(
-      String version, Action action, String field, boolean applies) throws Exception {
-    isLegacy = version.equals("0.3");
-    isOfVersion04 = version.equals("0.4");
-    FieldDiff unlisted = new FieldDiff.ListDiff(field, List.of(), List.of("any"));
+  @EnumSource(names = {"CREATE", "REPLACE", "UPDATE"})
+  void bindingsOfARoleMustBeListed(Action action) throws Exception {
+    FieldDiff unlisted = new FieldDiff.ListDiff("bound_cidrs", List.of(), List.of("any"));
 
-    assertThat(covers(change(action, "role", 0), change(action, "role", 0, unlisted)))
-        .isEqualTo(applies);
+    assertThat(covers(change(action, "role", 0), change(action, "role", 0, unlisted))).isFalse();
   }
 
   @Test
-  void onlyOlderFilesMayLackThePoliciesOfARecreatedGitHubTeam() throws Exception {
+  void policiesOfARecreatedGitHubTeamMustBeListed() throws Exception {
     PlannedChange bare = change(Action.CREATE, "team", 0);
     PlannedChange fresh =
         change(Action.CREATE, "team", 0, new FieldDiff.Value("value", "none", "a"));
     ReviewCheck current = reviewing(fresh);
 
-    assertThat(covers(bare, fresh)).isTrue();
+    assertThat(covers(bare, fresh)).isFalse();
     assertThat(current.wasChangeReviewed(fresh, fresh)).isTrue();
     assertThat(current.wasChangeReviewed(bare, fresh)).isFalse();
   }
 
   @ParameterizedTest
   @EnumSource(names = {"CREATE", "UPDATE"})
-  void onlyOlderFilesMayHideRadiusPolicies(Action action) throws Exception {
+  void radiusPoliciesMustBeListed(Action action) throws Exception {
     String name = "unregistered_user_policies";
     PlannedChange bare = change(action, "config", 0);
     PlannedChange hidden =
@@ -181,8 +148,8 @@ final class SavedPlanCheckTest {
     PlannedChange fresh =
         change(action, "config", 0, new FieldDiff.ListDiff(name, List.of(), List.of("admin")));
 
-    assertThat(covers(hidden, fresh)).isTrue();
-    assertThat(covers(bare, fresh)).isEqualTo(action == Action.CREATE);
+    assertThat(covers(hidden, fresh)).isFalse();
+    assertThat(covers(bare, fresh)).isFalse();
     assertThat(reviewing(fresh).wasChangeReviewed(fresh, fresh)).isTrue();
     assertThat(reviewing(fresh).wasChangeReviewed(hidden, fresh)).isFalse();
     assertThat(reviewing(fresh).wasChangeReviewed(bare, fresh)).isFalse();
@@ -255,30 +222,17 @@ final class SavedPlanCheckTest {
         "FROM_DESTROYED_VERSION",
         "IN_MOVED_MOUNT",
         "GAINS_ALIAS_MEMBERS",
-        "RECREATED_DISABLED"
+        "RECREATED_DISABLED",
+        "REGAINS_SUBGROUPS"
       })
-  void onlyLegacyFilesMayLackTheNewerNotes(SideEffect code) throws Exception {
+  void sideEffectMustBeListed(SideEffect code) throws Exception {
     assertThat(covers(update("a"), update("a", code.note()))).isFalse();
-    isLegacy = true;
-    assertThat(covers(update("a"), update("a", code.note()))).isTrue();
-    assertThat(covers(create("a", SideEffect.UNDELETES.note(1)), create("a", code.note())))
-        .isFalse();
-    isUndo = false;
-    assertThat(covers(update("a"), update("a", code.note())))
-        .isEqualTo(code != SideEffect.IN_MOVED_MOUNT);
+    assertThat(covers(update("a", code.note()), update("a", code.note()))).isTrue();
   }
 
   @Test
-  void reviewedSkipIsStillReportedIfOnlyItsAdviceDiffers() throws Exception {
-    FullPath policy = new FullPath("sys/policies/acl/project");
-    Note reviewed = ItemProblem.RESTRICTION_MISSING.noteAbout(policy);
-    Note withGrant = ItemProblem.RESTRICTION_MISSING.noteAbout(policy, policy.text());
-
-    DroppedPaths dropped =
-        check(skipping("a", Category.FAILED, reviewed))
-            .findUnlistedPaths(skipping("a", Category.FAILED, withGrant));
-
-    assertThat(dropped.contains(new FullPath("a"))).isFalse();
+  void approvedUndeleteMustStayOne() throws Exception {
+    assertThat(covers(create("a", SideEffect.UNDELETES.note(1)), create("a"))).isFalse();
   }
 
   @Test
@@ -447,24 +401,17 @@ final class SavedPlanCheckTest {
   @Test
   void editedExclusionsAreRejected() {
     ApprovedPlan edited =
-        new ApprovedPlan(
-            plan(), Map.of(), Set.of(KV), Set.of(), Optional.of(MACS.macOfExclusions(Set.of())));
+        new ApprovedPlan(plan(), Map.of(), Set.of(KV), Optional.of(MACS.macOfExclusions(Set.of())));
 
-    assertThatThrownBy(() -> new SavedPlanCheck(edited, MACS, true))
-        .hasMessageContaining("--exclude");
+    assertThatThrownBy(() -> new SavedPlanCheck(edited, MACS)).hasMessageContaining("--exclude");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"k/app/db", "k/app/", "whole/b"})
-  void legacyFileMustNotExcludeWhatItWrites(String added) throws Exception {
-    Plan saved = plan(create("k/app/db"), create("whole/", SideEffect.WHOLE_MOUNT.note("kv")));
-    isLegacy = true;
-    excludedInRequest = Set.of(new FullPath("whole/a"));
-    excluded = Set.of(new FullPath("whole/a"), new FullPath("k/app"));
-    assertThat(outdated(saved, saved)).isEmpty();
+  @Test
+  void fileWithoutAMacOfItsExclusionsMayBeOlder() {
+    ApprovedPlan older = new ApprovedPlan(plan(), Map.of(), Set.of(), Optional.empty());
 
-    excluded = Set.of(new FullPath(added));
-    assertThatThrownBy(() -> check(saved)).hasMessageContaining("--exclude");
+    assertThatThrownBy(() -> new SavedPlanCheck(older, MACS))
+        .hasMessageContainingAll("older release", "Save the plan again");
   }
 
   @Test
@@ -515,12 +462,12 @@ final class SavedPlanCheckTest {
   }
 
   @Test
-  void fileWithoutAComparisonApprovesNoRemovedLink() throws Exception {
+  void fileWithoutAComparisonApprovesNoReplacement() throws Exception {
     PlannedChange saved = change(Action.REPLACE, "group", 1);
 
     assertThat(covers(saved, replace(removing("members", "ann")))).isFalse();
     assertThat(covers(saved, replace(removing("members"), removing("policies", "web"), LIFETIME)))
-        .isTrue();
+        .isFalse();
   }
 
   @Test
@@ -580,19 +527,13 @@ final class SavedPlanCheckTest {
 
   @Test
   void macCoversTheStateAndTheContentsOfAMountThatMovesAside() {
-    PlannedChange reviewed = update("kv/").withMovedMountHash(Optional.of(new MountHash("a", "b")));
-    PlannedChange edited = update("kv/").withMovedMountHash(Optional.of(new MountHash("c", "d")));
+    PlannedChange reviewed = update("kv/").withMovedMountHash(Optional.of(new MountHash("a")));
+    PlannedChange edited = update("kv/").withMovedMountHash(Optional.of(new MountHash("b")));
 
     assertThat(reviewing(reviewed).wasChangeReviewed(reviewed, reviewed)).isTrue();
     assertThat(reviewing(reviewed).wasChangeReviewed(reviewed, edited)).isFalse();
     assertThat(reviewing(update("a")).wasChangeReviewed(update("a"), change(Action.UPDATE, "a", 2)))
         .isFalse();
-  }
-
-  @Test
-  void macOfVersion04CoversTheExclusions() {
-    assertThat(MACS.macOfExclusions(Set.of(KV), ""))
-        .isNotEqualTo(MACS.macOfExclusions(Set.of(), ""));
   }
 
   @Test

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import vaultsnapshot.cli.advice.ShellText;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.terminal.ArgumentRedactor;
@@ -130,9 +129,6 @@ public record SavedPlan(
             report.plan(),
             macs,
             Set.copyOf(report.excludedPaths()), // All exclusions, also those made at the prompt.
-            Json.textList(arguments, "exclude").stream() // Only those from --exclude.
-                .map(FullPath::new)
-                .collect(Collectors.toSet()),
             JsonMapper.read(json, ExclusionsMac.class).excludedMac()),
         arguments);
   }

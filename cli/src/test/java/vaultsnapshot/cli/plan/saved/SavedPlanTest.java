@@ -65,7 +65,7 @@ final class SavedPlanTest {
 
   private static List<Skip> outdated(Path file, Plan fresh)
       throws IOException, InterruptedException {
-    return new SavedPlanCheck(SavedPlan.read(file, Operation.UNDO).approvedPlan(), MACS, true)
+    return new SavedPlanCheck(SavedPlan.read(file, Operation.UNDO).approvedPlan(), MACS)
         .findBlockers(fresh, _ -> true, fresh);
   }
 

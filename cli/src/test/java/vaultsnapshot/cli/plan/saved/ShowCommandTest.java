@@ -3,6 +3,7 @@ package vaultsnapshot.cli.plan.saved;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -17,6 +18,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import vaultsnapshot.cli.Commands;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.plan.PlanReport;
@@ -134,6 +137,28 @@ final class ShowCommandTest {
                     0)
                 .out())
         .contains("token_ttl: 1h -> 1m", "Downtime");
+  }
+
+  static List<Path> releasedPlans() throws IOException {
+    try (Stream<Path> files = Files.walk(Repository.file("cli/src/test/resources/saved-plans"))) {
+      return files
+          .filter(file -> file.toString().endsWith(".json") && !file.endsWith("keys.json"))
+          .sorted()
+          .toList();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("releasedPlans")
+  void showsEveryPathOfAReleasedPlan(Path file) throws IOException {
+    String text = Files.readString(file);
+    JsonObject plan = Json.parseObject(text).orElseThrow();
+
+    String shown = show(text, 0).out();
+
+    assertThat(Stream.of("changes", "skipped").flatMap(list -> Json.objects(plan, list).stream()))
+        .isNotEmpty()
+        .allSatisfy(entry -> assertThat(shown).contains(entry.get("path").getAsString()));
   }
 
   @Test

@@ -281,7 +281,7 @@ final class ApprovedPlanIT {
     edit(plan -> plan.getAsJsonArray("excluded").add(name));
     assertThat(apply(command, 2).status()).isEqualTo("not-started");
     edit(plan -> plan.remove("excludedMac"));
-    assertOutOfDate(command);
+    assertThat(apply(command, 2).status()).isEqualTo("not-started");
   }
 
   @ParameterizedTest

@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.recover.plans;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static vaultsnapshot.support.JsonText.json;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -36,12 +35,12 @@ import vaultsnapshot.support.servers.vault.LocalNode;
 import vaultsnapshot.support.servers.vault.Product;
 
 /**
- * Applies the plans in {@code saved-plans}, which version 0.3.0 saved for a throwaway cluster.
- * Those in {@code 0.4} are the same plans from version 0.4.0. Between them, they have every kind of
- * state that a MAC covers. {@code 0.8} has the directory of a run of version 0.8.0, and its saved
- * revert. {@code 0.10} has plans of version 0.10.0 that replace a group and a mount, and {@code
- * 0.11} one that moves a secret aside. {@code 0.12} and {@code 0.13} have one that moves a KV v2
- * secret aside, with three versions of which the first is deleted. Never regenerate them.
+ * Tries the plans in {@code saved-plans}, which version 0.3.0 saved for a throwaway cluster. Those
+ * in {@code 0.4} are the same plans from version 0.4.0. Between them, they have every kind of state
+ * that a MAC covers. {@code 0.8} has the directory of a run of version 0.8.0, and its saved revert.
+ * {@code 0.10} has plans of version 0.10.0 that replace a group and a mount, and {@code 0.11} one
+ * that moves a secret aside. {@code 0.12} and {@code 0.13} have one that moves a KV v2 secret
+ * aside, with three versions of which the first is deleted. Never regenerate them.
  */
 final class ReleasedPlansIT {
   private static final Path FIXTURES = Repository.file("cli/src/test/resources/saved-plans");
@@ -101,24 +100,18 @@ final class ReleasedPlansIT {
     arguments.addAll(List.of(option.split(" ")));
     int exitCode = cli.run(keys.unsealKeys(), arguments.toArray(String[]::new));
     assertThat(exitCode).as(cli.err()).isEqualTo(expectedExitCode);
-    return JsonPlan.parse(cli.out());
+    JsonPlan result = JsonPlan.parse(cli.out());
+    if (exitCode == 2 || (exitCode == 3 && result.status().equals("out-of-date"))) {
+      assertThat((cli.out() + cli.err()).replaceAll("\\s+", " "))
+          .contains("may come from an older release");
+    }
+    return result;
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"undo", "undo-until-now", "recover", "recover-exact", "recover-secrets"})
-  void planIsStillCurrent(String name) throws IOException {
-    for (String file : List.of(name, "0.4/" + name)) {
-      assertThat(apply(file, "--dry-run").changes())
-          .containsOnlyKeys(new JsonPlan(read(file)).changes().keySet());
-    }
-  }
-
-  @Test
-  void planWithoutAMacOfItsExclusionsMustNotExcludeWhatItWrites() throws IOException {
-    JsonObject plan = read("recover");
-    plan.getAsJsonArray("excluded").add("kv/changed");
-
-    assertThat(apply(vault, keys, plan, "--dry-run", 2).status()).isEqualTo("not-started");
+  @ValueSource(strings = {"recover", "0.4/undo"})
+  void planWithoutTheCurrentMacOfItsExclusionsIsRefused(String name) throws IOException {
+    assertThat(apply(name, "--dry-run", 2).status()).isEqualTo("not-started");
   }
 
   /**
@@ -145,45 +138,30 @@ final class ReleasedPlansIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"undo-0.3", "undo-0.4", "undo-0.13", "undo-0.14", "recover-0.14"})
-    void planMayLackWhatItsVersionDidNotShow(String name) throws IOException {
-      JsonObject plan = read("access/" + name);
-
-      assertThat(dryRun(plan, 0).changes()).isEqualTo(new JsonPlan(plan).changes());
+    @CsvSource({"undo-0.13, auth/github/map/teams/ops", "recover-0.14, auth/radius/config"})
+    void planThatHidesPoliciesIsOutOfDate(String name, String path) throws IOException {
+      assertThat(dryRun(read("access/" + name), 3).codes(path))
+          .contains(ItemProblem.CHANGED_SINCE_SAVED);
     }
 
     @ParameterizedTest
     @CsvSource({
-      "undo-0.4, identity/entity/name/disabled, notes",
-      "undo-0.13, auth/approle/role/bound, fields",
-      "undo-0.14, auth/github/map/teams/ops, fields",
-      "undo-0.14, auth/radius/config, fields"
+      "identity/entity/name/disabled, notes",
+      "auth/approle/role/bound, fields",
+      "auth/github/map/teams/ops, fields"
     })
-    void planMustKeepWhatItsVersionShowed(String name, String path, String list)
-        throws IOException {
-      JsonObject plan = read("access/" + name);
+    void newPlanMustKeepWhatItShowed(String path, String list) throws IOException {
+      JsonObject plan = saveUndo();
       new JsonPlan(plan).change(path).getAsJsonArray(list).remove(0);
 
       assertThat(dryRun(plan, 3).codes(path)).contains(ItemProblem.CHANGED_SINCE_SAVED);
     }
 
-    @ParameterizedTest
-    @ValueSource(
-        strings = {"'removed':['guest'],'added':['harmless']", "'edit':'remove','sensitive':true"})
-    void olderPlanIsRefusedIfItMisstatesRadiusPolicies(String claim) throws IOException {
-      JsonObject plan = read("access/undo-0.14");
-      JsonObject field = json("{'name':'unregistered_user_policies',%s}", claim);
-      new JsonPlan(plan).change("auth/radius/config").getAsJsonArray("fields").set(0, field);
-
-      assertThat(dryRun(plan, 3).codes("auth/radius/config"))
-          .contains(ItemProblem.CHANGED_SINCE_SAVED);
-    }
-
     @Test
-    void planThatHidesRadiusPoliciesStillWritesThem() throws IOException {
+    void newPlanWritesRadiusPolicies() throws IOException {
       BaoApi root = cluster.admin().withToken(clusterKeys.rootToken());
       try {
-        apply(cluster, clusterKeys, read("access/recover-0.14"), "--confirm=127.0.0.1", 0);
+        apply(cluster, clusterKeys, saveUndo(), "--confirm=127.0.0.1", 0);
 
         for (String path : List.of("auth/radius/config", "auth/unset/config")) {
           assertThat(Json.textList(root.get(path).data(), "unregistered_user_policies"))
@@ -228,13 +206,10 @@ final class ReleasedPlansIT {
 
     @Test
     void planDoesNotBecomeOlderByLosingTheMacOfItsExclusions() throws IOException {
-      JsonObject plan = read("access/undo-0.13");
+      JsonObject plan = saveUndo();
       plan.remove("excludedMac");
 
-      JsonPlan refused = dryRun(plan, 3);
-
-      assertThat(new JsonPlan(plan).changes().keySet())
-          .allMatch(path -> refused.codes(path).contains(ItemProblem.CHANGED_SINCE_SAVED));
+      assertThat(dryRun(plan, 2).status()).isEqualTo("not-started");
     }
   }
 
@@ -263,8 +238,6 @@ final class ReleasedPlansIT {
       "undo-pause, --confirm=127.0.0.1, 0, auth/userpass/users/deleted, token_policies, app",
       "recover-roles, --confirm=127.0.0.1, 0, auth/approle/role/edited, token_policies, app",
       "undo-roles, --confirm=127.0.0.1, 0, auth/approle/role/edited, token_policies, app",
-      "recover-moved-pki-role, --yes, 0, pki-old/roles/web, allow_subdomains, true",
-      "recover-pki-copy, --yes, 0, certs-copy/roles/web, allow_subdomains, true",
       "recover-mistyped, --yes, 3, sys/policies/acl/app, policy, kv/*"
     })
     void planWritesAllItsChanges(
@@ -277,6 +250,19 @@ final class ReleasedPlansIT {
 
       assertThat(result.written()).hasSameElementsAs(new JsonPlan(plan).changes().keySet());
       assertThat(root.get(path).data().get(field).toString()).contains(value);
+      assertThat(apply(cluster, clusterKeys, plan, option, exitCode).changes()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+      "recover-moved-pki-role, pki-old/roles/web",
+      "recover-pki-copy, certs-copy/roles/web"
+    })
+    void planThatHidesAnAccessChangeIsOutOfDate(String name, String path) throws IOException {
+      cluster.restore(FIXTURES.resolve("0.16/after.snap").toString(), root);
+
+      assertThat(apply(cluster, clusterKeys, read("0.16/" + name), "--yes", 3).codes(path))
+          .contains(ItemProblem.CHANGED_SINCE_SAVED);
     }
 
     @ParameterizedTest
@@ -301,6 +287,10 @@ final class ReleasedPlansIT {
       new JsonPlan(plan).change(path).addProperty("access", false);
       assertThat(apply(cluster, clusterKeys, plan, "--yes", 3).codes(path))
           .contains(ItemProblem.CHANGED_SINCE_SAVED);
+
+      new JsonPlan(plan).change(path).addProperty("access", true);
+      apply(cluster, clusterKeys, plan, "--confirm=127.0.0.1 --yes", 0);
+      assertThat(root.get(path).data().get("allow_subdomains").getAsBoolean()).isTrue();
     }
 
     @Test
@@ -436,34 +426,22 @@ final class ReleasedPlansIT {
     }
 
     @Test
-    void replacementAppliesUntilItWouldTakeAwayWhatTheFileOmits() throws IOException {
+    void replacementWithoutAComparisonIsOutOfDate() throws IOException {
       BaoApi root = vault.admin().withToken(keys.rootToken());
       vault.restore(FIXTURES.resolve("0.10/after.snap").toString(), root);
-      List<String> groupPlans = List.of("0.10/recover-group", "0.10/undo-group");
-      for (String name : groupPlans) {
-        assertThat(apply(name, "--dry-run").changes())
-            .containsOnlyKeys("identity/group/name/swapped");
-      }
-
-      List<String> members =
-          Stream.of("stays", "newcomer")
-              .map(name -> root.get("identity/entity/name/" + name).text("id"))
-              .toList();
-      root.post("identity/group/name/swapped", Json.of("member_entity_ids", members));
       root.post("swapped/db", Json.of("value", "new"));
 
-      for (String name : groupPlans) {
+      for (String name : List.of("0.10/recover-group", "0.10/undo-group")) {
         assertThat(apply(name, "--dry-run", 3).codes("identity/group/name/swapped"))
             .contains(ItemProblem.CHANGED_SINCE_SAVED);
       }
       assertThat(apply("0.10/undo-mount", "--dry-run", 3).codes("swapped/"))
           .contains(ItemProblem.CHANGED_SINCE_SAVED, SideEffect.MOVES_ITEMS_ASIDE);
-      assertThat(apply("0.11/undo-mount", "--dry-run").changes()).containsOnlyKeys("swapped/");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"0.12/undo-mount", "0.13/undo-mount"})
-    void movedMountIsCurrentUntilItGetsANewVersion(String name) throws IOException {
+    @Test
+    void movedMountIsCurrentUntilItGetsANewVersion() throws IOException {
+      String name = "0.13/undo-mount";
       BaoApi root = vault.admin().withToken(keys.rootToken());
       vault.restore(FIXTURES.resolve("0.12/after.snap").toString(), root);
       assertThat(apply(name, "--dry-run").changes()).containsOnlyKeys("swapped/");
@@ -483,16 +461,6 @@ final class ReleasedPlansIT {
       root.post("swapped/delete/db", Json.of("versions", List.of(2)));
 
       assertThat(apply("0.13/undo-mount", "--dry-run").changes()).containsOnlyKeys("swapped/");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"recover", "0.4/recover"})
-    void planWritesAllItsChangesOnce(String name) throws IOException {
-      vault.restore(
-          FIXTURES.resolve("after.snap").toString(), vault.admin().withToken(keys.rootToken()));
-      assertThat(apply(name, "--yes").written())
-          .hasSameElementsAs(new JsonPlan(read(name)).changes().keySet());
-      assertThat(apply(name, "--yes").changes()).isEmpty();
     }
   }
 }
