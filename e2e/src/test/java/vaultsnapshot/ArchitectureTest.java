@@ -118,6 +118,7 @@ final class ArchitectureTest {
           "recovery.listing",
           "recovery.history",
           "recovery.foreign",
+          "recovery.gate",
           "recovery.cluster",
           "recovery.snapshot.edit",
           "recovery.snapshot.products",

@@ -24,7 +24,7 @@ import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.cluster.PollTimer;
-import vaultsnapshot.recovery.cluster.QuotaCheck;
+import vaultsnapshot.recovery.gate.QuotaCheck;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.pause.PauseRunner;
 import vaultsnapshot.recovery.pause.PauseWriter;

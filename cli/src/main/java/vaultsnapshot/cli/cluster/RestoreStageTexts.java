@@ -5,8 +5,8 @@ import java.util.stream.Collectors;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.recovery.cluster.NamespaceWithSeal;
-import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.RateLimits;
+import vaultsnapshot.recovery.gate.PauseState;
 import vaultsnapshot.recovery.restore.send.RestoreEffect;
 import vaultsnapshot.recovery.restore.send.RestoreStage;
 

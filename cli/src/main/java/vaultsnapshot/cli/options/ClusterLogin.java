@@ -13,7 +13,7 @@ import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.RateLimitWait;
-import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.gate.ClientPause;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
 import vaultsnapshot.vault.ConcurrencyLimit;
 import vaultsnapshot.vault.LeaderWait;

@@ -13,7 +13,7 @@ import vaultsnapshot.cli.cluster.RestoreWarningTexts;
 import vaultsnapshot.cli.plan.notes.AccessTexts;
 import vaultsnapshot.cli.terminal.ListLimit;
 import vaultsnapshot.core.text.TerminalText;
-import vaultsnapshot.recovery.cluster.PauseState;
+import vaultsnapshot.recovery.gate.PauseState;
 import vaultsnapshot.recovery.restore.AccessAfterRestore;
 import vaultsnapshot.recovery.restore.Node;
 import vaultsnapshot.recovery.restore.RestorePlan;

@@ -1,7 +1,7 @@
 /**
  * Reads and controls a running cluster: its nodes, plugins, rate limit quotas and in-flight
- * requests. Start reading at {@code TargetCluster}. {@code PauseGate} blocks clients with quotas,
- * and {@code RequiredCapabilities} lists what a token needs.
+ * requests. Start reading at {@code TargetCluster}. {@code RequiredCapabilities} lists what a token
+ * needs.
  */
 @NullMarked
 package vaultsnapshot.recovery.cluster;

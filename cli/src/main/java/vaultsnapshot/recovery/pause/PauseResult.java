@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import vaultsnapshot.core.tasks.IoSupplier;
-import vaultsnapshot.recovery.cluster.PauseState;
+import vaultsnapshot.recovery.gate.PauseState;
 import vaultsnapshot.recovery.restore.send.RestoreEffect;
 
 /**

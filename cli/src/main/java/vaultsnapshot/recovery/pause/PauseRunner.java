@@ -14,7 +14,7 @@ import vaultsnapshot.core.text.TerminalText;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
 import vaultsnapshot.recovery.cluster.PollTimer;
-import vaultsnapshot.recovery.cluster.StandbyCheck;
+import vaultsnapshot.recovery.gate.StandbyCheck;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.PlanNotice;

@@ -2,8 +2,8 @@ package vaultsnapshot.recovery.restore;
 
 import java.util.List;
 import vaultsnapshot.recovery.cluster.MountCheck;
-import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.PolicyCheck;
+import vaultsnapshot.recovery.gate.PauseState;
 
 /**
  * What a restore has done.

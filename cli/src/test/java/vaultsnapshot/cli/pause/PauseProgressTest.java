@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.gate.ClientPause;
 import vaultsnapshot.support.commands.Contexts;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 import vaultsnapshot.vault.LogicalApi;

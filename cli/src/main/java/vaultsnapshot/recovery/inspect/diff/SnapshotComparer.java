@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.gate.ClientPause;
 import vaultsnapshot.recovery.inspect.diff.Change.Kind;
 import vaultsnapshot.recovery.snapshot.damage.DamagedItems;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecords;

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.cluster;
+package vaultsnapshot.recovery.gate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 import vaultsnapshot.vault.LogicalApi;

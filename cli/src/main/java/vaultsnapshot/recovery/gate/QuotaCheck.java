@@ -1,10 +1,11 @@
-package vaultsnapshot.recovery.cluster;
+package vaultsnapshot.recovery.gate;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.vault.LogicalApi;
 
 /** Prepares a run of {@code recover} or {@code undo} for the quotas that its token can read. */

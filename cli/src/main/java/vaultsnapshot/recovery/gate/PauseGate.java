@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.cluster;
+package vaultsnapshot.recovery.gate;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -25,6 +25,7 @@ import vaultsnapshot.core.vault.discovery.NodeStatusReader;
 import vaultsnapshot.core.vault.http.ActiveNodePin;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultResponse;
+import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
 import vaultsnapshot.vault.LogicalApi;

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.cluster;
+package vaultsnapshot.recovery.gate;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -12,6 +12,8 @@ import java.util.Optional;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.cluster.PollTimer;
+import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.vault.LogicalApi;
 import vaultsnapshot.vault.NodeApi;

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.cluster;
+package vaultsnapshot.recovery.gate;
 
 import java.io.IOException;
 import java.util.List;

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.cluster;
+package vaultsnapshot.recovery.gate;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
@@ -19,6 +19,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.vault.LogicalApi;
 

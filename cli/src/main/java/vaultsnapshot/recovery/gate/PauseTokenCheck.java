@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.cluster;
+package vaultsnapshot.recovery.gate;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -12,6 +12,8 @@ import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultOperation;
 import vaultsnapshot.core.vault.login.TokenStatus;
+import vaultsnapshot.recovery.cluster.PermissionCheck;
+import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.vault.StatusApi;
 
 /** Checks that a token can begin a pause, and can also end it. */

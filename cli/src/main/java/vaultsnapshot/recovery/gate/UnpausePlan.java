@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.cluster;
+package vaultsnapshot.recovery.gate;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
 import vaultsnapshot.vault.LogicalApi;
 

@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.cluster;
+package vaultsnapshot.recovery.gate;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

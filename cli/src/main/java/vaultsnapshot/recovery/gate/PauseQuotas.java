@@ -1,4 +1,4 @@
-package vaultsnapshot.recovery.cluster;
+package vaultsnapshot.recovery.gate;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.cluster.RateLimits;
 import vaultsnapshot.recovery.snapshot.items.ParkedPath;
 import vaultsnapshot.recovery.snapshot.items.Quotas;
 
