@@ -118,16 +118,13 @@ public record SecondCluster(HistoryFile newest, List<HistoryFile> ofOtherCluster
     return Stream.concat(Stream.of(newest), ofOtherClusters.stream());
   }
 
-  private List<HistoryFile> filesFromOtherNodesThan(HistoryFile wanted) {
-    return lastFiles()
-        .filter(file -> Collections.disjoint(file.nodeAddresses(), wanted.nodeAddresses()))
-        .toList();
-  }
-
   private Optional<HistoryLocation> singleOut(HistoryLocation history, HistoryFile wanted) {
-    List<HistoryFile> unwanted = filesFromOtherNodesThan(wanted);
-    return narrowByName(history, wanted, unwanted)
-        .or(() -> narrowByTier(history, wanted, unwanted));
+    List<HistoryFile> fromOtherNodes =
+        lastFiles()
+            .filter(file -> Collections.disjoint(file.nodeAddresses(), wanted.nodeAddresses()))
+            .toList();
+    return narrowByName(history, wanted, fromOtherNodes)
+        .or(() -> narrowByTier(history, wanted, fromOtherNodes));
   }
 
   private static Optional<HistoryLocation> narrowByName(

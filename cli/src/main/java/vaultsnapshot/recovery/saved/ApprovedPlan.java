@@ -24,7 +24,7 @@ public record ApprovedPlan(
     return mac.equals(macs.get(change.path()));
   }
 
-  boolean matchesExclusionsMac(String mac) {
-    return excludedMac.equals(Optional.of(mac));
+  boolean hasIntactExclusions(PlanMacs planMacs) {
+    return excludedMac.equals(Optional.of(planMacs.macOfExclusions(excludedPaths)));
   }
 }

@@ -84,18 +84,13 @@ final class ReviewCheck {
     savedNotesByPath.computeIfAbsent(path, _ -> new ArrayList<>()).addAll(savedNotes);
   }
 
-  /** An edited file could show a path as excluded although the plan writes it. */
-  boolean hasIntactExclusions() {
-    return savedPlan.matchesExclusionsMac(macs.macOfExclusions(savedPlan.excludedPaths()));
-  }
-
   boolean wasChangeReviewed(PlannedChange saved, PlannedChange fresh) {
     return startsFromSavedState(saved, fresh)
         && saved.accessChange().isPresent() == fresh.accessChange().isPresent()
         && secretIds(saved).containsAll(secretIds(fresh))
         // An approved undelete must still be one, and not write a new version instead.
         && (fresh.hasNote(SideEffect.UNDELETES) || !saved.hasNote(SideEffect.UNDELETES))
-        && coversFields(saved, fresh)
+        && coversFields(saved.fields(), fresh.fields())
         && coversReplacement(saved, fresh)
         && fresh.notes().stream().allMatch(note -> coversNote(saved, fresh.path(), note));
   }
@@ -124,10 +119,10 @@ final class ReviewCheck {
     return Set.copyOf(change.accessChange().map(AccessChange::secretIds).orElse(List.of()));
   }
 
-  private static boolean coversFields(PlannedChange saved, PlannedChange fresh) {
+  private static boolean coversFields(List<FieldDiff> saved, List<FieldDiff> fresh) {
     Map<String, List<FieldDiff>> savedByName =
-        saved.fields().stream().collect(Collectors.groupingBy(FieldDiff::name));
-    return fresh.fields().stream()
+        saved.stream().collect(Collectors.groupingBy(FieldDiff::name));
+    return fresh.stream()
         .allMatch(field ->
             savedByName.getOrDefault(field.name(), List.of()).stream()
                 .anyMatch(savedField -> coversField(savedField, field)));
@@ -135,15 +130,10 @@ final class ReviewCheck {
 
   /** Like {@link #coversFields}, for what differs from a replaced entity or group. */
   private static boolean coversReplacement(PlannedChange saved, PlannedChange fresh) {
-    if (saved.diffFromReplacedItem().isEmpty()) {
-      return fresh.diffFromReplacedItem().isEmpty();
-    }
     // diffFromCurrent is the diff from the replaced item, or the fields if nothing is replaced.
-    return fresh.diffFromCurrent().stream()
-        .allMatch(field ->
-            saved.diffFromCurrent().stream()
-                .anyMatch(savedField ->
-                    savedField.name().equals(field.name()) && coversField(savedField, field)));
+    return saved.diffFromReplacedItem().isEmpty()
+        ? fresh.diffFromReplacedItem().isEmpty()
+        : coversFields(saved.diffFromCurrent(), fresh.diffFromCurrent());
   }
 
   private static boolean coversField(FieldDiff saved, FieldDiff fresh) {

@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.cli.advice.ShellText;
 import vaultsnapshot.cli.plan.PlanReport;
@@ -37,8 +36,6 @@ public record SavedPlan(
     JsonObject arguments) {
 
   private static final String PLAN_OPTION = "--plan";
-
-  private record ExclusionsMac(Optional<String> excludedMac) {}
 
   private record Mac(String path, String mac) {}
 
@@ -129,7 +126,7 @@ public record SavedPlan(
             report.plan(),
             macs,
             Set.copyOf(report.excludedPaths()), // All exclusions, also those made at the prompt.
-            JsonMapper.read(json, ExclusionsMac.class).excludedMac()),
+            Json.text(json, "excludedMac")),
         arguments);
   }
 
