@@ -281,7 +281,7 @@ final class NestedGroupsIT {
   }
 
   @Test
-  void undoShowsRegainedSubgroupsAndAppliesASavedPlanThatLacksThem() throws IOException {
+  void undoShowsRegainedSubgroupsAndRefusesASavedPlanThatLacksThem() throws IOException {
     group("admins", "read", "", group("oncall", "default", user("erin"), ""));
     String[] period = vault.around(() -> vault.delete(GROUPS + "admins"));
     Path file = vault.file("plan.json");
@@ -297,7 +297,10 @@ final class NestedGroupsIT {
                 .asList()
                 .removeIf(note -> note.toString().contains("regains-subgroups")))
         .isTrue();
-    Files.writeString(file, saved.json().toString());
+    Path edited = Files.writeString(vault.file("edited.json"), saved.json().toString());
+    vault.undo("--plan=" + edited).assertExitCode(3);
+    assertThat(mayRead("erin")).isFalse();
+
     vault.undo("--plan=" + file).assertExitCode(0);
     assertThat(mayRead("erin")).isTrue();
   }
