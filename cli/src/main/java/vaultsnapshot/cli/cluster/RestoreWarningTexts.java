@@ -111,7 +111,7 @@ public final class RestoreWarningTexts {
       case TargetWarning.LostAuditDevices _ ->
           "Before you confirm, note their options, which 'audit list -detailed' shows.";
       case TargetWarning.SharedKeyring _ ->
-          "If it is a copy from a release before 0.10, follow the first steps in docs/operate/upgrade-steps.md#upgrading-to-010";
+          "If it is a copy from a release before 0.10, follow the first steps in CHANGELOG.md#upgrading-to-010";
       case TargetWarning.SharedSealKey _ ->
           "To prevent this, initialize the copy with a seal key of its own.";
       case TargetWarning.SharedRootToken _ ->

@@ -70,7 +70,7 @@ public final class TryModule {
   private final CloudFormationClient stacks;
   private final Page page = Page.read("docs/setup/terraform.md");
   private final Page reference = Page.read("docs/reference/terraform.md");
-  private final Page upgrade = Page.read("docs/operate/upgrade-steps.md");
+  private final Page upgrade = Page.read("docs/operate/upgrade.md");
 
   private TryModule(LambdaHost host, LocalAws aws, LocalCluster vault, TerraformProject project)
       throws IOException {
