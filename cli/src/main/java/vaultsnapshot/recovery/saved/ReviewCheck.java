@@ -66,7 +66,6 @@ final class ReviewCheck {
           SideEffect.WITH_SECRET_IDS,
           SideEffect.INVALIDATES_SECRET_IDS,
           ItemProblem.DIFFERENT_KEY,
-          ItemProblem.RESTRICTION_MISSING,
           ItemProblem.ERROR);
 
   private final ApprovedPlan savedPlan;
