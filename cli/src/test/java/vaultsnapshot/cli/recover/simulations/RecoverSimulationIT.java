@@ -19,6 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.JsonPlan;
@@ -81,9 +82,10 @@ final class RecoverSimulationIT {
             Stream.concat(Stream.of(arguments), Stream.of("--out", saved)).toArray(String[]::new));
     assertThat(vault.judgeAdvice(plan, from)).as(story(seed, work, plan)).isEmpty();
     // Every other round applies the saved plan, which must do the same.
+    boolean appliesSavedPlan = (seed % 2 == 0 || needsPerson(plan)) && Files.exists(Path.of(saved));
     Supplier<Result> recover =
         () ->
-            seed % 2 == 0 && Files.exists(Path.of(saved))
+            appliesSavedPlan
                 ? vault.run(
                     operator.cli(),
                     List.of("yes"),
@@ -145,6 +147,13 @@ final class RecoverSimulationIT {
         first.exitCode(),
         run.json().has("downtime") ? ", with a pause" : "",
         comparison);
+  }
+
+  /** A script skips a recreated entity or group that may be someone's newer work. */
+  private static boolean needsPerson(Result saved) {
+    JsonPlan plan = JsonPlan.parse(saved.out());
+    return plan.changes().keySet().stream()
+        .anyMatch(path -> plan.codes(path).contains(SideEffect.MAY_BE_NAMESAKE));
   }
 
   private static void assertUndoLeaves(
