@@ -125,7 +125,7 @@ final class DeployedStack implements AutoCloseable {
             .formatted(InstalledTools.openBao(), InstalledTools.samPython());
     return new Terminal(project, environment)
         .run(
-            "export NO_COLOR=1\n" + programs + command,
+            "export TERM=dumb\n" + programs + command,
             screen ->
                 screen.endsWith("hidden): ")
                     ? cluster.keys().rootToken()

@@ -12,13 +12,14 @@ import java.util.regex.Pattern;
 
 /**
  * How the text of one output stream is formatted. A terminal gets wrapped lines and colours. Pipes,
- * files and terminals with {@code NO_COLOR} get plain text.
+ * files and terminals with {@code TERM=dumb} get plain text.
  *
  * @param width the number of columns to wrap at, or 0 for plain text: no wrapping and no colours
  * @param terminal the terminal's size, which determines how much fits on a screen even for plain
  *     text
+ * @param hasColours false for plain text, and with {@code NO_COLOR}
  */
-public record Layout(int width, TerminalSize terminal) {
+public record Layout(int width, TerminalSize terminal, boolean hasColours) {
   public static final Layout PLAIN = new Layout(0);
 
   public record TerminalSize(int rows, int columns) {
@@ -53,6 +54,10 @@ public record Layout(int width, TerminalSize terminal) {
     }
   }
 
+  public Layout(int width, TerminalSize terminal) {
+    this(width, terminal, /* hasColours= */ width > 0);
+  }
+
   public Layout(int width) {
     this(
         width,
@@ -79,7 +84,7 @@ public record Layout(int width, TerminalSize terminal) {
     }
 
     /** Writes the colour codes as raw bytes, because {@link SafeOutput} would escape them. */
-    public void println(PrintStream stream, String line) {
+    private void println(PrintStream stream, String line) {
       stream.writeBytes(code.getBytes(UTF_8));
       stream.print(line);
       stream.writeBytes((this == NONE ? "" : "\u001b[0m").getBytes(UTF_8));
@@ -106,14 +111,14 @@ public record Layout(int width, TerminalSize terminal) {
 
     /** Detects the layouts of a process whose standard input and standard output are a terminal. */
     public static StreamLayouts ofTerminal(Map<String, String> variables) {
-      boolean isPlain =
-          !variables.getOrDefault("NO_COLOR", "").isEmpty() || "dumb".equals(variables.get("TERM"));
+      boolean isPlain = "dumb".equals(variables.get("TERM"));
+      boolean hasColours = !isPlain && variables.getOrDefault("NO_COLOR", "").isEmpty();
       try {
         Process shell =
             TerminalProbe.shell("stty size").redirectInput(ProcessBuilder.Redirect.INHERIT).start();
         TerminalSize size =
             TerminalSize.parse(new String(shell.getInputStream().readAllBytes(), UTF_8));
-        Layout layout = new Layout(isPlain ? 0 : size.columns(), size);
+        Layout layout = new Layout(isPlain ? 0 : size.columns(), size, hasColours);
         boolean errorsOnTerminal = TerminalProbe.isTerminal(TerminalProbe.STDERR);
         return new StreamLayouts(
             layout, errorsOnTerminal ? layout : Layout.PLAIN, errorsOnTerminal);
@@ -139,8 +144,12 @@ public record Layout(int width, TerminalSize terminal) {
       if (requestedColour == Colour.NONE && !line.startsWith(" ")) {
         colour = colourOfLabel(line);
       }
-      colour.println(stream, wrap(line));
+      printWrapped(stream, wrap(line), colour);
     }
+  }
+
+  void printWrapped(PrintStream stream, String text, Colour colour) {
+    (hasColours ? colour : Colour.NONE).println(stream, text);
   }
 
   /** Returns the rows that a text takes, including those of commands that the terminal wraps. */

@@ -47,7 +47,7 @@ public record Line(String text, Colour colour) {
 
   public static void print(List<Line> lines, PrintStream stream, Layout layout) {
     if (!layout.isPlain()) {
-      lines.forEach(line -> line.colour.println(stream, line.text));
+      lines.forEach(line -> layout.printWrapped(stream, line.text, line.colour));
     } else if (!lines.isEmpty()) {
       stream.println(join(lines));
     }

@@ -655,8 +655,8 @@ final class SetupIT {
         Map.of(
             "HOME",
             folder.toString(),
-            "NO_COLOR",
-            "1",
+            "TERM",
+            "dumb",
             "AWS_ENDPOINT_URL",
             aws.endpoint().toString()));
     return new Terminal(folder, variables)

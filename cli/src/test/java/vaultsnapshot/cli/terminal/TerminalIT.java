@@ -190,6 +190,7 @@ final class TerminalIT {
             stty cols 50
             %s list a || true
             NO_COLOR=1 %1$s list a || true
+            TERM=dumb %1$s list a || true
             %1$s list a 2> errors || true
             """
                 .formatted(command()),
@@ -202,6 +203,8 @@ final class TerminalIT {
     assertThat(output)
         .startsWith(
             "\u001b[31mArgument 2 is unexpected: too many arguments for\r\n'list'. It isn't shown")
+        .as("NO_COLOR only turns colours off")
+        .contains("\nArgument 2 is unexpected: too many arguments for\r\n'list'.")
         .endsWith(plain)
         .containsOnlyOnce("\u001b[31m");
   }

@@ -193,7 +193,10 @@ public record PlanFile(
     int rows =
         layout.terminal().rows() - Line.height(lines, layout) - Line.height(resultLines, layout);
     Layout remainingLayout =
-        new Layout(layout.width(), new Layout.TerminalSize(rows, layout.terminal().columns()));
+        new Layout(
+            layout.width(),
+            new Layout.TerminalSize(rows, layout.terminal().columns()),
+            layout.hasColours());
     lines.addAll(
         new PlanRenderer(report, remainingLayout, now)
             .renderToFit(/* howToUnfold= */ "press Enter"));

@@ -271,7 +271,7 @@ final class LateIncidentsIT {
     Files.write(vault.file("keys"), vault.keys());
     String command = commands(items, "--whole").getFirst();
     assertThat(cluster.type(command + " < keys 2>&1 | cat")).containsOnlyOnce("is already mounted");
-    String whole = cluster.type("NO_COLOR=1 " + command);
+    String whole = cluster.type("TERM=dumb " + command);
     assertThat(unwrapped(whole))
         .containsOnlyOnce("is already mounted")
         .doesNotContain("individual items");
