@@ -48,7 +48,11 @@ final class AbsentPathExplainer {
       explainOnce(paths);
       return;
     }
-    printExplanations(note -> !note.isTypoHint(), _ -> true);
+    // A plan with matching items was printed, and has the absent paths and the snapshot's time.
+    boolean isJustAbove = report.plan().changes().isEmpty() && report.plan().unchangedCount() > 0;
+    if (!(context.outputMode().isCompact() && isJustAbove && hasNothingToExplain())) {
+      printExplanations(note -> !note.isTypoHint(), _ -> true);
+    }
     hasReportedBeforeSearch = true;
   }
 

@@ -158,8 +158,43 @@ final class SearchPolicy {
         step);
   }
 
+  /**
+   * Returns the paths that the first pending search plans too, besides its absent ones: those that
+   * were named in full and have matched so far. One incident has usually damaged both. A person
+   * must approve that plan, which {@code --confirm} could do unseen.
+   */
+  static List<RequestedPath> matchingPathsToPlanToo(State state, PromptPolicy promptPolicy) {
+    if (!promptPolicy.mayAsk(Question.SEARCH_FOR_OTHER_PLAN)
+        || !promptPolicy.mayAsk(Question.HOST_NAME)) {
+      return List.of();
+    }
+    int startNumber = state.pendingSearches().getFirst().startNumber();
+    // A path that this run has written is in no pending search.
+    return state.pendingSearches().stream()
+        .filter(search ->
+            search.reason() == Reason.PATHS_UNCHANGED && search.startNumber() == startNumber)
+        .flatMap(search -> search.paths().stream())
+        .filter(path -> !path.isPrefix())
+        .toList();
+  }
+
+  /** Takes these paths out of the pending searches, because the current plan covers them. */
+  private void stopWaitingFor(List<RequestedPath> plannedPaths) {
+    Set<RequestedPath> planned = Set.copyOf(plannedPaths);
+    List<Search> searches = List.copyOf(pendingSearches);
+    pendingSearches.clear();
+    for (Search search : searches) {
+      List<RequestedPath> rest =
+          search.paths().stream().filter(path -> !planned.contains(path)).toList();
+      if (!rest.isEmpty()) {
+        pendingSearches.add(new Search(search.reason(), rest, search.startNumber()));
+      }
+    }
+  }
+
   private Step stepAfter(Planned event) {
     pendingSearches.poll(); // Remove the search that found this plan, if there was one.
+    stopWaitingFor(event.paths());
     nothingToDoPaths.addAll(event.isEmpty() ? event.paths() : event.unchangedPaths());
     if (event.isEmpty() && mayOfferOlderSnapshots(event.nextOlderNumber())) {
       pendingSearches.push(new Search(Reason.EMPTY_PLAN, event.paths(), event.nextOlderNumber()));

@@ -30,6 +30,14 @@ record SearchResult(OlderSnapshots candidates, List<SnapshotOutcome> outcomes) {
     return outcomesOf(Found.class).stream().map(Found::plan).findFirst();
   }
 
+  SearchResult withFoundPlan(PlanFromSnapshot plan) {
+    return new SearchResult(
+        candidates,
+        outcomes.stream()
+            .map(outcome -> outcome instanceof Found ? new Found(plan) : outcome)
+            .toList());
+  }
+
   /** Returns a phrase such as "3 of 5 older snapshots". Skipped ones don't count as compared. */
   String describeComparedCount() throws IOException, InterruptedException {
     int candidateCount = candidates.entries().size();

@@ -2,7 +2,9 @@ package vaultsnapshot.cli.recover;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -22,6 +24,7 @@ import vaultsnapshot.cli.selection.OlderSnapshots;
 import vaultsnapshot.cli.selection.SnapshotHistory.Entry;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.names.PathPrefixes;
 import vaultsnapshot.recovery.snapshot.names.PolicyName;
@@ -39,6 +42,9 @@ final class WalkMessages {
 
   /** Set by {@link #initAbsenceExplainer}, before any question or remark about absent paths. */
   private Optional<AbsentPathExplainer> absenceExplainer = Optional.empty();
+
+  /** For each path, the time of the snapshot whose plan for it has ended last. */
+  private final Map<RequestedPath, Instant> comparedSnapshotTimes = new HashMap<>();
 
   /** Whether a search has blamed an upgrade to KV v2, which makes other guesses misleading. */
   private boolean hasFoundKvUpgrade;
@@ -59,6 +65,23 @@ final class WalkMessages {
         new SearchTexts(
             context, typedRequest, session.execution().options().showsFullLists(context));
     this.namespaces = namespaces;
+  }
+
+  void recordComparison(PlanFromSnapshot plan) throws IOException, InterruptedException {
+    Instant takenAt = plan.source().takenAt();
+    plan.plannedRun()
+        .details()
+        .selectedPaths()
+        .forEach(path -> comparedSnapshotTimes.put(path, takenAt));
+  }
+
+  /** Names the snapshot that had nothing at these paths. A search for others may have left it. */
+  private String snapshotComparedAt(List<RequestedPath> paths, PlanFromSnapshot current) {
+    Instant takenAt = comparedSnapshotTimes.get(paths.getFirst());
+    return takenAt == null
+            || current.plannedRun().details().selectedPaths().contains(paths.getFirst())
+        ? "This snapshot"
+        : "The snapshot of " + PlanTimes.formatWithoutZone(takenAt) + " UTC";
   }
 
   void initAbsenceExplainer(PlanReport report) {
@@ -111,7 +134,11 @@ final class WalkMessages {
     }
     // In an empty plan, the only paths left to recover are those whose credentials were kept.
     boolean credentialsDiffer = !plan.plannedRun().pathsToRecover().isEmpty();
-    return texts.question(search, history.snapshotsFrom(search.startNumber()), credentialsDiffer);
+    return texts.question(
+        search,
+        history.snapshotsFrom(search.startNumber()),
+        snapshotComparedAt(search.paths(), plan),
+        credentialsDiffer);
   }
 
   /** Reports a search that found no plan, and returns whether it has failed or merely ended. */
@@ -152,11 +179,26 @@ final class WalkMessages {
     }
   }
 
+  List<Hint> hintsAboutFoundPlan(Search search, SearchResult result, PlanFromSnapshot foundPlan)
+      throws IOException, InterruptedException {
+    if (search.reason() != Reason.PATHS_ABSENT) {
+      return changeTimeHints(search, result, foundPlan);
+    }
+    Set<RequestedPath> absentPaths = Set.copyOf(search.paths());
+    return foundPlan.plannedRun().typedRequest().selection().paths().stream()
+        .filter(path -> !absentPaths.contains(path))
+        .map(path ->
+            Hint.of(
+                new FullPath(path.target()),
+                "matches the newer snapshots, so exclude it unless it is damaged too"))
+        .toList();
+  }
+
   /**
    * Returns a hint with the time of the change that {@code foundPlan} reverts. The search stops at
    * the latest change, which can be a good edit that followed the incident.
    */
-  List<Hint> changeTimeHints(Search search, SearchResult result, PlanFromSnapshot foundPlan)
+  private List<Hint> changeTimeHints(Search search, SearchResult result, PlanFromSnapshot foundPlan)
       throws IOException, InterruptedException {
     if (search.reason() != Reason.EMPTY_PLAN && search.reason() != Reason.PATHS_UNCHANGED) {
       return List.of();
@@ -191,7 +233,8 @@ final class WalkMessages {
       }
       case NOTHING_AT_PATHS -> {
         hasFruitlessPath = true;
-        texts.reportNothingAtPaths(remark.paths());
+        texts.reportNothingAtPaths(
+            snapshotComparedAt(remark.paths(), current.plan()), remark.paths());
       }
       case INCIDENT_MAY_BE_OLDER -> {
         hasFruitlessPath = true;

@@ -12,13 +12,13 @@ import vaultsnapshot.recovery.recover.RequestedSecret;
  * The plan that a {@link SnapshotWalk} has reached, and what the walk knows about it.
  *
  * @param secret the KV secret, if the request names only one
- * @param timeHints hints that date the change to be reverted, if a search has narrowed that down
+ * @param searchHints what the search that found the plan has learned about its changes
  * @param hasNoOlderPlan whether {@code [o]lder} has searched all older snapshots in vain
  */
 record WalkPosition(
     PlanFromSnapshot plan,
     Optional<RequestedSecret> secret,
-    List<Hint> timeHints,
+    List<Hint> searchHints,
     RepeatedEditHints repeatedEditHints,
     boolean hasNoOlderPlan,
     Stage stage) {
@@ -54,27 +54,27 @@ record WalkPosition(
   }
 
   WalkPosition withStage(Stage newStage) {
-    return new WalkPosition(plan, secret, timeHints, repeatedEditHints, hasNoOlderPlan, newStage);
+    return new WalkPosition(plan, secret, searchHints, repeatedEditHints, hasNoOlderPlan, newStage);
   }
 
   /** Replaces the plan with another from the same snapshot. */
   WalkPosition withPlan(PlanFromSnapshot newPlan) {
-    return new WalkPosition(newPlan, secret, timeHints, repeatedEditHints, hasNoOlderPlan, stage);
+    return new WalkPosition(newPlan, secret, searchHints, repeatedEditHints, hasNoOlderPlan, stage);
   }
 
   WalkPosition withSecret(Optional<RequestedSecret> newSecret) {
-    return new WalkPosition(plan, newSecret, timeHints, repeatedEditHints, hasNoOlderPlan, stage);
+    return new WalkPosition(plan, newSecret, searchHints, repeatedEditHints, hasNoOlderPlan, stage);
   }
 
-  WalkPosition withTimeHints(List<Hint> hints) {
+  WalkPosition withSearchHints(List<Hint> hints) {
     return new WalkPosition(plan, secret, hints, repeatedEditHints, hasNoOlderPlan, stage);
   }
 
   WalkPosition withRepeatedEditHints(RepeatedEditHints hints) {
-    return new WalkPosition(plan, secret, timeHints, hints, hasNoOlderPlan, stage);
+    return new WalkPosition(plan, secret, searchHints, hints, hasNoOlderPlan, stage);
   }
 
   WalkPosition withNoOlderPlan() {
-    return new WalkPosition(plan, secret, timeHints, repeatedEditHints, true, stage);
+    return new WalkPosition(plan, secret, searchHints, repeatedEditHints, true, stage);
   }
 }

@@ -35,6 +35,8 @@ import vaultsnapshot.support.servers.aws.LocalAws;
  */
 @Tag("both-products-weekly")
 final class SeveralPathsIT {
+  private static final String MARK = "matches the newer snapshots";
+
   @AutoClose private static OperatedCluster vault;
   private static Map<String, String> variables;
   private static CommandRunner runner;
@@ -89,6 +91,56 @@ final class SeveralPathsIT {
 
     result.assertExitCode(0);
     assertThat(List.of(other, "kv/early")).allMatch(path -> vault.read(path, "is").equals("right"));
+  }
+
+  @Test
+  void planThatASearchFindsAlsoHasTheNamedPathThatMatchedSoFar() {
+    String output = atPrompt(List.of("yes", "yes"), "kv/deleted", "kv/late");
+
+    assertThat(output)
+        .containsOnlyOnce("Apply?")
+        .containsPattern("~ kv/late[^+~]*" + MARK)
+        .containsOnlyOnce(MARK)
+        .doesNotContain("nothing to recover");
+    assertThat(List.of("kv/deleted", "kv/late"))
+        .allMatch(path -> vault.read(path, "is").equals("right"));
+  }
+
+  /** The role is only in the oldest snapshot, whose other values may have been retired since. */
+  @ParameterizedTest
+  @ValueSource(strings = {"kv/late", "kv/deleted"})
+  void planLacksAPathThatANewerSnapshotCanRecover(String path) {
+    List<String> answers =
+        path.equals("kv/late") ? List.of("yes", "q") : List.of("yes", "yes", "q");
+    CommandLineProcess.Result result =
+        vault.run(
+            TestCommandLine.onTerminal(variables),
+            answers,
+            "recover",
+            "auth/approle/role/old",
+            path);
+
+    String lastPlan = result.out().substring(result.out().lastIndexOf("Cluster:"));
+    assertThat(lastPlan).contains("+ auth/approle/role/old").doesNotContain(path);
+  }
+
+  @Test
+  void runWithYesOverwritesNoPathThatMatched() {
+    String output = atPrompt(List.of("yes"), "kv/deleted", "kv/late", "--overwrite", "--yes");
+
+    assertThat(output)
+        .containsPattern("The snapshot of .* has nothing to recover at kv/late")
+        .doesNotContain("This snapshot has nothing", MARK);
+    assertThat(vault.read("kv/late", "is")).isEqualTo("wrong");
+  }
+
+  private static String atPrompt(List<String> answers, String... arguments) {
+    String[] command =
+        Stream.concat(Stream.of("recover"), Stream.of(arguments)).toArray(String[]::new);
+    return vault
+        .run(TestCommandLine.onTerminal(variables), answers, command)
+        .assertExitCode(0)
+        .out();
   }
 
   /** A script isn't offered a search, and the newest snapshot already has the wrong kv/early. */
