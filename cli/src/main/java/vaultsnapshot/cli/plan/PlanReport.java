@@ -141,6 +141,13 @@ public record PlanReport(
         hints);
   }
 
+  /** Returns whether an undo compares a longer period than the one between the typed times. */
+  public boolean isWiderThanWindow() {
+    boolean endsNow = snapshots.size() == 1;
+    return snapshots.stream().map(Snapshot::takenAt).anyMatch(incidentWindow::isOutside)
+        || (endsNow && incidentWindow.end().isPresent());
+  }
+
   public boolean backsUpFirst() {
     return backupDecision.equals(Optional.of(BackupDecision.WILL_BE_TAKEN));
   }

@@ -40,6 +40,9 @@ public final class AddedAccessTexts {
         + (lacksCommand
             ? " Some of these items have no removal command. If their path has a conflict or is about to move, apply this plan, resolve the conflict, and run the same 'undo' again to get one."
             : "")
+        + (report.isWiderThanWindow()
+            ? " Vault doesn't date these items, so they may be a colleague's work from outside your times."
+            : "")
         + (commands.isEmpty()
             ? ""
             : " To remove what isn't intended, run this after the undo:" + commands);

@@ -17,6 +17,8 @@ import vaultsnapshot.core.errors.InputProblems;
  * @param sharedMessages the messages that apply to all of its rows, printed once below them
  * @param revertCommands the command that reverts each row, if the rows share one sentence of advice
  * @param isInline whether the rows' paths follow the heading on its line
+ * @param headingCount the number of items in the heading, or 0 if the rows continue the section
+ *     above them, and have no heading
  */
 record Section(
     String title,
@@ -24,11 +26,12 @@ record Section(
     List<Row> rows,
     List<String> sharedMessages,
     List<String> revertCommands,
-    boolean isInline) {
+    boolean isInline,
+    int headingCount) {
   static final int MAX_ROWS_TO_CONDENSE = 10;
 
   Section(String title, boolean isRisky, List<Row> rows, List<String> sharedMessages) {
-    this(title, isRisky, rows, sharedMessages, List.of(), /* isInline= */ false);
+    this(title, isRisky, rows, sharedMessages, List.of(), /* isInline= */ false, rows.size());
   }
 
   Section(String title, boolean isRisky, List<Row> rows) {
@@ -61,7 +64,24 @@ record Section(
   }
 
   Section inline() {
-    return new Section(title, isRisky, rows, sharedMessages, List.of(), /* isInline= */ true);
+    return new Section(
+        title, isRisky, rows, sharedMessages, List.of(), /* isInline= */ true, rows.size());
+  }
+
+  /** Makes sections with one title into paragraphs of the first. Inline ones follow unchanged. */
+  static List<Section> underOneHeading(List<Section> sections) {
+    List<Section> parts = sections.stream().filter(section -> !section.isInline).toList();
+    int total = parts.stream().mapToInt(part -> part.rows.size()).sum();
+    List<Section> joined = new ArrayList<>();
+    for (Section part : parts) {
+      joined.add(part.withHeadingCount(joined.isEmpty() ? total : 0));
+    }
+    sections.stream().filter(Section::isInline).forEach(joined::add);
+    return joined;
+  }
+
+  private Section withHeadingCount(int count) {
+    return new Section(title, isRisky, rows, sharedMessages, revertCommands, isInline, count);
   }
 
   /** Returns the rows that get lines of their own. */
@@ -72,7 +92,8 @@ record Section(
   /** Replaces each row's last note, which is its remedy, with that remedy's command. */
   Section withCommandsInFooter(List<String> commands) {
     List<Row> shortRows = rows.stream().map(Row::withoutLastNote).toList();
-    return new Section(title, isRisky, shortRows, sharedMessages, commands, /* isInline= */ false);
+    return new Section(
+        title, isRisky, shortRows, sharedMessages, commands, /* isInline= */ false, rows.size());
   }
 
   List<Line> footer(Layout layout) {
@@ -94,7 +115,10 @@ record Section(
   }
 
   List<Line> heading(Layout layout) {
-    String heading = "%s (%d)".formatted(title, rows.size());
+    if (headingCount == 0) {
+      return List.of();
+    }
+    String heading = "%s (%d)".formatted(title, headingCount);
     if (!isInline) {
       return Line.wrap("", heading, Colour.BOLD, layout);
     }

@@ -42,7 +42,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 /** Sorts a plan's items into sections. Each change appears once, under its greatest risk. */
 record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hint> hintsByPath) {
 
-  /** Limits the sections of each skip category, as even a shortened plan prints every heading. */
+  /** Limits the paragraphs of each skip category, as even a shortened plan prints every one. */
   private static final int MAX_SHARED_REASON_SECTIONS = 3;
 
   /** The notes to omit if the row shows how the item differs from the one that it replaces. */
@@ -190,7 +190,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
             .toList());
   }
 
-  /** Items of one category that share a reason get their own section, which states it once. */
+  /** Items of one category that share a reason get their own paragraph, which states it once. */
   private List<Section> sectionsByReason(List<Skip> skips) {
     String title = title(skips.getFirst().category());
     boolean isRisky = skips.getFirst().isFailure();
@@ -228,7 +228,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
       sections.add(new Section(title, isRisky, rows, messages));
     }
     sections.removeIf(section -> section.rows().isEmpty());
-    return sections.stream().map(this::condenseIfCompact).toList();
+    return Section.underOneHeading(sections.stream().map(this::condenseIfCompact).toList());
   }
 
   /** In compact output, a few conflicts that need only a command each share their advice. */
