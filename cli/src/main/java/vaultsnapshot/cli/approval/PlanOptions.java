@@ -105,6 +105,10 @@ public final class PlanOptions {
     return json;
   }
 
+  public boolean isDryRun() {
+    return dryRun || out.isPresent();
+  }
+
   public Optional<Path> outFile() {
     return out;
   }
@@ -121,7 +125,7 @@ public final class PlanOptions {
       CommandContext context, boolean hasYesOption, PauseOptions pauseOptions) {
     return new PromptPolicy(
         context.isInteractive(),
-        /* isDryRun= */ dryRun || out.isPresent(),
+        isDryRun(),
         hasYesOption,
         /* hasConfirmOption= */ pauseOptions.confirmedHost().isPresent(),
         /* hasJsonOption= */ json,

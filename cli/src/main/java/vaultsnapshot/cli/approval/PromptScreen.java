@@ -32,6 +32,11 @@ final class PromptScreen {
     rowsSinceHeader = heightOf(plan);
   }
 
+  void printBelowPlan(List<Line> lines) {
+    context.printLines(lines);
+    rowsSinceHeader += heightOf(lines);
+  }
+
   /** Shows the menu and the question, after a recap if the plan's header is out of sight. */
   String ask(PlanReport report, String choicesLine, String question)
       throws IOException, InterruptedException {

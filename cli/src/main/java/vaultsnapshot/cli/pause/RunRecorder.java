@@ -126,12 +126,18 @@ public final class RunRecorder implements AutoCloseable {
     mayHaveLeftPause = true;
   }
 
-  /** Runs the command. If it fails, this says whether it has written, before its error is shown. */
-  public <T> T runAndReportEffect(IoSupplier<T> command) throws IOException, InterruptedException {
+  /**
+   * Runs the command. If it fails, this says whether it has written, before its error is shown.
+   * Nobody wonders about that after a dry run, whose plan may reach a pipe's reader afterwards.
+   */
+  public <T> T runAndReportEffect(boolean isDryRun, IoSupplier<T> command)
+      throws IOException, InterruptedException {
     try {
       return command.get();
     } catch (IOException | InterruptedException | RuntimeException failure) {
-      context.printStderr(EffectTexts.ofStoppedCommand(hasSentWrites(), mayHaveLeftPause));
+      if (!isDryRun) {
+        context.printStderr(EffectTexts.ofStoppedCommand(hasSentWrites(), mayHaveLeftPause));
+      }
       throw failure;
     }
   }

@@ -7,6 +7,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.archive.Sha256;
@@ -88,7 +89,10 @@ public record Difference(
      */
     REPLACES_HISTORY,
     /** The new KV version evicts the current one, which the snapshot lacks. */
-    EVICTS_CURRENT_VERSION
+    EVICTS_CURRENT_VERSION,
+
+    /** The new KV version evicts others, none of which is newer than the recovered one. */
+    EVICTS_ONLY_OLDER_VERSIONS
   }
 
   public static Difference of(State state, List<Note> remarks) {
@@ -166,6 +170,20 @@ public record Difference(
         state, liveValuesHash, fieldDiffs, remarks, omissions, problems, newFlags, details);
   }
 
+  /**
+   * Sets {@link WriteFlag#EVICTS_ONLY_OLDER_VERSIONS} if it applies. The test gets live numbers.
+   */
+  public Difference withEvictionRated(LongPredicate isNewerThanRecovered) {
+    boolean evictsOnlyOlder =
+        hasRemark(SideEffect.EVICTS_VERSIONS)
+            && remarks.stream()
+                .filter(note -> note.is(SideEffect.EVICTS_VERSIONS))
+                .flatMap(note -> note.values().stream())
+                .mapToLong(Long::parseLong)
+                .noneMatch(isNewerThanRecovered);
+    return evictsOnlyOlder ? plusFlag(WriteFlag.EVICTS_ONLY_OLDER_VERSIONS) : this;
+  }
+
   public Difference withHistoryKept(boolean keepsHistory) {
     return state == State.SAME
         ? this
@@ -235,6 +253,7 @@ public record Difference(
         needsPause,
         mayLoseData,
         details.keptVersion,
+        flags.contains(WriteFlag.EVICTS_ONLY_OLDER_VERSIONS),
         details.pathsToWrite.isEmpty() ? List.of(path) : details.pathsToWrite,
         WriteTimes.UNKNOWN,
         liveValuesHash,

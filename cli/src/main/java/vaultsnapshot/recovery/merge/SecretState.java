@@ -27,6 +27,7 @@ import vaultsnapshot.recovery.snapshot.items.FieldRules;
  * @param writtenAt when the newest version was written; empty without a version
  * @param deletionTime the newest version's deletion time, past or scheduled
  * @param versionCount how many versions the metadata lists
+ * @param oldestWrittenAt when the oldest of those was written; empty without a version
  * @param heldValue the value itself, if an undo may write it and the first snapshot doesn't have it
  */
 public record SecretState(
@@ -40,6 +41,7 @@ public record SecretState(
     Optional<Instant> deletionTime,
     List<String> destroyedVersions,
     int versionCount,
+    String oldestWrittenAt,
     Optional<JsonElement> heldValue) {
 
   /** Stands in for the hash of a value that exists or existed, but that wasn't read. */
@@ -69,6 +71,7 @@ public record SecretState(
         deletionTime,
         destroyedVersions,
         versionCount,
+        oldestWrittenAt,
         heldValue);
   }
 
@@ -84,6 +87,7 @@ public record SecretState(
         deletionTime,
         destroyedVersions,
         versionCount,
+        oldestWrittenAt,
         Optional.of(value));
   }
 
@@ -104,6 +108,7 @@ public record SecretState(
         newDeletionTime,
         destroyedVersions,
         versionCount,
+        oldestWrittenAt,
         Optional.empty());
   }
 
@@ -120,7 +125,19 @@ public record SecretState(
         other.deletionTime,
         destroyedVersions,
         versionCount,
+        oldestWrittenAt,
         other.heldValue);
+  }
+
+  /**
+   * Returns whether this secret's version of that number was written after the other's current one.
+   */
+  public boolean isVersionNewerThan(long number, SecretState earlier) {
+    // A recreated secret counts from 1 again, so its numbers say nothing.
+    return earlier.writtenAt.isEmpty()
+        || oldestWrittenAt.isEmpty()
+        || Instant.parse(oldestWrittenAt).isAfter(Instant.parse(earlier.writtenAt))
+        || number > earlier.version;
   }
 
   public boolean hasValue() {

@@ -125,6 +125,7 @@ final class ApiWritePlanner {
         .plusFieldDiffs(state, fields)
         .withHistoryKept(keepsHistory)
         .withKeptVersion(findKeptVersion(write, now, limits))
+        .withEvictionRated(number -> now.isVersionNewerThan(number, write.original()))
         .plusLiveValuesHash(List.of(now.valueHash(), now.settings()));
   }
 

@@ -76,6 +76,7 @@ final class KvStateReader {
                           /* deletionTime= */ Optional.empty(),
                           /* destroyedVersions= */ List.of(),
                           /* versionCount= */ 0,
+                          /* oldestWrittenAt= */ "",
                           /* heldValue= */ Optional.empty())
                       .withHashesOf(parseValue(content.read())));
             }
@@ -117,6 +118,7 @@ final class KvStateReader {
   }
 
   private SecretState stateWithoutValue(KvMetadata metadata, boolean hasValue) {
+    int versionCount = metadata.undestroyedVersions().size() + metadata.destroyedVersions().size();
     return new SecretState(
         engine.uuid(),
         metadata.name(),
@@ -128,7 +130,8 @@ final class KvStateReader {
         metadata.versionCreatedTime(metadata.currentVersion()),
         metadata.newestDeletionTime(),
         metadata.destroyedVersions().stream().map(String::valueOf).toList(),
-        metadata.undestroyedVersions().size() + metadata.destroyedVersions().size(),
+        versionCount,
+        metadata.versionCreatedTime(metadata.currentVersion() - versionCount + 1),
         /* heldValue= */ Optional.empty());
   }
 

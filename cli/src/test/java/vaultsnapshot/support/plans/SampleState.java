@@ -200,6 +200,7 @@ public final class SampleState {
             .map(Instant::ofEpochSecond),
         marked(words, "destroyed:"),
         0,
+        "",
         Optional.empty());
   }
 

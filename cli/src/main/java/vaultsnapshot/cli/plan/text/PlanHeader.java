@@ -68,6 +68,11 @@ record PlanHeader(
         .toList();
   }
 
+  PlanHeader withReport(PlanReport other) {
+    return new PlanHeader(
+        other, layout, now, outputMode, snapshotsNeedingLocation, explanations, printedWarnings);
+  }
+
   List<Line> lines() {
     List<Line> lines = new ArrayList<>(wrap(describeCluster()));
     lines.addAll(sourceLines());

@@ -2,7 +2,9 @@ package vaultsnapshot.recovery.snapshot.kv;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import java.time.Instant;
 import java.util.Optional;
+import vaultsnapshot.core.text.Json;
 
 /**
  * One version of a KV secret, with its data.
@@ -38,5 +40,14 @@ public record KvSecret(
   @Override
   public String toString() {
     return path;
+  }
+
+  /** Returns when this version was written. A KV v1 value has no date, so it counts as oldest. */
+  public Instant writtenAtOrMin() {
+    return versionMetadata
+        .flatMap(version -> Json.text(version, "created_time"))
+        .filter(time -> !time.isEmpty())
+        .map(Instant::parse)
+        .orElse(Instant.MIN);
   }
 }

@@ -70,7 +70,11 @@ public final class SecretComparer {
               .plusLiveValuesHash(List.of(settingsDiff.liveValuesHash(), versions.currentNumber()))
               .withHistoryKept(keepsHistory);
     }
-    difference = difference.plusOmissions(destroyedVersionsNotes());
+    difference =
+        difference
+            .plusOmissions(destroyedVersionsNotes())
+            .withEvictionRated(
+                number -> versions.createdTime(number).isAfter(wanted.writtenAtOrMin()));
     return new DifferenceAndWrite(difference, undeletes ? secret::undelete : () -> write(value));
   }
 

@@ -5,6 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.io.IOException;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,7 +67,17 @@ public final class SecretEdit {
         new ArrayList<>(adaptNotesToFieldEdit(secret.laterWriteNotes(source, isSameMount)));
     Optional<Long> destroyed = secret.findSnapshotVersion(source).filter(secret::isDestroyed);
     destroyed.map(SideEffect.FROM_DESTROYED_VERSION::note).ifPresent(notes::add);
-    return compare(source.data(), /* unroundedFields= */ chosenFields, notes);
+    return rateEviction(
+        compare(source.data(), /* unroundedFields= */ chosenFields, notes),
+        source.writtenAtOrMin());
+  }
+
+  private DifferenceAndWrite rateEviction(DifferenceAndWrite comparison, Instant sourceWrittenAt) {
+    return comparison.withDifference(
+        comparison
+            .difference()
+            .withEvictionRated(
+                number -> secret.versions().createdTime(number).isAfter(sourceWrittenAt)));
   }
 
   /** Compares with one of the secret's own versions, which must have all chosen fields. */
@@ -79,7 +90,8 @@ public final class SecretEdit {
             version.number(), version.writtenAt().truncatedTo(ChronoUnit.SECONDS)));
     notes.addAll(adaptNotesToFieldEdit(versions.laterWriteNotes(version.number())));
     // This value has come through the API, so any of its fields may be rounded.
-    DifferenceAndWrite comparison = compare(value, /* unroundedFields= */ List.of(), notes);
+    DifferenceAndWrite comparison =
+        rateEviction(compare(value, /* unroundedFields= */ List.of(), notes), version.writtenAt());
 
     // A version that someone has deleted since the plan must not come back. The write only happens
     // if the difference's hash is still as planned, so include this fact in the hash.

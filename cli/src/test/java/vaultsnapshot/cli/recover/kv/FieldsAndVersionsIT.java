@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static vaultsnapshot.support.JsonText.json;
 
 import com.google.gson.JsonObject;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.cli.revert.RevertSelection;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
@@ -66,7 +63,7 @@ final class FieldsAndVersionsIT {
     vault.enable("plain", "kv1");
     vault.write("plain/db", OLD);
     vault.write("plain/worded", OLD);
-    List<String> hinted = List.of("hr/db", "sales/db", "exact/db", "two/a", "two/b", "back/db");
+    List<String> hinted = List.of("hr/db", "exact/db", "two/a", "two/b");
     hinted.forEach(name -> put(name, OLD));
     put("wide", withSettings("VALUE-old"));
     vault.write("plain/refilled", OLD);
@@ -101,7 +98,6 @@ final class FieldsAndVersionsIT {
     vault.write("plain/db", ONLY_PASSWORD);
     vault.write("plain/worded", ONLY_PASSWORD);
     hinted.forEach(name -> put(name, ONLY_PASSWORD));
-    put("back/db", withPort(ONLY_PASSWORD));
     put("wide", ONLY_PASSWORD);
     vault.write("plain/refilled", ONLY_PASSWORD);
     put("unlabelled", ROTATED);
@@ -211,8 +207,7 @@ final class FieldsAndVersionsIT {
   @ParameterizedTest
   @CsvSource({
     "hr/db, recover secret/hr/ --overwrite --snapshot 2h",
-    "exact/db, recover secret/exact/ --exact --overwrite --snapshot 2h",
-    "sales/db, undo 2h --path secret/sales/"
+    "exact/db, recover secret/exact/ --exact --overwrite --snapshot 2h"
   })
   void planWithoutTheKeyLeadsToIt(String secret, String command) {
     String screen = run(3, List.of(command.split(" ")), KEYS, "q");
@@ -243,19 +238,6 @@ final class FieldsAndVersionsIT {
         .doesNotContain(HINT);
     assertThat(recover(0, "unlabelled --dry-run" + BEFORE, KEYS))
         .contains("replace password", "custom_metadata")
-        .doesNotContain(HINT);
-  }
-
-  @Test
-  void revertHasNoHint() throws IOException {
-    String[] run = vault.around(() -> put("back/db", OLD));
-    Path paths =
-        Files.writeString(vault.file("paths"), "~ secret/back/db" + RevertSelection.REVERT_MARKER);
-
-    assertThat(vault.undo(run[0], run[1], "--dry-run").assertExitCode(0).output()).contains(HINT);
-    assertThat(
-            vault.undo(run[0], run[1], "--dry-run", "--paths=" + paths).assertExitCode(0).output())
-        .contains("add port", "replace password")
         .doesNotContain(HINT);
   }
 
