@@ -146,7 +146,8 @@ final class PlanReviewIT {
             "- # wrong",
             "+ # right",
             "Conflicts",
-            "(2)",
+            "secret/twice",
+            "and kept",
             "secret/early",
             "secret/late");
     assertThat(first.lines()).hasSizeLessThanOrEqualTo(40);
