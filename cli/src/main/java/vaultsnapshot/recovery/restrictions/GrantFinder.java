@@ -74,6 +74,11 @@ final class GrantFinder {
   Grants ofEntityOrGroup(String namespace, Identity original)
       throws IOException, InterruptedException {
     Policies policies = policiesOf(namespace, List.of(original));
+    if (original.isEntity()) {
+      // The tokens of a deleted entity work again once its ID is back, with their own policies.
+      Policies ofTokens = Policies.of(policiesOfMembersAndLogins(namespace, original));
+      policies = Policies.join(List.of(policies, ofTokens, Policies.of(Set.of(DEFAULT_POLICY))));
+    }
     Map<FullPath, List<PathPattern>> paths = templatesFilledBy(namespace, original);
     paths.putAll(pathsOf(namespace, policies));
     return new Grants(paths, policies.isComplete());

@@ -41,9 +41,10 @@ final class RestrictionCheckTest {
           role r no-pay; role s hr | delete r s no-pay | jwt | ''
           role r no-pay hr; role s hr | delete r s no-pay | jwt | no-pay
           mapping m no-pay; mapping n hr | delete m n no-pay | ldap | no-pay
-          # An entity brings its groups' policies, and a group its ancestors'.
+          # An entity brings its groups' and logins' policies, and a group its ancestors'.
           entity e no-pay in:g; group g hr | delete e no-pay | e | no-pay
-          entity e no-pay as:userpass/u; user u hr | delete e no-pay | e | ''
+          entity e no-pay as:userpass/u; user u hr | delete e no-pay | e | no-pay
+          entity e no-pay as:userpass/u; user u | delete e no-pay | e | ''
           group g in:top; group top hr; entity e in:g no-pay | delete g no-pay | g | no-pay
           group g in:top; group top; entity e in:g no-pay | delete g no-pay; group top hr | g | no-pay
           group g; entity e in:g no-pay hr | delete g no-pay | g | ''

@@ -177,6 +177,20 @@ final class MissingDenyIT {
   }
 
   @Test
+  void entityDoesNotReviveATokenWithoutItsDenyPolicy() {
+    vault.putPolicy("revived", DENY_PAY);
+    person("revived", "team");
+    vault.write("identity/entity/name/revived", "{'policies':'revived'}");
+    JsonObject login = logIn("revived");
+
+    Result refused = bringBack("undo", "identity/entity/name/revived", POLICIES + "revived");
+
+    assertThat(readableBy(login)).isEmpty();
+    followAdvice(refused.assertExitCode(3));
+    assertThat(readableBy(login)).containsExactly("team/menu");
+  }
+
+  @Test
   void roleThatOnlyDeniesNeedsItsPolicyBesideAnExternalGroup() {
     vault.putPolicy("contractor", DENY_PAY);
     vault.write(
