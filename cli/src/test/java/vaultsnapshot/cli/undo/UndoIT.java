@@ -174,7 +174,7 @@ final class UndoIT {
 
     vault.delete("sys/auth/one");
     vault.move("auth/two", "auth/two-replaced");
-    vault.undo(from, to).assertExitCode(0);
+    vault.undo(from, to, "--exclude", "auth/two-replaced/").assertExitCode(0);
     List.of("one", "two").forEach(method -> vault.logIn("auth/" + method + "/login/old", PASSWORD));
     assertThat(vault.read("sys/quotas/rate-limit/one", "path")).isEqualTo("auth/one/");
   }
