@@ -37,6 +37,11 @@ public enum MergeSkipReason implements Note.Code {
    * snapshot. The details are its number, its time, and whether that snapshot has an older value.
    */
   START_VERSION_DESTROYED(Kind.CONFLICT),
+  /**
+   * A KV secret keeps its value because of when that was written, but its settings have changed
+   * too, which Vault doesn't date. The details are the times of its writes outside the time range.
+   */
+  KEPT_WITH_OTHER_SETTINGS(Kind.CONFLICT),
   /** Replaces {@link #KEPT_ROLLBACK} if the user has named the secret. */
   ROLLED_BACK(Kind.CONFLICT),
   /** Another item with the same name was created after the incident. */

@@ -82,7 +82,7 @@ final class DatedSecrets {
     boolean knowsStartVersion =
         window.start().isEmpty()
             || secret.history().isComplete()
-            || !secret.writesAt(window::isBeforeStart).isEmpty();
+            || !secret.writesBeforeStart(window).isEmpty();
     if (knowsStartVersion && secret.hasSameSettings()) {
       datedPaths.add(path);
     }
@@ -93,8 +93,9 @@ final class DatedSecrets {
    */
   private boolean needsTimeline(ChangedSecret secret) {
     if (secret.isAdded()) {
-      return !secret.writesAt(window::isBeforeStart).isEmpty()
-          && !secret.writesAt(window::contains).isEmpty();
+      List<KvHistory.Write> early = secret.writesBeforeStart(window);
+      boolean hadValueAtStart = !early.isEmpty() && !early.getLast().isDeletion();
+      return hadValueAtStart && !secret.writesAt(window::contains).isEmpty();
     }
     return !secret.writesAt(window::isOutside).isEmpty();
   }

@@ -35,12 +35,9 @@ record SecretTimeline(
   /** The times of the writes and soft deletions between the snapshots. */
   record Writes(List<Instant> beforeStart, List<Instant> within, List<Instant> afterEnd) {}
 
-  /** Returns the state after the incident. A value that must be kept looks unchanged in it. */
+  /** Returns the state after the incident, in which a secret that must be kept looks unchanged. */
   Optional<SecretState> afterIncident(Optional<SecretState> now) {
-    if (now.flatMap(this::findReasonToKeepValue).isEmpty()) {
-      return atEnd;
-    }
-    return Optional.of(atEnd.map(end -> end.withValueOf(atStart)).orElse(atStart));
+    return now.flatMap(this::findReasonToKeepValue).isPresent() ? Optional.of(atStart) : atEnd;
   }
 
   /** Returns whether an undo has anything to revert, whether or not it was reverted since. */
@@ -57,7 +54,15 @@ record SecretTimeline(
    * @param isAtSamePath whether its mount hasn't moved, so that a printed command finds the secret
    */
   Optional<UnrevertedChange> explainKeptValue(SecretState now, boolean isAtSamePath) {
+    // The settings may have changed with that value, or in the incident. Only the user knows.
+    boolean hasOtherSettings =
+        !atStart.settings().equals(inSecond.settings())
+            && !atStart.settings().equals(now.settings());
     return findReasonToKeepValue(now)
+        .map(reason ->
+            hasOtherSettings && reason.kind() == MergeSkipReason.Kind.INFO
+                ? MergeSkipReason.KEPT_WITH_OTHER_SETTINGS
+                : reason)
         .map(reason -> new UnrevertedChange(item, reason, detailsOf(reason, isAtSamePath)));
   }
 
@@ -83,7 +88,6 @@ record SecretTimeline(
         : Optional.empty();
   }
 
-  /** A value that the incident gave to a deleted secret counts as added, and is kept. */
   private boolean hasIncidentChangedValue() {
     return atStart.hasValue() && !atStart.valueHash().equals(atEnd.flatMap(SecretState::valueHash));
   }
@@ -110,14 +114,10 @@ record SecretTimeline(
   /** Returns whether the current value would be reverted if the start time were earlier. */
   boolean hasEarlyValue(SecretState now) {
     Optional<String> firstValue = inFirst.flatMap(SecretState::valueHash);
-    if (writes.beforeStart().isEmpty()
-        || firstValue.isEmpty()
-        || firstValue.equals(now.valueHash())) {
-      return false;
-    }
-    boolean wasWrittenAfterEarlyDeletion =
-        !atStart.hasValue() && atEnd.flatMap(SecretState::valueHash).equals(now.valueHash());
-    return now.valueHash().equals(atStart.valueHash()) || wasWrittenAfterEarlyDeletion;
+    return !writes.beforeStart().isEmpty()
+        && firstValue.isPresent()
+        && !firstValue.equals(now.valueHash())
+        && now.valueHash().equals(atStart.valueHash());
   }
 
   private List<String> detailsOf(MergeSkipReason reason, boolean isAtSamePath) {

@@ -54,6 +54,7 @@ final class SecretTimesIT {
       clean/around          | A     | B            |          | C         | D     | D      | kept-from-after-end
       clean/deleted-early   | A     | rm           |          |           |       | none   | kept-from-before-start
       clean/deleted-late    | A     |              |          | rm        |       | none   | kept-from-after-end
+      clean/replaced-early  | A     | rm           | X        |           |       | A      |
       clean/rewritten       | A     | A            | X        |           |       | A      |
       clean/rotated         | A     | B            | X        |           |       | B      | from-start-version
       clean/rotated-twice   | A     | B C          | X Y      |           |       | C      | from-start-version
@@ -73,8 +74,9 @@ final class SecretTimesIT {
       undated/evicted       | A     | B            | ten      |           |       | A      |
       undated/recreated     | A     | B            | purge X  |           |       | A      |
       undated/purged        | A     | B            | purge    |           |       | A      |
-      undated/settings      | A     | B label      |          |           |       | B      | kept-from-before-start
+      undated/settings      | A     |              | label X  |           |       | A      |
       conflict/damaged      | A     |              | X        |           |       | A      |
+      conflict/settings     | A     | B label      |          |           |       | B      | kept-with-other-settings
       conflict/third-value  | A     |              | X        | C         |       | C      | written-after-end
       conflict/edited-later | A     | B            | X        |           | D     | D      | edited-later
       conflict/destroyed    | A     | B            | X destroy:2 |        |       | X      | start-version-destroyed
@@ -248,6 +250,12 @@ final class SecretTimesIT {
 
     assertThat(again.changes()).isEmpty();
     assertThat(again.skipped(Skip.Category.ADDED)).containsOnly("secret/clean/added");
+  }
+
+  @Test
+  void keptSecretKeepsItsSettingsToo() {
+    assertThat(vault.read("secret/metadata/conflict/settings").get("custom_metadata").toString())
+        .contains("\"a\"");
   }
 
   @Test

@@ -63,6 +63,9 @@ public final class MergeSkipTexts {
       case START_VERSION_DESTROYED ->
           "version %s (%s) was current at your start time, but someone has destroyed it"
               .formatted(renderer.quotedValue(0), renderer.quotedValue(1));
+      case KEPT_WITH_OTHER_SETTINGS ->
+          "its settings changed at an unknown time, and its value was written outside your times (%s), so it keeps both"
+              .formatted(renderer.firstTenValues());
       case ROLLED_BACK -> NewerVersionTexts.rolledBack(renderer);
       case KEPT_ROLLBACK ->
           NewerVersionTexts.rolledBack(renderer) + NewerVersionTexts.getVersionBackAdvice(renderer);
@@ -252,7 +255,7 @@ public final class MergeSkipTexts {
               "To revert it, repeat this 'undo' after you destroy those secret IDs:"
                   + destroySecretIdsCommands(renderer));
       // An undo with the same start time could keep the secret again.
-      case WRITTEN_OUTSIDE -> recoverAnyway(renderer);
+      case WRITTEN_OUTSIDE, KEPT_WITH_OTHER_SETTINGS -> recoverAnyway(renderer);
       case WRITTEN_BEFORE_START ->
           new Remedy(
               "To write the snapshot's older value, "

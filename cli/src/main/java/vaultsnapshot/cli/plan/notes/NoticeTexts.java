@@ -67,7 +67,7 @@ public final class NoticeTexts {
               .formatted(renderer.firstTenPaths(), skippedPlanAdvice(renderer));
       case OVERWRITE_ASSUMED -> OVERWRITE_WARNING;
       case VERSION_CHOSEN_BY_DATE ->
-          "This rolls back to version %s from Vault's history, which may not be the snapshot's value. It was chosen by date, and nothing was compared with the snapshot. Answer n to do that, which needs the keys."
+          "This rolls back to version %s from Vault's history, which may not be the snapshot's value. It was chosen by date. To use the snapshot instead, which needs the keys, answer n."
               .formatted(renderer.quotedValue(0));
       case NEW_IDS ->
           "The entities, groups and CAs that this plan recreates get new IDs. Policies, MFA enforcements and OIDC assignments that use the old IDs won't apply to them.";

@@ -45,7 +45,8 @@ record SampleValues(List<String> names) {
               "written-outside",
               "written-after-end",
               "kept-from-before-start",
-              "kept-from-after-end" ->
+              "kept-from-after-end",
+              "kept-with-other-settings" ->
               "TIMES";
           case "start-version-destroyed" -> "VERSION TIME true";
           case "values-from-before-start" -> "TIME SNAPSHOT true";

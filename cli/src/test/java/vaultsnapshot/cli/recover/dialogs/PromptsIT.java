@@ -249,7 +249,7 @@ final class PromptsIT {
                 terminal
                     .screensOf(recent, "vault-snapshot recover secret/app", "n", "q")
                     .getFirst())
-            .contains(packed(ADDRESS, "No downtime", "Answer n to do that"));
+            .contains(packed(ADDRESS, "No downtime", "To use the snapshot instead"));
       }
     }
   }

@@ -327,7 +327,7 @@ path "kv/metadata/*" { capabilities = ["read"] }\
 
     put("held", "wrong");
     assertThat(atTerminal(variables, "recover kv/held", "y").assertExitCode(0).output())
-        .contains("back to version 1 (20", "nothing was compared with the snapshot", "Recovered");
+        .contains("back to version 1 (20", "may not be the snapshot's value", "Recovered");
     atTerminal(variables, "recover kv/held", keys()).assertExitCode(0);
     assertThat(state("held")).isEqualTo("old, version 3");
   }
