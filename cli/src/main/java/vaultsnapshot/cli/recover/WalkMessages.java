@@ -188,7 +188,7 @@ final class WalkMessages {
     return foundPlan.plannedRun().typedRequest().selection().paths().stream()
         .filter(path -> !absentPaths.contains(path))
         .map(path ->
-            Hint.of(
+            Hint.warning(
                 new FullPath(path.target()),
                 "matches the newer snapshots, so exclude it unless it is damaged too"))
         .toList();

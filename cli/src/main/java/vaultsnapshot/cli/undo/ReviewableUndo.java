@@ -87,7 +87,8 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
                     Optional.of(path),
                     "To keep the later edit, take these changes back by hand. The incident removed the - lines, and added the + lines:",
                     Optional.of(
-                        new FieldDiff.PolicyDocument("policy", texts.before(), texts.after())))));
+                        new FieldDiff.PolicyDocument("policy", texts.before(), texts.after())),
+                    /* isWarning= */ false)));
     return hints;
   }
 

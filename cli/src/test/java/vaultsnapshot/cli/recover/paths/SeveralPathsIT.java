@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -132,6 +133,31 @@ final class SeveralPathsIT {
         .containsPattern("The snapshot of .* has nothing to recover at kv/late")
         .doesNotContain("This snapshot has nothing", MARK);
     assertThat(vault.read("kv/late", "is")).isEqualTo("wrong");
+  }
+
+  @Test
+  void markSurvivesAShortenedPlanAndAnOlderOne() {
+    Map<String, String> other = new HashMap<>(variables);
+    other.putAll(Buckets.newBucket("prod"));
+    List<String> rotated = IntStream.range(0, 45).mapToObj(i -> "kv/rotated/" + i).toList();
+    rotated.forEach(path -> vault.write(path, "{'is':'retired'}"));
+    for (String time : List.of("100000Z", "110000Z")) {
+      vault.write("kv/gone", "{'is':'%s'}", time);
+      Buckets.put(other, "prod/20251224T" + time + ".snap", Path.of(vault.snapshot()));
+    }
+    rotated.forEach(path -> vault.write(path, "{'is':'current'}"));
+    vault.delete("kv/gone");
+    Buckets.put(other, "prod/20251224T120000Z.snap", Path.of(vault.snapshot()));
+    String[] command =
+        Stream.concat(Stream.of("recover", "kv/gone"), rotated.stream()).toArray(String[]::new);
+
+    String output =
+        vault.run(TestCommandLine.compact(other, 200), List.of("y", "o", "q"), command).out();
+
+    assertThat(output.lines().filter(line -> line.contains("Each of these " + MARK)))
+        .as(output)
+        .hasSize(2)
+        .allMatch(line -> line.contains("(45): kv/rotated/0"));
   }
 
   private static String atPrompt(List<String> answers, String... arguments) {
