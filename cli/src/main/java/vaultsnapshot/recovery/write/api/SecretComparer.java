@@ -73,9 +73,14 @@ public final class SecretComparer {
     difference =
         difference
             .plusOmissions(destroyedVersionsNotes())
-            .withEvictionRated(
-                number -> versions.createdTime(number).isAfter(wanted.writtenAtOrMin()));
+            .withEvictionRated(this::mayBeNewerThanWanted);
     return new DifferenceAndWrite(difference, undeletes ? secret::undelete : () -> write(value));
+  }
+
+  /** With {@code --to}, the versions belong to another secret, so their dates prove nothing. */
+  private boolean mayBeNewerThanWanted(long version) {
+    return !secret.isAt(wanted.path())
+        || versions.createdTime(version).isAfter(wanted.writtenAtOrMin());
   }
 
   private boolean isSnapshotVersionCurrent() {

@@ -78,6 +78,13 @@ final class NeedlessOutputIT {
   }
 
   @Test
+  void evictionFromAnotherSecretIsIrreversible() {
+    String copy = "recover secret/db --to secret/full --overwrite --dry-run --snapshot " + before;
+
+    assertThat(piped(copy).assertExitCode(0).out()).contains("Irreversible changes (1)");
+  }
+
+  @Test
   void jsonCallsEveryEvictionIrreversible() {
     assertThat(piped("undo " + before + " --path secret/full --dry-run --json").out())
         .containsPattern("\"irreversible\": ?true");
