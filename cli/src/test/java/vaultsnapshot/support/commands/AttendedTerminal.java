@@ -28,6 +28,8 @@ public record AttendedTerminal(
   private static final int MAX_ANSWERS = 10;
 
   /**
+   * The outcome of one command.
+   *
    * @param screen what is left once the status line is erased, with the answers
    * @param answerCount the number of answers, apart from keys
    */
