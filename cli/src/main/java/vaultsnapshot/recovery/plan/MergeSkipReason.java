@@ -42,6 +42,11 @@ public enum MergeSkipReason implements Note.Code {
    * too, which Vault doesn't date. The details are the times of its writes outside the time range.
    */
   KEPT_WITH_OTHER_SETTINGS(Kind.CONFLICT),
+  /**
+   * A KV secret was soft-deleted between the first snapshot and the start time, and written within
+   * the time range. The detail is the time of the deletion.
+   */
+  DELETED_BEFORE_START(Kind.CONFLICT),
   /** Replaces {@link #KEPT_ROLLBACK} if the user has named the secret. */
   ROLLED_BACK(Kind.CONFLICT),
   /** Another item with the same name was created after the incident. */

@@ -11,7 +11,6 @@ import java.util.function.Predicate;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.merge.ItemRef;
-import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.kv.KvHistory;
@@ -24,14 +23,12 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
  *
  * @param engineUuid its mount, which both snapshots have
  * @param earlier its metadata in the earlier snapshot, if that has the secret
- * @param hadValue whether its current version could be read in the earlier snapshot
  */
 record ChangedSecret(
     ChangedItem change,
     ItemRef item,
     String engineUuid,
     Optional<KvMetadata> earlier,
-    boolean hadValue,
     KvMetadata later,
     KvHistory history) {
 
@@ -54,7 +51,6 @@ record ChangedSecret(
 
     Map<String, byte[]> earlierRecords =
         earlierMounts.snapshot().readRecords(changesByKey.keySet());
-    Instant earlierTime = earlierMounts.snapshot().takenAt();
     Instant takenAt = laterMounts.snapshot().takenAt();
     laterMounts
         .snapshot()
@@ -82,11 +78,8 @@ record ChangedSecret(
                   ItemRef.of(prefix + later.name(), earlierEngine.path().append(later.name()))
                       .withOtherPath(laterEngine.path().append(later.name()));
               KvHistory history = KvHistory.between(earlier, later, takenAt);
-              boolean hadValue =
-                  earlier.filter(old -> !old.isDeletedOrGone(earlierTime)).isPresent();
               receiver.accept(
-                  new ChangedSecret(
-                      change, item, laterEngine.uuid(), earlier, hadValue, later, history));
+                  new ChangedSecret(change, item, laterEngine.uuid(), earlier, later, history));
             });
   }
 
@@ -103,17 +96,6 @@ record ChangedSecret(
 
   List<KvHistory.Write> writesAt(Predicate<Instant> isIncluded) {
     return history.writes().stream().filter(write -> isIncluded.test(write.time())).toList();
-  }
-
-  /**
-   * Omits soft deletions if the incident then wrote the secret. Its value would otherwise count as
-   * added, and stay, as when a script deletes and rewrites it and the start time is a second late.
-   */
-  List<KvHistory.Write> writesBeforeStart(TimeWindow window) {
-    boolean ignoresDeletions = hadValue && !writesAt(window::contains).isEmpty();
-    return writesAt(window::isBeforeStart).stream()
-        .filter(write -> !(ignoresDeletions && write.isDeletion()))
-        .toList();
   }
 
   /** Returns whether the secret had no value in the earlier snapshot, and has one in the later. */

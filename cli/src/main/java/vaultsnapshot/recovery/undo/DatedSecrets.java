@@ -82,7 +82,7 @@ final class DatedSecrets {
     boolean knowsStartVersion =
         window.start().isEmpty()
             || secret.history().isComplete()
-            || !secret.writesBeforeStart(window).isEmpty();
+            || !secret.writesAt(window::isBeforeStart).isEmpty();
     if (knowsStartVersion && secret.hasSameSettings()) {
       datedPaths.add(path);
     }
@@ -93,7 +93,7 @@ final class DatedSecrets {
    */
   private boolean needsTimeline(ChangedSecret secret) {
     if (secret.isAdded()) {
-      List<KvHistory.Write> early = secret.writesBeforeStart(window);
+      List<KvHistory.Write> early = secret.writesAt(window::isBeforeStart);
       boolean hadValueAtStart = !early.isEmpty() && !early.getLast().isDeletion();
       return hadValueAtStart && !secret.writesAt(window::contains).isEmpty();
     }

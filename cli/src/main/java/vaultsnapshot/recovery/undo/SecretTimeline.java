@@ -105,6 +105,10 @@ record SecretTimeline(
       return Optional.empty();
     }
 
+    // The start may be too late, as between a script's delete and put, or the deletion intended.
+    if (!atStart.hasValue() && !writes.within().isEmpty() && now.hasValue()) {
+      return Optional.of(MergeSkipReason.DELETED_BEFORE_START);
+    }
     return Optional.of(
         hasEarlyValue(now)
             ? MergeSkipReason.KEPT_FROM_BEFORE_START
@@ -133,6 +137,7 @@ record SecretTimeline(
               Long.toString(atStart.version()),
               format(startVersion.orElseThrow().writtenAt()),
               Boolean.toString(inFirst.filter(SecretState::hasValue).isPresent()));
+      case DELETED_BEFORE_START -> List.of(format(writes.beforeStart().getLast()));
       case WRITTEN_AFTER_END -> writes.afterEnd().stream().map(SecretTimeline::format).toList();
       default ->
           Stream.concat(writes.beforeStart().stream(), writes.afterEnd().stream())

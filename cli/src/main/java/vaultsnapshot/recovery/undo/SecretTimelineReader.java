@@ -63,7 +63,7 @@ final class SecretTimelineReader {
               startVersion(secret, takenAt),
               earlierValues(secret, inFirst),
               new SecretTimeline.Writes(
-                  timesOf(secret.writesBeforeStart(window)),
+                  timesOf(secret.writesAt(window::isBeforeStart)),
                   timesOf(secret.writesAt(window::contains)),
                   timesOf(secret.writesAt(window::isAfterEnd)))));
     }
@@ -81,7 +81,7 @@ final class SecretTimelineReader {
   private void readValues(List<ChangedSecret> secrets) throws IOException, InterruptedException {
     Set<Version> versions = new HashSet<>();
     for (ChangedSecret secret : secrets) {
-      List<Write> writes = new ArrayList<>(secret.writesBeforeStart(window));
+      List<Write> writes = new ArrayList<>(secret.writesAt(window::isBeforeStart));
       last(secret.writesAt(window::contains)).ifPresent(writes::add);
       writes.forEach(write -> versions.add(versionOf(secret, write)));
     }
@@ -105,7 +105,7 @@ final class SecretTimelineReader {
 
   private SecretState stateAtStart(
       ChangedSecret secret, Optional<SecretState> inFirst, SecretState inSecond) {
-    Optional<Write> lastWrite = last(secret.writesBeforeStart(window));
+    Optional<Write> lastWrite = last(secret.writesAt(window::isBeforeStart));
     if (lastWrite.isEmpty()) {
       return inFirst.orElseThrow();
     }
@@ -132,7 +132,7 @@ final class SecretTimelineReader {
 
     // The deletion that preceded a recreation has no date, so it may be the incident's.
     boolean isRecreatedAfterEnd =
-        secret.history().isRecreated() && secret.writesBeforeStart(window).isEmpty();
+        secret.history().isRecreated() && secret.writesAt(window::isBeforeStart).isEmpty();
     return isRecreatedAfterEnd ? Optional.empty() : Optional.of(inSecond.withValueOf(atStart));
   }
 
@@ -152,7 +152,7 @@ final class SecretTimelineReader {
   }
 
   private Optional<KvVersion> startVersion(ChangedSecret secret, Instant takenAt) {
-    return last(secret.writesBeforeStart(window))
+    return last(secret.writesAt(window::isBeforeStart))
         .flatMap(write ->
             secret.later().versionStates(takenAt).stream()
                 .filter(version -> version.number() == write.version())
@@ -162,7 +162,7 @@ final class SecretTimelineReader {
   private Set<String> earlierValues(ChangedSecret secret, Optional<SecretState> inFirst) {
     Set<String> hashes = new HashSet<>();
     inFirst.flatMap(SecretState::valueHash).ifPresent(hashes::add);
-    for (Write write : secret.writesBeforeStart(window)) {
+    for (Write write : secret.writesAt(window::isBeforeStart)) {
       JsonElement value = values.get(versionOf(secret, write));
       if (value != null) {
         hashes.add(SecretState.hashOf(value));

@@ -54,7 +54,7 @@ final class SecretTimesIT {
       clean/around          | A     | B            |          | C         | D     | D      | kept-from-after-end
       clean/deleted-early   | A     | rm           |          |           |       | none   | kept-from-before-start
       clean/deleted-late    | A     |              |          | rm        |       | none   | kept-from-after-end
-      clean/replaced-early  | A     | rm           | X        |           |       | A      |
+      conflict/revived      | A     | rm           | X        |           |       | X      | deleted-before-start
       clean/rewritten       | A     | A            | X        |           |       | A      |
       clean/rotated         | A     | B            | X        |           |       | B      | from-start-version
       clean/rotated-twice   | A     | B C          | X Y      |           |       | C      | from-start-version

@@ -66,6 +66,9 @@ public final class MergeSkipTexts {
       case KEPT_WITH_OTHER_SETTINGS ->
           "its settings changed at an unknown time, and its value was written outside your times (%s), so it keeps both"
               .formatted(renderer.firstTenValues());
+      case DELETED_BEFORE_START ->
+          "was written within your times, but had been deleted before them (%s), so its older value may be a retired one"
+              .formatted(renderer.quotedValues());
       case ROLLED_BACK -> NewerVersionTexts.rolledBack(renderer);
       case KEPT_ROLLBACK ->
           NewerVersionTexts.rolledBack(renderer) + NewerVersionTexts.getVersionBackAdvice(renderer);
@@ -255,7 +258,8 @@ public final class MergeSkipTexts {
               "To revert it, repeat this 'undo' after you destroy those secret IDs:"
                   + destroySecretIdsCommands(renderer));
       // An undo with the same start time could keep the secret again.
-      case WRITTEN_OUTSIDE, KEPT_WITH_OTHER_SETTINGS -> recoverAnyway(renderer);
+      case WRITTEN_OUTSIDE, KEPT_WITH_OTHER_SETTINGS, DELETED_BEFORE_START ->
+          recoverAnyway(renderer);
       case WRITTEN_BEFORE_START ->
           new Remedy(
               "To write the snapshot's older value, "

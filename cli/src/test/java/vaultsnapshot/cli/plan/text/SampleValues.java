@@ -51,7 +51,7 @@ record SampleValues(List<String> names) {
           case "start-version-destroyed" -> "VERSION TIME true";
           case "values-from-before-start" -> "TIME SNAPSHOT true";
           case "deleted-after" -> "DURATION";
-          case "expires-at", "scheduled-deletion" -> "TIME";
+          case "expires-at", "scheduled-deletion", "deleted-before-start" -> "TIME";
           case "with-secret-ids",
               "invalidates-secret-ids",
               "without-items",
