@@ -1,7 +1,6 @@
 package vaultsnapshot.cli.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -134,10 +133,15 @@ final class RebuildIT {
     }
   }
 
-  @Test
-  void clusterWithoutQuorumSurvivesAFailover() throws IOException {
-    assumeTrue(RUNS_ALL, "only with -Drebuilds=all");
-    try (LocalCluster cluster = LocalCluster.builder().nodes(3).withAutopilot().start()) {
+  static Stream<Product> productIfAllRun() {
+    return RUNS_ALL ? Stream.of(Product.chosen()) : Stream.empty();
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("productIfAllRun")
+  void clusterWithoutQuorumSurvivesAFailover(Product product) throws IOException {
+    try (LocalCluster cluster =
+        LocalCluster.builder().product(product).nodes(3).withAutopilot().start()) {
       addClient(cluster);
       LocalNode survivor = cluster.leader();
       cluster.nodes().forEach(LocalNode::kill);
