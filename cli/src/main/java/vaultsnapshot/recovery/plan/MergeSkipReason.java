@@ -28,8 +28,8 @@ public enum MergeSkipReason implements Note.Code {
    */
   WRITTEN_AFTER_END(Kind.CONFLICT),
   /**
-   * Only in plans of 0.18: Vault has a version of the KV secret from after the first snapshot, but
-   * before the user's start time. The details are those of {@link ItemProblem#HAS_NEWER_VERSION}.
+   * Like {@link #DELETED_BEFORE_START}, but the deleted version is newer than the first snapshot.
+   * The details are those of {@link ItemProblem#HAS_NEWER_VERSION}.
    */
   WRITTEN_BEFORE_START(Kind.CONFLICT),
   /**

@@ -107,12 +107,21 @@ record SecretTimeline(
 
     // The start may be too late, as between a script's delete and put, or the deletion intended.
     if (!atStart.hasValue() && !writes.within().isEmpty() && now.hasValue()) {
-      return Optional.of(MergeSkipReason.DELETED_BEFORE_START);
+      return Optional.of(
+          hasDeletedRotation()
+              ? MergeSkipReason.WRITTEN_BEFORE_START
+              : MergeSkipReason.DELETED_BEFORE_START);
     }
     return Optional.of(
         hasEarlyValue(now)
             ? MergeSkipReason.KEPT_FROM_BEFORE_START
             : MergeSkipReason.KEPT_FROM_AFTER_END);
+  }
+
+  /** Returns whether the deleted version is newer than the first snapshot's, and still has data. */
+  private boolean hasDeletedRotation() {
+    return startVersion.filter(version -> version.state() != KvVersion.State.DESTROYED).isPresent()
+        && !atStart.writtenAt().equals(inFirst.orElseThrow().writtenAt());
   }
 
   /** Returns whether the current value would be reverted if the start time were earlier. */
@@ -126,7 +135,7 @@ record SecretTimeline(
 
   private List<String> detailsOf(MergeSkipReason reason, boolean isAtSamePath) {
     return switch (reason) {
-      case KEPT_ROLLBACK -> {
+      case KEPT_ROLLBACK, WRITTEN_BEFORE_START -> {
         NewerVersion version = new NewerVersion(startVersion.orElseThrow());
         yield isAtSamePath && !isStartValueLost()
             ? version.noteValues()
