@@ -90,11 +90,10 @@ final class UnchangedPaths {
           || (name.startsWith("entity-alias/")
               && listedPathsAndParents.contains(mount.fullPathText()));
     }
-    // The user may also have typed a trailing slash or space, or a storage key.
+    // The user may also have typed a trailing slash or space.
     RequestedPath currentPath = RequestedPath.of(currentPathOf(mount) + name);
     return listedPathsAndParents.contains(currentPath.path())
-        || listedPaths.contains(currentPath.withoutTrailingSlashOrSpace().path())
-        || listedPathsAndParents.contains(RecoverPlanner.toApiPath(path, mount).path());
+        || listedPaths.contains(currentPath.withoutTrailingSlashOrSpace().path());
   }
 
   private String currentPathOf(NamespacedMount mount) throws IOException, InterruptedException {

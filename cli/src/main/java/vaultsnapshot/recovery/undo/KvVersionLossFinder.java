@@ -188,8 +188,7 @@ final class KvVersionLossFinder {
           LimitChange limitsOfSecret =
               secretLimits.getOrDefault(name, LimitChange.unchanged(metadata.settings()));
           Map<Long, Instant> deletions =
-              findDeletionsToCancel(
-                  item, metadata, limitsOfSecret, engineLimitsForExpiry(item, engineLimits));
+              findDeletionsToCancel(item, metadata, limitsOfSecret, engineLimits);
           if (!deletions.isEmpty()) {
             cancellations.add(new WantedWrite.CancelDeletions(item, mountNow, name, deletions));
           }
@@ -197,18 +196,6 @@ final class KvVersionLossFinder {
               .ifPresent(range -> removedRanges.put(key, range));
         });
     return new MergeResult(cancellations, reportVersionsInSnapshot(removedRanges));
-  }
-
-  /**
-   * An engine's {@code delete_version_after=-1s} also turns off its secrets' expiry. If a secret's
-   * value is reverted, that old setting is ignored, only for compatibility: existing saved plans
-   * ignore it, and would be outdated if the secret gained an undelete that they don't list.
-   */
-  private LimitChange engineLimitsForExpiry(ItemRef item, LimitChange engineLimits) {
-    if (KvVersionLimits.disablesExpiry(engineLimits.before()) && hasValueToRevert(item)) {
-      return new LimitChange(new JsonObject(), engineLimits.after());
-    }
-    return engineLimits;
   }
 
   /** Returns the deletion times that the incident's shorter lifetime has set, by version. */
@@ -245,16 +232,6 @@ final class KvVersionLossFinder {
       return Optional.of(new RemovedRange(item, oldestUnderOldLimit, metadata.oldestVersion()));
     }
     return Optional.empty();
-  }
-
-  private boolean hasValueToRevert(ItemRef item) {
-    SecretState before = inputs.before.secrets().get(item.id());
-    SecretState after = inputs.after.secrets().get(item.id());
-    return selection.selects(item)
-        && before != null
-        && after != null
-        && before.valueHash().isPresent()
-        && !before.valueHash().equals(after.valueHash());
   }
 
   /**

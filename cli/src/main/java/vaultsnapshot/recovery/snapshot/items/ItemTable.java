@@ -233,18 +233,4 @@ public final class ItemTable {
         .anyMatch(row ->
             row.pathTemplate().equals("$0") ? row.matches(path) : row.pathTemplate().equals(path));
   }
-
-  /**
-   * Converts a storage key or prefix to its API path. Both are relative to the mount. If the key
-   * isn't that of a plain JSON item or a configuration, it is returned unchanged.
-   */
-  public static String apiPathOf(Mount mount, String relativeKey) {
-    // A row's regex needs an item's name, so add a placeholder to a prefix, and remove it again.
-    String placeholder = relativeKey.endsWith("/") ? "x" : "";
-    String key = relativeKey + placeholder;
-    RecordType row = recordTypeOf(mountKindOf(mount), key);
-    String path = row.relativePathOf(key);
-    boolean hasApiPath = row.format() == RecordFormat.JSON || row.format() == RecordFormat.SETTINGS;
-    return hasApiPath ? path.substring(0, path.length() - placeholder.length()) : relativeKey;
-  }
 }

@@ -67,13 +67,9 @@ public record KvVersionLimits(
         .isPresent();
   }
 
-  /** An engine stores any negative duration as -1s, which also turns off its secrets' expiry. */
-  public static boolean disablesExpiry(JsonObject engineConfig) {
-    return Json.text(engineConfig, "delete_version_after").equals(Optional.of("-1s"));
-  }
-
   private static Optional<String> lifetimeText(JsonObject secret, JsonObject engineConfig) {
-    if (disablesExpiry(engineConfig)) {
+    // An engine stores any negative duration as -1s, which also turns off its secrets' expiry.
+    if (Json.text(engineConfig, "delete_version_after").equals(Optional.of("-1s"))) {
       return Optional.empty();
     }
     return Stream.of(secret, engineConfig)

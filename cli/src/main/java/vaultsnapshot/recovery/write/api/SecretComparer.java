@@ -7,7 +7,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.compare.DifferenceAndWrite;
@@ -88,12 +87,8 @@ public final class SecretComparer {
   }
 
   private boolean shouldUndelete() throws IOException, InterruptedException {
-    // Ignore the engine's config, even if it turns expiry off: a secret with delete_version_after
-    // always got a new version in earlier releases, whose saved plans must still match.
     return selectedBy == SelectedBy.EXACT_PATH
         && isSnapshotVersionCurrent()
-        && KvVersionLimits.versionLifetime(wanted.settings(), /* engineConfig= */ Json.of())
-            .isEmpty()
         && secret.canUndelete();
   }
 

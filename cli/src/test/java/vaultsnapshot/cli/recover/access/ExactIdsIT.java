@@ -643,11 +643,10 @@ final class ExactIdsIT {
     vault.write("queue/config/connection", connection, 2, "present");
     vault.delete("queue/roles/app");
 
-    // Released versions printed the role with its name in the storage.
     JsonPlan plan =
         JsonPlan.of(
             vault.recover(
-                before, "queue/config/connection", "queue/role/app", "--overwrite", "--json"),
+                before, "queue/config/connection", "queue/roles/app", "--overwrite", "--json"),
             3);
     assertThat(plan.notes("queue/config/connection"))
         .contains(

@@ -211,30 +211,31 @@ final class SafeAdviceIT {
     assertThat(plan.codes(name + "/db")).doesNotContain(SideEffect.DELETED_AFTER);
   }
 
-  /** Saved plans of version 0.12 approve a new version, so an undelete would outdate them. */
   @Test
-  void deletedSecretWithDisabledExpiryGetsANewVersion() {
+  void deletedSecretWithDisabledExpiryIsUndeleted() {
     String snapshot = writeWithDisabledExpiry();
     vault.delete(name + "/data/db");
 
-    JsonPlan plan = JsonPlan.of(vault.recover(snapshot, name + "/db", "--yes", "--json"), 0);
+    vault.recover(snapshot, name + "/db", "--yes").assertExitCode(0);
 
-    assertThat(plan.codes(name + "/db")).isEmpty();
-    assertThat(vault.read(name + "/metadata/db", "current_version")).isEqualTo("2");
+    assertThat(vault.read(name + "/metadata/db", "current_version")).isEqualTo("1");
+    assertThat(get(name + "/data/db")).isEqualTo("right");
+    assertThat(vault.read(name + "/data/db").toString()).contains("\"deletion_time\":\"\"");
   }
 
-  /** Saved plans of version 0.12 approve no undelete in a secret that they overwrite. */
   @Test
-  void disablingExpiryAgainKeepsOnlyTheValuesThatAreNotReverted() {
-    String snapshot = writeWithDisabledExpiry();
+  void disablingExpiryAgainSavesTheValuesWrittenSince() {
+    String before = writeWithDisabledExpiry();
     vault.write(name + "/config", "{'delete_version_after':'0s'}");
     put(name + "/data/db", "wrong");
+    String after = vault.snapshot();
+    put(name + "/data/db", "colleague");
     vault.write(name + "/metadata/later", "{'delete_version_after':'1h'}");
     put(name + "/data/later", "intended");
 
-    JsonPlan plan = JsonPlan.of(repair("undo", snapshot, name + "/"), 0);
+    vault.undo(cliIn(""), before, after, "--path", name + "/").assertExitCode(3);
 
-    assertThat(plan.codes(name + "/db")).doesNotContain(SideEffect.UNDELETES_VERSIONS);
+    assertThat(get(name + "/data/db")).isEqualTo("colleague");
     assertThat(List.of("db", "later"))
         .map(secret -> vault.read(name + "/data/" + secret).toString())
         .allMatch(version -> version.contains("\"deletion_time\":\"\""));
