@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.support.GoldenScreen;
 import vaultsnapshot.support.fakes.RefusingPort;
 import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.backends.PostgresServer;
@@ -141,6 +142,28 @@ final class ConsequencesIT {
     assertThat(DATABASE.accepts("app", staticPassword("app"))).isTrue();
     assertThat(logsIn(admin.get("database/creds/user"))).isTrue();
     ciphertexts.forEach((path, text) -> assertThat(decrypts(path, text)).as(path).isTrue());
+  }
+
+  @Test
+  @Tag("openbao-only")
+  void planInTheManualIsCurrent() throws Exception {
+    startCluster();
+    connectDatabase("manual");
+    admin.post("sys/mounts/transit", Json.of("type", "transit"));
+    admin.post("transit/keys/orders");
+    String snapshot = operator.snapshot("old.snap");
+    admin.post("transit/keys/orders/rotate");
+    admin.get("database/creds/user");
+    admin.post("database/rotate-root/main");
+
+    String screen =
+        operator.type(
+            "export TERM=xterm NO_COLOR=1; stty cols 120 rows 50; vault-snapshot restore %s --dry-run"
+                .formatted(snapshot),
+            true);
+
+    // The rows above these depend on the server's version and on a temporary directory.
+    GoldenScreen.assertMatches("restore", screen.substring(screen.indexOf("Lost  ")));
   }
 
   @Test

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.recover.incidents.LivedInCluster.Times;
+import vaultsnapshot.support.GoldenScreen;
 import vaultsnapshot.support.commands.AttendedTerminal.Session;
 import vaultsnapshot.support.operator.OperatedCluster;
 

@@ -1,19 +1,17 @@
-package vaultsnapshot.cli.recover.incidents;
+package vaultsnapshot.support;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import vaultsnapshot.support.GoldenFile;
-import vaultsnapshot.support.Repository;
 
 /** Compares a screen with its golden file, apart from what depends on the run. */
-final class GoldenScreen {
+public final class GoldenScreen {
 
   private static final String TIME = "(?:\\d{4}-\\d\\d-\\d\\d )?\\d\\d:\\d\\d(?::\\d\\d)?";
 
   private GoldenScreen() {}
 
-  static void assertMatches(String name, String screen) throws IOException {
+  public static void assertMatches(String name, String screen) throws IOException {
     String path = "cli/src/test/resources/screens/" + name + ".txt";
     Path file = Repository.file(path);
     String actual = withPlaceholders(screen);
