@@ -42,7 +42,7 @@ final class RestoreResultTexts {
       return "Backed up this new cluster's current data (only the default mounts and policies) to %s"
           .formatted(location);
     }
-    // Rolling back re-encrypts the backup, and so keeps the cluster's root tokens, which by then
+    // Rolling back rewrites the backup, and so keeps the cluster's root tokens, which by then
     // include the snapshot's. A copy never gets the snapshot's tokens.
     String rootTokenWarning =
         comparison.sourceRelation() == ClusterComparison.SourceRelation.SAME_CLUSTER

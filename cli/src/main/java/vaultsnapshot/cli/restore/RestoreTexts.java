@@ -313,7 +313,7 @@ final class RestoreTexts {
   /**
    * Returns a warning if neither the CLI nor the server checks the snapshot for tampering. The
    * server skips its check with {@code --new-cluster}, which forces the restore, and can't detect
-   * tampering in a re-encrypted snapshot, which has new checksums.
+   * tampering in a rewritten snapshot, which has new checksums.
    */
   private static String tamperingWarning(RestorePlan plan) {
     return !plan.impact().isAuthentic()
@@ -519,6 +519,6 @@ final class RestoreTexts {
                   : "The snapshot's encryption keys or format may differ from the cluster's, for example after a rekey, a seal change or an earlier restore.";
         };
     return reason
-        + " The CLI will re-encrypt the data, so that this cluster keeps its current seal and any root tokens. It needs the unseal keys (or auto-unseal access) for both the snapshot and this cluster.";
+        + " The CLI will rewrite the snapshot, so that this cluster keeps its current seal and any root tokens. It needs the unseal keys (or auto-unseal access) for both the snapshot and this cluster.";
   }
 }

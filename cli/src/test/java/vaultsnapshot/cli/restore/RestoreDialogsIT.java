@@ -26,7 +26,7 @@ final class RestoreDialogsIT {
   private static final List<String> MILESTONES =
       List.of(
           "To skip this, press Enter",
-          "will re-encrypt",
+          "will rewrite",
           "Is that cluster still running?",
           "The cluster currently has",
           "A copy:",

@@ -117,7 +117,8 @@ final class OtherServerVersionIT {
   void unknownMemberDoesNotStopThePlanOfAPlainRestore() throws Exception {
     String own = file(ExtraMember.addTo(Files.readAllBytes(Path.of(vault.snapshot()))));
 
-    assertThat(restore(ExitCode.SUCCESS, List.of(), own, "--dry-run")).doesNotContain("re-encrypt");
+    assertThat(restore(ExitCode.SUCCESS, List.of(), own, "--dry-run"))
+        .doesNotContain("will rewrite");
   }
 
   @Test
