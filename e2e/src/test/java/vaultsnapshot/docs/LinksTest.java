@@ -60,7 +60,7 @@ final class LinksTest {
       Pattern.compile(
           "(?<![\\w/])(docs/[\\w/-]+\\.(?:md|svg)|(?:CHANGELOG|CONTRIBUTING|SECURITY)\\.md)(?:#([\\w-]+))?");
   private static final Pattern QUOTED_HEADING =
-      Pattern.compile("\\\\\"([^\"\\\\]+)\\\\\" in (docs/[\\w/-]+\\.md)");
+      Pattern.compile("\"([^\"\\\\\\n]+)\\\\?\" in (docs/[\\w/-]+\\.md)");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
 
   /** The anchor is empty in a link to a whole file. */
