@@ -76,8 +76,14 @@ final class GrantFinder {
     Policies policies = policiesOf(namespace, List.of(original));
     if (original.isEntity()) {
       // The tokens of a deleted entity work again once its ID is back, with their own policies.
-      Policies ofTokens = Policies.of(policiesOfMembersAndLogins(namespace, original));
-      policies = Policies.join(List.of(policies, ofTokens, Policies.of(Set.of(DEFAULT_POLICY))));
+      // A stored token may have outlived its login's policies. Other tokens have a login's.
+      policies =
+          Policies.join(
+              List.of(
+                  policies,
+                  Policies.ofRead(snapshot.readTokenPolicies(namespace, original)),
+                  Policies.of(policiesOfMembersAndLogins(namespace, original)),
+                  Policies.of(Set.of(DEFAULT_POLICY))));
     }
     Map<FullPath, List<PathPattern>> paths = templatesFilledBy(namespace, original);
     paths.putAll(pathsOf(namespace, policies));

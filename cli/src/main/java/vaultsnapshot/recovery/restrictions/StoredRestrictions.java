@@ -35,6 +35,7 @@ final class StoredRestrictions implements CurrentRestrictions {
   private final Map<String, List<Enforcement>> enforcementsByNamespace = new HashMap<>();
   private final Map<FullPath, Optional<PolicyText>> policiesByPath = new HashMap<>();
   private final Map<NamespacedMount, Logins> loginsByAuthMethod = new HashMap<>();
+  private final Map<String, Optional<StoredTokens>> tokensByNamespace = new HashMap<>();
 
   private record Logins(Map<FullPath, Login> byPath, Map<String, Login> byAliasKey) {}
 
@@ -169,6 +170,15 @@ final class StoredRestrictions implements CurrentRestrictions {
       loginsByAuthMethod.put(authMethod, logins);
     }
     return logins;
+  }
+
+  /** Returns the policies of an entity's service tokens, or empty if they can't be read. */
+  Optional<Set<PolicyName>> readTokenPolicies(String namespace, Identity entity)
+      throws IOException {
+    if (!tokensByNamespace.containsKey(namespace)) {
+      tokensByNamespace.put(namespace, StoredTokens.read(mounts, namespace));
+    }
+    return tokensByNamespace.get(namespace).map(tokens -> tokens.policiesOf(entity));
   }
 
   @Override

@@ -21,6 +21,7 @@ import vaultsnapshot.support.servers.backends.LocalIssuer;
 @Tag("both-products-weekly")
 final class MissingDenyIT {
   private static final String POLICIES = "sys/policies/acl/";
+  private static final String ENTITIES = "identity/entity/name/";
   private static final String GROUPS = "identity/group/name/";
   private static final String ROLES = "auth/approle/role/";
   private static final String DENY_PAY = "path \"kv/team/pay\" { capabilities = [\"deny\"] }";
@@ -176,18 +177,40 @@ final class MissingDenyIT {
     assertThat(vault.id("group", name).equals(groupId)).isEqualTo(command.equals("undo"));
   }
 
-  @Test
-  void entityDoesNotReviveATokenWithoutItsDenyPolicy() {
-    vault.putPolicy("revived", DENY_PAY);
-    person("revived", "team");
-    vault.write("identity/entity/name/revived", "{'policies':'revived'}");
-    JsonObject login = logIn("revived");
+  @ParameterizedTest
+  @ValueSource(strings = {"kept", "edited", "deleted"})
+  void entityDoesNotReviveATokenWithoutItsDenyPolicy(String role) {
+    String name = "revived-" + role;
+    vault.putPolicy(name, DENY_PAY);
+    person(name, "team");
+    vault.write(ENTITIES + name, "{'policies':'%s'}", name);
+    JsonObject login = logIn(name);
+    if (role.equals("edited")) {
+      vault.write(ROLES + name, "{'token_policies':'none'}");
+    } else if (role.equals("deleted")) {
+      vault.delete(ROLES + name);
+    }
 
-    Result refused = bringBack("undo", "identity/entity/name/revived", POLICIES + "revived");
+    Result refused = bringBack("undo", ENTITIES + name, POLICIES + name);
 
     assertThat(readableBy(login)).isEmpty();
     followAdvice(refused.assertExitCode(3));
     assertThat(readableBy(login)).containsExactly("team/menu");
+  }
+
+  @Test
+  void entityWhoseTokensGrantOtherPathsReturnsWithoutAFormerProject() {
+    vault.putPolicy("former", PROJECT);
+    person("gil", "team");
+    vault.write(ENTITIES + "gil", "{'policies':'former'}");
+    JsonObject login = logIn("gil");
+    vault.putPolicy("neighbour", reading("kv/project/*"));
+    person("neighbour", "neighbour");
+    logIn("neighbour");
+
+    bringBack("undo", ENTITIES + "gil", POLICIES + "former").assertExitCode(0);
+
+    assertThat(readableBy(login)).containsExactly("team/menu", "team/pay");
   }
 
   @Test
