@@ -406,12 +406,7 @@ record UndoFlow(
       return period.start().description().takenAt().toString();
     }
     // A saved plan names its snapshots, but may have been made for a start time.
-    return arguments
-        .window()
-        .start()
-        .filter(_ -> ends.selectedFrom().history().isPresent())
-        .map(Instant::toString)
-        .orElse(ends.typedFrom());
+    return arguments.window().start().map(Instant::toString).orElse(ends.typedFrom());
   }
 
   /** Returns TO for suggested commands: the typed time, or else the snapshot at the end. */

@@ -107,10 +107,12 @@ record SecretTimeline(
 
     // The start may be too late, as between a script's delete and put, or the deletion intended.
     if (!atStart.hasValue() && !writes.within().isEmpty() && now.hasValue()) {
-      return Optional.of(
+      boolean isRepaired = now.valueHash().filter(earlierValues::contains).isPresent();
+      MergeSkipReason conflict =
           hasDeletedRotation()
               ? MergeSkipReason.WRITTEN_BEFORE_START
-              : MergeSkipReason.DELETED_BEFORE_START);
+              : MergeSkipReason.DELETED_BEFORE_START;
+      return isRepaired ? Optional.empty() : Optional.of(conflict);
     }
     return Optional.of(
         hasEarlyValue(now)

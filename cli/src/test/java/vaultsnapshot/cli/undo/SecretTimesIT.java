@@ -3,6 +3,7 @@ package vaultsnapshot.cli.undo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import vaultsnapshot.cli.plan.saved.PlanJson;
@@ -54,6 +56,7 @@ final class SecretTimesIT {
       clean/around          | A     | B            |          | C         | D     | D      | kept-from-after-end
       clean/deleted-early   | A     | rm           |          |           |       | none   | kept-from-before-start
       clean/deleted-late    | A     |              |          | rm        |       | none   | kept-from-after-end
+      clean/revived-again   | A     | B rm         | X        |           | B     | B      |
       conflict/revived-2    | A     | B rm         | X        |           |       | X      | written-before-start
       conflict/revived      | A     | rm           | X        |           |       | X      | deleted-before-start
       clean/rewritten       | A     | A            | X        |           |       | A      |
@@ -98,6 +101,7 @@ final class SecretTimesIT {
       named/early     | A | B |   |   | | B |
       drifting/db     | A | X |   |   | | A |
       saved/rotated   | A | B | X |   | | B |
+      local/rotated   | A | B | X | C | | C |
       evicting/db     | A | B | X |   | | X |
       reverted/rotated | A | B | X |  | | X |
       reverted/created |  | B | X |   | | X |
@@ -106,6 +110,7 @@ final class SecretTimesIT {
       """;
 
   @AutoClose private static OperatedCluster vault;
+  @TempDir private static Path history;
   private static Map<String, String> variables;
   private static CommandRunner runner;
   private static Instant firstBackup;
@@ -138,7 +143,7 @@ final class SecretTimesIT {
   }
 
   @BeforeAll
-  static void haveAnIncidentAndUndoIt() throws InterruptedException {
+  static void haveAnIncidentAndUndoIt() throws IOException, InterruptedException {
     vault = new OperatedCluster(1);
     variables = new HashMap<>(Buckets.newBucket("prod"));
     variables.putAll(LocalAws.shared().environment());
@@ -198,10 +203,12 @@ final class SecretTimesIT {
     return Instant.now().truncatedTo(ChronoUnit.SECONDS);
   }
 
-  private static Instant backUp() throws InterruptedException {
+  private static Instant backUp() throws IOException, InterruptedException {
     Instant time = nextSecond();
     String key = new SnapshotName("prod", time, Optional.empty()).key();
-    Buckets.put(variables, key, Path.of(vault.snapshot()), vault.clusterId());
+    Path snapshot = Path.of(vault.snapshot());
+    Buckets.put(variables, key, snapshot, vault.clusterId());
+    Files.copy(snapshot, history.resolve(snapshot.getFileName()));
     return time;
   }
 
@@ -367,5 +374,17 @@ final class SecretTimesIT {
 
     assertThat(List.of(valueOf("reverted/rotated"), valueOf("reverted/created")))
         .containsExactly("X", "X");
+  }
+
+  @Test
+  void adviceOfAPlanFromLocalFilesKeepsTheStartTime() {
+    Path plan = vault.file("local.json");
+    String save = "%s --history %s --out %s".formatted(undo("local/"), history, plan);
+    runner.answer(vault.keys(), save.split(" ")).assertExitCode(3);
+
+    String advice = advice(script("undo --plan " + plan).assertExitCode(3).out());
+
+    // With the first snapshot's name, that command would write the retired value.
+    assertThat(advice).startsWith("undo " + start);
   }
 }
