@@ -107,12 +107,10 @@ record SecretTimeline(
 
     // The start may be too late, as between a script's delete and put, or the deletion intended.
     if (!atStart.hasValue() && !writes.within().isEmpty() && now.hasValue()) {
-      boolean isRepaired = now.valueHash().filter(earlierValues::contains).isPresent();
-      MergeSkipReason conflict =
+      return Optional.of(
           hasDeletedRotation()
               ? MergeSkipReason.WRITTEN_BEFORE_START
-              : MergeSkipReason.DELETED_BEFORE_START;
-      return isRepaired ? Optional.empty() : Optional.of(conflict);
+              : MergeSkipReason.DELETED_BEFORE_START);
     }
     return Optional.of(
         hasEarlyValue(now)

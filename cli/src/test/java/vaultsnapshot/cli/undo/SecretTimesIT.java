@@ -56,7 +56,7 @@ final class SecretTimesIT {
       clean/around          | A     | B            |          | C         | D     | D      | kept-from-after-end
       clean/deleted-early   | A     | rm           |          |           |       | none   | kept-from-before-start
       clean/deleted-late    | A     |              |          | rm        |       | none   | kept-from-after-end
-      clean/revived-again   | A     | B rm         | X        |           | B     | B      |
+      conflict/revived-3    | A     | rm X rm      | X        |           |       | X      | written-before-start
       conflict/revived-2    | A     | B rm         | X        |           |       | X      | written-before-start
       conflict/revived      | A     | rm           | X        |           |       | X      | deleted-before-start
       clean/rewritten       | A     | A            | X        |           |       | A      |
