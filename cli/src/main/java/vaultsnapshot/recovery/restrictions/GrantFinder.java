@@ -3,14 +3,12 @@ package vaultsnapshot.recovery.restrictions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.archive.DamagedArchiveException;
-import vaultsnapshot.recovery.snapshot.items.Alias;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
@@ -74,20 +72,13 @@ final class GrantFinder {
   Grants ofEntityOrGroup(String namespace, Identity original)
       throws IOException, InterruptedException {
     Policies policies = policiesOf(namespace, List.of(original));
-    if (original.isEntity()) {
-      // The tokens of a deleted entity work again once its ID is back, with their own policies.
-      // A stored token may have outlived its login's policies. Other tokens have a login's.
-      policies =
-          Policies.join(
-              List.of(
-                  policies,
-                  Policies.ofRead(snapshot.readTokenPolicies(namespace, original)),
-                  Policies.of(policiesOfMembersAndLogins(namespace, original)),
-                  Policies.of(Set.of(DEFAULT_POLICY))));
+    try {
+      Map<FullPath, List<PathPattern>> paths = templatesFilledBy(namespace, original);
+      paths.putAll(pathsOf(namespace, policies));
+      return new Grants(paths, policies.isComplete());
+    } catch (DamagedArchiveException damagedPolicy) {
+      return Grants.UNKNOWN;
     }
-    Map<FullPath, List<PathPattern>> paths = templatesFilledBy(namespace, original);
-    paths.putAll(pathsOf(namespace, policies));
-    return new Grants(paths, policies.isComplete());
   }
 
   private Policies aliasPoliciesOf(Login login) throws IOException, InterruptedException {
@@ -122,46 +113,20 @@ final class GrantFinder {
 
   /**
    * A rule such as {@code secret/{{identity.entity.name}}/*} grants nothing without the entity or
-   * group that it names. So that brings the rule, even if a member or a login has the policy.
+   * group that it names. So that brings the rule from every policy, because a token may have any.
    */
   private Map<FullPath, List<PathPattern>> templatesFilledBy(String namespace, Identity original)
-      throws IOException, InterruptedException {
+      throws IOException {
     String template = original.isEntity() ? "identity.entity." : "identity.groups.";
     Map<FullPath, List<PathPattern>> paths = new HashMap<>();
-    for (PolicyName policy : policiesOfMembersAndLogins(namespace, original)) {
-      List<String> templated =
-          readGrantedPaths(snapshot, namespace, policy).stream()
-              .filter(path -> path.contains(template))
-              .toList();
-      paths.put(policy.pathIn(namespace), PathPattern.allIn(namespace, templated));
-    }
+    snapshot
+        .policiesIn(namespace)
+        .forEach((policy, text) -> {
+          List<String> templated =
+              text.grantedPaths().stream().filter(path -> path.contains(template)).toList();
+          paths.put(policy, PathPattern.allIn(namespace, templated));
+        });
     return paths;
-  }
-
-  private Set<PolicyName> policiesOfMembersAndLogins(String namespace, Identity original)
-      throws IOException {
-    IdentityStore identities = snapshot.identitiesIn(namespace);
-    Set<PolicyName> policies = new HashSet<>();
-    Set<NamespacedMount> methodsWithUnknownLogin = new HashSet<>();
-    for (Identity member : identities.withDescendants(original)) {
-      policies.addAll(identities.policiesOf(member));
-      for (Alias alias : member.aliases()) {
-        Optional<NamespacedMount> method = snapshot.findAuthMethodOf(alias);
-        if (method.isPresent()) {
-          snapshot
-              .findLogin(method.get(), member.aliasKey(alias))
-              .ifPresentOrElse(
-                  login -> policies.addAll(login.policies()),
-                  () -> methodsWithUnknownLogin.add(method.get()));
-        }
-      }
-    }
-    for (NamespacedMount method : methodsWithUnknownLogin) {
-      snapshot.loginsByPath(method).values().stream()
-          .filter(login -> login.aliasName().isEmpty())
-          .forEach(login -> policies.addAll(login.policies()));
-    }
-    return policies;
   }
 
   private Map<FullPath, List<PathPattern>> pathsOf(String namespace, Policies policies)

@@ -35,7 +35,7 @@ final class StoredRestrictions implements CurrentRestrictions {
   private final Map<String, List<Enforcement>> enforcementsByNamespace = new HashMap<>();
   private final Map<FullPath, Optional<PolicyText>> policiesByPath = new HashMap<>();
   private final Map<NamespacedMount, Logins> loginsByAuthMethod = new HashMap<>();
-  private final Map<String, Optional<StoredTokens>> tokensByNamespace = new HashMap<>();
+  private final Map<String, Map<FullPath, PolicyText>> allPoliciesByNamespace = new HashMap<>();
 
   private record Logins(Map<FullPath, Login> byPath, Map<String, Login> byAliasKey) {}
 
@@ -123,6 +123,23 @@ final class StoredRestrictions implements CurrentRestrictions {
     return name.pathIn(namespace).equals(path) ? findPolicy(namespace, name) : Optional.empty();
   }
 
+  /** Unlike {@link #findPolicy}, this fails if any policy of the namespace is damaged. */
+  Map<FullPath, PolicyText> policiesIn(String namespace) throws IOException {
+    Map<FullPath, PolicyText> known = allPoliciesByNamespace.get(namespace);
+    if (known != null) {
+      return known;
+    }
+    Map<FullPath, PolicyText> policies = new HashMap<>();
+    mounts
+        .namespace(namespace)
+        .orElseThrow()
+        .readPolicies()
+        .forEach((name, stored) ->
+            policies.put(new PolicyName(name).pathIn(namespace), PolicyText.of(stored)));
+    allPoliciesByNamespace.put(namespace, policies);
+    return policies;
+  }
+
   Optional<NamespacedMount> findAuthMethodOf(FullPath item) {
     return mounts.findMountOf(item.text()).filter(mount -> mount.tableEntry().isAuthMethod());
   }
@@ -170,15 +187,6 @@ final class StoredRestrictions implements CurrentRestrictions {
       loginsByAuthMethod.put(authMethod, logins);
     }
     return logins;
-  }
-
-  /** Returns the policies of an entity's service tokens, or empty if they can't be read. */
-  Optional<Set<PolicyName>> readTokenPolicies(String namespace, Identity entity)
-      throws IOException {
-    if (!tokensByNamespace.containsKey(namespace)) {
-      tokensByNamespace.put(namespace, StoredTokens.read(mounts, namespace));
-    }
-    return tokensByNamespace.get(namespace).map(tokens -> tokens.policiesOf(entity));
   }
 
   @Override

@@ -41,10 +41,9 @@ final class RestrictionCheckTest {
           role r no-pay; role s hr | delete r s no-pay | jwt | ''
           role r no-pay hr; role s hr | delete r s no-pay | jwt | no-pay
           mapping m no-pay; mapping n hr | delete m n no-pay | ldap | no-pay
-          # An entity brings its groups' and logins' policies, and a group its ancestors'.
+          # An entity with a new ID brings its groups' policies, and a group its ancestors'.
           entity e no-pay in:g; group g hr | delete e no-pay | e | no-pay
-          entity e no-pay as:userpass/u; user u hr | delete e no-pay | e | no-pay
-          entity e no-pay as:userpass/u; user u | delete e no-pay | e | ''
+          entity e no-pay as:userpass/u; user u hr | delete e no-pay | e | ''
           group g in:top; group top hr; entity e in:g no-pay | delete g no-pay | g | no-pay
           group g in:top; group top; entity e in:g no-pay | delete g no-pay; group top hr | g | no-pay
           group g; entity e in:g no-pay hr | delete g no-pay | g | ''
@@ -53,6 +52,8 @@ final class RestrictionCheckTest {
           policy p +hr/{{identity.entity.name}}; entity e no-pay as:jwt/e; role r p | delete e no-pay | e | no-pay
           policy p +hr/{{identity.groups.names.g.id}}; group g; entity e in:g p no-pay | delete g no-pay | g | no-pay
           policy p +hr/{{identity.entity.name}}; group g; entity e in:g p no-pay | delete g no-pay | g | ''
+          policy p +hr/{{identity.groups.names.g.id}}; group g; entity e in:g no-pay | delete g no-pay | g | no-pay
+          policy p +app/{{identity.groups.names.g.id}}; group g; entity e in:g no-pay | delete g no-pay | g | ''
           # A missing link counts only for the denials that matter.
           policy p +app/* -app/admin; group old p; group g hr; entity e in:g in:old | delete g old p | g | ''
           policy p -app/*; group a p; group b no-pay; group g hr; entity e in:g in:a in:b | delete g a b | g | b

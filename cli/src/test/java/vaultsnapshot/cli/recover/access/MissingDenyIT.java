@@ -178,18 +178,15 @@ final class MissingDenyIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"kept", "edited", "deleted"})
-  void entityDoesNotReviveATokenWithoutItsDenyPolicy(String role) {
-    String name = "revived-" + role;
+  @ValueSource(strings = {"service", "batch"})
+  void entityDoesNotReviveATokenWithoutItsDenyPolicy(String type) {
+    String name = "revived-" + type;
     vault.putPolicy(name, DENY_PAY);
     person(name, "team");
+    vault.write(ROLES + name, "{'token_type':'%s'}", type);
     vault.write(ENTITIES + name, "{'policies':'%s'}", name);
     JsonObject login = logIn(name);
-    if (role.equals("edited")) {
-      vault.write(ROLES + name, "{'token_policies':'none'}");
-    } else if (role.equals("deleted")) {
-      vault.delete(ROLES + name);
-    }
+    vault.write(ROLES + name, "{'token_policies':'none'}");
 
     Result refused = bringBack("undo", ENTITIES + name, POLICIES + name);
 
@@ -199,16 +196,27 @@ final class MissingDenyIT {
   }
 
   @Test
-  void entityWhoseTokensGrantOtherPathsReturnsWithoutAFormerProject() {
+  void entityWithANewIdReturnsWithoutAFormerProject() {
     vault.putPolicy("former", PROJECT);
-    person("gil", "team");
-    vault.write(ENTITIES + "gil", "{'policies':'former'}");
+    person("gil", "project");
+    vault.putPolicy("project", reading("kv/project/*"));
+    vault.write(ENTITIES + "gil", "{'policies':'former,team'}");
     JsonObject login = logIn("gil");
-    vault.putPolicy("neighbour", reading("kv/project/*"));
-    person("neighbour", "neighbour");
-    logIn("neighbour");
 
-    bringBack("undo", ENTITIES + "gil", POLICIES + "former").assertExitCode(0);
+    bringBack("recover", ENTITIES + "gil", POLICIES + "former").assertExitCode(0);
+
+    assertThat(readableBy(login)).isEmpty();
+  }
+
+  @Test
+  void entityRegainsItsIdAfterAProjectEndedBeforeTheIncident() {
+    vault.putPolicy("over", PROJECT);
+    person("hal", "team");
+    vault.write(ENTITIES + "hal", "{'policies':'over'}");
+    JsonObject login = logIn("hal");
+    vault.delete(POLICIES + "over");
+
+    vault.undo(vault.around(() -> vault.delete(ENTITIES + "hal"))).assertExitCode(0);
 
     assertThat(readableBy(login)).containsExactly("team/menu", "team/pay");
   }
@@ -278,12 +286,16 @@ final class MissingDenyIT {
     vault.putPolicy("ed-deny", DENY_PAY);
     group("eds", "", person("ed", "ed-grant,ed-deny"));
     vault.write(GROUPS + "eds", "{'metadata':{'area':'team'}}");
+    JsonObject login = logIn("ed");
+    vault.write(ROLES + "ed", "{'token_policies':'ed-deny'}");
 
     Result refused = bringBack("recover", GROUPS + "eds", POLICIES + "ed-deny");
 
-    assertThat(readableBy(logIn("ed"))).isEmpty();
+    assertThat(readableBy(login)).isEmpty();
     followAdvice(refused.assertExitCode(3));
-    assertThat(readableBy(logIn("ed"))).containsExactly("team/menu");
+    assertThat(readableBy(login)).containsExactly("team/menu");
+    // Its template would overlap the other tests' deny rules.
+    vault.delete(POLICIES + "ed-grant");
   }
 
   @Test
