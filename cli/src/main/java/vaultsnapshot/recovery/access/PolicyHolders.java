@@ -13,9 +13,8 @@ import java.util.TreeMap;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
-import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
+import vaultsnapshot.recovery.snapshot.items.ItemScan;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
-import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 import vaultsnapshot.recovery.snapshot.mounts.AuthMethodKind;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.PolicyName;
@@ -53,19 +52,17 @@ public final class PolicyHolders {
             .forEach(identity -> holders.add(identity.namePath(), identity.settings()));
       }
     }
-    StorageKeyParser keyParser = new StorageKeyParser(currentMounts.snapshot());
-    currentMounts
-        .snapshot()
-        .scan(
-            prefixes,
-            (key, content) -> {
-              ParsedStorageKey parsedKey = keyParser.parse(key);
-              if (parsedKey.type().format().isPlainJson()
-                  || parsedKey.type().format() == RecordType.RecordFormat.UNKNOWN) {
-                Json.parseObject(new String(content.read(), UTF_8))
-                    .ifPresent(fields -> holders.add(parsedKey.relativePath(), fields));
-              }
-            });
+
+    ItemScan.visit(
+        currentMounts.snapshot(),
+        prefixes,
+        (parsedKey, content) -> {
+          if (parsedKey.type().format().isPlainJson()
+              || parsedKey.type().format() == RecordType.RecordFormat.UNKNOWN) {
+            Json.parseObject(new String(content.read(), UTF_8))
+                .ifPresent(fields -> holders.add(parsedKey.relativePath(), fields));
+          }
+        });
     return holders;
   }
 

@@ -15,10 +15,9 @@ import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.items.ItemRecord;
-import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
+import vaultsnapshot.recovery.snapshot.items.ItemScan;
 import vaultsnapshot.recovery.snapshot.items.RecordParser;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
-import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 
 /**
  * The details of an AppRole secret ID that are safe to print, because they can't be used to log in.
@@ -36,21 +35,18 @@ public record SecretId(String role, String accessor, String metadata, String cre
   public static List<SecretId> readAll(
       UnsealedSnapshot snapshot, List<String> prefixes, Predicate<String> isWanted, Instant now)
       throws IOException {
-    if (prefixes.isEmpty()) {
-      return List.of();
-    }
-    StorageKeyParser keyParser = new StorageKeyParser(snapshot);
+
     Map<String, String> rolePathsByPrefix = new HashMap<>();
     List<ItemRecord> stored = new ArrayList<>();
-    snapshot.scan(
+    ItemScan.visit(
+        snapshot,
         prefixes,
-        (key, content) -> {
-          ParsedStorageKey parsedKey = keyParser.parse(key);
+        (parsedKey, content) -> {
           if (parsedKey.type().format() == RecordType.RecordFormat.APP_ROLE) {
             ItemRecord role = RecordParser.parse(parsedKey, content.read(), now).getFirst();
             role.secretIdPrefix().ifPresent(prefix -> rolePathsByPrefix.put(prefix, role.path()));
           } else if (parsedKey.type().format() == RecordType.RecordFormat.SECRET_ID
-              && isWanted.test(key)) {
+              && isWanted.test(parsedKey.storageKey())) {
             stored.add(RecordParser.parse(parsedKey, content.read(), now).getFirst());
           }
         });

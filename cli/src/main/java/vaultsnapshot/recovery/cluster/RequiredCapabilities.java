@@ -7,7 +7,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -72,10 +71,6 @@ public enum RequiredCapabilities {
       sys/quotas/rate-limit/*: create read update delete list
       """;
 
-  /** Must match each path in this table that exists only in the root namespace. */
-  private static final Pattern ROOT_ONLY_PATH =
-      Pattern.compile("sys/(storage|ha-status|config|plugins|quotas|in-flight-req|audit)");
-
   private final String rulesText;
 
   RequiredCapabilities(String rulesText) {
@@ -90,19 +85,6 @@ public enum RequiredCapabilities {
         .map(row -> row.split(": ", 2))
         .forEach(row -> rules.put(row[0], new LinkedHashSet<>(List.of(row[1].split(" ", -1)))));
     mountPaths.forEach(mount -> rules.putIfAbsent(mount + "*", mountCapabilities()));
-    return rules;
-  }
-
-  /** Returns the additional rules for an OpenBao namespace, whose path has a trailing slash. */
-  public Map<String, Set<String>> rulesInNamespace(
-      String namespace, Collection<String> mountPaths) {
-    Map<String, Set<String>> rules = new LinkedHashMap<>();
-    rules(mountPaths)
-        .forEach((path, capabilities) -> {
-          if (!ROOT_ONLY_PATH.matcher(path).lookingAt()) {
-            rules.put(namespace + path, capabilities);
-          }
-        });
     return rules;
   }
 

@@ -97,8 +97,32 @@ public final class ReferenceCheck {
 
   private void checkGainedReferences(String pathOrId, IdChanges change)
       throws IOException, InterruptedException {
+    Map<FullPath, IdentifiedItem> missing = findMissing(pathOrId, change.gainedReferences);
+    if (!missing.isEmpty() && dropsWorkingReference(change)) {
+      missing.forEach((target, oldItem) ->
+          addNote(
+              refusals, pathOrId, ItemProblem.BREAKS_REFERENCE.noteAbout(target, oldItem.kind())));
+      return;
+    }
+    missing.forEach((target, oldItem) ->
+        addNote(dangling, pathOrId, ItemProblem.DEAD_REFERENCE.noteAbout(target, oldItem.kind())));
+  }
+
+  /** Dependencies are items needed by name. That is their ID, so an overwrite never removes it. */
+  private void checkDependencies(String pathOrId, IdChanges change)
+      throws IOException, InterruptedException {
+    for (FullPath target : findMissing(pathOrId, new TreeSet<>(change.dependencyIds)).keySet()) {
+      addNote(dangling, pathOrId, ItemProblem.DEPENDENCY_MISSING.noteAbout(target));
+    }
+  }
+
+  /**
+   * Returns the items with these IDs that the cluster will lack, and notes those it can't check.
+   */
+  private Map<FullPath, IdentifiedItem> findMissing(String pathOrId, Set<String> ids)
+      throws IOException, InterruptedException {
     Map<FullPath, IdentifiedItem> missing = new TreeMap<>();
-    for (String id : change.gainedReferences) {
+    for (String id : ids) {
       // Skip a reference that was already broken in the older snapshot, or whose target is created.
       Optional<IdentifiedItem> oldItem = findOldItem.apply(id);
       if (oldItem.isEmpty() || createdIds.contains(id)) {
@@ -113,32 +137,7 @@ public final class ReferenceCheck {
         missing.put(target, oldItem.get());
       }
     }
-    if (!missing.isEmpty() && dropsWorkingReference(change)) {
-      missing.forEach((target, oldItem) ->
-          addNote(
-              refusals, pathOrId, ItemProblem.BREAKS_REFERENCE.noteAbout(target, oldItem.kind())));
-      return;
-    }
-    missing.forEach((target, oldItem) ->
-        addNote(dangling, pathOrId, ItemProblem.DEAD_REFERENCE.noteAbout(target, oldItem.kind())));
-  }
-
-  /** Dependencies are items needed by name. That is their ID, so an overwrite never removes it. */
-  private void checkDependencies(String pathOrId, IdChanges change)
-      throws IOException, InterruptedException {
-    for (String id : new TreeSet<>(change.dependencyIds)) {
-      Optional<IdentifiedItem> oldItem = findOldItem.apply(id);
-      if (oldItem.isEmpty() || createdIds.contains(id)) {
-        continue;
-      }
-      FullPath target = new FullPath(oldItem.get().path());
-      Optional<Boolean> targetExists = currentIds.checkExists(id, oldItem);
-      if (targetExists.isEmpty()) {
-        addNote(unchecked, pathOrId, OmissionReason.UNCHECKED_REFERENCE.noteAbout(target));
-      } else if (!targetExists.get()) {
-        addNote(dangling, pathOrId, ItemProblem.DEPENDENCY_MISSING.noteAbout(target));
-      }
-    }
+    return missing;
   }
 
   private boolean dropsWorkingReference(IdChanges change) throws IOException, InterruptedException {

@@ -14,10 +14,10 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.items.ItemRecord;
+import vaultsnapshot.recovery.snapshot.items.ItemScan;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.RecordParser;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
-import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
 /**
@@ -58,12 +58,12 @@ public final class ReferenceIndex implements ItemIdLookup {
     }
 
     UnsealedSnapshot snapshot = mounts.snapshot();
-    StorageKeyParser keyParser = new StorageKeyParser(snapshot);
+
     Instant takenAt = snapshot.takenAt();
-    snapshot.scan(
+    ItemScan.visit(
+        snapshot,
         prefixes,
-        (key, content) -> {
-          ParsedStorageKey parsedKey = keyParser.parse(key);
+        (parsedKey, content) -> {
           NamespacedMount mount = mountsByPrefix.get(parsedKey.mountStoragePrefix());
           if (mount != null && isIndexed(parsedKey.type().format())) {
             RecordParser.parse(parsedKey, content.read(), takenAt)

@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.recovery.snapshot.items.Identity;
-import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.names.PolicyName;
@@ -100,11 +99,9 @@ final class GrantFinder {
   /** Includes the groups above them, each of which may have gained policies or parents since. */
   private Policies policiesOf(String namespace, List<Identity> originals)
       throws IOException, InterruptedException {
-    IdentityStore identities = snapshot.identitiesIn(namespace);
-    List<Identity> withGroups = new ArrayList<>(originals);
-    originals.forEach(original -> withGroups.addAll(identities.directGroupsOf(original)));
+
     List<Policies> parts = new ArrayList<>();
-    for (Identity each : identities.withAncestors(withGroups)) {
+    for (Identity each : snapshot.identitiesIn(namespace).withAncestors(originals)) {
       parts.add(Policies.of(PolicyName.setOf(each.policies())));
       parts.add(Policies.ofRead(current.readPoliciesOf(namespace, each)));
     }

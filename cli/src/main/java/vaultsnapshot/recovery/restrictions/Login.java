@@ -10,8 +10,8 @@ import java.util.Set;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.ItemScan;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
-import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 import vaultsnapshot.recovery.snapshot.mounts.AuthMethodKind;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
@@ -42,19 +42,17 @@ record Login(
         kind.get() == AuthMethodKind.TOKEN
             ? mounts.storagePrefixOf(mounts.systemMount(authMethod.namespace())) + "token/roles/"
             : mounts.storagePrefixOf(authMethod);
-    StorageKeyParser keyParser = new StorageKeyParser(mounts.snapshot());
+
     List<Login> logins = new ArrayList<>();
-    mounts
-        .snapshot()
-        .scan(
-            List.of(prefix),
-            (key, content) -> {
-              ParsedStorageKey parsedKey = keyParser.parse(key);
-              if (givesPolicies(parsedKey, authMethod, kind.get())) {
-                Json.parseObject(new String(content.read(), StandardCharsets.UTF_8))
-                    .ifPresent(fields -> logins.add(of(parsedKey, fields, authMethod, kind.get())));
-              }
-            });
+    ItemScan.visit(
+        mounts.snapshot(),
+        List.of(prefix),
+        (parsedKey, content) -> {
+          if (givesPolicies(parsedKey, authMethod, kind.get())) {
+            Json.parseObject(new String(content.read(), StandardCharsets.UTF_8))
+                .ifPresent(fields -> logins.add(of(parsedKey, fields, authMethod, kind.get())));
+          }
+        });
     return List.copyOf(logins);
   }
 

@@ -18,8 +18,8 @@ import vaultsnapshot.recovery.snapshot.items.AliasCase;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.ItemRecord;
+import vaultsnapshot.recovery.snapshot.items.ItemScan;
 import vaultsnapshot.recovery.snapshot.items.RecordParser;
-import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.names.PolicyName;
@@ -89,14 +89,14 @@ final class StoredRestrictions implements CurrentRestrictions {
       return List.of();
     }
     UnsealedSnapshot snapshot = mounts.snapshot();
-    StorageKeyParser keyParser = new StorageKeyParser(snapshot);
+
     Instant takenAt = snapshot.takenAt();
     String prefix = mounts.storagePrefixOf(mounts.systemMount(namespace)) + "login-mfa/";
     List<ItemRecord> items = new ArrayList<>();
-    snapshot.scan(
+    ItemScan.visit(
+        snapshot,
         List.of(prefix + keyPrefix),
-        (key, content) ->
-            items.addAll(RecordParser.parse(keyParser.parse(key), content.read(), takenAt)));
+        (key, content) -> items.addAll(RecordParser.parse(key, content.read(), takenAt)));
     return List.copyOf(items);
   }
 

@@ -20,10 +20,9 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.items.ItemComparison;
 import vaultsnapshot.recovery.snapshot.items.ItemRecord;
-import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
+import vaultsnapshot.recovery.snapshot.items.ItemScan;
 import vaultsnapshot.recovery.snapshot.items.RecordParser;
 import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
-import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
 /**
@@ -38,12 +37,12 @@ final class MountContents {
   MountContents(SnapshotMounts mounts, NamespacedMount mount) throws IOException {
     mountPath = mount.fullPathText();
     UnsealedSnapshot snapshot = mounts.snapshot();
-    StorageKeyParser keyParser = new StorageKeyParser(snapshot);
+
     Instant takenAt = snapshot.takenAt();
-    snapshot.scan(
+    ItemScan.visit(
+        snapshot,
         List.of(mounts.storagePrefixOf(mount)),
-        (key, content) -> {
-          ParsedStorageKey parsedKey = keyParser.parse(key);
+        (parsedKey, content) -> {
           RecordFormat format = parsedKey.type().format();
           if (format.isUserManaged() || format.isSettings()) {
             byte[] bytes = content.read();

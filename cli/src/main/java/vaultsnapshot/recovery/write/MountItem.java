@@ -1,7 +1,5 @@
 package vaultsnapshot.recovery.write;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -86,10 +84,7 @@ public record MountItem(ItemRef item, Set<String> storageKeys, boolean isMountWi
 
   private static List<MountItem> kvItemsOf(
       UnsealedSnapshot snapshot, StorageKeyParser keyParser, KvMount mount) throws IOException {
-    // KV v2 derives the storage keys of a secret's versions from this salt.
-    String saltKey = mount.entriesPrefix() + "salt";
-    String salt =
-        new String(snapshot.readRecords(Set.of(saltKey)).getOrDefault(saltKey, new byte[0]), UTF_8);
+    String salt = mount.readSalt(snapshot);
     Instant takenAt = snapshot.takenAt();
     List<MountItem> items = new ArrayList<>();
     snapshot.scan(

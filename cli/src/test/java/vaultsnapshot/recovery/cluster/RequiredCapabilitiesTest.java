@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.support.GoldenFile;
 import vaultsnapshot.support.Repository;
+import vaultsnapshot.support.operator.NamespaceRules;
 
 final class RequiredCapabilitiesTest {
   private static final String PAGE = "docs/reference/policies.md";
@@ -31,9 +32,8 @@ final class RequiredCapabilitiesTest {
 
   private static String namespaceBlock() {
     Map<String, Set<String>> rules =
-        RequiredCapabilities.UNDO.rulesInNamespace("team/", List.of("secret/"));
-    RequiredCapabilities.RESTORE
-        .rulesInNamespace("team/", List.of())
+        NamespaceRules.of(RequiredCapabilities.UNDO, "team/", List.of("secret/"));
+    NamespaceRules.of(RequiredCapabilities.RESTORE, "team/", List.of())
         .forEach(
             (path, more) -> rules.computeIfAbsent(path, _ -> new LinkedHashSet<>()).addAll(more));
     return "```hcl\n" + RequiredCapabilities.formatPolicy(rules) + "```";

@@ -14,7 +14,7 @@ import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
-import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
+import vaultsnapshot.recovery.snapshot.items.ItemScan;
 import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
@@ -69,15 +69,14 @@ record DeletedIdentityItems(List<String> paths, Set<String> unlistedPrefixes) {
 
   /** The storage keys have the names, so nothing is decrypted. */
   private static List<String> readItemPaths(MountContext context) throws IOException {
-    UnsealedSnapshot snapshot = context.oldMounts.snapshot();
-    StorageKeyParser keyParser = new StorageKeyParser(snapshot);
+
     List<String> paths = new ArrayList<>();
-    snapshot.scan(
+    ItemScan.visit(
+        context.oldMounts.snapshot(),
         List.of(
             context.oldMounts.storagePrefixOf(context.oldMount) + "oidc_",
             mfaPrefix(context) + "method/"),
-        (key, _) -> {
-          ParsedStorageKey parsedKey = keyParser.parse(key);
+        (parsedKey, _) -> {
           RecordFormat format = parsedKey.type().format();
           if (format.isUserManaged() && format != RecordFormat.UNKNOWN) {
             paths.add(parsedKey.path());

@@ -21,9 +21,9 @@ import vaultsnapshot.recovery.snapshot.NamespaceReader;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.ItemRecord;
+import vaultsnapshot.recovery.snapshot.items.ItemScan;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.RecordParser;
-import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
 /**
@@ -92,12 +92,12 @@ record ExternallyUsedSecrets(
             snapshot.readableNamespacePaths().stream()
                 .map(path -> path.replaceFirst("/$", ""))
                 .collect(Collectors.toSet()));
-    StorageKeyParser keyParser = new StorageKeyParser(snapshot);
+
     Instant takenAt = snapshot.takenAt();
-    snapshot.scan(
+    ItemScan.visit(
+        snapshot,
         prefixes,
-        (key, content) -> {
-          ParsedStorageKey parsedKey = keyParser.parse(key);
+        (parsedKey, content) -> {
           Mount mount = mounts.get(parsedKey.mountStoragePrefix());
           if (mount != null) {
             secrets.addIfKeyOrPassword(mount, parsedKey, content, takenAt);

@@ -16,10 +16,9 @@ import vaultsnapshot.recovery.access.SecretId;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.items.ItemRecord;
-import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
+import vaultsnapshot.recovery.snapshot.items.ItemScan;
 import vaultsnapshot.recovery.snapshot.items.RecordParser;
 import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
-import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 
 /**
  * What a restore does to the secret IDs of AppRoles.
@@ -72,11 +71,11 @@ public record SecretIdChanges(
 
   private static AppRoleIndex read(UnsealedSnapshot snapshot, Instant now) throws IOException {
     AppRoleIndex appRoles = new AppRoleIndex(new HashMap<>(), new HashSet<>(), new HashSet<>());
-    StorageKeyParser keyParser = new StorageKeyParser(snapshot);
-    snapshot.scan(
+
+    ItemScan.visit(
+        snapshot,
         appRoleStoragePrefixes(snapshot),
-        (key, content) -> {
-          ParsedStorageKey parsedKey = keyParser.parse(key);
+        (parsedKey, content) -> {
           RecordFormat format = parsedKey.type().format();
           if (format == RecordFormat.APP_ROLE) {
             ItemRecord role = RecordParser.parse(parsedKey, content.read(), now).getFirst();
@@ -88,7 +87,7 @@ public record SecretIdChanges(
           } else if (format == RecordFormat.SECRET_ID
               && !SecretId.hasExpired(
                   RecordParser.parse(parsedKey, content.read(), now).getFirst(), now)) {
-            appRoles.validSecretIdKeys().add(key);
+            appRoles.validSecretIdKeys().add(parsedKey.storageKey());
           }
         });
     return appRoles;

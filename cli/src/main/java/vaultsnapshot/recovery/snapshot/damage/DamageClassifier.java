@@ -1,7 +1,6 @@
 package vaultsnapshot.recovery.snapshot.damage;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -149,9 +148,7 @@ final class DamageClassifier {
   }
 
   private void classifyKvVersions(KvMount kv) throws IOException {
-    String saltKey = kv.saltKey();
-    byte[] saltBytes = intactView.readRecords(Set.of(saltKey)).getOrDefault(saltKey, new byte[0]);
-    String salt = new String(saltBytes, StandardCharsets.UTF_8);
+    String salt = kv.readSalt(intactView);
     intactView.scan(
         List.of(kv.secretsPrefix()),
         (metadataKey, content) -> {

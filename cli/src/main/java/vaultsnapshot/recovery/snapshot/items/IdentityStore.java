@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -232,31 +233,26 @@ public final class IdentityStore {
     return policies;
   }
 
-  /** Returns these groups and all their ancestors, each once. */
-  public List<Identity> withAncestors(List<Identity> directGroups) {
-    List<Identity> visited = new ArrayList<>();
-    Set<String> visitedIds = new HashSet<>();
-    Deque<Identity> groups = new ArrayDeque<>(directGroups);
-    while (!groups.isEmpty()) {
-      Identity group = groups.remove();
-      if (visitedIds.add(group.id())) {
-        visited.add(group);
-        group.parentIds().forEach(parent -> get(parent).ifPresent(groups::add));
-      }
-    }
-    return visited;
+  /** Returns these entities or groups, and all the groups above them, each once. */
+  public List<Identity> withAncestors(List<Identity> identities) {
+    return reachableFrom(identities, this::directGroupsOf);
   }
 
   /** Returns an entity or group, and all its direct and indirect members, each once. */
   public List<Identity> withDescendants(Identity start) {
+    return reachableFrom(List.of(start), this::directMembersOf);
+  }
+
+  private static List<Identity> reachableFrom(
+      List<Identity> start, Function<Identity, List<Identity>> next) {
     List<Identity> visited = new ArrayList<>();
     Set<String> visitedIds = new HashSet<>();
-    Deque<Identity> pending = new ArrayDeque<>(List.of(start));
+    Deque<Identity> pending = new ArrayDeque<>(start);
     while (!pending.isEmpty()) {
       Identity identity = pending.remove();
       if (visitedIds.add(identity.id())) {
         visited.add(identity);
-        pending.addAll(directMembersOf(identity));
+        pending.addAll(next.apply(identity));
       }
     }
     return visited;

@@ -1,10 +1,14 @@
 package vaultsnapshot.recovery.snapshot.kv;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.Set;
 import vaultsnapshot.recovery.snapshot.NamespaceReader;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
 /**
@@ -39,6 +43,11 @@ public record KvMount(String path, String entriesPrefix, boolean isVersioned) {
   /** Returns the storage key of the KV v2 salt, from which each version's key is derived. */
   public String saltKey() {
     return entriesPrefix + "salt";
+  }
+
+  public String readSalt(UnsealedSnapshot snapshot) throws IOException {
+    return new String(
+        snapshot.readRecords(Set.of(saltKey())).getOrDefault(saltKey(), new byte[0]), UTF_8);
   }
 
   public String versionsPrefix() {

@@ -4,10 +4,9 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
-import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
+import vaultsnapshot.recovery.snapshot.items.ItemScan;
 import vaultsnapshot.recovery.snapshot.items.RecordParser;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
-import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 
 /** Lists the paths of a snapshot's items, and decrypts only the records that contain a name. */
 public final class ItemPaths {
@@ -21,15 +20,12 @@ public final class ItemPaths {
 
   public static void scan(UnsealedSnapshot snapshot, List<String> storagePrefixes, Visitor visitor)
       throws IOException {
-    if (storagePrefixes.isEmpty()) {
-      return;
-    }
-    StorageKeyParser keyParser = new StorageKeyParser(snapshot);
+
     Instant takenAt = snapshot.takenAt();
-    snapshot.scan(
+    ItemScan.visit(
+        snapshot,
         storagePrefixes,
-        (key, content) -> {
-          ParsedStorageKey parsedKey = keyParser.parse(key);
+        (parsedKey, content) -> {
           RecordType.RecordFormat format = parsedKey.type().format();
           if (format.isStoredById() || format == RecordType.RecordFormat.KV_METADATA) {
             RecordParser.parse(parsedKey, content.read(), takenAt)

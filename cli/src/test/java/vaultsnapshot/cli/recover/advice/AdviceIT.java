@@ -19,6 +19,7 @@ import vaultsnapshot.recovery.cluster.RequiredCapabilities;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.TestCommandLine;
 import vaultsnapshot.support.operator.BackedUpCluster;
+import vaultsnapshot.support.operator.NamespaceRules;
 import vaultsnapshot.support.operator.OperatedCluster;
 import vaultsnapshot.support.servers.Waiting;
 
@@ -211,7 +212,7 @@ final class AdviceIT {
   @Test
   void disabledMountInANamespaceNeedsNoRightsOnTheWholeNamespace() {
     Map<String, Set<String>> rules =
-        new HashMap<>(RequiredCapabilities.PAUSE.rulesInNamespace("team/", List.of("gone/")));
+        NamespaceRules.of(RequiredCapabilities.PAUSE, "team/", List.of("gone/"));
     vault.putPolicy("operator", RequiredCapabilities.formatPolicy(rules));
     Map<String, String> variables = new HashMap<>(cluster.variables());
     variables.put("VAULT_TOKEN", vault.logInWithPolicy("operator"));

@@ -1,0 +1,25 @@
+package vaultsnapshot.recovery.snapshot.items;
+
+import java.io.IOException;
+import java.util.Collection;
+import vaultsnapshot.recovery.snapshot.LazyContent;
+import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
+
+/** Reads the records under some storage prefixes, and tells by their keys what they hold. */
+public final class ItemScan {
+  /** A record is decrypted only if the visitor reads its content. */
+  @FunctionalInterface
+  public interface Visitor {
+    void accept(ParsedStorageKey key, LazyContent<byte[]> content) throws IOException;
+  }
+
+  private ItemScan() {}
+
+  public static void visit(UnsealedSnapshot snapshot, Collection<String> prefixes, Visitor visitor)
+      throws IOException {
+    if (!prefixes.isEmpty()) {
+      StorageKeyParser keyParser = new StorageKeyParser(snapshot);
+      snapshot.scan(prefixes, (key, content) -> visitor.accept(keyParser.parse(key), content));
+    }
+  }
+}
