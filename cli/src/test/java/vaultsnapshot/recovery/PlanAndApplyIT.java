@@ -92,7 +92,8 @@ final class PlanAndApplyIT {
   @Test
   void undoWritesItsPlan() throws Exception {
     UndoSelection everything =
-        new UndoSelection("", Set.of(), Set.of(), Set.of(), Set.of(), Set.of());
+        new UndoSelection(
+            "", Set.of(), Set.of(), Set.of(), Set.of(), Set.of(), DroppedPaths.NOTHING);
     try (UnsealedSnapshot before = snapshotBeforeLosing("shop");
         CurrentClusterReader reader = new CurrentClusterReader(connection)) {
       Incident incident =

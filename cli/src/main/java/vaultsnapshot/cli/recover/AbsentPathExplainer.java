@@ -82,8 +82,9 @@ final class AbsentPathExplainer {
 
   private void printExplanations(Predicate<Note> noteFilter, Predicate<Skip> skipFilter) {
     List<String> texts =
-        report.plan().skipped().stream()
-            .filter(skip -> skip.category() == Skip.Category.ABSENT)
+        report
+            .plan()
+            .skipsIn(Skip.Category.ABSENT)
             .filter(skipFilter)
             .map(skip ->
                 skip.reasons().stream()

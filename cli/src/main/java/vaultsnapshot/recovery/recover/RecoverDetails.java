@@ -93,11 +93,7 @@ public record RecoverDetails(
   public List<RequestedPath> prefixesUnchangedWithoutOverwrite() {
     Plan plan = writePlan.barePlan();
     Set<FullPath> changedOrFailedPaths = withParentPrefixes(plan.changeAndFailurePaths());
-    Set<FullPath> keptPaths =
-        withParentPrefixes(
-            plan.skipped().stream()
-                .filter(skip -> skip.category() == Skip.Category.KEPT)
-                .map(Skip::path));
+    Set<FullPath> keptPaths = withParentPrefixes(plan.skipsIn(Skip.Category.KEPT).map(Skip::path));
     keptPaths.removeAll(changedOrFailedPaths);
     // A plan lists items at the path that they are written to, which --to can change.
     return selectedPaths().stream()

@@ -93,8 +93,7 @@ public record PlanComparer(PlannedRecover older) {
     Set<FullPath> plannedPaths = older.pathsToRecover();
     Set<FullPath> keptPaths =
         Stream.of(older, newer)
-            .flatMap(run -> run.plan().skipped().stream())
-            .filter(skip -> skip.category() == Skip.Category.KEPT)
+            .flatMap(run -> run.plan().skipsIn(Skip.Category.KEPT))
             .map(Skip::path)
             .collect(Collectors.toSet());
     return SnapshotEdits.between(older, newer).changes().stream()

@@ -270,7 +270,8 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
               selection.listedPaths(), // When reverting a run, --exclude may name --paths lines.
               /* exclusions= */ paths,
               /* oldCredentialPaths= */ Set.of(),
-              /* unwritableIds= */ Set.of());
+              /* unwritableIds= */ Set.of(),
+              DroppedPaths.NOTHING);
       UndoPathCheck.requirePathsMatchChanges(
           exclusion, /* mayBeUnchanged= */ _ -> true, inputs.incident());
       return true;

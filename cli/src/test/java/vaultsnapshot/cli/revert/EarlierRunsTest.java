@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import vaultsnapshot.recovery.merge.UndoSelection;
+import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.support.Seed;
 
@@ -30,7 +31,7 @@ final class EarlierRunsTest {
   private UndoSelection selection = selecting(Set.of(), Set.of());
 
   private static UndoSelection selecting(Set<FullPath> paths, Set<FullPath> lines) {
-    return new UndoSelection("", paths, lines, Set.of(), Set.of(), Set.of());
+    return new UndoSelection("", paths, lines, Set.of(), Set.of(), Set.of(), DroppedPaths.NOTHING);
   }
 
   private List<String> adviceFor(String text) throws IOException {

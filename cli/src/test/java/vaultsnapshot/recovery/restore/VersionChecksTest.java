@@ -88,7 +88,8 @@ final class VersionChecksTest {
             reportedVersion,
             meta,
             CraftedSnapshot.ofVault().origin(),
-            /* forcesNewCluster= */ false);
+            /* forcesNewCluster= */ false,
+            Optional.empty());
     IncomingSnapshot incoming =
         new IncomingSnapshot.SameSeal(
             comparison,

@@ -19,6 +19,7 @@ import vaultsnapshot.recovery.merge.ClusterState;
 import vaultsnapshot.recovery.merge.MergeInputs;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.merge.UnrevertedChange;
+import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.items.Identity;
@@ -135,7 +136,8 @@ final class AddedAccessFinderTest {
                 new MergeInputs(stateOf(before), stateOf(after), stateOf(now)),
                 now,
                 /* writes= */ List.of(),
-                new UndoSelection("", Set.of(), Set.of(), exclusions, Set.of(), Set.of()));
+                new UndoSelection(
+                    "", Set.of(), Set.of(), exclusions, Set.of(), Set.of(), DroppedPaths.NOTHING));
     return found.isEmpty()
         ? "-"
         : found.stream().map(AddedAccessFinderTest::describe).collect(Collectors.joining(", "));

@@ -48,7 +48,7 @@ public final class Comparisons {
           source == ClusterComparison.SourceRelation.SAME_CLUSTER ? "own:8201" : "other:8201";
       SnapshotMeta meta = new SnapshotMeta(1, "", 1, 1, 1, Set.of(node));
       return new ClusterComparison(
-          target, Optional.of(id), Optional.empty(), meta, origin, newCluster);
+          target, Optional.of(id), Optional.empty(), meta, origin, newCluster, Optional.empty());
     }
   }
 

@@ -21,6 +21,7 @@ import vaultsnapshot.recovery.merge.UndoMode;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.merge.UnrevertedChange;
 import vaultsnapshot.recovery.merge.WantedWrite;
+import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.snapshot.items.Alias;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.Identity;
@@ -68,7 +69,8 @@ public final class SampleMerge {
             paths(words, "line:"),
             paths(words, "exclude:"),
             paths(words, "old-credentials:"),
-            Set.of())
+            Set.of(),
+            DroppedPaths.NOTHING)
         .withUnwritableIds(Set.copyOf(SampleState.marked(words, "refused:")));
   }
 

@@ -22,8 +22,9 @@ public final class PastedSecretRedactor {
   public PastedSecretRedactor(PlanReport report) {
     namespacePrefix = FullPath.namespacePrefix(report.cluster().namespace());
     secretPaths =
-        report.plan().skipped().stream()
-            .filter(skip -> skip.category() == Skip.Category.ABSENT)
+        report
+            .plan()
+            .skipsIn(Skip.Category.ABSENT)
             .map(skip -> skip.path().text())
             .filter(path -> !redact(path).equals(path))
             .collect(Collectors.toSet());
