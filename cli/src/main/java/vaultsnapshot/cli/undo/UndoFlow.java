@@ -164,7 +164,6 @@ record UndoFlow(
 
   private EndTimeVerdict readUpToNow(StartSnapshot start, UnsealedSnapshot runningCluster)
       throws IOException, InterruptedException {
-
     return new EndTimeVerdict(
         periodOf(start, runningCluster, Optional.empty()),
         findUnreviewedChanges(start, /* end= */ runningCluster, runningCluster),

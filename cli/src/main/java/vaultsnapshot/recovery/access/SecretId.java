@@ -35,7 +35,6 @@ public record SecretId(String role, String accessor, String metadata, String cre
   public static List<SecretId> readAll(
       UnsealedSnapshot snapshot, List<String> prefixes, Predicate<String> isWanted, Instant now)
       throws IOException {
-
     Map<String, String> rolePathsByPrefix = new HashMap<>();
     List<ItemRecord> stored = new ArrayList<>();
     ItemScan.visit(

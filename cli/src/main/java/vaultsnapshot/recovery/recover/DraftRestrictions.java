@@ -130,11 +130,17 @@ final class DraftRestrictions {
             createdPaths.add(PlanDraft.pathOf(key));
           }
         });
+    Set<String> keptIds =
+        identities.stream()
+            .filter(each -> each.snapshotForPause().isPresent())
+            .flatMap(each -> each.writes().stream())
+            .map(write -> write.item().id())
+            .collect(Collectors.toSet());
     return new PlannedWrites(
         paths,
         createdPaths,
         draft.pauseContent().omittedStorageKeys(),
         identities.stream().flatMap(each -> each.writes().stream()).toList(),
-        /* keepsIds= */ identities.stream().allMatch(each -> each.snapshotForPause().isPresent()));
+        keptIds::contains);
   }
 }

@@ -60,6 +60,10 @@ final class ClusterAfterRun {
     return write != null && write.current().isEmpty();
   }
 
+  boolean getsNewId(WantedWrite.EntityOrGroup write) {
+    return write.current().isEmpty() && !writes.keepsId().test(write.item().id());
+  }
+
   Optional<Counterpart> find(String namespace, Identity original)
       throws IOException, InterruptedException {
     Optional<Identity> found =
@@ -93,7 +97,8 @@ final class ClusterAfterRun {
 
   private Counterpart counterpart(Identity original, Identity identity) {
     boolean existsNow = !isCreatedByRun(identity);
-    boolean hasOriginalId = identity.id().equals(original.id()) && (existsNow || writes.keepsIds());
+    boolean hasOriginalId =
+        identity.id().equals(original.id()) && (existsNow || writes.keepsId().test(identity.id()));
     return new Counterpart(identity, hasOriginalId, existsNow);
   }
 }

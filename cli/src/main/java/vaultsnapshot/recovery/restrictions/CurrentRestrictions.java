@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.restrictions;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
@@ -25,6 +26,12 @@ public interface CurrentRestrictions {
   }
 
   Optional<PolicyText> findPolicy(String namespace, PolicyName policy)
+      throws IOException, InterruptedException;
+
+  /**
+   * Returns a namespace's policies by name. Fails if one is damaged, or the token can't read it.
+   */
+  Map<String, PolicyText> readAllPolicies(String namespace)
       throws IOException, InterruptedException;
 
   boolean hasMfaMethod(String namespace, String id) throws IOException, InterruptedException;

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
@@ -29,6 +30,9 @@ final class GrantFinder {
   // An auth method's roles share their aliases and many of their policies.
   private final Map<NamespacedMount, Policies> aliasPoliciesByMethod = new HashMap<>();
   private final Map<FullPath, List<PathPattern>> pathsByPolicy = new HashMap<>();
+  private final Map<Templates, Grants> grantsByTemplates = new HashMap<>();
+
+  private record Templates(String namespace, String prefix) {}
 
   /** The token may be unable to read an entity or group, whose policies are then unknown. */
   private record Policies(Set<PolicyName> names, boolean isComplete) {
@@ -68,16 +72,24 @@ final class GrantFinder {
     return new Grants(pathsOf(login.authMethod().namespace(), policies), policies.isComplete());
   }
 
+  /**
+   * A rule such as {@code secret/{{identity.groups.names.hr.id}}/*} grants nothing without the
+   * group. So that brings such rules from every policy, because a member's token may have any. An
+   * entity fills in both its own templates and those of its groups.
+   */
   Grants ofEntityOrGroup(String namespace, Identity original)
       throws IOException, InterruptedException {
-    Policies policies = policiesOf(namespace, List.of(original));
-    try {
-      Map<FullPath, List<PathPattern>> paths = templatesFilledBy(namespace, original);
-      paths.putAll(pathsOf(namespace, policies));
-      return new Grants(paths, policies.isComplete());
-    } catch (DamagedArchiveException damagedPolicy) {
-      return Grants.UNKNOWN;
+    Templates kind =
+        new Templates(namespace, original.isEntity() ? "identity." : "identity.groups.");
+    Grants templates = grantsByTemplates.get(kind);
+    if (templates == null) {
+      templates = readGrantsOf(kind);
+      grantsByTemplates.put(kind, templates);
     }
+    Policies policies = policiesOf(namespace, List.of(original));
+    Map<FullPath, List<PathPattern>> paths = new HashMap<>(templates.pathsByPolicy());
+    paths.putAll(pathsOf(namespace, policies));
+    return new Grants(paths, policies.isComplete() && templates.isComplete());
   }
 
   private Policies aliasPoliciesOf(Login login) throws IOException, InterruptedException {
@@ -99,7 +111,6 @@ final class GrantFinder {
   /** Includes the groups above them, each of which may have gained policies or parents since. */
   private Policies policiesOf(String namespace, List<Identity> originals)
       throws IOException, InterruptedException {
-
     List<Policies> parts = new ArrayList<>();
     for (Identity each : snapshot.identitiesIn(namespace).withAncestors(originals)) {
       parts.add(Policies.of(PolicyName.setOf(each.policies())));
@@ -108,22 +119,22 @@ final class GrantFinder {
     return Policies.join(parts);
   }
 
-  /**
-   * A rule such as {@code secret/{{identity.entity.name}}/*} grants nothing without the entity or
-   * group that it names. So that brings the rule from every policy, because a token may have any.
-   */
-  private Map<FullPath, List<PathPattern>> templatesFilledBy(String namespace, Identity original)
-      throws IOException {
-    String template = original.isEntity() ? "identity.entity." : "identity.groups.";
+  private Grants readGrantsOf(Templates templates) throws IOException, InterruptedException {
+    String namespace = templates.namespace();
     Map<FullPath, List<PathPattern>> paths = new HashMap<>();
-    snapshot
-        .policiesIn(namespace)
-        .forEach((policy, text) -> {
-          List<String> templated =
-              text.grantedPaths().stream().filter(path -> path.contains(template)).toList();
-          paths.put(policy, PathPattern.allIn(namespace, templated));
-        });
-    return paths;
+    for (CurrentRestrictions source : List.of(snapshot, current)) {
+      Optional<Map<String, PolicyText>> policies = readAllPolicies(source, namespace);
+      if (policies.isEmpty()) {
+        return new Grants(Map.of(), /* isComplete= */ false);
+      }
+      policies
+          .get()
+          .forEach((name, text) ->
+              paths
+                  .computeIfAbsent(new PolicyName(name).pathIn(namespace), _ -> new ArrayList<>())
+                  .addAll(PathPattern.allIn(namespace, text.grantedPathsWith(templates.prefix()))));
+    }
+    return new Grants(paths, /* isComplete= */ true);
   }
 
   private Map<FullPath, List<PathPattern>> pathsOf(String namespace, Policies policies)
@@ -141,6 +152,15 @@ final class GrantFinder {
       paths.put(policyPath, granted);
     }
     return paths;
+  }
+
+  private static Optional<Map<String, PolicyText>> readAllPolicies(
+      CurrentRestrictions source, String namespace) throws IOException, InterruptedException {
+    try {
+      return IoSupplier.emptyOnPermanentFailure(() -> source.readAllPolicies(namespace));
+    } catch (DamagedArchiveException damagedRecord) {
+      return Optional.empty();
+    }
   }
 
   private static List<String> readGrantedPaths(

@@ -11,8 +11,6 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * @param isComplete whether all of the item's policies are known
  */
 record Grants(Map<FullPath, List<PathPattern>> pathsByPolicy, boolean isComplete) {
-  static final Grants UNKNOWN = new Grants(Map.of(), /* isComplete= */ false);
-
   /** A policy's own grants don't count, because they are lost together with its deny rules. */
   boolean overlap(Restriction.Denial denial) {
     return !isComplete

@@ -18,10 +18,11 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.names.PolicyName;
 import vaultsnapshot.recovery.snapshot.products.PolicyText;
+import vaultsnapshot.recovery.tasks.ParallelCalls;
 import vaultsnapshot.recovery.write.api.MountClient;
 import vaultsnapshot.vault.LogicalApi;
 
-/** Reads restrictions through the API, each at most once. */
+/** Reads restrictions through the API, and remembers those that it was asked for by name. */
 final class LiveRestrictions implements CurrentRestrictions {
   private final LogicalApi api;
   private final Map<String, Optional<JsonObject>> responsesByPath = new HashMap<>();
@@ -35,8 +36,24 @@ final class LiveRestrictions implements CurrentRestrictions {
   @Override
   public Optional<PolicyText> findPolicy(String namespace, PolicyName policy)
       throws IOException, InterruptedException {
-    return read(policy.pathIn(namespace))
-        .map(data -> new PolicyText(Json.text(data, "policy").orElse("")));
+    return read(policy.pathIn(namespace)).map(LiveRestrictions::textOf);
+  }
+
+  @Override
+  public Map<String, PolicyText> readAllPolicies(String namespace)
+      throws IOException, InterruptedException {
+    LogicalApi inNamespace = api.inNamespace(namespace);
+    Map<String, PolicyText> policies = new HashMap<>();
+    ParallelCalls.forEachInOrder(
+        api.parallelism(),
+        inNamespace.list(PolicyName.SYS_ACL_PREFIX),
+        name -> Map.entry(name, inNamespace.readOrEmpty(PolicyName.SYS_ACL_PREFIX + name)),
+        policy -> policies.put(policy.getKey(), textOf(policy.getValue())));
+    return policies;
+  }
+
+  private static PolicyText textOf(JsonObject policy) {
+    return new PolicyText(Json.text(policy, "policy").orElse(""));
   }
 
   @Override

@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.restrictions;
 
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
@@ -10,11 +11,11 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  *
  * @param createdPaths those of the {@code paths} that the cluster lacks
  * @param omittedStorageKeys the records that are left out of the mounts that the plan recreates
- * @param keepsIds whether recreated entities and groups get their original IDs
+ * @param keepsId whether the recreated entity or group with this original ID gets it back
  */
 public record PlannedWrites(
     Set<FullPath> paths,
     Set<FullPath> createdPaths,
     Set<String> omittedStorageKeys,
     List<WantedWrite.EntityOrGroup> identities,
-    boolean keepsIds) {}
+    Predicate<String> keepsId) {}

@@ -14,7 +14,6 @@ import vaultsnapshot.core.tasks.IoSupplier;
 import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.restrictions.ClusterAfterRun.Counterpart;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
@@ -242,17 +241,14 @@ public final class RestrictionCheck {
     }
     Identity original = found.get();
     List<Loss> allLosses = finder.ofEntityOrGroup(namespace, original);
-    Optional<Counterpart> recovered = after.find(namespace, original);
-    // A deleted entity's tokens work again once its ID is back. They may have any policy: their
-    // login may have changed since, and no snapshot has the batch tokens.
-    boolean revivesTokens =
-        original.isEntity()
-            && recovered.filter(each -> each.hasOriginalId() && !each.existsNow()).isPresent();
+    // Only an entity with a new ID has no tokens. The others' may work again, with any policy:
+    // their login may have changed since, and no snapshot has the batch tokens.
     List<Loss> losses =
-        revivesTokens
+        original.isEntity() && !after.getsNewId(write)
             ? allLosses
             : thatMatter(allLosses, () -> grants.ofEntityOrGroup(namespace, original));
-    List<FullPath> needingId = finder.enforcementsNeedingIdOf(namespace, original, recovered);
+    List<FullPath> needingId =
+        finder.enforcementsNeedingIdOf(namespace, original, after.find(namespace, original));
     if (losses.isEmpty() && needingId.isEmpty()) {
       return Optional.empty();
     }

@@ -35,7 +35,6 @@ final class StoredRestrictions implements CurrentRestrictions {
   private final Map<String, List<Enforcement>> enforcementsByNamespace = new HashMap<>();
   private final Map<FullPath, Optional<PolicyText>> policiesByPath = new HashMap<>();
   private final Map<NamespacedMount, Logins> loginsByAuthMethod = new HashMap<>();
-  private final Map<String, Map<FullPath, PolicyText>> allPoliciesByNamespace = new HashMap<>();
 
   private record Logins(Map<FullPath, Login> byPath, Map<String, Login> byAliasKey) {}
 
@@ -123,20 +122,16 @@ final class StoredRestrictions implements CurrentRestrictions {
     return name.pathIn(namespace).equals(path) ? findPolicy(namespace, name) : Optional.empty();
   }
 
-  /** Unlike {@link #findPolicy}, this fails if any policy of the namespace is damaged. */
-  Map<FullPath, PolicyText> policiesIn(String namespace) throws IOException {
-    Map<FullPath, PolicyText> known = allPoliciesByNamespace.get(namespace);
-    if (known != null) {
-      return known;
+  @Override
+  public Map<String, PolicyText> readAllPolicies(String namespace) throws IOException {
+    Map<String, PolicyText> policies = new HashMap<>();
+    Optional<NamespaceReader> reader = mounts.namespace(namespace);
+    if (reader.isPresent()) {
+      reader
+          .get()
+          .readPolicies()
+          .forEach((name, stored) -> policies.put(name, PolicyText.of(stored)));
     }
-    Map<FullPath, PolicyText> policies = new HashMap<>();
-    mounts
-        .namespace(namespace)
-        .orElseThrow()
-        .readPolicies()
-        .forEach((name, stored) ->
-            policies.put(new PolicyName(name).pathIn(namespace), PolicyText.of(stored)));
-    allPoliciesByNamespace.put(namespace, policies);
     return policies;
   }
 

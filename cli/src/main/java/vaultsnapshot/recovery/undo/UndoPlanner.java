@@ -396,7 +396,7 @@ record UndoPlanner(
             .filter(WantedWrite.EntityOrGroup.class::isInstance)
             .map(WantedWrite.EntityOrGroup.class::cast)
             .toList(),
-        /* keepsIds= */ true);
+        /* keepsId= */ _ -> true);
   }
 
   /**

@@ -171,7 +171,7 @@ final class AccessSetup {
       }
     }
     return new PlannedWrites(
-        pathsOf(names), pathsOf(names), Set.of(), writes, /* keepsIds= */ false);
+        pathsOf(names), pathsOf(names), Set.of(), writes, /* keepsId= */ _ -> false);
   }
 
   SnapshotMounts snapshot() throws IOException {

@@ -48,8 +48,12 @@ final class RestrictionCheckTest {
           group g in:top; group top; entity e in:g no-pay | delete g no-pay; group top hr | g | no-pay
           group g; entity e in:g no-pay hr | delete g no-pay | g | ''
           policy p -sys/*; group g hr; entity e in:g as:userpass/u; user u p | delete g u p | g | ''
-          # Both also bring the templates that only they fill in.
+          # Both also bring the templates that they fill in, from any policy.
           policy p +hr/{{identity.entity.name}}; entity e no-pay as:jwt/e; role r p | delete e no-pay | e | no-pay
+          policy p +hr/{{identity.groups.names.g.id}}; group g; entity e in:g no-pay | delete e no-pay | e | no-pay
+          group g; entity e in:g no-pay | delete g no-pay; policy p +hr/{{identity.groups.names.g.id}} | g | no-pay
+          policy p +*; group g; entity e in:g no-pay | delete g no-pay | g | ''
+          policy p damaged; group g; entity e in:g no-pay | delete g no-pay | g | no-pay
           policy p +hr/{{identity.groups.names.g.id}}; group g; entity e in:g p no-pay | delete g no-pay | g | no-pay
           policy p +hr/{{identity.entity.name}}; group g; entity e in:g p no-pay | delete g no-pay | g | ''
           policy p +hr/{{identity.groups.names.g.id}}; group g; entity e in:g no-pay | delete g no-pay | g | no-pay

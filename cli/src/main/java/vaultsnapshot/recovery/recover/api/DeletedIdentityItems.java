@@ -69,7 +69,6 @@ record DeletedIdentityItems(List<String> paths, Set<String> unlistedPrefixes) {
 
   /** The storage keys have the names, so nothing is decrypted. */
   private static List<String> readItemPaths(MountContext context) throws IOException {
-
     List<String> paths = new ArrayList<>();
     ItemScan.visit(
         context.oldMounts.snapshot(),

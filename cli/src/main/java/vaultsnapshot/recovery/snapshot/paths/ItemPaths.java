@@ -20,7 +20,6 @@ public final class ItemPaths {
 
   public static void scan(UnsealedSnapshot snapshot, List<String> storagePrefixes, Visitor visitor)
       throws IOException {
-
     Instant takenAt = snapshot.takenAt();
     ItemScan.visit(
         snapshot,

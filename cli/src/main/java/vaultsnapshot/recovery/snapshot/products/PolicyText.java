@@ -89,6 +89,15 @@ public record PolicyText(String text) {
     return pathsOfRules(body -> !body.onlyDenies());
   }
 
+  /** Returns the granted paths that contain a template, or {@code *} if one may. */
+  public List<String> grantedPathsWith(String template) {
+    return text.contains(template)
+        ? grantedPaths().stream()
+            .filter(path -> path.contains(template) || path.equals("*"))
+            .toList()
+        : List.of();
+  }
+
   private List<String> pathsOfRules(Predicate<PolicyText> hasBody) {
     List<PathRule> rules = PathRule.parseAll(this);
     // A surplus setting belongs to a rule that wasn't found, such as one with an unquoted path.

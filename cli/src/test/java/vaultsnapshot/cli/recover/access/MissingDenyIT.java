@@ -196,14 +196,21 @@ final class MissingDenyIT {
   }
 
   @Test
-  void entityWithANewIdReturnsWithoutAFormerProject() {
-    vault.putPolicy("former", PROJECT);
-    person("gil", "project");
-    vault.putPolicy("project", reading("kv/project/*"));
-    vault.write(ENTITIES + "gil", "{'policies':'former,team'}");
+  void entityIsNotEnabledAgainWithoutItsDenyPolicy() {
+    vault.putPolicy("gil", DENY_PAY);
+    person("gil", "team");
+    vault.write(ENTITIES + "gil", "{'policies':'gil'}");
     JsonObject login = logIn("gil");
+    JsonObject alias =
+        vault.read(ENTITIES + "gil").getAsJsonArray("aliases").get(0).getAsJsonObject();
+    String[] incident =
+        vault.around(() -> {
+          vault.write(ENTITIES + "gil", "{'disabled':true}");
+          vault.delete("identity/entity-alias/id/" + alias.get("id").getAsString());
+        });
+    vault.delete(POLICIES + "gil");
 
-    bringBack("recover", ENTITIES + "gil", POLICIES + "former").assertExitCode(0);
+    vault.undo(incident).assertExitCode(3);
 
     assertThat(readableBy(login)).isEmpty();
   }
@@ -299,6 +306,21 @@ final class MissingDenyIT {
   }
 
   @Test
+  void templateThatIsNewerThanTheSnapshotCounts() {
+    vault.putPolicy("ida-deny", DENY_PAY);
+    group("idas", "", person("ida", "ida-grant,ida-deny"));
+    vault.write(GROUPS + "idas", "{'metadata':{'area':'team'}}");
+    String snapshot = vault.snapshot();
+    vault.putPolicy("ida-grant", reading("kv/{{identity.groups.names.idas.metadata.area}}/*"));
+    vault.delete(GROUPS + "idas", POLICIES + "ida-deny");
+
+    vault.recover(snapshot, GROUPS + "idas").assertExitCode(3);
+
+    assertThat(readableBy(logIn("ida"))).isEmpty();
+    vault.delete(POLICIES + "ida-grant");
+  }
+
+  @Test
   void policyThatTheTokenCannotReadMayGrantAnything() {
     vault.putPolicy("flo", PROJECT);
     group("team-flo", "team", person("flo", "flo"));
@@ -313,7 +335,9 @@ final class MissingDenyIT {
     vault.recover(vault.withToken(token), snapshot, GROUPS + "team-flo").assertExitCode(3);
     assertThat(readableBy(logIn("flo"))).isEmpty();
 
-    vault.putPolicy("operator", rights + "\n" + reading(POLICIES + "team"));
+    vault.putPolicy(
+        "operator",
+        rights + "\npath \"sys/policies/acl/*\" { capabilities = [\"read\", \"list\"] }");
     vault.recover(vault.withToken(token), snapshot, GROUPS + "team-flo").assertExitCode(0);
     assertThat(readableBy(logIn("flo"))).containsExactly("team/menu", "team/pay");
   }
