@@ -47,7 +47,8 @@ final class LiveRestrictions implements CurrentRestrictions {
     ParallelCalls.forEachInOrder(
         api.parallelism(),
         inNamespace.list(PolicyName.SYS_ACL_PREFIX),
-        name -> Map.entry(name, inNamespace.readOrEmpty(PolicyName.SYS_ACL_PREFIX + name)),
+        name ->
+            Map.entry(name, inNamespace.read(PolicyName.SYS_ACL_PREFIX + name).orElse(Json.of())),
         policy -> policies.put(policy.getKey(), textOf(policy.getValue())));
     return policies;
   }

@@ -335,9 +335,13 @@ final class MissingDenyIT {
     vault.recover(vault.withToken(token), snapshot, GROUPS + "team-flo").assertExitCode(3);
     assertThat(readableBy(logIn("flo"))).isEmpty();
 
+    // Any other policy may have a template that the group fills in.
+    rights += "\npath \"sys/policies/acl/*\" { capabilities = [\"read\", \"list\"] }";
     vault.putPolicy(
-        "operator",
-        rights + "\npath \"sys/policies/acl/*\" { capabilities = [\"read\", \"list\"] }");
+        "operator", rights + "\npath \"sys/policies/acl/operator\" { capabilities = [\"deny\"] }");
+    vault.recover(vault.withToken(token), snapshot, GROUPS + "team-flo").assertExitCode(3);
+
+    vault.putPolicy("operator", rights);
     vault.recover(vault.withToken(token), snapshot, GROUPS + "team-flo").assertExitCode(0);
     assertThat(readableBy(logIn("flo"))).containsExactly("team/menu", "team/pay");
   }
