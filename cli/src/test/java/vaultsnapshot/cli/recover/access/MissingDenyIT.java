@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -42,6 +43,12 @@ final class MissingDenyIT {
     vault.enable("kv", "kv1");
     secrets().forEach(name -> vault.write("kv/" + name, "{'a':'b'}"));
     vault.putPolicy("team", reading("kv/team/*"));
+  }
+
+  /** A template counts for every group, so it would overlap the other tests' deny rules. */
+  @AfterEach
+  void deleteTemplates() {
+    vault.delete(POLICIES + "ed-grant", POLICIES + "ida-grant");
   }
 
   private static Stream<String> secrets() {
@@ -301,8 +308,6 @@ final class MissingDenyIT {
     assertThat(readableBy(login)).isEmpty();
     followAdvice(refused.assertExitCode(3));
     assertThat(readableBy(login)).containsExactly("team/menu");
-    // Its template would overlap the other tests' deny rules.
-    vault.delete(POLICIES + "ed-grant");
   }
 
   @Test
@@ -317,7 +322,6 @@ final class MissingDenyIT {
     vault.recover(snapshot, GROUPS + "idas").assertExitCode(3);
 
     assertThat(readableBy(logIn("ida"))).isEmpty();
-    vault.delete(POLICIES + "ida-grant");
   }
 
   @Test
