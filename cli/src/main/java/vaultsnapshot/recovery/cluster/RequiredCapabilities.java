@@ -24,7 +24,7 @@ public enum RequiredCapabilities {
           sys/locked-users: read
           sys/locked-users/*: update
           sys/mounts/*: read update
-          sys/policies/acl/*: create read update
+          sys/policies/acl/*: create read update list
           identity/*: create read update delete list
           """),
 
