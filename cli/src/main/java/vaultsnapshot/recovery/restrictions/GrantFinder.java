@@ -30,9 +30,9 @@ final class GrantFinder {
   // An auth method's roles share their aliases and many of their policies.
   private final Map<NamespacedMount, Policies> aliasPoliciesByMethod = new HashMap<>();
   private final Map<FullPath, List<PathPattern>> pathsByPolicy = new HashMap<>();
-  private final Map<Templates, Grants> grantsByTemplates = new HashMap<>();
+  private final Map<TemplateScope, Grants> templatedGrantsByScope = new HashMap<>();
 
-  private record Templates(String namespace, String prefix) {}
+  private record TemplateScope(String namespace, String prefix) {}
 
   /** The token may be unable to read an entity or group, whose policies are then unknown. */
   private record Policies(Set<PolicyName> names, boolean isComplete) {
@@ -73,23 +73,23 @@ final class GrantFinder {
   }
 
   /**
-   * A rule such as {@code secret/{{identity.groups.names.hr.id}}/*} grants nothing without the
-   * group. So that brings such rules from every policy, because a member's token may have any. An
-   * entity fills in both its own templates and those of its groups.
+   * Also counts the templated grants of every policy in the namespace, because recovering the
+   * entity or group makes them take effect, and a token may have any policy. An entity fills in all
+   * templates, and a group only those that name a group.
    */
   Grants ofEntityOrGroup(String namespace, Identity original)
       throws IOException, InterruptedException {
-    Templates kind =
-        new Templates(namespace, original.isEntity() ? "identity." : "identity.groups.");
-    Grants templates = grantsByTemplates.get(kind);
-    if (templates == null) {
-      templates = readGrantsOf(kind);
-      grantsByTemplates.put(kind, templates);
+    TemplateScope scope =
+        new TemplateScope(namespace, original.isEntity() ? "identity." : "identity.groups.");
+    Grants templated = templatedGrantsByScope.get(scope);
+    if (templated == null) {
+      templated = readTemplatedGrants(scope);
+      templatedGrantsByScope.put(scope, templated);
     }
     Policies policies = policiesOf(namespace, List.of(original));
-    Map<FullPath, List<PathPattern>> paths = new HashMap<>(templates.pathsByPolicy());
+    Map<FullPath, List<PathPattern>> paths = new HashMap<>(templated.pathsByPolicy());
     paths.putAll(pathsOf(namespace, policies));
-    return new Grants(paths, policies.isComplete() && templates.isComplete());
+    return new Grants(paths, policies.isComplete() && templated.isComplete());
   }
 
   private Policies aliasPoliciesOf(Login login) throws IOException, InterruptedException {
@@ -119,8 +119,8 @@ final class GrantFinder {
     return Policies.join(parts);
   }
 
-  private Grants readGrantsOf(Templates templates) throws IOException, InterruptedException {
-    String namespace = templates.namespace();
+  private Grants readTemplatedGrants(TemplateScope scope) throws IOException, InterruptedException {
+    String namespace = scope.namespace();
     Map<FullPath, List<PathPattern>> paths = new HashMap<>();
     for (CurrentRestrictions source : List.of(snapshot, current)) {
       Optional<Map<String, PolicyText>> policies = readAllPolicies(source, namespace);
@@ -132,7 +132,7 @@ final class GrantFinder {
           .forEach((name, text) ->
               paths
                   .computeIfAbsent(new PolicyName(name).pathIn(namespace), _ -> new ArrayList<>())
-                  .addAll(PathPattern.allIn(namespace, text.grantedPathsWith(templates.prefix()))));
+                  .addAll(PathPattern.allIn(namespace, text.grantedPathsWith(scope.prefix()))));
     }
     return new Grants(paths, /* isComplete= */ true);
   }

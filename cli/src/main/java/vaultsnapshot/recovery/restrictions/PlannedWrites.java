@@ -11,7 +11,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  *
  * @param createdPaths those of the {@code paths} that the cluster lacks
  * @param omittedStorageKeys the records that are left out of the mounts that the plan recreates
- * @param keepsId whether the recreated entity or group with this original ID gets it back
+ * @param keepsId tests, by its original ID, whether a recreated entity or group gets that ID back
  */
 public record PlannedWrites(
     Set<FullPath> paths,

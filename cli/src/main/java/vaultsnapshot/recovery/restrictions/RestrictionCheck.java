@@ -241,8 +241,8 @@ public final class RestrictionCheck {
     }
     Identity original = found.get();
     List<Loss> allLosses = finder.ofEntityOrGroup(namespace, original);
-    // Only an entity with a new ID has no tokens. The others' may work again, with any policy:
-    // their login may have changed since, and no snapshot has the batch tokens.
+    // An entity that keeps its ID may have old tokens that work again, so every loss counts. Their
+    // policies are unknown: the user or role may have changed, and no snapshot has batch tokens.
     List<Loss> losses =
         original.isEntity() && !after.getsNewId(write)
             ? allLosses

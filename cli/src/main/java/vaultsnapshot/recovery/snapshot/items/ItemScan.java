@@ -5,7 +5,7 @@ import java.util.Collection;
 import vaultsnapshot.recovery.snapshot.LazyContent;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 
-/** Reads the records under some storage prefixes, and tells by their keys what they hold. */
+/** Visits each record under some storage prefixes, with its storage key parsed. */
 public final class ItemScan {
   /** A record is decrypted only if the visitor reads its content. */
   @FunctionalInterface

@@ -89,11 +89,14 @@ public record PolicyText(String text) {
     return pathsOfRules(body -> !body.onlyDenies());
   }
 
-  /** Returns the granted paths that contain a template, or {@code *} if one may. */
-  public List<String> grantedPathsWith(String template) {
-    return text.contains(template)
+  /**
+   * Returns the granted paths with such a template, or {@code *} if the text has one but its rules
+   * can't be told apart.
+   */
+  public List<String> grantedPathsWith(String templatePrefix) {
+    return text.contains(templatePrefix)
         ? grantedPaths().stream()
-            .filter(path -> path.contains(template) || path.equals("*"))
+            .filter(path -> path.contains(templatePrefix) || path.equals("*"))
             .toList()
         : List.of();
   }
