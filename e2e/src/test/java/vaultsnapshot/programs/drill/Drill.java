@@ -202,11 +202,11 @@ public final class Drill implements AutoCloseable {
     assertThat(
             walk(
                 List.of(
-                    "VAULT_ADDR=$(address vault-1) vault-snapshot raft remove-peer typo || echo refused")))
+                    "VAULT_ADDR=$(address vault-a) vault-snapshot raft remove-peer typo || echo refused")))
         .contains("has no peer 'typo'", "refused");
     assertThat(
             host.run(
-                "VAULT_ADDR=$(address vault-2) vault-snapshot raft join $(address vault-1)",
+                "VAULT_ADDR=$(address vault-b) vault-snapshot raft join $(address vault-a)",
                 _ -> ""))
         .contains("already belongs to a cluster");
 

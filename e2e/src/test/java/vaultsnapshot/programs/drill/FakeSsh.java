@@ -17,13 +17,13 @@ final class FakeSsh implements AutoCloseable {
     this.nodes = nodes;
   }
 
-  /** Returns a program that takes the place of {@code ssh vault-1.example.com COMMAND}. */
+  /** Returns a program that takes the place of {@code ssh vault-a.example.com COMMAND}. */
   String ssh() {
     String servers = nodes.getFirst().dataFolder().getParent().getParent().toString();
     return """
     #!/bin/bash
     [ "$1" = -n ] && shift
-    number=${1#vault-} && number=${number%%%%.*}
+    letter=${1#vault-} && number=$(tr abc 123 <<<${letter%%%%.*})
     sudo() { "$@"; }
     nft() { :; } # The nodes share this machine's firewall, which must not change.
     systemctl() { curl -sSf http://127.0.0.1:%d/$number/$1; }

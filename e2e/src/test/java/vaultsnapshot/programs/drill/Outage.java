@@ -57,7 +57,7 @@ final class Outage implements AutoCloseable {
         Page.read("docs/setup/install.md").section("6. Prepare").commandBlocks().getFirst());
     operator.type(
         """
-        export VAULT_ADDR=https://vault-1.example.com:8200
+        export VAULT_ADDR=https://vault-a.example.com:8200
         (cd project; vault-snapshot setup --cluster-name production --email you@example.com)
         vault write auth/approle/role/web secret_id_num_uses=1
         vault secrets enable transit

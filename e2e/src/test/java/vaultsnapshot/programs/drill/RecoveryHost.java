@@ -38,7 +38,7 @@ final class RecoveryHost implements AutoCloseable {
     install("ssh", ssh.ssh());
     install(
         "address",
-        "addresses=(%s)\necho ${addresses[${1#vault-} - 1]}"
+        "addresses=(%s)\necho ${addresses[$(tr abc 012 <<<${1#vault-})]}"
             .formatted(cluster.vaultAddress().replace(',', ' ')));
     this.terminal = new Terminal(home.path(), environment(aws));
   }
@@ -58,7 +58,7 @@ final class RecoveryHost implements AutoCloseable {
     String text = block.replace("https://$node.example.com:8200", "$(address $node)");
     for (int i = 0; i < cluster.nodes().size(); i++) {
       LocalNode node = cluster.nodes().get(i);
-      String name = "vault-" + (i + 1);
+      String name = "vault-" + (char) ('a' + i);
       text =
           text.replace("https://" + name + ".example.com:8200", node.address().toString())
               .replace(name + ".example.com:8201", node.clusterAddress())
