@@ -291,6 +291,11 @@ final class ProblemTexts {
       return "The snapshot's key conflicts with the current key of the same name, in a mount that isn't the original. To get the old key under a new name, "
           + renderer.copyKeyAdvice("-recovered");
     }
+    if (renderer.suggester().isFromOtherCluster()) {
+      // Replacing the key in one step needs a pause, which refuses another cluster's snapshot.
+      return "The snapshot's key has versions that the current key of the same name lacks. To get the snapshot's key under a new name, %s\nOr delete the current key, and retry. That permanently deletes any versions that only the current key has."
+          .formatted(renderer.copyKeyAdvice("-recovered"));
+    }
     return "The snapshot's key conflicts with the current key of the same name, which was recreated, trimmed or restored later. To get the old key under a new name, %s\nOr put the old key back under this name. %s. To do that, %s"
         .formatted(
             renderer.copyKeyAdvice("-recovered"),

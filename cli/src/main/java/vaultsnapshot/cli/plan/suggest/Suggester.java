@@ -82,7 +82,8 @@ public record Suggester(
   /** These flags need a pause, which only works in the cluster that took the snapshot. */
   private boolean needsSourceCluster(Flag... flags) {
     return isFromOtherCluster
-        && Stream.of(flags).anyMatch(flag -> flag == Flag.WHOLE || flag == Flag.EXACT);
+        && Stream.of(flags)
+            .anyMatch(List.of(Flag.WHOLE, Flag.EXACT, Flag.OLD_CREDENTIALS)::contains);
   }
 
   public String quotedPath(FullPath path) {
