@@ -65,6 +65,8 @@ public final class RestoreWarningTexts {
           "Until this restore, this cluster had the source's encryption keys. Its disks and its earlier snapshots can still reveal them.";
       case TargetWarning.SharedSealKey _ ->
           "This cluster and the source have the same seal key, so whoever controls the copy can decrypt and forge the source's snapshots.";
+      case TargetWarning.ReusedSealKey _ ->
+          "This cluster has the snapshot's seal key, so whoever can use that key can decrypt and forge this cluster's snapshots too.";
       case TargetWarning.SharedRootToken _ ->
           "Your token is also a root token of the source cluster, and whoever controls the copy can read it. Revoke it in both clusters.";
       case TargetWarning.NoRootToken _ ->
@@ -114,6 +116,8 @@ public final class RestoreWarningTexts {
           "If it is a copy from a release before 0.10, follow the first steps in CHANGELOG.md#upgrading-to-010";
       case TargetWarning.SharedSealKey _ ->
           "To prevent this, initialize the copy with a seal key of its own.";
+      case TargetWarning.ReusedSealKey _ ->
+          "If that key may be exposed, initialize this cluster again, with a new seal key.";
       case TargetWarning.SharedRootToken _ ->
           "To leave it out of the copy, run this command with a new token from 'token create -orphan'.";
       case TargetWarning.NoRootToken _ ->

@@ -8,7 +8,7 @@ import vaultsnapshot.cli.options.HostConfirmation;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
 import vaultsnapshot.recovery.restore.check.RestorePurpose;
 
-/** The options of {@code restore}. {@code purpose} stands for --copy or --move. */
+/** The options of {@code restore}. {@code purpose} stands for --copy, --move or --new-keys. */
 record RestoreArguments(
     boolean forcesNewCluster,
     RestorePurpose purpose,

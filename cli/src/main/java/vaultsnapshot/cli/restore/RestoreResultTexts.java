@@ -26,7 +26,7 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
 /** What {@code restore} prints after the confirmation: the backup, result and next steps. */
 final class RestoreResultTexts {
   private static final String NEW_SPARE_KEY_STEP =
-      "Create a new spare key after this cluster's first backup, so that you can decrypt its snapshots if its KMS key is lost. Your old spare key works only for the old cluster's snapshots:";
+      "Create a new spare key after this cluster's first backup, so that you can decrypt its snapshots if its KMS key is lost. An old spare key works only for the old cluster's snapshots:";
 
   private static final String VAULT_ADDR_STEP =
       "If this cluster's address differs from the old one's, set the backup stack's parameter VaultAddr and deploy, or the next backup fails.";
@@ -43,10 +43,10 @@ final class RestoreResultTexts {
           .formatted(location);
     }
     // Rolling back rewrites the backup, and so keeps the cluster's root tokens, which by then
-    // include the snapshot's. A copy never gets the snapshot's tokens.
+    // include the snapshot's. With --copy or --new-keys, it never gets those.
     String rootTokenWarning =
         comparison.sourceRelation() == ClusterComparison.SourceRelation.SAME_CLUSTER
-                || plan.purpose() == RestorePurpose.TEST_COPY
+                || plan.purpose().dropsKeysAndTokens()
             ? ""
             : "\nIf the snapshot is from another cluster, its root tokens can still work here after a rollback. The rollback prints the commands that revoke them.";
     return "Backed up the current data. "
@@ -165,9 +165,13 @@ final class RestoreResultTexts {
     Optional<Consequences> consequences = plan.impact().consequences();
     Optional<Consequences> compared = consequences.filter(Consequences::isComparedWithTarget);
     RevocationTexts revocations = new RevocationTexts(plan.target(), commands);
-    List<String> steps =
-        new ArrayList<>(
-            revocations.revivedTokenSteps(compared.map(Consequences::leaseChanges), listLimit));
+    List<String> steps = new ArrayList<>();
+    if (plan.hasNewKeys()) {
+      steps.add(NewKeysTexts.REPLACE_CREDENTIALS_STEP);
+    } else {
+      steps.addAll(
+          revocations.revivedTokenSteps(compared.map(Consequences::leaseChanges), listLimit));
+    }
     consequences
         .map(effects ->
             effects.accessEffects().stream().map(Consequences.AccessEffect::change).toList())
@@ -211,7 +215,7 @@ final class RestoreResultTexts {
     if (access.filter(AccessAfterRestore::keepsRootTokens).isPresent()) {
       kept.add("root tokens");
     }
-    if (plan.purpose() == RestorePurpose.TEST_COPY) {
+    if (plan.purpose().dropsKeysAndTokens()) {
       return (kept.isEmpty()
               ? ""
               : "This cluster kept its own %s. ".formatted(String.join(" and ", kept)))

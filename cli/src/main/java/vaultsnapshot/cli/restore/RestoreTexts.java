@@ -150,6 +150,7 @@ final class RestoreTexts {
         + consequences
             .map(texts -> texts.rows(hasBackup, impact.isBackupVersionNewer(), plan.isRewritten()))
             .orElse("")
+        + row("Exposed", plan.hasNewKeys() ? NewKeysTexts.STILL_EXPOSED : "")
         + row("Unchecked", tamperingWarning(plan), uncheckedWarning(plan, hasBackup))
         + row(
             "Login",
@@ -251,6 +252,7 @@ final class RestoreTexts {
             case OTHER_CLUSTER ->
                 "A move: this cluster takes over from the source cluster, which must already be stopped.";
           };
+      case MOVE_WITH_NEW_KEYS -> NewKeysTexts.MODE;
       case UNKNOWN -> "";
     };
   }
@@ -282,6 +284,9 @@ final class RestoreTexts {
   }
 
   private static String describeLostLogins(RestorePlan plan) {
+    if (plan.hasNewKeys()) {
+      return NewKeysTexts.LOST_LOGINS;
+    }
     if (plan.purpose() == RestorePurpose.TEST_COPY) {
       return "Service tokens will stop working here, except this cluster's own root tokens. If this cluster already is a copy of the same source, its batch tokens can stay valid until they expire.";
     }
@@ -306,7 +311,7 @@ final class RestoreTexts {
     return (plan.target().contents().hasNoEnginesOrNamespaces()
             ? ""
             : "Leases that aren't in the snapshot will be lost. Revoke them before you restore, or Vault will never delete the database and cloud users that it created for them.\n")
-        + (plan.purpose() == RestorePurpose.TEST_COPY ? "Secret IDs" : "Tokens and secret IDs")
+        + (plan.purpose().dropsKeysAndTokens() ? "Secret IDs" : "Tokens and secret IDs")
         + " that were revoked after the snapshot will be valid again.";
   }
 
@@ -338,7 +343,8 @@ final class RestoreTexts {
             : "")
         + (impact.consequences().isPresent()
             ? ""
-            : "\nRenewals since the snapshot are lost, so some tokens and leases may expire right after the restore. Vault then deletes their database and cloud users. This plan can't show which ones are affected.")
+            : "\nRenewals since the snapshot are lost, so some %s may expire right after the restore. Vault then deletes their database and cloud users. This plan can't show which ones are affected."
+                .formatted(plan.hasNewKeys() ? "leases" : "tokens and leases"))
         + "\n"
         + reason;
   }
@@ -508,13 +514,16 @@ final class RestoreTexts {
             .formatted(snapshotSeal.type(), snapshotSeal.describeKey());
   }
 
-  static String whyRewritten(ClusterComparison comparison, boolean isCopy) {
+  static String whyRewritten(ClusterComparison comparison, RestorePurpose purpose) {
+    if (purpose == RestorePurpose.MOVE_WITH_NEW_KEYS) {
+      return NewKeysTexts.WHY_REWRITTEN;
+    }
     String reason =
         switch (comparison.sourceRelation()) {
           case OTHER_CLUSTER -> "The snapshot comes from another cluster.";
           case SAME_ID_OTHER_NODES -> "The snapshot was taken on other nodes.";
           case SAME_CLUSTER ->
-              isCopy
+              purpose == RestorePurpose.TEST_COPY
                   ? "Preparing to restore as a copy."
                   : "The snapshot's encryption keys or format may differ from the cluster's, for example after a rekey, a seal change or an earlier restore.";
         };

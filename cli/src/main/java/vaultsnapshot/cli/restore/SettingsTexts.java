@@ -11,10 +11,10 @@ import vaultsnapshot.recovery.snapshot.items.Autopilot;
 final class SettingsTexts {
   private SettingsTexts() {}
 
-  /** Returns the plan's warning. After the restore, a scheduled backup may start at any moment. */
+  /** The plan must say this, because the restore is what brings an exposed key back. */
   static String planWarning(RestorePlan plan) {
     return plan.impact().settingsImpact().revertsKeyRotation()
-        ? "This restore reverts a key rotation. If the retired key was exposed, a backup taken after the restore can reveal your current keys, so suspend scheduled backups first: docs/outage/replace-keys.md#suspend-backups"
+        ? "This restore reverts a key rotation. If the retired key was exposed, don't restore here, and rebuild the cluster with --new-keys instead: docs/outage/replace-keys.md"
         : "";
   }
 
@@ -24,7 +24,7 @@ final class SettingsTexts {
     List<String> steps = new ArrayList<>();
     if (settings.revertsKeyRotation()) {
       steps.add(
-          "The restore reverted a key rotation, so new writes use a retired encryption key. If that key was exposed, follow docs/outage/replace-keys.md before the next backup and before any repair. Until then, add --no-backup to any 'restore', including a rollback. If the key wasn't exposed, rotate it again:"
+          "The restore reverted a key rotation, so new writes use a retired encryption key. If that key was exposed, rebuild the cluster with --new-keys (docs/outage/replace-keys.md). Otherwise, rotate it again:"
               + commands.rootNamespaceLine(vaultOrBao, List.of("operator", "rotate")));
     }
     if (!settings.lostAutopilotSettings().isEmpty()) {

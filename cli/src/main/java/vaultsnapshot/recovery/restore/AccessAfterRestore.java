@@ -74,7 +74,9 @@ public record AccessAfterRestore(
   }
 
   private static boolean isRootTokenInRewrite(TokenStatus token, RestorePayload payload) {
-    return payload instanceof RewrittenPayload && token.policies().equals(List.of("root"));
+    return payload instanceof RewrittenPayload rewritten
+        && rewritten.keptTokens().tokens().stream()
+            .anyMatch(kept -> token.accessor().equals(Optional.of(kept.accessor())));
   }
 
   private static List<RootTokens.Token> tokensMissingFrom(

@@ -23,7 +23,8 @@ import vaultsnapshot.vault.LogicalApi;
  *     devices and plugins that conflict with the configuration file
  * @param declarations the audit devices and plugins in that file; empty if they couldn't be read
  * @param consequences the effects on clients and external systems; empty if the snapshot isn't
- *     decrypted, and with {@code --copy}, because a copy doesn't affect them
+ *     decrypted, with {@code --copy}, because a copy doesn't affect them, and with {@code
+ *     --new-keys}, after which every client needs new credentials
  * @param isAuthentic whether the CLI has verified that the snapshot wasn't tampered with
  * @param isBackupVersionNewer whether the pre-restore backup will record a newer server version
  *     than the restored cluster, which limits what {@code recover} can copy from it
@@ -59,7 +60,7 @@ public record RestoreImpact(
         tryRemoveConflicts(payload, declared, decrypted, checks);
 
     Optional<Consequences> consequences = Optional.empty();
-    if (decrypted.source().isPresent() && purpose != RestorePurpose.TEST_COPY) {
+    if (decrypted.source().isPresent() && !purpose.dropsKeysAndTokens()) {
       Optional<UnsealedSnapshot> targetSnapshot =
           comparison.sourceRelation() == ClusterComparison.SourceRelation.OTHER_CLUSTER
               ? Optional.empty()

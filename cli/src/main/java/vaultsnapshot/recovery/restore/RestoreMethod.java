@@ -23,7 +23,7 @@ public enum RestoreMethod {
    */
   public static RestoreMethod choose(
       ClusterComparison comparison, RestorePurpose purpose, Predicate<Seal> canUseSealKey) {
-    if (comparison.needsRewriting() || purpose == RestorePurpose.TEST_COPY) {
+    if (comparison.needsRewriting() || purpose.dropsKeysAndTokens()) {
       return REWRITTEN;
     }
     if (comparison.forcesNewCluster()

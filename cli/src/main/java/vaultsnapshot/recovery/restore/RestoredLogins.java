@@ -35,7 +35,7 @@ record RestoredLogins(
 
   /** Takes a token of the target cluster. The result is a best guess. */
   boolean isValidAfterRestore(TokenStatus token) throws IOException {
-    if (isCopy() || sourceRelation == SourceRelation.OTHER_CLUSTER) {
+    if (purpose.dropsKeysAndTokens() || sourceRelation == SourceRelation.OTHER_CLUSTER) {
       return false;
     }
     // Vault doesn't store batch tokens, so they can be newer than the snapshot.
@@ -69,15 +69,11 @@ record RestoredLogins(
       }
     }
     logins.sort(null);
-    int rootTokenCount = isCopy() ? 0 : RootTokens.findAll(snapshot.get()).size();
+    int rootTokenCount =
+        purpose.dropsKeysAndTokens() ? 0 : RootTokens.findAll(snapshot.get()).size();
     if (rootTokenCount > 0) {
       logins.add(Amounts.pluralize(rootTokenCount, "root token"));
     }
     return Optional.of(logins);
-  }
-
-  /** A copy gets none of the snapshot's tokens. */
-  private boolean isCopy() {
-    return purpose == RestorePurpose.TEST_COPY;
   }
 }

@@ -45,6 +45,9 @@ public record ServerSettingsImpact(
           Map.of());
     }
     List<TargetWarning> warnings = new ArrayList<>();
+    if (purpose == RestorePurpose.MOVE_WITH_NEW_KEYS && hasSameSealKey(decrypted, checks)) {
+      warnings.add(new TargetWarning.ReusedSealKey());
+    }
     if (payload instanceof SameSealPayload sameSeal
         && !sameSeal.keepsRecoveryKeys()
         && comparison.mayHaveOtherRecoveryKeys()) {
@@ -92,6 +95,14 @@ public record ServerSettingsImpact(
     return term > 0 && term < comparison.target().keyFingerprints().keyringTerm();
   }
 
+  /** Only for a rewritten snapshot, for which both snapshots are decrypted. */
+  private static boolean hasSameSealKey(DecryptedSnapshots decrypted, BestEffortChecks checks)
+      throws IOException, InterruptedException {
+    UnsealedSnapshot target = decrypted.target().orElseThrow();
+    Seal sourceSeal = decrypted.source().orElseThrow().sealKeys().rootKeySeal();
+    return checks.runOrSkip(() -> target.sealKeys().canDecryptBlobOf(sourceSeal)).orElse(false);
+  }
+
   private static List<TargetWarning> warningsForCopy(
       RootTokens.KeptTokens keptTokens, DecryptedSnapshots decrypted, BestEffortChecks checks)
       throws IOException, InterruptedException {
@@ -102,8 +113,7 @@ public record ServerSettingsImpact(
     if (target.keyring().sharesKeyWith(source.keyring())) {
       warnings.add(new TargetWarning.SharedKeyring());
     }
-    Seal sourceSeal = source.sealKeys().rootKeySeal();
-    if (checks.runOrSkip(() -> target.sealKeys().canDecryptBlobOf(sourceSeal)).orElse(false)) {
+    if (hasSameSealKey(decrypted, checks)) {
       warnings.add(new TargetWarning.SharedSealKey());
     }
     if (keptTokens.sharesOperatorToken()) {

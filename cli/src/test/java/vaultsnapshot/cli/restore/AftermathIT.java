@@ -68,8 +68,8 @@ final class AftermathIT {
       assertThat(output)
           .containsSubsequence(
               "enable them again: sys/audit/late/", "Restoring.", "replace-keys.md")
-          .containsSubsequence("reverts a key rotation", "#suspend-backups", "Restoring.")
-          .containsSubsequence("a backup taken after the restore", "Next steps:", "add --no-backup")
+          .containsSubsequence("reverts a key rotation", "--new-keys", "Restoring.")
+          .containsSubsequence("Next steps:", "reverted a key rotation", "--new-keys")
           .doesNotContain("retired ones valid again", "put-object-tagging", AUTOPILOT);
       assertThat(output.contains("The cluster keeps its current ones"))
           .isEqualTo(unseal == Unseal.AUTO);

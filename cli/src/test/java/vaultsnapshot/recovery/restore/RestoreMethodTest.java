@@ -22,6 +22,8 @@ final class RestoreMethodTest {
           OTHER_CLUSTER,       awskms,      false,       MOVE,        true,        REWRITTEN
           OTHER_CLUSTER,       awskms,      false,       MOVE,        false,       SAME_SEAL
           OTHER_CLUSTER,       awskms,      false,       TEST_COPY,   false,       REWRITTEN
+          SAME_CLUSTER,        awskms,      false,       MOVE_WITH_NEW_KEYS, false, REWRITTEN
+          OTHER_CLUSTER,       awskms,      false,       MOVE_WITH_NEW_KEYS, false, REWRITTEN
           OTHER_CLUSTER,       static,      true,        UNKNOWN,     true,        SAME_SEAL
           OTHER_CLUSTER,       static,      true,        TEST_COPY,   true,        REWRITTEN
           """)

@@ -8,6 +8,8 @@ public enum RestorePurpose {
   TEST_COPY,
   /** The snapshot's cluster no longer runs, so the restore is a move. */
   MOVE,
+  /** A move in which the target keeps its own keys, and gets none of the snapshot's tokens. */
+  MOVE_WITH_NEW_KEYS,
   /**
    * The user passed neither {@code --copy} nor {@code --move}. A restore stays undecided only if
    * the snapshot is the cluster's own, or with {@code --new-cluster}.
@@ -15,6 +17,15 @@ public enum RestorePurpose {
   UNKNOWN;
 
   public SnapshotRewriter.Purpose rewritePurpose() {
-    return this == TEST_COPY ? SnapshotRewriter.Purpose.TEST_COPY : SnapshotRewriter.Purpose.MOVE;
+    return switch (this) {
+      case TEST_COPY -> SnapshotRewriter.Purpose.TEST_COPY;
+      case MOVE_WITH_NEW_KEYS -> SnapshotRewriter.Purpose.MOVE_WITH_NEW_KEYS;
+      case MOVE, UNKNOWN -> SnapshotRewriter.Purpose.MOVE;
+    };
+  }
+
+  /** Returns whether the target gets neither the snapshot's encryption keys nor its tokens. */
+  public boolean dropsKeysAndTokens() {
+    return this == TEST_COPY || this == MOVE_WITH_NEW_KEYS;
   }
 }

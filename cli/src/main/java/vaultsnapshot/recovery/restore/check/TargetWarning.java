@@ -60,6 +60,9 @@ public sealed interface TargetWarning {
   /** One seal key opens both a copy and its source. */
   record SharedSealKey() implements TargetWarning {}
 
+  /** The target of {@code --new-keys} has the snapshot's seal key, which opens its new keys. */
+  record ReusedSealKey() implements TargetWarning {}
+
   /** A copy keeps the caller's root token, which its source has too. */
   record SharedRootToken() implements TargetWarning {}
 

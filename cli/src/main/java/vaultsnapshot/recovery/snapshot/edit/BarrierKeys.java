@@ -58,6 +58,22 @@ final class BarrierKeys {
     }
   }
 
+  /** Takes the target's own root key and keyring as they are, and re-encrypts every entry. */
+  static EntryEdits useTargetKeys(UnsealedSnapshot snapshot, UnsealedSnapshot target) {
+    EntryEdits edits = new EntryEdits(snapshot, Optional.of(target.keyring()));
+    edits.deleteKeyOrPrefix(UPGRADE_PREFIX);
+    for (String key :
+        List.of(
+            Keyring.STORAGE_KEY,
+            SealedSnapshot.SEALED_ROOT_KEY_ENTRY,
+            VAULT_ROOT_KEY_ENTRY,
+            OPENBAO_ROOT_KEY_ENTRY)) {
+      edits.putAsStored(key, Optional.ofNullable(target.rawCoreEntries().get(key)));
+    }
+    edits.editWhileReencrypting(BatchTokenLeases::relabel);
+    return edits;
+  }
+
   private static String rootKeyStorageKeyOf(UnsealedSnapshot target) throws IOException {
     // Early versions of OpenBao use Vault's name.
     boolean usesVaultStorageKey =

@@ -12,6 +12,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import vaultsnapshot.recovery.snapshot.UnsealedSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecords;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
@@ -40,6 +41,8 @@ final class EntryEdits implements RewrittenArchive.EntryWriter {
 
   private Optional<DroppedTokens> droppedTokens = Optional.empty();
 
+  private BiConsumer<String, byte[]> inPlaceEdit = (_, _) -> {};
+
   EntryEdits(UnsealedSnapshot snapshot) {
     this(snapshot, Optional.empty());
   }
@@ -52,6 +55,14 @@ final class EntryEdits implements RewrittenArchive.EntryWriter {
 
   void deleteTokens(DroppedTokens tokens) {
     droppedTokens = Optional.of(tokens);
+  }
+
+  /**
+   * Passes each re-encrypted entry's storage key and content to {@code edit}, which may change the
+   * content in place. Unlike {@link #put}, this keeps nothing in memory.
+   */
+  void editWhileReencrypting(BiConsumer<String, byte[]> edit) {
+    inPlaceEdit = edit;
   }
 
   /** Returns whether the entry is removed and not put back. A streamed one counts as removed. */
@@ -149,7 +160,10 @@ final class EntryEdits implements RewrittenArchive.EntryWriter {
           RewrittenArchive.writeEntry(
               out,
               keyring.isPresent()
-                  ? keyring.get().reencrypt(reader, snapshot.keyring())
+                  ? keyring
+                      .get()
+                      .reencrypt(
+                          reader, snapshot.keyring(), content -> inPlaceEdit.accept(key, content))
                   : reader.serializedEntry());
         }
       }

@@ -29,6 +29,7 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
  * <ul>
  *   <li>Every restore loses what the target can't run: mounts without a plugin, and namespaces in
  *       Vault Community.
+ *   <li>A move with new keys also loses tokens.
  *   <li>Every {@linkplain #isCopy copy} also loses tokens, leases, static roles, and namespaces
  *       with their own unseal keys.
  *   <li>An {@linkplain #isIsolated isolated} copy also loses the plugin catalog, login MFA, and all
@@ -98,7 +99,7 @@ record RestoreFilter(
 
   /** Returns true for both a test copy and an isolated copy: the source keeps running. */
   private boolean isCopy() {
-    return purpose != Purpose.MOVE;
+    return purpose == Purpose.TEST_COPY || isIsolated();
   }
 
   private boolean isIsolated() {
@@ -136,12 +137,22 @@ record RestoreFilter(
       } else {
         report.addManualStep(
             "After the restore, unseal these namespaces with their own keys", path);
+        reportIfTokensSurvive(path);
       }
     }
     if (isCopy() || !targetVersion.isOpenBao()) {
       removeNamespacesExcept(keptPrefixes);
     }
     return kept;
+  }
+
+  /** Without a namespace's own unseal keys, its tokens and leases can't be changed. */
+  private void reportIfTokensSurvive(String namespacePath) {
+    if (purpose == Purpose.MOVE_WITH_NEW_KEYS) {
+      report.addManualStep(
+          "These namespaces move unchanged, with their own keys. Revoke their service tokens, and those of their child namespaces",
+          namespacePath);
+    }
   }
 
   /** Goes by storage keys, which also reveal the namespaces whose parent can't be decrypted. */
@@ -172,7 +183,7 @@ record RestoreFilter(
         removeMount(scope, mount);
       }
     }
-    if (isCopy()) {
+    if (purpose != Purpose.MOVE) {
       removeTokens(prefix, mounts);
     }
 

@@ -57,8 +57,9 @@ public final class RootTokens {
   }
 
   /**
-   * For a test copy: keeps the root tokens that only the target has, and the operator's. A token's
-   * record contains the token, so the copy would reveal any token that also works in the source.
+   * For a test copy or new keys: keeps the root tokens that only the target has, and the one with
+   * {@code operatorAccessor}. A token's record contains the token, so either cluster's snapshots
+   * would reveal a token that works in both.
    */
   static KeptTokens keepNotInSource(
       UnsealedSnapshot source,

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.errors.ExplainedException;
@@ -165,10 +166,18 @@ public final class Keyring implements AutoCloseable {
    * instead. Its size stays the same. A plaintext or damaged entry is returned unchanged.
    */
   public byte[] reencrypt(EntryReader reader, Keyring formerKeyring) {
+    return reencrypt(reader, formerKeyring, _ -> {});
+  }
+
+  /**
+   * Re-encrypts the reader's current entry, after {@code edit} has changed its content in place.
+   */
+  public byte[] reencrypt(EntryReader reader, Keyring formerKeyring, Consumer<byte[]> edit) {
     Optional<byte[]> content = formerKeyring.tryDecrypt(reader);
     if (content.isEmpty()) {
       return reader.serializedEntry();
     }
+    edit.accept(content.get());
     byte[] value = encrypt(reader.keyBytes(), content.get());
     AesGcm.erase(content.get(), content.get().length);
     byte[] entry = reader.serializedEntry().clone();
