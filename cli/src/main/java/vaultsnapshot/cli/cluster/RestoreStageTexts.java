@@ -41,7 +41,12 @@ public final class RestoreStageTexts {
               + " and needs a restart: see docs/outage/restore-hangs.md";
       case FINISHING_BEFORE_EXIT ->
           "The node already has the data, so this command completes the pause before it exits. That takes at most 25 s.";
+      case WAITING_BEFORE_EXIT ->
+          "It is too late to cancel: the whole snapshot was sent, so the restore may still arrive. This command waits for it before it exits. That takes at most 25 s.";
       case ENDING_PAUSE -> "Resuming client requests.";
+      case WAITING_FOR_UPLOAD ->
+          "The node is still receiving a snapshot, probably from a proxy, so the restore may still arrive. It would erase new writes, so clients stay blocked for now. If this command exits first, run the following one, which also waits for the upload: "
+              + END_PAUSE_COMMAND;
       case WAITING_FOR_NODE ->
           "Client requests can't be resumed until a node is active. Waiting for up to 5"
               + " minutes.";

@@ -105,7 +105,7 @@ public final class RestoreWarningTexts {
           "Make sure that this key version is enabled before you confirm. The CLI's attempt to decrypt with it failed: "
               + TerminalText.escapeLine(oldSealKey.decryptionError());
       case TargetWarning.SlowUpload _ ->
-          "Run this command on a host near the cluster, or increase http_read_timeout and restart the nodes. The timeout doesn't apply if your proxy buffers uploads.";
+          "Run this command on a host near the cluster, or increase http_read_timeout and restart the nodes. A proxy that buffers uploads only avoids the timeout if it runs near the cluster.";
       case TargetWarning.UnmeasuredUpload _ ->
           "If your connection is slow, run this command on a host near the cluster.";
       case TargetWarning.RecoveryKeysDiffer _ ->

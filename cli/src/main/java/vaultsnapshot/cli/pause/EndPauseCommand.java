@@ -3,7 +3,6 @@ package vaultsnapshot.cli.pause;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -28,7 +27,9 @@ import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.core.vault.http.VaultResponse;
 import vaultsnapshot.core.vault.login.VaultToken;
 import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
+import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.cluster.UploadWatch;
 import vaultsnapshot.recovery.gate.ClientPause;
 import vaultsnapshot.recovery.gate.PauseState;
 import vaultsnapshot.recovery.gate.StandbyCheck;
@@ -49,20 +50,11 @@ import vaultsnapshot.vault.VaultVariables;
 public final class EndPauseCommand implements Callable<Integer> {
   private static final String GLOBAL_QUOTA_PATH = "sys/" + Quotas.PAUSE_QUOTA_PREFIX;
 
-  /** Only a pause of version 0.2 or earlier has no quotas that keep this command working. */
-  private static final String RATE_LIMITED_ADVICE =
-      """
-      Can't unblock clients, because the rate limit quota rejects this command too (HTTP 429). The quota allows only one request per IP address. To remove it:
-      1. Go to a machine that hasn't contacted Vault since the downtime began. If there is none, restart the Vault node.
-      2. Delete the quota before you send any other request:
-         vault delete %s
-      3. Run 'vault-snapshot end-pause' again.
-      If you already had a global rate limit quota, the CLI lowered it instead of adding one. In that case, delete your quota in step 2, and recreate it afterwards.\
-      """
-          .formatted(GLOBAL_QUOTA_PATH);
-
   private static final String LOGIN_ADVICE =
       "A pause rejects logins too, except for the first one with a password from each IP address. If you have no such token, log in with a password from a machine that hasn't contacted Vault since the downtime began, and not through a proxy or load balancer. Each machine has one attempt. Without a password, generate a root token, as in docs/outage/root-token-lost.md";
+
+  private static final String LATE_RESTORE_RISK =
+      "If a restore arrives after the pause has ended, it erases what clients have written in between.";
 
   private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(15);
 
@@ -84,7 +76,7 @@ public final class EndPauseCommand implements Callable<Integer> {
     environment.problems().throwIfAny("Configuration error");
     try (VaultClient vault = ClusterLogin.newClient(context)) {
       try {
-        return confirmAndEndPause(openSession(vault));
+        return endAnyPause(vault);
       } catch (VaultException.PermissionDenied denied) {
         throw new ExplainedException(
             "Vault denied the request (HTTP 403), because your token has expired or can't manage sys/quotas/. Set VAULT_TOKEN to an administrator's existing token. "
@@ -92,12 +84,7 @@ public final class EndPauseCommand implements Callable<Integer> {
                 + ".",
             denied);
       } catch (VaultException failure) {
-        Set<Integer> statuses = probeStatuses(vault);
-        if (statuses.contains(429)) {
-          context.printError(RATE_LIMITED_ADVICE);
-          return ExitCode.FAILED;
-        }
-        if (statuses.contains(502) || statuses.contains(503)) {
+        if (hasGatewayError(vault)) {
           context.printStderr(PauseTexts.EJECTION_ADVICE);
         }
         throw failure;
@@ -116,20 +103,64 @@ public final class EndPauseCommand implements Callable<Integer> {
         VaultToken.fromUser(ClusterLogin.token(context)));
   }
 
-  private int confirmAndEndPause(VaultSession session) throws IOException, InterruptedException {
-    LogicalApi api = LogicalApi.of(session, "");
-    boolean isOpenBao = api.isOpenBao();
-    Optional<ClientPause> active = ClientPause.readCurrent(api);
-    if (active.isEmpty() && isOpenBao) {
-      active = StandbyCheck.findLeftoverPause(session);
+  private int endAnyPause(VaultClient vault) throws IOException, InterruptedException {
+    VaultSession session = openSession(vault);
+    Optional<ClientPause> pause = findPause(session);
+    if (pause.isPresent() && waitIfUploading(session)) {
+      // The late restore may have ended the pause, and another node may be active now.
+      session = openSession(vault);
+      pause = findPause(session);
     }
-    if (active.isEmpty()) {
+
+    if (pause.isEmpty()) {
       context.print(
           "The cluster at %s is not paused: no 'recover' or 'undo' is blocking client requests. If one node still rejects them and the others don't, restart that node."
-              .formatted(api.node()));
+              .formatted(session.node().address()));
       return ExitCode.SUCCESS;
     }
-    ClientPause pause = active.get();
+    return confirmAndEnd(session, pause.get());
+  }
+
+  private static Optional<ClientPause> findPause(VaultSession session)
+      throws IOException, InterruptedException {
+    LogicalApi api = LogicalApi.of(session, "");
+    Optional<ClientPause> pause = ClientPause.readCurrent(api);
+    return pause.isEmpty() && api.isOpenBao() ? StandbyCheck.findLeftoverPause(session) : pause;
+  }
+
+  /**
+   * Returns whether it has waited for an upload. It only warns if the upload is endless or can't be
+   * seen, because this command is the last way to unblock the clients.
+   */
+  private boolean waitIfUploading(VaultSession session) throws InterruptedException {
+    UploadWatch watch = new UploadWatch(session, new PollTimer(context.clock(), Thread::sleep));
+    UploadWatch.Status status = watch.check();
+    boolean wasUploading = status == UploadWatch.Status.UPLOADING;
+    if (wasUploading) {
+      context.print(
+          "The node is still receiving a snapshot, so a restore may still arrive. Waiting up to %d s for the upload, because the restore would erase new writes."
+              .formatted(UploadWatch.MAX_WAIT.toSeconds()));
+      status = watch.awaitQuiet(/* onUpload= */ () -> {});
+    }
+
+    switch (status) {
+      case NO_UPLOAD -> {}
+      case UPLOADING ->
+          context.warn(
+              "Warning: The upload hasn't finished within %d s. %s To prevent that, stop the proxy that sends the snapshot."
+                  .formatted(UploadWatch.MAX_WAIT.toSeconds(), LATE_RESTORE_RISK));
+      case UNKNOWN ->
+          context.warn(
+              "Warning: The CLI couldn't read sys/in-flight-req, so it can't tell whether a proxy is still uploading a snapshot. "
+                  + LATE_RESTORE_RISK);
+    }
+    return wasUploading;
+  }
+
+  private int confirmAndEnd(VaultSession session, ClientPause pause)
+      throws IOException, InterruptedException {
+    LogicalApi api = LogicalApi.of(session, "");
+    boolean isOpenBao = api.isOpenBao();
     context.print(
         "Clients of %s are blocked by temporary rate limit quotas from 'recover' or 'undo' (started by %s at %s). If that command is still running, let it finish. Otherwise, these changes will unblock the clients:"
             .formatted(api.node(), pause.startedBy(), pause.startedAt()));
@@ -219,21 +250,20 @@ public final class EndPauseCommand implements Callable<Integer> {
     return "  %s: %s".formatted(subject, TerminalText.escapeLine(change));
   }
 
-  /** Asks each configured address, because a quota or gateway may reject the search for a node. */
-  private Set<Integer> probeStatuses(VaultClient vault) throws IOException, InterruptedException {
-    Set<Integer> statuses = new HashSet<>();
+  /** Asks each configured address, because a gateway may reject the search for a node. */
+  private boolean hasGatewayError(VaultClient vault) throws IOException, InterruptedException {
     for (URI address : vault.addresses()) {
       try {
         LogicalApi api = LogicalApi.of(vault, address, ClusterLogin.token(context), "");
         VaultResponse response = api.readResponse(GLOBAL_QUOTA_PATH);
         // A 5xx from Vault itself, as from a sealed node, has its own advice.
-        if (response.status() < 500 || !response.hasVaultErrors()) {
-          statuses.add(response.status());
+        if (Set.of(502, 503).contains(response.status()) && !response.hasVaultErrors()) {
+          return true;
         }
       } catch (VaultException unreachable) {
         // Another node may respond.
       }
     }
-    return statuses;
+    return false;
   }
 }

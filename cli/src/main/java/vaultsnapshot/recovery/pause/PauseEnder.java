@@ -13,6 +13,7 @@ import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
 import vaultsnapshot.recovery.cluster.PollTimer;
 import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.cluster.UploadWatch;
 import vaultsnapshot.recovery.gate.ClientPause;
 import vaultsnapshot.recovery.gate.PauseState;
 import vaultsnapshot.recovery.restore.send.RestoreEffect;
@@ -21,6 +22,7 @@ import vaultsnapshot.vault.LogicalApi;
 
 /**
  * Ends a run's own pause, and keeps retrying after Ctrl-C, a lost connection, an election or a 403.
+ * It leaves the pause in place while the node is still receiving the snapshot.
  *
  * @param session a session whose requests can reach any node, because another may be active by now
  */
@@ -34,9 +36,6 @@ record PauseEnder(
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
-
-  /** How long a node may take to begin an uploaded restore. */
-  private static final Duration MAX_RESTORE_DELAY = Duration.ofSeconds(5);
 
   /**
    * Returns whether the clients are still paused.
@@ -58,16 +57,28 @@ record PauseEnder(
           DeferredInterrupt.Step.END_PAUSE,
           () -> listener.onStage(RestoreStage.ENDING_PAUSE_BEFORE_EXIT),
           () -> {
-            // If the node may have received the snapshot without applying it yet, wait first. A
-            // restore that begins later would erase the writes of the clients that were let in.
-            if (effect != RestoreEffect.UNCHANGED && effect != RestoreEffect.APPLIED) {
-              timer.sleeper().sleep(MAX_RESTORE_DELAY);
+            boolean mayBePending =
+                effect != RestoreEffect.UNCHANGED && effect != RestoreEffect.APPLIED;
+            if (mayBePending && isStillUploadingAfterWait()) {
+              return PauseState.UNKNOWN;
             }
             return endWithRetries(pause, blockingQuota, failure);
           });
     } catch (IOException | InterruptedException outOfTime) {
       return PauseState.UNKNOWN;
     }
+  }
+
+  /** A restore that begins after the pause would erase the writes of the clients. */
+  private boolean isStillUploadingAfterWait() throws InterruptedException {
+    UploadWatch.Status status =
+        new UploadWatch(session, timer)
+            .awaitQuiet(() -> listener.onStage(RestoreStage.WAITING_FOR_UPLOAD));
+    if (status == UploadWatch.Status.UNKNOWN) {
+      // The node may have received the snapshot, so give it time to begin the restore.
+      timer.sleeper().sleep(UploadWatch.QUIET_TIME);
+    }
+    return status == UploadWatch.Status.UPLOADING;
   }
 
   private PauseState endWithRetries(

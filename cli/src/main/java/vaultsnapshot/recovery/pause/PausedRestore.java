@@ -129,7 +129,7 @@ public final class PausedRestore {
     this.interrupt = interrupt;
   }
 
-  /** The pause is always ended afterwards, unless no node can be reached. */
+  /** Ends the pause afterwards, unless no node can be reached, or the restore may still arrive. */
   PauseResult run(Options options) {
     Preparation prepared;
     try {
@@ -365,9 +365,14 @@ public final class PausedRestore {
       if (restore.effect() == RestoreEffect.UNCHANGED) {
         throw ctrlC;
       }
-      // It is too late to cancel, because the node has the whole snapshot.
+      // It is too late to cancel, because the whole snapshot was sent. Until the node responds,
+      // only
+      // a proxy may have it.
       interrupt.remember();
-      listener.onStage(RestoreStage.FINISHING_BEFORE_EXIT);
+      listener.onStage(
+          restore.effect() == RestoreEffect.UNCLEAR
+              ? RestoreStage.WAITING_BEFORE_EXIT
+              : RestoreStage.FINISHING_BEFORE_EXIT);
       interrupt.complete(
           DeferredInterrupt.Step.APPLY,
           /* onInterrupt= */ () -> {},

@@ -467,6 +467,59 @@ final class PausedRestoreTest {
     assertEnded(result, RestoreEffect.APPLIED);
     assertThat(result.failure()).isEmpty();
     assertThat(interrupt.hasOccurred()).isTrue();
+    assertThat(stages).doesNotContain(RestoreStage.WAITING_BEFORE_EXIT);
+  }
+
+  @Test
+  void pauseStaysWhileAProxyIsStillUploading() throws Exception {
+    letProxyTimeOutAndContinue();
+
+    PauseResult result = run(false);
+
+    assertThat(result.pauseState()).isEqualTo(PauseState.UNKNOWN);
+    assertThat(stages).endsWith(RestoreStage.WAITING_FOR_UPLOAD);
+    assertThat(ClientPause.readCurrent(LogicalApi.of(cluster.session(), ""))).isPresent();
+  }
+
+  @Test
+  void pauseEndsOnceTheProxysUploadIsOver() throws Exception {
+    letProxyTimeOutAndContinue();
+    actions.put(
+        RestoreStage.WAITING_FOR_UPLOAD,
+        () -> cluster.after(Duration.ofSeconds(16), cluster.running()::clear));
+
+    PauseResult result = run(false);
+
+    assertEnded(result, RestoreEffect.UNCLEAR);
+    assertThat(result.duration()).isGreaterThan(Duration.ofSeconds(20));
+  }
+
+  @Test
+  void pauseEndsIfUploadsCantBeListed() throws Exception {
+    letProxyTimeOutAndContinue();
+    cluster.hideRequests();
+
+    assertEnded(run(true), RestoreEffect.UNCLEAR);
+  }
+
+  /** The node lists a canceled upload until it notices that the connection is gone. */
+  @Test
+  void uploadWithoutItsEndDoesNotProlongThePause() throws Exception {
+    actions.put(
+        RestoreStage.SENDING,
+        () -> {
+          cluster.running().put("upload", "sys/storage/raft/snapshot");
+          Thread.currentThread().interrupt();
+        });
+
+    assertEnded(run(false), RestoreEffect.UNCHANGED);
+
+    assertThat(stages).doesNotContain(RestoreStage.WAITING_FOR_UPLOAD);
+  }
+
+  private void letProxyTimeOutAndContinue() {
+    cluster.answerUpload(504, Json.of());
+    cluster.onRestore(() -> cluster.running().put("upload", "sys/storage/raft/snapshot"));
   }
 
   /** The process ends 25 s after Ctrl-C. */

@@ -20,12 +20,17 @@ public final class VaultProxy implements AutoCloseable {
   private final LocalProcess process;
 
   public VaultProxy(LocalCluster cluster) {
+    this(cluster, cluster.leader().address());
+  }
+
+  /** Starts a proxy that reaches the node at this address. */
+  public VaultProxy(LocalCluster cluster, URI upstream) {
     JsonObject listener = Json.of("address", address.getAuthority(), "tls_disable", true);
     JsonObject configuration =
         Json.of(
             "vault",
             Json.of(
-                "address", cluster.leader().address().toString(),
+                "address", upstream.toString(),
                 "ca_cert", cluster.ca().writePem(folder.resolve("ca.pem")).toString()),
             "api_proxy",
             Json.of("use_auto_auth_token", false),

@@ -14,7 +14,7 @@ import vaultsnapshot.vault.LogicalApi;
 
 /**
  * Compares the estimated time of a snapshot's upload with the listener's {@code http_read_timeout}.
- * It only warns: the time is an estimate, and a proxy that buffers the upload avoids that limit.
+ * It only warns: the time is an estimate, and a proxy near the server can buffer the upload.
  */
 public final class UploadCheck {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);

@@ -304,23 +304,6 @@ final class PauseWayOutIT {
     assertThat(vault.read(CONFIG).get("rate_limit_exempt_paths")).hasToString("[\"sys/health\"]");
   }
 
-  /** Version 0.2.0 added no limits for the way out. */
-  @Test
-  void pauseWithoutAWayOutEndsWithThePrintedRequest() throws Exception {
-    Machine.assumeLinux("several loopback addresses");
-    BaoApi admin = vault.admin();
-    clearExemptPaths();
-    vault.write(LIMITS + "/vault-snapshot-pause", LOWEST_RATE);
-    assertThat(isPaused(admin, "sys/health")).isTrue();
-
-    Matcher request =
-        Pattern.compile("vault delete (\\S+)").matcher(endPause().assertExitCode(3).output());
-
-    assertThat(request.find()).isTrue();
-    admin.fromAddress(77).delete(request.group(1));
-    assertThat(isPaused(admin, "sys/mounts")).isFalse();
-  }
-
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -69,8 +69,10 @@ final class ProxiedPauseIT {
     vault.leavePause();
     Instant start = Instant.now();
 
-    throughProxy().answer(List.of(), "end-pause", "--yes").assertExitCode(0);
+    String output =
+        throughProxy().answer(List.of(), "end-pause", "--yes").assertExitCode(0).output();
 
+    assertThat(output).doesNotContain("upload", "Warning");
     assertThat(proxy.retries()).isEmpty();
     assertThat(Duration.between(start, Instant.now())).isLessThan(Duration.ofSeconds(30));
     assertThat(vault.admin().statusOf("sys/mounts")).contains(200);
