@@ -129,15 +129,23 @@ public final class Drill implements AutoCloseable {
   /** Disables the key of a cluster of HashiCorp Vault, which then comes back with a new one. */
   void loseKmsKey() throws IOException, InterruptedException {
     System.out.println("KMS key lost, with HashiCorp Vault");
+    Page page = Page.read(KMS_KEY_LOST);
+    UnsealedNodeRescue rescue = new UnsealedNodeRescue(admin());
     prepare();
     walk(Page.read("docs/setup/spare-key.md").commandBlocks());
     aws.disableKmsKey(KMS_KEY);
+    rescue.workAfterSnapshot(admin());
+    String listedKeys = walk(rescue.searchCommands(page));
+    walk(List.of(rescue.exportCommand(page, listedKeys)));
     destroy();
     // This page is written for auto-unseal, so none of its commands is left out.
     autoUnseal = false;
     cluster.nodes().forEach(node -> node.configure(List.of(), "new-" + KMS_KEY));
-    walk(Page.read(KMS_KEY_LOST).commandBlocks());
+    for (String section : List.of("Steps", "Write back the saved data", "Return to service")) {
+      walk(page.section(section).commandBlocks());
+    }
     checkCluster();
+    rescue.assertRescued(admin());
   }
 
   void run() throws IOException, InterruptedException {
