@@ -90,6 +90,6 @@ final class LostRegion {
     return lost.type(
         "cd '%s'\nexport VAULT_TOKEN=$(cat token) PATH=\"$PWD:$PATH\"\n".formatted(saved)
             + page.commandBlocks().getFirst().replace("~/", "")
-            + commands.replace("https://vault-a.example.com:8200", newCluster.vaultAddress()));
+            + commands.replace("https://vault.example.com:8200", newCluster.vaultAddress()));
   }
 }

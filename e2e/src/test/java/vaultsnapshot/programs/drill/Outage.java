@@ -174,7 +174,9 @@ final class Outage implements AutoCloseable {
           .map(accessor -> block.replace("ACCESSOR", accessor))
           .collect(Collectors.joining());
     }
-    return withSnapshotTime(block);
+    // This cluster has no load balancer, so its address is the list of its nodes.
+    return withSnapshotTime(block)
+        .replace("https://vault.example.com:8200", cluster.vaultAddress());
   }
 
   String withSnapshotTime(String block) {
