@@ -3,8 +3,6 @@ package vaultsnapshot.programs.drill;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -30,9 +28,12 @@ final class RollbackDrillIT {
   private static final String PRODUCT = "vaultsnapshot.programs.drill.RunbookChainsIT#product";
   private static final String STEPS = "outage/upgrade-failed.md#steps";
   private static final String REFUSED = "outage/upgrade-failed.md#if-recover-refuses-an-item";
+  private static final String NO_ACTIVE_NODE = "outage/upgrade-failed.md#if-no-node-is-active";
+  private static final String AFTER_REBUILD = "outage/cluster-lost.md#after-the-restore";
   private static final String KEEP = "operate/retention.md#keep-a-snapshot";
 
-  private static final JsonObject LATER = Json.of("password", RetiredKeys.NEW_SECRET);
+  private static final String NEW_SECRET = "written-after-the-upgrade";
+  private static final JsonObject LATER = Json.of("password", NEW_SECRET);
 
   private Outage outage;
   private Operator operator;
@@ -42,6 +43,10 @@ final class RollbackDrillIT {
   private String ciphertext;
   private JsonObject payment;
   private JsonObject orphanedUser;
+  private String revokedSerial;
+
+  /** The certificate's path, as {@code diff} has listed it. */
+  private String revokedCertificate;
 
   @ParameterizedTest(allowZeroInvocations = true)
   @MethodSource(PRODUCT)
@@ -60,6 +65,7 @@ final class RollbackDrillIT {
       }
 
       assertRolledBack();
+      assertThat(logsIn(orphanedUser)).as("the user whose lease is lost").isFalse();
       assertThat(
               operator.type(
                   "aws s3 cp s3://my-snapshots/production/%s.json -"
@@ -67,48 +73,60 @@ final class RollbackDrillIT {
           .as("the cause of ClusterChangedAlarm")
           .contains("clusterChange");
       assertThat(outage.runSchedule()).as("the next scheduled backup").isTrue();
-      assertThat(operator.type("vault-snapshot kv get secret/later"))
-          .contains(RetiredKeys.NEW_SECRET);
+      assertThat(operator.type("vault-snapshot kv get secret/later")).contains(NEW_SECRET);
     }
   }
 
   @ParameterizedTest(allowZeroInvocations = true)
   @MethodSource(PRODUCT)
-  void keysThatWereExposedRevealNoLaterWork(Product product) throws Exception {
-    Runbooks pages =
-        new Runbooks(
-            Set.of(
-                REFUSED,
-                Runbooks.SUSPEND_BACKUPS,
-                Runbooks.RESUME_BACKUPS,
-                Runbooks.STORE_SECRET_ID,
-                Runbooks.REPLACE_KEYS,
-                Runbooks.SEAL_COMMANDS,
-                Runbooks.DESTROY_SECRET_IDS));
+  void newestSnapshotsWorkSurvivesWithoutAnActiveNode(Product product) throws Exception {
+    Runbooks pages = new Runbooks(Set.of(STEPS, REFUSED, AFTER_REBUILD));
     try (Outage started = startOld(product);
         PostgresServer postgres = PostgresServer.start()) {
       upgrade(started, postgres);
-      RetiredKeys retired = new RetiredKeys(outage);
-      Instant replaced = RunbookChainsIT.replaceKeys(operator);
-      List<String> keysOfLaterWork = operator.keys();
-      Thread.sleep(Duration.between(Instant.now(), replaced.plus(Duration.ofMinutes(3))));
+      work();
+      assertThat(outage.runSchedule()).as("the last backup before the outage").isTrue();
+      outage.cluster.nodes().forEach(LocalNode::kill);
+      String newestKey =
+          operator.type("vault-snapshot list").replaceFirst("(?s).*?(\\S+\\.snap).*", "$1");
+
+      for (String block : pages.section(NO_ACTIVE_NODE)) {
+        type(block.replace("before-rollback", newestKey));
+      }
+
+      assertRolledBack();
+    }
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource(PRODUCT)
+  void exposedKeysAndTokensStayOut(Product product) throws Exception {
+    Runbooks pages = new Runbooks(Set.of());
+    try (Outage started = startOld(product);
+        PostgresServer postgres = PostgresServer.start()) {
+      upgrade(started, postgres);
       work();
 
-      for (String block : pages.steps(STEPS, 1, 12)) {
-        if (block.contains("before-rollback")) {
-          operator.openSnapshotsWith(keysOfLaterWork);
-        }
-        type(block);
-        if (block.contains("vault secrets list")) {
-          assertThat(outage.runSchedule()).as("a backup under the exposed keys").isFalse();
-        }
+      for (String block : pages.steps(STEPS, 1, 10)) {
+        type(block.replace("--new-cluster", "--new-keys"));
       }
-      for (String block : new Runbooks(Set.of()).steps(STEPS, 13, 14)) {
+      // The page replaces step 11 with these commands.
+      for (String key : List.of("orders", "payments")) {
+        type(pages.section(REFUSED).getFirst().replace("payments", key));
+      }
+      applications.resetDatabasePassword();
+      for (String block : pages.steps(AFTER_REBUILD, 1, 2)) {
+        operator.type(block);
+      }
+      for (String block : pages.steps(STEPS, 12, 14)) {
         type(block);
       }
 
       assertRolledBack();
-      RunbookChainsIT.assertSafeBackupsResume(outage, retired);
+      BaoApi oldRoot = operator.api().withToken(outage.cluster.keys().rootToken());
+      assertThat(oldRoot.statusOf("auth/token/lookup-self")).contains(403);
+      assertThat(operator.typeWithCurrentKeys("vault-snapshot kv get secret/later"))
+          .contains(NEW_SECRET);
     }
   }
 
@@ -130,6 +148,11 @@ final class RollbackDrillIT {
         Json.of(
             "db_name", "main",
             "creation_statements", "CREATE ROLE \"{{name}}\" LOGIN PASSWORD '{{password}}'"));
+    admin.post("auth/approle/role/batch", Json.of("token_ttl", "1h"));
+    admin.post("auth/approle/role/idle", Json.of("token_ttl", "1h"));
+    admin.post("sys/mounts/pki", Json.of("type", "pki"));
+    admin.post("pki/root/generate/internal", Json.of("common_name", "root", "key_type", "ec"));
+    admin.post("pki/roles/web", Json.of("allow_any_name", true, "key_type", "ec", "ttl", "2h"));
     KvEngines.mount(admin, "secret", "2");
     admin.post("secret/data/changed", Json.of("data", Json.of("password", "earlier")));
     outage.deploy();
@@ -171,6 +194,10 @@ final class RollbackDrillIT {
     orphanedUser = admin.get("database/creds/user").data();
     admin.post("secret/data/changed", Json.of("data", LATER));
     admin.post("secret/data/later", Json.of("data", LATER));
+    admin.post("auth/approle/role/batch/secret-id");
+    revokedSerial =
+        admin.post("pki/issue/web", Json.of("common_name", "web")).text("serial_number");
+    admin.post("pki/revoke", Json.of("serial_number", revokedSerial));
     // The rollback's own writes must not catch up with the Raft index.
     for (int i = 0; i < 200; i++) {
       admin.post("cubbyhole/busy", Json.of("count", i));
@@ -198,7 +225,11 @@ final class RollbackDrillIT {
       assertThat(operator.type(block)).doesNotContain("the older");
       operator.useKeys(outage.cluster.keys().unsealKeys());
       operator.useToken(outage.cluster.keys().rootToken());
-    } else if (block.contains("--old-credentials")) {
+    } else if (block.contains("vault-snapshot diff")) {
+      revokedCertificate = findRevokedCertificate(operator.type(block));
+    } else if (block.contains("pki/cert/SERIAL")) {
+      operator.type(block.replace("pki/cert/SERIAL", revokedCertificate));
+    } else if (block.contains("--new-keys") || block.contains("--old-credentials")) {
       operator.type(block);
     } else {
       outage.follow(block);
@@ -208,10 +239,17 @@ final class RollbackDrillIT {
     }
   }
 
+  private static String findRevokedCertificate(String changes) {
+    assertThat(changes).containsOnlyOnce("pki/cert/");
+    return changes.replaceFirst("(?s).*(pki/cert/\\S+).*", "$1");
+  }
+
   private void followPreview(String plan) throws Exception {
     assertThat(plan)
         .containsSubsequence("\nKeys ", "transit/keys/orders", "transit/keys/payments")
-        .containsSubsequence("\nPasswords ", "database/config/main", "database/static-roles/app");
+        .containsSubsequence("\nPasswords ", "database/config/main", "database/static-roles/app")
+        .containsSubsequence("\nAppRoles ", "auth/approle/role/batch")
+        .doesNotContain("auth/approle/role/idle");
     List<String> ids = ListedLeases.inRow("Orphaned", plan).toList();
     assertThat(ids).as("the operator's own token").anyMatch(id -> id.startsWith("auth/token/"));
 
@@ -240,7 +278,7 @@ final class RollbackDrillIT {
         .contains("cGFpZA==");
     applications.checkDatabase(admin);
     assertThat(logsIn(admin.get("database/creds/user").data())).as("a new user").isTrue();
-    assertThat(logsIn(orphanedUser)).as("the user whose lease is lost").isFalse();
+    assertThat(admin.get("pki/cert/" + revokedSerial).text("revocation_time")).isNotEqualTo("0");
     assertThat(admin.get("secret/data/changed").data().get("data")).isEqualTo(LATER);
     assertThat(admin.get("secret/data/later").data().get("data")).isEqualTo(LATER);
     assertThat(admin.statusOf("sys/policies/acl/later")).contains(200);
