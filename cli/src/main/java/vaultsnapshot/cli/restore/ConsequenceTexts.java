@@ -67,7 +67,12 @@ record ConsequenceTexts(Consequences consequences, boolean listsLeaseIds, ListLi
                 "These tokens aren't in the snapshot and will stop working"
                     + (keepsRootTokens ? ", except for root tokens, which stay valid:" : ":"),
                 forgottenLeases(/* isToken= */ true)))
-        + row("", listAllHint());
+        + row("", listAllHint())
+        + row(
+            "AppRoles",
+            formatList(
+                "The secret IDs of these roles' clients may be used up or missing from the snapshot. Stop those clients before you restore, because their failed logins lock out the whole role:",
+                List.copyOf(consequences.secretIdChanges().rolesNeedingNewIds())));
   }
 
   /** The plan shows this row before all other changes. */

@@ -27,8 +27,15 @@ final class LockedOutClientIT {
     String accessor = vault.enable("auth/approle", "approle");
     vault.write("auth/approle/role/web", "{'token_ttl':'1h'}");
     String roleId = vault.read("auth/approle/role/web/role-id", "role_id");
+    vault.write("auth/approle/role/unaffected", "{'token_ttl':'1h'}");
+    vault.write("auth/approle/role/unaffected/secret-id", "{}");
     String snapshot = vault.snapshot();
+    String[] dryRun = {"restore", snapshot, "--decrypt", "--dry-run"};
+    assertThat(operator.script(operator.keys(), dryRun)).doesNotContain("AppRoles");
     JsonObject removed = newCredentials(roleId);
+    assertThat(operator.script(operator.keys(), dryRun))
+        .containsPattern("\nAppRoles .*Stop those clients.*\n +auth/approle/role/web\n")
+        .doesNotContain("role/unaffected");
 
     String steps =
         operator.script(
