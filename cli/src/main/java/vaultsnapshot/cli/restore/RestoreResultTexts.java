@@ -147,7 +147,7 @@ final class RestoreResultTexts {
     }
     List<String> steps = new ArrayList<>();
     if (!result.nodesToRestart().isEmpty()) {
-      steps.add(RestoreTexts.unavailableNodesWarning(plan));
+      steps.add(UnavailableNodeTexts.stepBeforeRestarts(plan));
       steps.add(restartStep(plan.comparison(), result.nodesToRestart()));
     }
     steps.add(clusterCheckStep(plan));
@@ -264,7 +264,7 @@ final class RestoreResultTexts {
     boolean hasStandbys = !comparison.target().standbyAddresses().isEmpty();
     return (hasStandbys
             ? "Restart these nodes in this order, so that each uses the restored data. Each must be unsealed before you restart the next one."
-            : "Restart this node, so that it loads the snapshot's TLS keys for traffic between nodes. No other node can join the cluster until then.")
+            : "Restart this node, so that it loads the snapshot's TLS keys for traffic between nodes. Until then, other nodes may be unable to join the cluster.")
         + (seal.isShamir() ? " Repeat the unseal command for each key share." : "")
         + (hasStandbys && comparison.target().isOpenBao()
             ? " If a node was down during the restore, start it, let it catch up, and then restart it."

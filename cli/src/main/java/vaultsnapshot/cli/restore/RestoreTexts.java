@@ -182,7 +182,7 @@ final class RestoreTexts {
       case REVERTED_KEY_ROTATION -> SettingsTexts.planWarning(plan);
       case TAKEN_DURING_PAUSE -> takenDuringPauseWarning(plan);
       case SHARED_ADDRESS -> sharedAddressWarning(plan);
-      case UNAVAILABLE_NODES -> unavailableNodesWarning(plan);
+      case UNAVAILABLE_NODES -> UnavailableNodeTexts.planWarning(plan);
     };
   }
 
@@ -388,14 +388,6 @@ final class RestoreTexts {
     return isMove && keepsNoToken
         ? "You may be locked out, because this cluster keeps no working token. Kubernetes and JWT auth, for example, still trust only the old Kubernetes cluster. Before you continue, read docs/outage/cluster-lost.md#avoid-a-lockout"
         : "";
-  }
-
-  /** Warns because restarting another node after the restore could cost the cluster its quorum. */
-  static String unavailableNodesWarning(RestorePlan plan) {
-    return plan.unavailableNodes().isEmpty()
-        ? ""
-        : "These nodes are down, sealed or unreachable from this machine: %s. While a node is down or sealed, restarting another one can cost the cluster its quorum. Before you restart any other node, make sure that these are running and unsealed, or replace them (docs/outage/node-lost.md)."
-            .formatted(TerminalText.escapeLine(String.join(", ", plan.unavailableNodes())));
   }
 
   /** If nodes share an {@code api_addr}, the CLI can't choose which of them gets the keys. */

@@ -232,7 +232,9 @@ final class RestoreIT {
     done.assertExitCode(0);
     String named = "unreachable from this machine: " + dead.id();
     assertThat(done.out())
-        .containsSubsequence(named, "Restored.", named, "quorum", "Restart these nodes");
+        .containsSubsequence(named, "Restored.", named, "quorum", "Restart these nodes")
+        .as("a snapshot with the cluster's current TLS keys")
+        .doesNotContain("never catch up", "Raft Applied Index");
     assertThat(done.out().lines().filter(line -> line.contains(named)))
         .noneMatch(line -> line.contains(alive.id()));
     restartNodes(done.out(), production.keys().rootToken());

@@ -120,7 +120,7 @@ public final class Restore {
    * and can't reach a node that has the previous keys.
    *
    * @param mayReplaceRaftTlsKeys whether the snapshot may have other keys for cluster traffic. Then
-   *     even a single node needs a restart: it keeps its old keys, but gives joining nodes the
+   *     even a single node needs a restart: it can keep its old keys, but gives joining nodes the
    *     restored ones
    */
   public List<URI> nodesToRestart(boolean mayReplaceRaftTlsKeys) {

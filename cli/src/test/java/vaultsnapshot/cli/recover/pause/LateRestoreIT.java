@@ -125,7 +125,6 @@ final class LateRestoreIT {
     assertThat(result.assertExitCode(0).out()).containsSubsequence(WAITING, ENDED);
     assertThat(result.err()).contains("Warning: The upload hasn't finished within 100 s");
     assertThat(tryToWrite("orders/3")).isTrue();
-    uplink.close();
   }
 
   @Test
