@@ -16,7 +16,7 @@ public record RetentionDays(int hourly, int daily, int weekly, int monthly) {
   private static final String VARIABLE = "RETENTION_DAYS";
 
   private static final String VALUE_DESCRIPTION =
-      "the number of days to keep hourly, daily, weekly and monthly snapshots, such as 2,14,60,400";
+      "the number of days to keep hourly, daily, weekly and monthly snapshots, such as 7,30,90,400";
 
   public static void addProblemIfUnset(Environment environment) {
     environment.textOrAddProblem(VARIABLE, VALUE_DESCRIPTION);
@@ -32,7 +32,7 @@ public record RetentionDays(int hourly, int daily, int weekly, int monthly) {
     return days;
   }
 
-  /** Parses the four periods from a text such as "2,14,60,400". Returns empty if it is invalid. */
+  /** Parses the four periods from a text such as "7,30,90,400". Returns empty if it is invalid. */
   public static Optional<RetentionDays> parse(String text) {
     if (!text.matches("[1-9][0-9]{0,4}(,[1-9][0-9]{0,4}){3}")) {
       return Optional.empty();

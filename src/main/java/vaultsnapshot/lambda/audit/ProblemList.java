@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import vaultsnapshot.core.errors.AwsErrorResponse;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.s3.BucketException;
@@ -21,7 +22,8 @@ final class ProblemList {
   /** The keys are the {@link #texts}, so a problem that is added twice counts once. */
   private final Map<String, Entry> problems = new LinkedHashMap<>();
 
-  private KnownProblems knownProblems = KnownProblems.NONE;
+  /** The problems that the last audit reported. */
+  private Map<String, List<CodedProblem>> knownBySubject = Map.of();
 
   /** A problem as the report shows it, and as the next audit recognizes it. */
   private record Entry(AuditProblem problem, CodedProblem codedProblem, boolean isNew) {}
@@ -39,7 +41,8 @@ final class ProblemList {
     if (!problems.isEmpty()) {
       throw new IllegalStateException("Problems were added before the known ones were marked");
     }
-    knownProblems = KnownProblems.of(record);
+    knownBySubject =
+        record.codedProblems().stream().collect(Collectors.groupingBy(CodedProblem::subject));
   }
 
   void add(ProblemCode code, String subject, String message) {
@@ -47,15 +50,17 @@ final class ProblemList {
   }
 
   /**
-   * Adds a problem. Its code, subject and facts identify it across audits (its text only does for
-   * releases up to 0.10). An added fact, such as a storage class, makes it new. So facts must
-   * contain no wording, and nothing that changes by itself.
+   * Adds a problem. Its code, subject and facts identify it across audits. An added fact, such as a
+   * storage class, makes it new. So facts must contain no wording, and nothing that changes by
+   * itself.
    */
   void add(ProblemCode code, String subject, List<String> facts, String message) {
     // Ignore the request ID in S3's messages, which differs in every audit.
     String text = subject + ": " + message.replaceAll(AwsErrorResponse.REQUEST_ID_PATTERN, "");
     CodedProblem codedProblem = new CodedProblem(JsonMapper.kebabCase(code), subject, facts);
-    boolean isNew = !knownProblems.contains(text, codedProblem);
+    boolean isNew =
+        knownBySubject.getOrDefault(subject, List.of()).stream()
+            .noneMatch(known -> known.covers(codedProblem));
 
     boolean isDuplicate = problems.containsKey(text);
     problems.put(text, new Entry(new AuditProblem(subject, message), codedProblem, isNew));

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -16,8 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -150,25 +147,6 @@ final class AuditTest {
     return report;
   }
 
-  /**
-   * Returns the record that release 0.10 wrote after the steps of {@link #auditManyProblems}.
-   *
-   * @param current supplies the damaged snapshot's checksums, which differ in every run
-   */
-  private static JsonObject recordOfRelease10(JsonObject current) throws IOException {
-    Matcher checksums = Pattern.compile("\\(the SHA-256 .*?Don't").matcher(current.toString());
-    assertThat(checksums.find()).isTrue();
-    // That release reported younger uploads, in other words, and lifecycle rules with fewer days.
-    String stored =
-        Files.readString(Repository.file("src/test/resources/audit-record-0.10.json"))
-            .replace(FakeBucket.UPLOAD_START, time(MONTHLY).toString())
-            .replace("expire after 3 days", "expire after 30 days")
-            .replaceFirst(
-                "Add the lifecycle rule \\w+ to the bucket, or run", "To delete them, run");
-    return Json.parseObject(checksums.pattern().matcher(stored).replaceAll(checksums.group()))
-        .orElseThrow();
-  }
-
   @Test
   void rewordedProblemsAreNotNew() throws Exception {
     JsonObject record = auditManyProblems();
@@ -176,12 +154,16 @@ final class AuditTest {
     assertThat(auditAfter(record).newProblems()).isZero();
   }
 
+  /** That record has only the texts of its problems, so each is reported once more. */
   @Test
-  void problemsInARecordOfRelease10AreNotNew() throws Exception {
-    assertThat(auditAfter(recordOfRelease10(auditManyProblems())).newProblems()).isZero();
+  void recordOfRelease10StillOpens() throws Exception {
+    int problems = Json.objects(auditManyProblems(), "codedProblems").size();
+    String stored = Files.readString(Repository.file("src/test/resources/audit-record-0.10.json"));
+
+    assertThat(auditAfter(Json.parseObject(stored).orElseThrow()).newProblems())
+        .isEqualTo(problems);
   }
 
-  /** That release ignores unknown fields, and recognizes problems by their texts. */
   @Test
   void recordHasACodeForEachProblem() throws Exception {
     JsonObject record = auditManyProblems();
