@@ -25,7 +25,13 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
           ItemProblem,
           PlanNotice,
           SnapshotWarning,
-          MergeSkipReason {
+          MergeSkipReason,
+          UnknownCode {
+    /** Returns the enums that have all codes of this version. */
+    static List<Class<?>> enums() {
+      return Stream.of(Code.class.getPermittedSubclasses()).filter(Class::isEnum).toList();
+    }
+
     String name();
 
     default Note note(Object... values) {
@@ -134,8 +140,7 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
   public boolean saysNewerVersion() {
     return is(ItemProblem.HAS_NEWER_VERSION)
         || is(MergeSkipReason.WRITTEN_BEFORE_START)
-        || is(MergeSkipReason.ROLLED_BACK)
-        || is(MergeSkipReason.KEPT_ROLLBACK);
+        || is(MergeSkipReason.ROLLED_BACK);
   }
 
   /** Returns whether an undo keeps a KV secret, because it isn't part of the incident. */

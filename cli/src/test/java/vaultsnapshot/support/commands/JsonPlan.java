@@ -23,7 +23,7 @@ import vaultsnapshot.support.commands.CommandLineProcess.Result;
 public record JsonPlan(JsonObject json) {
   /** Building this map fails if two codes have the same name, which scripts couldn't tell apart. */
   private static final Map<String, Note.Code> CODES =
-      Stream.of(Note.Code.class.getPermittedSubclasses())
+      Note.Code.enums().stream()
           .flatMap(type -> Stream.of(type.getEnumConstants()))
           .map(Note.Code.class::cast)
           .collect(Collectors.toMap(PlanJson::jsonName, code -> code));

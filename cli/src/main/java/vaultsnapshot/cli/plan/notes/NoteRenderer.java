@@ -19,6 +19,7 @@ import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.SnapshotWarning;
+import vaultsnapshot.recovery.plan.UnknownCode;
 import vaultsnapshot.recovery.snapshot.items.ApiFields;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.names.IdentityPath;
@@ -61,6 +62,7 @@ public record NoteRenderer(
       case PlanNotice notice -> NoticeTexts.message(notice, this);
       case SnapshotWarning _ -> TrustCheckTexts.warningText(note);
       case MergeSkipReason reason -> MergeSkipTexts.message(reason, this);
+      case UnknownCode _ -> StoredMessage.quote(note.valueAt(0));
     };
   }
 

@@ -20,12 +20,13 @@ import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.plan.SnapshotWarning;
+import vaultsnapshot.recovery.plan.UnknownCode;
 import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * Parses the JSON that {@link PlanJson} writes into a {@link Plan}. It reads each note's code and
- * values, and never its stored message text.
+ * values, and its stored message only if this version doesn't know the code.
  *
  * <p>People also review the JSON itself, so they rely on derived fields such as {@code
  * irreversible} and a policy's {@code diff}. If such a field was edited to hide a fact, that fact
@@ -33,7 +34,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  */
 public final class PlanReader {
   private static final Map<String, Note.Code> CODES_BY_JSON_NAME =
-      Stream.of(Note.Code.class.getPermittedSubclasses())
+      Note.Code.enums().stream()
           .flatMap(type -> Stream.of(type.getEnumConstants()))
           .map(Note.Code.class::cast)
           .collect(Collectors.toMap(PlanJson::jsonName, code -> code));
@@ -70,14 +71,20 @@ public final class PlanReader {
       String reason,
       List<String> paths,
       List<String> values,
+      Optional<String> message,
       List<JsonObject> fields) {
+    NoteJson note() {
+      return new NoteJson(reason, paths, values, message);
+    }
+
     @Override
     public String toString() {
       return path; // Omits the raw JSON of the fields, which could hold a secret.
     }
   }
 
-  private record NoteJson(String code, List<String> paths, List<String> values) {}
+  private record NoteJson(
+      String code, List<String> paths, List<String> values, Optional<String> message) {}
 
   private record Result(
       RunResult.Status status,
@@ -113,7 +120,9 @@ public final class PlanReader {
   private static List<Note> parseNotices(List<NoteJson> entries) {
     List<Note> notes = parseNotes(entries);
     for (Note note : notes) {
-      if (!(note.code() instanceof PlanNotice || SnapshotWarning.isSnapshotWarning(note))) {
+      boolean isNotice =
+          note.code() instanceof PlanNotice || SnapshotWarning.isSnapshotWarning(note);
+      if (!isNotice && !(note.code() instanceof UnknownCode)) {
         throw new JsonParseException("a notice has the code of another kind of note");
       }
     }
@@ -149,7 +158,7 @@ public final class PlanReader {
                 new Skip(
                     new FullPath(entry.path()),
                     entry.category(),
-                    List.of(parseNote(new NoteJson(entry.reason(), entry.paths(), entry.values()))),
+                    List.of(parseNote(entry.note())),
                     parseUntamperedFields(entry.fields())))
             .toList());
   }
@@ -180,7 +189,9 @@ public final class PlanReader {
   private static Note parseNote(NoteJson entry) {
     Note.Code code = CODES_BY_JSON_NAME.get(entry.code());
     if (code == null) {
-      throw new JsonParseException("a note has an unknown code");
+      String message =
+          entry.message().orElseThrow(() -> new JsonParseException("a note has no message"));
+      return new UnknownCode(entry.code()).note(message);
     }
     return new Note(code, entry.paths().stream().map(FullPath::new).toList(), entry.values());
   }

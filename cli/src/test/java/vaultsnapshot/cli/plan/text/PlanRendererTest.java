@@ -202,7 +202,7 @@ final class PlanRendererTest {
             "Notices about a snapshot",
             MergeSkipReason.class,
             "Reasons why a change isn't reverted");
-    for (Class<?> type : Note.Code.class.getPermittedSubclasses()) {
+    for (Class<?> type : Note.Code.enums()) {
       text.append("## %s\n".formatted(headings.get(type)));
       for (Object code : type.getEnumConstants()) {
         // These notices list items of the plan itself.
