@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
@@ -52,13 +53,26 @@ public record SecretState(
 
   /** Hashes the compact JSON, so that a stored value and one from the API get the same hash. */
   public static String hashOf(JsonElement value) {
-    return Sha256.hex(value.toString().getBytes(UTF_8));
+    return Sha256.hex(withSortedKeys(value).toString().getBytes(UTF_8));
+  }
+
+  /** A put stores the keys in sorted order, but a patch doesn't. Arrays are never patched. */
+  private static JsonElement withSortedKeys(JsonElement value) {
+    if (!(value instanceof JsonObject object)) {
+      return value;
+    }
+    JsonObject sorted = new JsonObject();
+    new TreeMap<>(object.asMap()).forEach((key, entry) -> sorted.add(key, withSortedKeys(entry)));
+    return sorted;
   }
 
   public SecretState withHashesOf(JsonElement value) {
     Map<String, Integer> hashesByKey = new HashMap<>();
     if (value instanceof JsonObject object) {
-      object.asMap().forEach((key, entry) -> hashesByKey.put(key, entry.toString().hashCode()));
+      object
+          .asMap()
+          .forEach(
+              (key, entry) -> hashesByKey.put(key, withSortedKeys(entry).toString().hashCode()));
     }
     return new SecretState(
         engineUuid,
