@@ -103,16 +103,10 @@ public record PlanExecution(
   /**
    * Checks and describes the running cluster. Fails before the user enters any unseal key if the
    * cluster doesn't match the saved plan or {@code --confirm}, or if another run has paused it.
-   * {@code revertsRun} says whether the command is from a revert.txt.
    */
-  public PlanReport.Cluster checkCluster(boolean revertsRun)
-      throws IOException, InterruptedException {
+  public PlanReport.Cluster checkCluster() throws IOException, InterruptedException {
     PlanReport.Cluster cluster = connection.describeCluster();
-    // Up to version 0.11, revert.txt set only VAULT_NAMESPACE, which can conflict with the shell's
-    // BAO_NAMESPACE. Those commands must keep working.
-    if (!revertsRun) {
-      requireOneNamespace();
-    }
+    requireOneNamespace();
     if (savedPlan.isPresent()) {
       savedPlan.get().requireCluster(cluster);
     }

@@ -28,26 +28,26 @@ public record SnapshotGap(
     if (requested.isEmpty() || selected.history().isEmpty()) {
       return Optional.empty();
     }
-    Instant takenAt = selected.takenAt().orElseThrow();
-    if (!requested.get().isAfter(takenAt)) {
-      return Optional.empty();
-    }
+    boolean isLater = requested.get().isAfter(selected.takenAt().orElseThrow());
+    return isLater ? Optional.of(upTo(requested.get(), selected)) : Optional.empty();
+  }
 
+  /**
+   * Returns the gap up to a time, for a snapshot that this time selected from its history. If that
+   * backup ran after the time in its name, it can be its own next snapshot.
+   */
+  public static SnapshotGap upTo(Instant requested, SelectedSnapshot selected)
+      throws IOException, InterruptedException {
     SnapshotHistory history = selected.history().orElseThrow();
-    int position =
+    Instant listedTime =
         history
-            .positionOf(selected.location())
+            .timeOf(selected.location())
             .orElseThrow(() ->
                 new ExplainedException(
                     selected.location()
                         + " was deleted while this command ran. Run the command again."));
-    // The time in the snapshot's name can be earlier than takenAt, if the backup started late.
-    Instant listedTime = history.nthNewest(position).orElseThrow().time();
-    if (requested.get().equals(listedTime)) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        new SnapshotGap(takenAt, requested.get(), findNext(history, listedTime, requested.get())));
+    return new SnapshotGap(
+        selected.takenAt().orElseThrow(), requested, findNext(history, listedTime, requested));
   }
 
   private static Optional<NextSnapshot> findNext(

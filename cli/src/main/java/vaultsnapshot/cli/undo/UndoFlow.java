@@ -2,7 +2,6 @@ package vaultsnapshot.cli.undo;
 
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -49,8 +48,7 @@ import vaultsnapshot.recovery.undo.UndoPathCheck;
  * <p>An undo reverts the period between two snapshots: its <em>start</em>, which FROM selects, and
  * its <em>end</em>, which can be the running cluster. The <em>window</em> between the typed times
  * rarely matches snapshots, so the period can be wider. That only matters for changes that Vault
- * doesn't date. A person must review those if the end is wider, and if the start is wider, those
- * that change access.
+ * doesn't date, which a person must then review.
  *
  * @param optionalPaths the lines of {@code --paths} that don't have to match a change
  */
@@ -86,14 +84,8 @@ record UndoFlow(
     }
   }
 
-  /**
-   * The period for the typed times, and what may be wrong with its end.
-   *
-   * @param unreviewedChanges the result of {@link #findUnreviewedChanges}
-   * @param missedWrite a write in the minute of TO that came after the period's end
-   */
-  private record EndTimeVerdict(
-      Period period, List<ChangedItem> unreviewedChanges, Optional<Instant> missedWrite) {}
+  /** The period for the typed times, and the result of {@link #findUnreviewedChanges} for it. */
+  private record EndTimeVerdict(Period period, List<ChangedItem> unreviewedChanges) {}
 
   RunResult run() throws IOException, InterruptedException {
     try (CurrentClusterReader reader = new CurrentClusterReader(connection());
@@ -104,9 +96,6 @@ record UndoFlow(
               new SnapshotWithFile(file, checkedSnapshot),
               describe(file, checkedSnapshot.decrypted()));
       EndTimeVerdict verdict = readPeriod(start, freshSnapshot(reader));
-      if (verdict.missedWrite().isPresent()) {
-        throw planAndBuildAmbiguousEndError(verdict.period(), verdict.missedWrite().get(), reader);
-      }
       return planAndExecute(verdict.period(), verdict.unreviewedChanges(), reader);
     }
   }
@@ -150,15 +139,7 @@ record UndoFlow(
     try (UnpackedSnapshot file = UnpackedSnapshot.unpackAndHash(context(), selected);
         UnsealedSnapshot end = open(file, runningCluster).decrypted()) {
       List<ChangedItem> unreviewedChanges = findUnreviewedChanges(start, end, runningCluster);
-      Period period = periodOf(start, end, Optional.of(file));
-      Optional<Instant> missedWrite =
-          endsWithWholeMinute()
-              ? period
-                  .incident()
-                  .findLastWriteMissedBy(
-                      end, runningCluster, arguments.toSelection(cluster.namespace()))
-              : Optional.empty();
-      return new EndTimeVerdict(period, unreviewedChanges, missedWrite);
+      return new EndTimeVerdict(periodOf(start, end, Optional.of(file)), unreviewedChanges);
     }
   }
 
@@ -166,15 +147,7 @@ record UndoFlow(
       throws IOException, InterruptedException {
     return new EndTimeVerdict(
         periodOf(start, runningCluster, Optional.empty()),
-        findUnreviewedChanges(start, /* end= */ runningCluster, runningCluster),
-        /* missedWrite= */ Optional.empty());
-  }
-
-  /** A TO without seconds selects a snapshot by its minute's start, but the window includes it. */
-  private boolean endsWithWholeMinute() {
-    Optional<Instant> typedEnd = ends.typedTo().flatMap(TimeConverter::parseDateTime);
-    Optional<Instant> windowEnd = arguments.window().end();
-    return typedEnd.isPresent() && windowEnd.isPresent() && !typedEnd.equals(windowEnd);
+        findUnreviewedChanges(start, /* end= */ runningCluster, runningCluster));
   }
 
   /** {@code end} may be closed afterwards. {@code endFile} is empty for the running cluster. */
@@ -210,7 +183,8 @@ record UndoFlow(
     }
 
     DiffScope scope = new DiffScope(FullPath.namespacePrefix(cluster.namespace()), "");
-    if (ends.selectsSameSnapshot()) {
+    SnapshotGap gap = ends.endTimeGap().get();
+    if (ends.selectsSameSnapshot() || gap.snapshotTime().isAfter(gap.requestedTime())) {
       return SnapshotDiff.between(start.snapshotWithFile().snapshot(), end, scope).items();
     }
     // The earlier snapshot is only compared here, so its checks against its neighbors can wait.
@@ -235,41 +209,12 @@ record UndoFlow(
     return !undatedPaths.isEmpty() && changes.stream().anyMatch(mayBeReverted);
   }
 
-  /**
-   * Returns the time between the FROM snapshot and the start time, if that needs a review which the
-   * run lacks. Vault dates no access change, so any of them may be intended work from that time.
-   */
-  private Optional<SnapshotGap> findUnreviewedStartGap(ReviewableUndo undo)
-      throws IOException, InterruptedException {
-    boolean changesAccess =
-        undo.plan().canApply()
-            && undo.plan().changes().stream().anyMatch(change -> change.accessChange().isPresent());
-    return changesAccess && !execution.mayAsk(Question.WIDER_PERIOD)
-        ? SnapshotGap.of(ends.typedFrom(), ends.selectedFrom())
-        : Optional.empty();
-  }
-
-  private InvalidInputException planAndBuildAmbiguousEndError(
-      Period period, Instant missedWrite, CurrentClusterReader reader)
-      throws IOException, InterruptedException {
-    List<WiderPeriodErrors.End> choices = new ArrayList<>();
-    try {
-      boolean needsOutOption = findUnreviewedStartGap(plan(period, reader)).isPresent();
-      choices.add(
-          new WiderPeriodErrors.End(
-              "If the incident was over before that snapshot",
-              period.endLocation(),
-              needsOutOption));
-    } catch (InvalidInputException invalidSelection) {
-      // For example, a --path has no change up to that snapshot. Then only the later end works.
-    }
-    choices.add(
-        new WiderPeriodErrors.End(
-            "To include the whole minute, and so revert up to the next snapshot or until now",
-            arguments.window().end().map(Instant::toString),
-            /* needsOutOption= */ !execution.mayAsk(Question.WIDER_PERIOD)));
-    return errors.ambiguousEndError(
-        period.incident().endTime(), missedWrite, arguments, suggestedFrom(period), choices);
+  /** An undated change may be intended work from between the FROM snapshot and the start time. */
+  private boolean mayRevertEarlierWork(ReviewableUndo undo) {
+    return ends.startTime().isPresent()
+        && !execution.mayAsk(Question.WIDER_PERIOD)
+        && undo.plan().canApply()
+        && !undo.planned().undatedPaths().isEmpty();
   }
 
   private RunResult planAndExecute(
@@ -286,10 +231,9 @@ record UndoFlow(
       throw invalidSelection;
     }
 
-    Optional<SnapshotGap> startGap = findUnreviewedStartGap(undo);
-    if (startGap.isPresent()) {
+    if (mayRevertEarlierWork(undo)) {
       showPlanIfDryRun(undo);
-      throw errors.startTimeError(startGap.get(), undo);
+      throw errors.startTimeError(ends.startTime().orElseThrow(), undo);
     }
     if (mayRevertUndated(unreviewedChanges, undo)) {
       showPlanIfDryRun(undo);

@@ -1,16 +1,18 @@
 package vaultsnapshot.cli.undo;
 
+import java.io.IOException;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.OptionalInt;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.plan.suggest.Exclusions;
 import vaultsnapshot.cli.plan.suggest.SuggestedUndo;
 import vaultsnapshot.cli.plan.suggest.UndoArguments;
+import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotGap;
+import vaultsnapshot.cli.selection.SnapshotHistory;
 import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.errors.InvalidInputException;
 
@@ -22,40 +24,49 @@ import vaultsnapshot.core.errors.InvalidInputException;
  */
 record WiderPeriodErrors(CommandRenderer commandRenderer, List<String> optionsToRepeat) {
 
-  /** A value for TO to suggest. {@code purpose} begins the sentence before its command. */
-  record End(String purpose, Optional<String> to, boolean needsOutOption) {}
+  /** Refuses a FROM snapshot that was taken after the start, and so may have part of the damage. */
+  InvalidInputException lateSnapshotError(SelectedEnds ends, UndoArguments arguments)
+      throws IOException, InterruptedException {
+    SelectedSnapshot snapshot = ends.selectedFrom();
+    Instant start = ends.startTime().orElseThrow();
+    Instant takenAt = snapshot.takenAt().orElseThrow();
+    SuggestedUndo undo =
+        SuggestedUndo.of(arguments, takenAt.toString(), ends.typedTo(), Exclusions.NONE);
 
-  /** Refuses access changes that may have been made between the FROM snapshot and the start. */
-  InvalidInputException startTimeError(SnapshotGap gap, ReviewableUndo undo) {
-    List<String> paths =
-        undo.plan().changes().stream()
-            .filter(change -> change.accessChange().isPresent())
-            .map(change -> commandRenderer.quotedPath(change.path()))
-            .toList();
+    String advice = "";
+    if (!ends.window().isAfterEnd(takenAt)) {
+      advice += commandAdvice("If the incident began after that backup", undo, optionsToRepeat);
+    }
+    Optional<SnapshotHistory.Entry> previous =
+        findLastBefore(start, snapshot.history().orElseThrow());
+    if (previous.isPresent()) {
+      advice +=
+          commandAdvice(
+              "To start from the previous snapshot, " + previous.get().name(),
+              undo.withPeriod(start.minusSeconds(1).toString(), ends.typedTo()),
+              optionsToRepeat);
+    }
     return new InvalidInputException(
-        "No snapshot matches your start time.\nYou asked to revert changes from %s, but the last snapshot before that is from %s. Vault doesn't date these access changes, so the plan could revert intended ones, such as an offboarding: %s.%s"
-            .formatted(
-                gap.requestedTime(),
-                gap.snapshotTime(),
-                InputProblems.joinFirstTen(paths, ", "),
-                savePlanAdvice(undo)));
+        "The snapshot for your start time may already have part of the incident.\n%s selects %s, but that backup only ran at %s.%s"
+            .formatted(start, snapshot.location(), takenAt, advice));
   }
 
-  /** Refuses an end time without seconds, if writes continued after that minute's snapshot. */
-  InvalidInputException ambiguousEndError(
-      Instant snapshotTime,
-      Instant writeTime,
-      UndoArguments arguments,
-      String from,
-      List<End> choices) {
+  private static Optional<SnapshotHistory.Entry> findLastBefore(
+      Instant time, SnapshotHistory history) throws IOException, InterruptedException {
+    OptionalInt position =
+        history.positionOf(entry -> entry.time().isBefore(time) && !entry.isPreRestoreBackup());
+    return position.isPresent() ? history.nthNewest(position.getAsInt()) : Optional.empty();
+  }
+
+  /** Refuses undated changes that may have been made between the FROM snapshot and the start. */
+  InvalidInputException startTimeError(Instant start, ReviewableUndo undo) {
     return new InvalidInputException(
-        "Your end time is ambiguous.\nIt selects the snapshot of %s, which lacks a KV secret's change at %s, in the same minute.%s"
+        "No snapshot matches your start time.\nYou asked to revert changes from %s, but the last snapshot before that is from %s. Vault doesn't date these changes, so the plan could revert earlier work, such as a rotation or an offboarding: %s.%s"
             .formatted(
-                snapshotTime,
-                writeTime.truncatedTo(ChronoUnit.SECONDS),
-                choices.stream()
-                    .map(end -> commandAdvice(end, arguments, from))
-                    .collect(Collectors.joining())));
+                start,
+                undo.inputs().snapshots().getFirst().takenAt(),
+                listUndatedPaths(undo),
+                savePlanAdvice(undo)));
   }
 
   /** Refuses undated changes that may have been made between the end time and the next snapshot. */
@@ -64,35 +75,34 @@ record WiderPeriodErrors(CommandRenderer commandRenderer, List<String> optionsTo
         gap.nextSnapshot()
             .map(next -> "the next snapshot is from " + next.time())
             .orElse("no snapshot was taken since, so the plan reaches up to now");
-    List<String> paths =
-        undo.planned().undatedPaths().stream().sorted().map(commandRenderer::quotedPath).toList();
     return new InvalidInputException(
         "No snapshot matches your end time.\nYou asked to revert changes up to %s, but %s. Vault doesn't date these changes, so the plan could revert later work: %s.%s"
             .formatted(
-                gap.requestedTime(),
-                periodEnd,
-                InputProblems.joinFirstTen(paths, ", "),
-                savePlanAdvice(undo)));
+                gap.requestedTime(), periodEnd, listUndatedPaths(undo), savePlanAdvice(undo)));
+  }
+
+  private String listUndatedPaths(ReviewableUndo undo) {
+    List<String> paths =
+        undo.planned().undatedPaths().stream().sorted().map(commandRenderer::quotedPath).toList();
+    return InputProblems.joinFirstTen(paths, ", ");
   }
 
   /** The command keeps both typed times, because they date the KV v2 secrets. */
   private String savePlanAdvice(ReviewableUndo undo) {
-    End end =
-        new End(
-            "A person must review the plan. To save it",
-            undo.inputs().suggestedTo(),
-            /* needsOutOption= */ true);
-    return commandAdvice(end, undo.arguments(), undo.inputs().suggestedFrom());
+    ReviewableUndo.Inputs inputs = undo.inputs();
+    List<String> options = new ArrayList<>(optionsToRepeat);
+    options.addAll(List.of("--out", "plan.json"));
+    return commandAdvice(
+        "A person must review the plan. To save it",
+        SuggestedUndo.of(
+            undo.arguments(), inputs.suggestedFrom(), inputs.suggestedTo(), Exclusions.NONE),
+        options);
   }
 
-  private String commandAdvice(End end, UndoArguments arguments, String from) {
-    List<String> options = new ArrayList<>(optionsToRepeat);
-    if (end.needsOutOption()) {
-      options.addAll(List.of("--out", "plan.json"));
-    }
+  private String commandAdvice(String purpose, SuggestedUndo undo, List<String> options) {
     return commandRenderer
-        .render(SuggestedUndo.of(arguments, from, end.to(), Exclusions.NONE).withOptions(options))
-        .map(command -> "\n%s, run:%s".formatted(end.purpose(), command))
+        .render(undo.withOptions(options))
+        .map(command -> "\n%s, run:%s".formatted(purpose, command))
         .orElse("");
   }
 }

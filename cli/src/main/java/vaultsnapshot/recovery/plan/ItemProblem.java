@@ -120,8 +120,6 @@ public enum ItemProblem implements Note.Code {
   IDENTITY_RECREATED,
   /** The alias belongs to an entity that no longer exists. */
   ENTITY_MISSING,
-  /** Only in plans that 0.17 saved: {@link #RESTRICTION_MISSING}, for the entity at the path. */
-  RESTRICTING_ENTITY_MISSING,
   /**
    * The item would lack what restricted it in the snapshot: the policies, entities, groups and MFA
    * items at the paths. The values may be {@link #WITH_EXACT}, {@link #WITH_OVERWRITE}, and the
@@ -198,8 +196,6 @@ public enum ItemProblem implements Note.Code {
   MAY_STILL_ARRIVE,
   /** Check-and-set refused a write, and the item has a version that the plan didn't see. */
   WRITTEN_MEANWHILE,
-  /** Only in results of 0.17 or earlier: the new entity or group at the path is unfinished. */
-  DELETE_AND_RETRY,
   /**
    * The user may have to cancel the scheduled deletion of KV versions manually. The note's path is
    * the secret's undelete endpoint, and its values are the version numbers.

@@ -17,9 +17,8 @@ public enum MergeSkipReason implements Note.Code {
   EDITED_BESIDE(Kind.CONFLICT),
   DELETED_LATER(Kind.CONFLICT),
   /**
-   * A KV secret was only written outside the user's time range, and that range looks wrong: the
-   * user has named the secret, or nothing else has changed. The details are the times of the
-   * writes.
+   * A KV secret only changed outside the user's time range, and that range looks wrong: the user
+   * has named the secret, or nothing else has changed. The details are the times of the writes.
    */
   WRITTEN_OUTSIDE(Kind.CONFLICT),
   /**
@@ -47,8 +46,13 @@ public enum MergeSkipReason implements Note.Code {
    * the time range. The detail is the time of the deletion.
    */
   DELETED_BEFORE_START(Kind.CONFLICT),
-  /** Replaces {@link #KEPT_ROLLBACK} if the user has named the secret. */
+  /**
+   * A KV secret has a value again that it had before the version at the start time. The details are
+   * those of {@link ItemProblem#HAS_NEWER_VERSION}, for that version.
+   */
   ROLLED_BACK(Kind.CONFLICT),
+  /** A KV secret has a new value, and {@code max_versions} left only writes from after the end. */
+  RANGE_EVICTED(Kind.CONFLICT),
   /** Another item with the same name was created after the incident. */
   CREATED_AGAIN(Kind.CONFLICT),
   /** The incident created another item with the same name, and that one was edited afterwards. */
@@ -155,22 +159,12 @@ public enum MergeSkipReason implements Note.Code {
   ADDED_WITH_LATER_USERS(Kind.ADDED_ACCESS),
 
   /**
-   * Only in plans of 0.18 or earlier: a KV secret was written outside the user's time range, and
-   * edited again after the second snapshot. The details are the times of the former writes.
-   */
-  EDITED_OUTSIDE(Kind.INFO),
-  /**
    * The incident didn't change a KV secret's value, which dates from between the first snapshot and
    * the start time. The details are the times of its writes outside the time range.
    */
   KEPT_FROM_BEFORE_START(Kind.INFO),
   /** Like {@link #KEPT_FROM_BEFORE_START}, but the current value dates from after the end time. */
   KEPT_FROM_AFTER_END(Kind.INFO),
-  /**
-   * A KV secret has a value again that it had before the version at the start time. The details are
-   * those of {@link ItemProblem#HAS_NEWER_VERSION}, for that version.
-   */
-  KEPT_ROLLBACK(Kind.INFO),
   /** The item keeps its current passwords or keys. The details name them. */
   KEPT_CREDENTIALS(Kind.INFO),
   /**

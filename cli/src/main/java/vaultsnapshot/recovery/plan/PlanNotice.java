@@ -116,11 +116,6 @@ public enum PlanNotice implements Note.Code {
   AFFECTS_OWN_TOKEN,
   /** The plan attaches missing policies, which can lock users out. The paths are the policies. */
   POLICIES_MISSING,
-  /**
-   * Only in plans of 0.17 or earlier: users or AppRoles are recreated without their entities, which
-   * were disabled or had a deny rule. The paths are the entities.
-   */
-  RESTRICTIONS_MISSING,
   /** Failed writes have blocked other access changes. The paths are the failed writes. */
   ACCESS_CHANGES_BLOCKED,
   /** The pause may have overwritten writes that Vault accepted meanwhile. */

@@ -28,6 +28,8 @@ public enum SideEffect implements Note.Code {
    * than the first snapshot. The values are its number and time.
    */
   FROM_START_VERSION,
+  /** The data is the first snapshot's, because the KV version from the start time was evicted. */
+  START_VERSION_EVICTED,
   /** KV v2 may have rounded the numbers that are written. The values are their fields' names. */
   MAY_ROUND_NUMBERS,
   /** The write lowers {@code max_versions}, so writing a value destroys the oldest versions. */

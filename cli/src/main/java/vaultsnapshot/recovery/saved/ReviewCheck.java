@@ -46,6 +46,7 @@ final class ReviewCheck {
           SideEffect.REGAINS_ALIAS_MEMBERS, // the same
           ItemProblem.PATH_SYNTAX, // how to type a path
           ItemProblem.DISPLACES_LOGINS, // whom a manual step would affect
+          SideEffect.START_VERSION_EVICTED, // the value is still the reviewed snapshot's
           SideEffect.OVERDUE_KEY); // that a scheduled rotation is due
 
   /** The notes that need no review, because they only hold back a write that could open access. */

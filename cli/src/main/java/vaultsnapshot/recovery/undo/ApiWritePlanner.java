@@ -80,7 +80,7 @@ final class ApiWritePlanner {
     if (!write.revertsValue() || original.heldValue().isEmpty()) {
       return difference;
     }
-    String writtenAt = SecretTimeline.format(Instant.parse(original.writtenAt()));
+    String writtenAt = KeptSecretDetails.format(Instant.parse(original.writtenAt()));
     Note note = SideEffect.FROM_START_VERSION.note(original.version(), writtenAt);
     return difference
         .plusRemarks(State.DIFFERENT, List.of(note))

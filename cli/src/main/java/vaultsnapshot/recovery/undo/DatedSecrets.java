@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.merge.ClusterState;
@@ -18,9 +19,10 @@ import vaultsnapshot.recovery.merge.ItemRef;
 import vaultsnapshot.recovery.merge.SecretState;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.merge.UnrevertedChange;
-import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.PlanNotice;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
@@ -35,7 +37,7 @@ final class DatedSecrets {
   private final List<ChangedItem> changes;
   private final TimeWindow window;
 
-  /** The secrets that were also written outside the time range, by item ID. */
+  /** By item ID. It is empty if the time range covers every write, and so changes nothing. */
   private final Map<String, SecretTimeline> timelines = new LinkedHashMap<>();
 
   private final Map<FullPath, WriteTimes> timesWithinRange = new HashMap<>();
@@ -43,13 +45,15 @@ final class DatedSecrets {
   /** The secrets of which an undo reverts only writes that are known to be within the range. */
   private final Set<FullPath> datedPaths = new HashSet<>();
 
+  private final Set<FullPath> pathsWithEvictedStart = new HashSet<>();
+
   DatedSecrets(
       List<ChangedItem> changes, SnapshotMounts first, SnapshotMounts second, TimeWindow window)
       throws IOException, InterruptedException {
     this.changes = changes;
     this.window = window;
 
-    Map<String, List<ChangedSecret>> secretsByEngine = new LinkedHashMap<>();
+    List<ChangedSecret> secrets = new ArrayList<>();
     ChangedSecret.forEachIn(
         changes,
         first,
@@ -57,12 +61,15 @@ final class DatedSecrets {
         secret -> {
           recordTimes(secret);
           if (needsTimeline(secret)) {
-            secretsByEngine
-                .computeIfAbsent(secret.engineUuid(), _ -> new ArrayList<>())
-                .add(secret);
+            secrets.add(secret);
           }
         });
+    if (secrets.stream().allMatch(secret -> secret.writesAt(window::isOutside).isEmpty())) {
+      return;
+    }
 
+    Map<String, List<ChangedSecret>> secretsByEngine =
+        secrets.stream().collect(Collectors.groupingBy(ChangedSecret::engineUuid));
     for (Map.Entry<String, List<ChangedSecret>> engine : secretsByEngine.entrySet()) {
       new SecretTimelineReader(first, second, engine.getKey(), window)
           .read(engine.getValue())
@@ -79,12 +86,16 @@ final class DatedSecrets {
     FullPath path = secret.item().path();
     timesWithinRange.put(path, new WriteTimes(times, /* areAllOutsideWindow= */ false));
 
+    KvHistory.Gap gap = secret.history().gap();
     boolean knowsStartVersion =
         window.start().isEmpty()
-            || secret.history().isComplete()
+            || gap == KvHistory.Gap.NONE
             || !secret.writesAt(window::isBeforeStart).isEmpty();
     if (knowsStartVersion && secret.hasSameSettings()) {
       datedPaths.add(path);
+    }
+    if (!knowsStartVersion && gap == KvHistory.Gap.EVICTED) {
+      pathsWithEvictedStart.add(path);
     }
   }
 
@@ -92,12 +103,12 @@ final class DatedSecrets {
    * A secret that the first snapshot lacks counts as added, unless the incident then changed it.
    */
   private boolean needsTimeline(ChangedSecret secret) {
-    if (secret.isAdded()) {
+    if (secret.isAdded() || secret.earlier().isEmpty()) {
       List<KvHistory.Write> early = secret.writesAt(window::isBeforeStart);
       boolean hadValueAtStart = !early.isEmpty() && !early.getLast().isDeletion();
       return hadValueAtStart && !secret.writesAt(window::contains).isEmpty();
     }
-    return !secret.writesAt(window::isOutside).isEmpty();
+    return !window.equals(TimeWindow.UNLIMITED) && !secret.history().writes().isEmpty();
   }
 
   /** Returns whether a secret that counts as added existed before the start time. */
@@ -105,8 +116,13 @@ final class DatedSecrets {
     return item.ids().stream().anyMatch(timelines::containsKey);
   }
 
-  WriteTimes writeTimesOf(FullPath path) {
-    return timesWithinRange.getOrDefault(path, WriteTimes.UNKNOWN);
+  /** Adds what the secret's history says about a planned change. */
+  PlannedChange describe(PlannedChange change) {
+    PlannedChange dated =
+        change.withWriteTimes(timesWithinRange.getOrDefault(change.path(), WriteTimes.UNKNOWN));
+    return pathsWithEvictedStart.contains(change.path())
+        ? dated.plusNotes(List.of(SideEffect.START_VERSION_EVICTED.note()))
+        : dated;
   }
 
   boolean isDated(FullPath path) {
@@ -124,8 +140,18 @@ final class DatedSecrets {
   ClusterState atEnd(ClusterState inSecond, ClusterState now) {
     Map<String, SecretState> secrets = new LinkedHashMap<>(inSecond.secrets());
     timelines.forEach((id, timeline) ->
-        secrets.compute(id, (_, _) -> timeline.afterIncident(now.secret(id)).orElse(null)));
+        secrets.compute(id, (_, _) -> stateToMerge(timeline, now.secret(id)).orElse(null)));
     return inSecond.withSecrets(secrets);
+  }
+
+  /** A secret that {@link #findKept} reports looks unchanged, so the merge leaves it alone. */
+  private static Optional<SecretState> stateToMerge(
+      SecretTimeline timeline, Optional<SecretState> now) {
+    boolean isReported =
+        now.flatMap(
+                state -> SecretDecision.of(timeline, state, /* looksMistimed= */ false).reason())
+            .isPresent();
+    return isReported ? Optional.of(timeline.atStart()) : timeline.atEnd();
   }
 
   /**
@@ -144,10 +170,12 @@ final class DatedSecrets {
                 .anyMatch(mount -> mount.path().append(secret.get().name()).equals(item.path()));
         boolean isNamed =
             selection.isNamedExplicitly(item) || selection.listedPaths().contains(item.path());
-        timeline
-            .explainKeptValue(secret.get(), isAtSamePath)
-            .map(change -> isRangeEmpty || isNamed ? asConflict(change) : change)
-            .ifPresent(kept::add);
+        SecretDecision.of(timeline, secret.get(), /* looksMistimed= */ isRangeEmpty || isNamed)
+            .reason()
+            .ifPresent(reason ->
+                kept.add(
+                    new UnrevertedChange(
+                        item, reason, KeptSecretDetails.of(reason, timeline, isAtSamePath))));
       }
     }
     return kept;
@@ -174,26 +202,16 @@ final class DatedSecrets {
     }
 
     Instant earliest =
-        Collections.min(early.stream().map(each -> each.writes().beforeStart().getLast()).toList());
-    boolean areAllUntouched = early.stream().allMatch(each -> each.writes().within().isEmpty());
+        Collections.min(early.stream().map(each -> each.beforeStart().getLast().time()).toList());
+    boolean areAllUntouched = early.stream().allMatch(each -> each.within().isEmpty());
     return List.of(
         new Note(
             PlanNotice.VALUES_FROM_BEFORE_START,
             early.stream().map(timeline -> timeline.item().path()).sorted().toList(),
             List.of(
-                SecretTimeline.format(earliest),
+                KeptSecretDetails.format(earliest),
                 firstSnapshot,
                 Boolean.toString(areAllUntouched))));
-  }
-
-  private static UnrevertedChange asConflict(UnrevertedChange change) {
-    MergeSkipReason reason =
-        switch (change.reason()) {
-          case KEPT_FROM_BEFORE_START, KEPT_FROM_AFTER_END -> MergeSkipReason.WRITTEN_OUTSIDE;
-          case KEPT_ROLLBACK -> MergeSkipReason.ROLLED_BACK;
-          default -> change.reason();
-        };
-    return new UnrevertedChange(change.item(), reason, change.details());
   }
 
   /** An undated edit or deletion may be within the range. Additions don't count: they are kept. */
@@ -211,7 +229,7 @@ final class DatedSecrets {
   private boolean mayBeWithinRange(ChangedItem item) {
     SecretTimeline timeline = timelines.get(item.ids().iterator().next());
     if (timeline != null) {
-      return timeline.hasChangedWithinTimes();
+      return timeline.mayHaveChangedWithinRange();
     }
     return item.change().kind() != Change.Kind.ADDED
         && item.change().subject() != Change.Subject.EXPIRED_SECRET;

@@ -100,8 +100,7 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
 
     Plan barePlan = writePlan.barePlan();
     DatedSecrets secrets = incident.datedSecrets();
-    Plan plan =
-        barePlan.mapChanges(change -> change.withWriteTimes(secrets.writeTimesOf(change.path())));
+    Plan plan = barePlan.mapChanges(secrets::describe);
     if (plan.skipped().stream().anyMatch(skip -> skip.hasReason(MergeSkipReason.WRITTEN_OUTSIDE))
         && !secrets.hasChangeWithinRange(selection)) {
       plan = plan.plusNotices(List.of(PlanNotice.NOTHING_WITHIN_TIMES.note()));

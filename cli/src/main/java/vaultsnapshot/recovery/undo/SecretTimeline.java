@@ -1,162 +1,113 @@
 package vaultsnapshot.recovery.undo;
 
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 import vaultsnapshot.recovery.merge.ItemRef;
 import vaultsnapshot.recovery.merge.SecretState;
-import vaultsnapshot.recovery.merge.UnrevertedChange;
-import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.plan.TimeWindow;
+import vaultsnapshot.recovery.snapshot.kv.KvHistory;
 import vaultsnapshot.recovery.snapshot.kv.KvVersion;
-import vaultsnapshot.recovery.write.api.NewerVersion;
 
 /**
- * The states of a KV v2 secret that was also written outside the user's time range. The merge takes
- * {@code atStart} and {@code atEnd} in place of the states in the two snapshots.
+ * What two snapshots show of one KV v2 secret, divided by the user's time range. It only states
+ * facts, from which {@link SecretDecision} concludes what to do.
  *
  * @param inFirst the state in the first snapshot, or empty if that doesn't have the secret
- * @param atEnd empty if the secret was deleted, and created again only after the end
- * @param startVersion the version that was current at the start, if the first snapshot lacks it
- * @param earlierValues the hashes of the values from the first snapshot up to that version
+ * @param writes the writes between the snapshots that the second one still shows, oldest first
  */
 record SecretTimeline(
     ItemRef item,
     Optional<SecretState> inFirst,
-    SecretState atStart,
-    Optional<SecretState> atEnd,
+    List<Write> writes,
+    KvHistory.Gap gap,
     SecretState inSecond,
-    Optional<KvVersion> startVersion,
-    Set<String> earlierValues,
-    Writes writes) {
+    TimeWindow window) {
 
-  /** The times of the writes and soft deletions between the snapshots. */
-  record Writes(List<Instant> beforeStart, List<Instant> within, List<Instant> afterEnd) {}
+  /**
+   * A new version, or a soft deletion of the current one.
+   *
+   * @param result the secret after this write. If the version's data is gone, it has {@link
+   *     SecretState#UNREAD_HASH}
+   */
+  record Write(Instant time, KvVersion version, SecretState result) {}
 
-  /** Returns the state after the incident, in which a secret that must be kept looks unchanged. */
-  Optional<SecretState> afterIncident(Optional<SecretState> now) {
-    return now.flatMap(this::findReasonToKeepValue).isPresent() ? Optional.of(atStart) : atEnd;
+  List<Write> beforeStart() {
+    return writesAt(window::isBeforeStart);
   }
 
-  /** Returns whether an undo has anything to revert, whether or not it was reverted since. */
-  boolean hasChangedWithinTimes() {
-    return !writes.within().isEmpty()
-        || atEnd.isEmpty()
-        || !atStart.valueHash().equals(atEnd.get().valueHash())
-        || !atStart.settings().equals(atEnd.get().settings());
+  List<Write> within() {
+    return writesAt(window::contains);
+  }
+
+  List<Write> afterEnd() {
+    return writesAt(window::isAfterEnd);
+  }
+
+  List<Write> writesAt(Predicate<Instant> isIncluded) {
+    return writes.stream().filter(write -> isIncluded.test(write.time())).toList();
+  }
+
+  Optional<String> firstValue() {
+    return inFirst.flatMap(SecretState::valueHash);
+  }
+
+  /** Returns the state at the start time. If no earlier write is left, it is the snapshot's. */
+  SecretState atStart() {
+    if (beforeStart().isEmpty()) {
+      return inFirst.orElseThrow();
+    }
+
+    // Settings have no date, so they are the first snapshot's, unless this is a newer secret.
+    SecretState base = inFirst.filter(_ -> gap != KvHistory.Gap.RECREATED).orElse(inSecond);
+    SecretState written = beforeStart().getLast().result();
+    boolean hasFirstValue = written.hasValue() && written.valueHash().equals(firstValue());
+    return base.withValueOf(hasFirstValue ? inFirst.orElseThrow() : written);
+  }
+
+  /** Returns nothing if the secret was deleted, and created again only after the end. */
+  Optional<SecretState> atEnd() {
+    if (afterEnd().isEmpty()) {
+      return Optional.of(inSecond);
+    }
+    if (!within().isEmpty()) {
+      return Optional.of(within().getLast().result());
+    }
+    return mayBeRecreatedSinceStart()
+        ? Optional.empty()
+        : Optional.of(inSecond.withValueOf(atStart()));
+  }
+
+  /** The deletion that preceded a recreation has no date, so it may be the incident's. */
+  private boolean mayBeRecreatedSinceStart() {
+    return gap == KvHistory.Gap.RECREATED && beforeStart().isEmpty();
+  }
+
+  /** Returns whether {@code max_versions} has left only writes from after the end. */
+  boolean isRangeEvicted() {
+    return gap == KvHistory.Gap.EVICTED && afterEnd().equals(writes);
   }
 
   /**
-   * Says why the secret keeps its current value, if that needs to be said.
-   *
-   * @param isAtSamePath whether its mount hasn't moved, so that a printed command finds the secret
+   * Returns whether the incident may have changed the secret, even if that was repaired since. A
+   * write of the same value doesn't count, because sync controllers make those all day.
    */
-  Optional<UnrevertedChange> explainKeptValue(SecretState now, boolean isAtSamePath) {
-    // The settings may have changed with that value, or in the incident. Only the user knows.
-    boolean hasOtherSettings =
-        !atStart.settings().equals(inSecond.settings())
-            && !atStart.settings().equals(now.settings());
-    return findReasonToKeepValue(now)
-        .map(reason ->
-            hasOtherSettings && reason.kind() == MergeSkipReason.Kind.INFO
-                ? MergeSkipReason.KEPT_WITH_OTHER_SETTINGS
-                : reason)
-        .map(reason -> new UnrevertedChange(item, reason, detailsOf(reason, isAtSamePath)));
-  }
-
-  private Optional<MergeSkipReason> findReasonToKeepValue(SecretState now) {
-    Optional<String> value = now.valueHash();
-    if (!hasIncidentChangedValue()) {
-      return findReasonOutsideTimes(now);
+  boolean mayHaveChangedWithinRange() {
+    SecretState atStart = atStart();
+    if (mayBeRecreatedSinceStart() || !atStart.settings().equals(inSecond.settings())) {
+      return true;
     }
-    if (value.equals(atStart.valueHash())) {
-      return Optional.empty();
-    }
-
-    // A repeated `undo 10m` may start after the bad write, and take the first undo for the damage.
-    if (value.filter(earlierValues::contains).isPresent()) {
-      return Optional.of(MergeSkipReason.KEPT_ROLLBACK);
-    }
-    if (isStartValueLost()) {
-      return Optional.of(MergeSkipReason.START_VERSION_DESTROYED);
-    }
-    boolean hasThirdValue = atEnd.isEmpty() || !value.equals(atEnd.get().valueHash());
-    return hasThirdValue && !writes.afterEnd().isEmpty()
-        ? Optional.of(MergeSkipReason.WRITTEN_AFTER_END)
-        : Optional.empty();
-  }
-
-  private boolean hasIncidentChangedValue() {
-    return atStart.hasValue() && !atStart.valueHash().equals(atEnd.flatMap(SecretState::valueHash));
-  }
-
-  private boolean isStartValueLost() {
-    return startVersion.isPresent() && atStart.valueHash().equals(SecretState.UNREAD_HASH);
-  }
-
-  /** Reports only a secret that an undo without times would revert, or report as a conflict. */
-  private Optional<MergeSkipReason> findReasonOutsideTimes(SecretState now) {
-    Optional<String> firstValue = inFirst.flatMap(SecretState::valueHash);
-    if (firstValue.isEmpty()
-        || firstValue.equals(inSecond.valueHash())
-        || firstValue.equals(now.valueHash())) {
-      return Optional.empty();
-    }
-
-    // The start may be too late, as between a script's delete and put, or the deletion intended.
-    if (!atStart.hasValue() && !writes.within().isEmpty() && now.hasValue()) {
-      return Optional.of(
-          hasDeletedRotation()
-              ? MergeSkipReason.WRITTEN_BEFORE_START
-              : MergeSkipReason.DELETED_BEFORE_START);
-    }
-    return Optional.of(
-        hasEarlyValue(now)
-            ? MergeSkipReason.KEPT_FROM_BEFORE_START
-            : MergeSkipReason.KEPT_FROM_AFTER_END);
-  }
-
-  /** Returns whether the deleted version is newer than the first snapshot's, and still has data. */
-  private boolean hasDeletedRotation() {
-    return startVersion.filter(version -> version.state() != KvVersion.State.DESTROYED).isPresent()
-        && !atStart.writtenAt().equals(inFirst.orElseThrow().writtenAt());
+    Predicate<SecretState> hasOtherValue = state -> !state.valueHash().equals(atStart.valueHash());
+    return within().stream().map(Write::result).anyMatch(hasOtherValue)
+        || hasOtherValue.test(isRangeEvicted() ? inSecond : atEnd().orElseThrow());
   }
 
   /** Returns whether the current value would be reverted if the start time were earlier. */
   boolean hasEarlyValue(SecretState now) {
-    Optional<String> firstValue = inFirst.flatMap(SecretState::valueHash);
-    return !writes.beforeStart().isEmpty()
-        && firstValue.isPresent()
-        && !firstValue.equals(now.valueHash())
-        && now.valueHash().equals(atStart.valueHash());
-  }
-
-  private List<String> detailsOf(MergeSkipReason reason, boolean isAtSamePath) {
-    return switch (reason) {
-      case KEPT_ROLLBACK, WRITTEN_BEFORE_START -> {
-        NewerVersion version = new NewerVersion(startVersion.orElseThrow());
-        yield isAtSamePath && !isStartValueLost()
-            ? version.noteValues()
-            : version.noteValuesWithoutCommands();
-      }
-      case START_VERSION_DESTROYED ->
-          List.of(
-              Long.toString(atStart.version()),
-              format(startVersion.orElseThrow().writtenAt()),
-              Boolean.toString(inFirst.filter(SecretState::hasValue).isPresent()));
-      case DELETED_BEFORE_START -> List.of(format(writes.beforeStart().getLast()));
-      case WRITTEN_AFTER_END -> writes.afterEnd().stream().map(SecretTimeline::format).toList();
-      default ->
-          Stream.concat(writes.beforeStart().stream(), writes.afterEnd().stream())
-              .map(SecretTimeline::format)
-              .toList();
-    };
-  }
-
-  static String format(Instant time) {
-    return time.truncatedTo(ChronoUnit.SECONDS).toString();
+    return firstValue().isPresent()
+        && !firstValue().equals(now.valueHash())
+        && now.valueHash().equals(atStart().valueHash());
   }
 
   /** Returns only the path, to keep the hashes out of logs and error messages. */

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import vaultsnapshot.recovery.merge.SecretState;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.snapshot.NamespaceReader;
@@ -23,15 +24,18 @@ import vaultsnapshot.recovery.snapshot.kv.KvVersionReader;
 import vaultsnapshot.recovery.snapshot.kv.KvVersionReader.Version;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
-/** Reads which values the secrets of one engine had at the user's start and end time. */
+/** Reads the values that the secrets of one engine had between two snapshots. */
 final class SecretTimelineReader {
   private final SnapshotMounts first;
   private final SnapshotMounts second;
   private final String engineUuid;
   private final TimeWindow window;
 
-  /** The versions that the second snapshot has the data of. */
-  private final Map<Version, JsonElement> values = new HashMap<>();
+  /** The hashes of the versions that the second snapshot has the data of. */
+  private final Map<Version, String> hashes = new HashMap<>();
+
+  /** Only a start version may be written back, and all values might not fit into memory. */
+  private final Map<Version, JsonElement> startValues = new HashMap<>();
 
   SecretTimelineReader(
       SnapshotMounts first, SnapshotMounts second, String engineUuid, TimeWindow window) {
@@ -50,22 +54,24 @@ final class SecretTimelineReader {
     List<SecretTimeline> timelines = new ArrayList<>();
     for (ChangedSecret secret : secrets) {
       String id = secret.item().id();
-      Optional<SecretState> inFirst = Optional.ofNullable(firstStates.get(id));
       SecretState inSecond = Objects.requireNonNull(secondStates.get(id));
-      SecretState atStart = stateAtStart(secret, inFirst, inSecond);
+      Map<Long, KvVersion> versions =
+          secret.later().versionStates(takenAt).stream()
+              .collect(Collectors.toMap(KvVersion::number, version -> version));
+      List<SecretTimeline.Write> writes = new ArrayList<>();
+      for (Write write : secret.history().writes()) {
+        KvVersion version = Objects.requireNonNull(versions.get(write.version()));
+        writes.add(
+            new SecretTimeline.Write(write.time(), version, stateAfter(write, secret, inSecond)));
+      }
       timelines.add(
           new SecretTimeline(
               secret.item(),
-              inFirst,
-              atStart,
-              stateAtEnd(secret, atStart, inSecond),
+              Optional.ofNullable(firstStates.get(id)),
+              writes,
+              secret.history().gap(),
               inSecond,
-              startVersion(secret, takenAt),
-              earlierValues(secret, inFirst),
-              new SecretTimeline.Writes(
-                  timesOf(secret.writesAt(window::isBeforeStart)),
-                  timesOf(secret.writesAt(window::contains)),
-                  timesOf(secret.writesAt(window::isAfterEnd)))));
+              window));
     }
     return timelines;
   }
@@ -80,10 +86,13 @@ final class SecretTimelineReader {
 
   private void readValues(List<ChangedSecret> secrets) throws IOException, InterruptedException {
     Set<Version> versions = new HashSet<>();
+    Set<Version> startVersions = new HashSet<>();
     for (ChangedSecret secret : secrets) {
-      List<Write> writes = new ArrayList<>(secret.writesAt(window::isBeforeStart));
-      last(secret.writesAt(window::contains)).ifPresent(writes::add);
-      writes.forEach(write -> versions.add(versionOf(secret, write)));
+      secret.history().writes().forEach(write -> versions.add(versionOf(secret, write)));
+      List<Write> earlyWrites = secret.writesAt(window::isBeforeStart);
+      if (!earlyWrites.isEmpty()) {
+        startVersions.add(versionOf(secret, earlyWrites.getLast()));
+      }
     }
 
     NamespacedMount engine = second.byUuid(engineUuid).orElseThrow();
@@ -94,46 +103,17 @@ final class SecretTimelineReader {
         List.copyOf(versions),
         (version, data) -> {
           if (data.length > 0 && !isDestroyed(version)) {
-            values.put(version, KvStateReader.parseValue(data));
+            JsonElement value = KvStateReader.parseValue(data);
+            hashes.put(version, SecretState.hashOf(value));
+            if (startVersions.contains(version)) {
+              startValues.put(version, value);
+            }
           }
         });
   }
 
   private static boolean isDestroyed(Version version) {
     return version.metadata().destroyedVersions().contains(version.number());
-  }
-
-  private SecretState stateAtStart(
-      ChangedSecret secret, Optional<SecretState> inFirst, SecretState inSecond) {
-    Optional<Write> lastWrite = last(secret.writesAt(window::isBeforeStart));
-    if (lastWrite.isEmpty()) {
-      return inFirst.orElseThrow();
-    }
-
-    // Settings have no date, so they are the first snapshot's, unless this is a newer secret.
-    SecretState base = inFirst.filter(_ -> !secret.history().isRecreated()).orElse(inSecond);
-    SecretState state = stateAfter(lastWrite.get(), secret, base);
-    if (state.hasValue() && state.valueHash().equals(inFirst.flatMap(SecretState::valueHash))) {
-      return base.withValueOf(inFirst.orElseThrow()); // A pipeline wrote the same value again.
-    }
-    JsonElement value = values.get(versionOf(secret, lastWrite.get()));
-    return state.hasValue() && value != null ? state.holding(value) : state;
-  }
-
-  private Optional<SecretState> stateAtEnd(
-      ChangedSecret secret, SecretState atStart, SecretState inSecond) {
-    if (secret.writesAt(window::isAfterEnd).isEmpty()) {
-      return Optional.of(inSecond);
-    }
-    Optional<Write> lastWrite = last(secret.writesAt(window::contains));
-    if (lastWrite.isPresent()) {
-      return Optional.of(stateAfter(lastWrite.get(), secret, inSecond));
-    }
-
-    // The deletion that preceded a recreation has no date, so it may be the incident's.
-    boolean isRecreatedAfterEnd =
-        secret.history().isRecreated() && secret.writesAt(window::isBeforeStart).isEmpty();
-    return isRecreatedAfterEnd ? Optional.empty() : Optional.of(inSecond.withValueOf(atStart));
   }
 
   /** A version whose data is gone gets {@link SecretState#UNREAD_HASH}. */
@@ -144,42 +124,15 @@ final class SecretTimelineReader {
       return base.atVersion(number, writtenAt, Optional.empty(), Optional.of(write.time()));
     }
 
-    SecretState state =
-        base.atVersion(
-            number, writtenAt, SecretState.UNREAD_HASH, secret.later().expiryTime(number));
-    JsonElement value = values.get(versionOf(secret, write));
-    return value == null ? state : state.withHashesOf(value);
-  }
-
-  private Optional<KvVersion> startVersion(ChangedSecret secret, Instant takenAt) {
-    return last(secret.writesAt(window::isBeforeStart))
-        .flatMap(write ->
-            secret.later().versionStates(takenAt).stream()
-                .filter(version -> version.number() == write.version())
-                .findFirst());
-  }
-
-  private Set<String> earlierValues(ChangedSecret secret, Optional<SecretState> inFirst) {
-    Set<String> hashes = new HashSet<>();
-    inFirst.flatMap(SecretState::valueHash).ifPresent(hashes::add);
-    for (Write write : secret.writesAt(window::isBeforeStart)) {
-      JsonElement value = values.get(versionOf(secret, write));
-      if (value != null) {
-        hashes.add(SecretState.hashOf(value));
-      }
-    }
-    return hashes;
+    Version version = versionOf(secret, write);
+    Optional<String> hash =
+        Optional.ofNullable(hashes.get(version)).or(() -> SecretState.UNREAD_HASH);
+    SecretState state = base.atVersion(number, writtenAt, hash, secret.later().expiryTime(number));
+    JsonElement value = startValues.get(version);
+    return value == null ? state : state.withHashesOf(value).holding(value);
   }
 
   private static Version versionOf(ChangedSecret secret, Write write) {
     return new Version(secret.later(), write.version());
-  }
-
-  private static Optional<Write> last(List<Write> writes) {
-    return writes.isEmpty() ? Optional.empty() : Optional.of(writes.getLast());
-  }
-
-  private static List<Instant> timesOf(List<Write> writes) {
-    return writes.stream().map(Write::time).toList();
   }
 }

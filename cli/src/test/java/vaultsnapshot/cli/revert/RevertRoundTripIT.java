@@ -159,7 +159,8 @@ final class RevertRoundTripIT {
           new Exemption("Only without --overwrite. The value stays, as in SOFT_DELETED.");
       case ONLY_FIELDS, HAS_LATER_VERSIONS, FROM_LIVE_VERSION, MAY_ROUND_NUMBERS ->
           new Exemption("Only with --field or --live-version, whose runs ChosenFieldsIT reverts.");
-      case FROM_START_VERSION -> new Exemption("Only with times, whose run SecretTimesIT reverts.");
+      case FROM_START_VERSION, START_VERSION_EVICTED ->
+          new Exemption("Only with times, whose run SecretTimesIT reverts.");
       case MAY_BE_NAMESAKE -> new Exemption("Only for an entity that an interrupted run created.");
       case TAKES_ALIAS -> new Exemption("Only without a pause, for an entity that stays.");
       case GAINS_ALIAS_MEMBERS, REGAINS_ALIAS_MEMBERS ->

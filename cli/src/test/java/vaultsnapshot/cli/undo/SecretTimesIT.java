@@ -21,8 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.plan.saved.PlanJson;
 import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.SideEffect;
@@ -45,7 +47,8 @@ final class SecretTimesIT {
 
   /**
    * A capital letter writes that value, and {@code ten} writes ten values, which evicts all older
-   * ones. {@code rm} soft-deletes the current version, and {@code purge} deletes the metadata.
+   * ones. {@code rm} soft-deletes the current version, {@code purge} deletes the metadata, and
+   * {@code max} sets {@code max_versions}.
    */
   private static final String TABLE =
       """
@@ -71,11 +74,16 @@ final class SecretTimesIT {
       undated/destroyed     | A     |              | destroy:1 |          |       | A      | from-destroyed-version
       clean/damage-repeated | A     |              | X        | X         |       | A      |
       clean/repaired        | A     | B            | X        | B         |       | B      |
-      clean/rolled-back     | A     | B            | A        |           |       | A      | kept-rollback
-      clean/rolled-back-2   | A     | B C          | X        |           | B     | B      | kept-rollback
-      clean/evicted-late    | A     |              | X        | ten       |       | J      | kept-from-after-end
+      clean/damaged-again   | A     | X A          | X        |           |       | A      |
+      clean/rollback-late   | A     | B            |          | A         |       | A      |
+      clean/busy-unchanged  | A     |              |          | ten A     |       | A      |
+      clean/one-version     | max:1 A |            | X        |           |       | A      |
+      conflict/stale        | A     | B            | A        |           |       | A      | rolled-back
+      conflict/rolled-back  | A     | B C          | X        |           | B     | B      | rolled-back
+      conflict/evicted-late | A     |              | X        | ten       |       | J      | range-evicted
+      conflict/rerun        | max:1 A |            | X        | X         |       | X      | range-evicted
       clean/recreated-early | A     | purge B      | X        |           |       | B      | from-start-version
-      undated/evicted       | A     | B            | ten      |           |       | A      |
+      undated/evicted       | A     | B            | ten      |           |       | A      | start-version-evicted
       undated/recreated     | A     | B            | purge X  |           |       | A      |
       undated/purged        | A     | B            | purge    |           |       | A      |
       undated/settings      | A     |              | label X  |           |       | A      |
@@ -97,6 +105,14 @@ final class SecretTimesIT {
       screen/late     | A |   |   | C | | C |
       outside/early   | A | B |   |   | | B |
       outside/late    | A |   |   | C | | C |
+      synced/early    | A | B |   |   | | B |
+      synced/config   | A |   | A |   | | A |
+      patched/db      | A | patch | X | | | A |
+      twice/db        | A | X | X |   | | X |
+      stale/db        | A | B | A |   | | A |
+      busy/db         | A |   | X | ten | | J |
+      busy/early      | A | B |   |   | | B |
+      busy/damaged    | A |   | X |   | | A |
       named/damaged   | A |   | X |   | | A |
       named/early     | A | B |   |   | | B |
       drifting/db     | A | X |   |   | | A |
@@ -190,6 +206,12 @@ final class SecretTimesIT {
         }
       }
       case "destroy" -> vault.write("secret/destroy/" + name, "{'versions':[%s]}", words[1]);
+      case "max" -> vault.write("secret/metadata/" + name, "{'max_versions':%s}", words[1]);
+      case "patch" ->
+          vault
+              .admin()
+              .patch(
+                  "secret/data/" + name, Json.of("data", Json.of("a", 1, "b", 2, "c", 3, "d", 4)));
       case "purge" -> vault.delete("secret/metadata/" + name);
       case "label" -> vault.write("secret/metadata/" + name, "{'custom_metadata':{'a':'b'}}");
       case "ten" -> "KLMNOPQRSJ".chars().forEach(c -> vault.putSecret(name, Character.toString(c)));
@@ -246,7 +268,7 @@ final class SecretTimesIT {
 
     assertThat(valueOf(secret.name())).isEqualTo(secret.result());
     if (secret.code().isEmpty()) {
-      assertThat(codes).noneMatch(code -> code.matches("added|kept-.*|from-start-version"));
+      assertThat(codes).noneMatch(code -> code.matches("added|kept-.*|.*start-version.*"));
     } else {
       assertThat(codes).contains(secret.code());
     }
@@ -281,10 +303,11 @@ final class SecretTimesIT {
     assertThat(result.out())
         .containsPattern("~ secret/screen/rotated +back to version 2 \\(20")
         .containsPattern(", and kept \\(2\\): secret/screen/early, secret/screen/late\n")
-        .contains("2 secrets have values from before your start time", "Undone.")
+        .containsOnlyOnce("If the incident began earlier")
         .doesNotContain("Conflicts", "Skip them?", "covers more time");
     assertThat(result.out().replace('\n', ' '))
-        .containsPattern("Kept 1 secret with a write outside \\S+ secret/screen/late");
+        .containsPattern(
+            "Undone. Reverted 1 item. Kept 2 secrets written outside \\S+ secret/screen/early, secret/screen/late\\.");
     assertThat(valueOf("screen/rotated")).isEqualTo("B");
 
     script(advice(result.out())).assertExitCode(0);
@@ -313,11 +336,51 @@ final class SecretTimesIT {
         .containsExactly("B", "C");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"synced/", "twice/"})
+  void writeOfTheSameValueDoesNotVouchForTheTimes(String folder) {
+    assertThat(script(undo(folder)).assertExitCode(3).out())
+        .contains("Nothing that you selected was changed within");
+  }
+
+  @Test
+  void patchedValueEqualsItsCopyWithAnotherOrderOfKeys() {
+    script(undo("patched/")).assertExitCode(0);
+
+    assertThat(vault.read("secret/data/patched/db").getAsJsonObject("data").keySet()).hasSize(5);
+  }
+
+  @Test
+  void staleWriteIsAConflictWhoseCommandBringsTheRotatedValueBack() {
+    Result result = script(undo("stale/")).assertExitCode(3);
+
+    script(advice(result.out()) + " --yes").assertExitCode(0);
+
+    assertThat(valueOf("stale/db")).isEqualTo("B");
+    script(undo("stale/")).assertExitCode(0);
+  }
+
+  @Test
+  void evictedRangeIsAConflictUntilItIsExcludedOrRepaired() {
+    String command = undo("busy/");
+    Result result = script(command + " --exclude secret/busy/damaged").assertExitCode(3);
+    assertThat(result.out())
+        .contains("Vault no longer shows what happened", "only busy")
+        .doesNotContain("Nothing that you");
+
+    script(command + " --exclude secret/busy/db").assertExitCode(0);
+    assertThat(List.of(valueOf("busy/db"), valueOf("busy/damaged"))).containsExactly("J", "A");
+
+    script(advice(result.out()) + " --yes").assertExitCode(0);
+    assertThat(valueOf("busy/db")).isEqualTo("A");
+    script(command).assertExitCode(0);
+  }
+
   @Test
   void keptSecretThatWasNamedFailsWithTheCommandThatRevertsIt() {
     Result result = script(undo("named/early") + " --path secret/named/damaged").assertExitCode(3);
 
-    assertThat(result.out()).contains("only written outside").doesNotContain("Nothing that you");
+    assertThat(result.out()).contains("only changed outside").doesNotContain("Nothing that you");
     assertThat(List.of(valueOf("named/damaged"), valueOf("named/early"))).containsExactly("A", "B");
 
     script(advice(result.out()) + " --yes").assertExitCode(0);
@@ -328,9 +391,9 @@ final class SecretTimesIT {
   void repeatedUndoWhoseStartHasDriftedKeepsTheRepair() {
     script("undo %s --path secret/drifting/".formatted(firstBackup)).assertExitCode(0);
 
-    Result again = script("undo %s --path secret/drifting/".formatted(start)).assertExitCode(0);
+    Result again = script("undo %s --path secret/drifting/".formatted(start)).assertExitCode(3);
 
-    assertThat(again.out()).contains("Kept the rollback of secret/drifting/db");
+    assertThat(again.out()).contains("a stale write or a repair");
     assertThat(valueOf("drifting/db")).isEqualTo("A");
   }
 

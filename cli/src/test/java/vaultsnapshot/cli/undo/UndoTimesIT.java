@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -28,7 +26,6 @@ import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.commands.PrintedCommand;
 import vaultsnapshot.support.operator.Buckets;
 import vaultsnapshot.support.operator.OperatedCluster;
-import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.aws.LocalAws;
 import vaultsnapshot.support.shell.Terminal;
 
@@ -83,12 +80,12 @@ final class UndoTimesIT {
 
   private static Result run(CommandRunner cli, String command) {
     return cli.answer(
-        vault.keys(), command.replaceAll("(?<= )\\d\\d:\\d\\d", DAY + "$0Z").split(" "));
+        vault.keys(), command.replaceAll("(?<= )\\d\\d(:\\d\\d)+", DAY + "$0Z").split(" "));
   }
 
   @Test
   void scriptGetsTheCommandThatWorks(@TempDir Path folder) {
-    String output = run("undo 13:40 13:45 --confirm 127.0.0.1").assertExitCode(2).output();
+    String output = run("undo 13:23 13:45 --confirm 127.0.0.1").assertExitCode(2).output();
 
     assertThat(vault.has("kv/db")).isFalse();
     assertThat(output)
@@ -97,7 +94,7 @@ final class UndoTimesIT {
 
     String file = folder.resolve("plan.json").toString();
     String printed = String.join(" ", PrintedCommand.allIn(output).getFirst().arguments());
-    assertThat(printed).contains("13:40Z", "13:45Z");
+    assertThat(printed).contains("13:23Z", "13:45Z");
     assertThat(run(printed.replace("plan.json", file)).assertExitCode(0).output())
         .contains("covers more time", "that no snapshot captured");
     run("undo --confirm 127.0.0.1 --plan " + file).assertExitCode(0);
@@ -106,13 +103,13 @@ final class UndoTimesIT {
 
   @Test
   void scriptsDryRunShowsThePlanThatOverrunsItsEndTime() {
-    assertThat(run("undo 13:40 13:45 --dry-run").assertExitCode(2).output())
+    assertThat(run("undo 13:23 13:45 --dry-run").assertExitCode(2).output())
         .contains("+ kv/db", "No snapshot matches your end time");
 
-    JsonPlan plan = JsonPlan.of(run("undo 13:40 13:45 --dry-run --json"), 2);
+    JsonPlan plan = JsonPlan.of(run("undo 13:23 13:45 --dry-run --json"), 2);
     assertThat(plan.changes()).containsEntry("kv/db", "create");
     assertThat(plan.json().get("error").toString())
-        .contains("No snapshot matches your end time", "vault-snapshot undo " + DAY + "13:40Z");
+        .contains("No snapshot matches your end time", "vault-snapshot undo " + DAY + "13:23Z");
     assertThat(Json.text(plan.result(), "status")).hasValue("not-started");
   }
 
@@ -177,57 +174,17 @@ final class UndoTimesIT {
   }
 
   @Test
-  void minuteWithWritesAfterItsSnapshotIsAmbiguous(@TempDir Path folder) {
-    Map<String, String> other = new HashMap<>(vault.variables());
-    other.putAll(Buckets.newBucket("prod"));
-    vault.enable("secret", "kv2");
-    vault.putSecret("first", "right");
-    vault.putSecret("second", "right");
-    Buckets.put(other, "prod/20251224T100000Z.snap", Path.of(vault.snapshot()));
-    // Vault dates its writes by the real clock, and both must be in one minute.
-    Waiting.until(
-        "a minute with time left",
-        Duration.ofMinutes(1),
-        () -> Instant.now().getEpochSecond() % 60 < 50);
-    String minute = Instant.now().truncatedTo(ChronoUnit.MINUTES).toString();
-    vault.putSecret("first", "wrong");
-    Path during = Path.of(vault.snapshot());
-    vault.putSecret("second", "wrong");
-    Buckets.put(other, "prod/" + minute.replaceAll("[-:]", "") + ".snap", during);
-    CommandRunner cli = new CommandRunner(other);
-
-    String typed = "undo 10:00 %s --confirm 127.0.0.1".formatted(minute.replace(":00Z", "Z"));
-    // Only a selected secret makes the end ambiguous.
-    run(cli, typed + " --dry-run --path secret/first").assertExitCode(0);
-    String refusal = run(cli, typed).assertExitCode(2).err();
-
-    assertThat(refusal).contains("ambiguous");
-    assertThat(vault.getSecret("first")).isEqualTo("wrong");
-    List<String> commands =
-        PrintedCommand.allIn(refusal.replace("plan.json", folder.resolve("plan.json").toString()))
-            .stream()
-            .map(command -> String.join(" ", command.arguments()) + " --json")
-            .toList();
-    assertThat(commands).hasSize(2);
-    assertThat(JsonPlan.of(run(cli, commands.getLast()), 0).changes())
-        .containsOnlyKeys("secret/first", "secret/second");
-    assertThat(JsonPlan.of(run(cli, commands.getFirst()), 0).written())
-        .containsExactly("secret/first");
-    vault.delete("sys/mounts/secret");
-  }
-
-  @Test
   void runningClusterIsOfferedWithAWarning() {
     vault.write("kv/later", "{'a':'b'}");
 
-    assertThat(run("undo 13:40 15:45 --dry-run").assertExitCode(2).output())
-        .contains("so the plan reaches up to now", "undo 2025-12-24T13:40Z 2025-12-24T15:45Z");
+    assertThat(run("undo 13:23 15:45 --dry-run").assertExitCode(2).output())
+        .contains("so the plan reaches up to now", "undo 2025-12-24T13:23Z 2025-12-24T15:45Z");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"14:45", "14:23", "2025-12-24"})
+  @ValueSource(strings = {"14:45", "14:23", "14:23:00", "2025-12-24"})
   void endThatLeavesNoDoubtGoesOn(String end) {
-    assertThat(JsonPlan.of(run("undo 13:40 " + end + " --dry-run --json"), 0).changes())
+    assertThat(JsonPlan.of(run("undo 13:23 " + end + " --dry-run --json"), 0).changes())
         .containsEntry("kv/db", "create");
   }
 
@@ -242,14 +199,14 @@ final class UndoTimesIT {
     Buckets.put(other, "prod/20251224T120000Z.snap", Path.of(vault.snapshot()));
     CommandRunner cli = new CommandRunner(other, InstantSource.system());
 
-    assertThat(run(cli, "undo 10:00 12:00 --dry-run").assertExitCode(0).output())
+    assertThat(run(cli, "undo 10:00 12:00:00 --dry-run").assertExitCode(0).output())
         .containsOnlyOnce("1 snapshot between")
         .contains("'undo' without times");
     assertThat(run(cli, "undo 10:00 --dry-run").assertExitCode(0).output())
         .contains("2 snapshots between");
-    assertThat(run(cli, "undo 10:00 12:00 --path kv/brief --dry-run").assertExitCode(2).output())
+    assertThat(run(cli, "undo 10:00 12:00:00 --path kv/brief --dry-run").assertExitCode(2).output())
         .contains("nothing has changed", "1 snapshot between");
-    assertThat(run(cli, "undo 10:00 11:00 --dry-run").assertExitCode(0).output())
+    assertThat(run(cli, "undo 10:00 11:00:00 --dry-run").assertExitCode(0).output())
         .doesNotContain("without times");
   }
 
@@ -276,13 +233,13 @@ final class UndoTimesIT {
 
   @Test
   void planWithChangesDoesNotMentionTheSnapshotsInBetween() {
-    assertThat(run("undo 12:23 15:23 --dry-run").assertExitCode(0).output())
+    assertThat(run("undo 12:23 15:23:00 --dry-run").assertExitCode(0).output())
         .doesNotContain("without times");
   }
 
   @Test
   void oneSnapshotForBothEndsIsAWrongArgument() {
-    assertThat(run("undo 13:23 13:23 --dry-run").assertExitCode(2).output())
+    assertThat(run("undo 13:23:00 13:23:00 --dry-run").assertExitCode(2).output())
         .contains("select the same snapshot");
   }
 

@@ -54,7 +54,7 @@ public final class MergeSkipTexts {
           "the later edit changed %s, and combining that edit with the old settings could be unsafe"
               .formatted(renderer.quotedFieldNames());
       case WRITTEN_OUTSIDE, KEPT_FROM_BEFORE_START, KEPT_FROM_AFTER_END ->
-          "only written outside your times (%s), so it is left as it is"
+          "only changed outside your time range (%s), so it is left as it is"
               .formatted(renderer.firstTenValues());
       case WRITTEN_AFTER_END ->
           "written again after your end time (%s), so it is left as it is"
@@ -70,8 +70,8 @@ public final class MergeSkipTexts {
           "was written within your times, but had been deleted before them (%s), so its older value may be a retired one"
               .formatted(renderer.quotedValues());
       case ROLLED_BACK -> NewerVersionTexts.rolledBack(renderer);
-      case KEPT_ROLLBACK ->
-          NewerVersionTexts.rolledBack(renderer) + NewerVersionTexts.getVersionBackAdvice(renderer);
+      case RANGE_EVICTED ->
+          "Vault no longer shows what happened within your time range, because later writes evicted those versions; if the secret is only busy, keep it with --exclude";
       case DELETED_LATER -> "someone deleted it after the period being undone";
       case CREATED_AGAIN -> "a new item with this name was created after the period being undone";
       case SUCCESSOR_EDITED ->
@@ -147,9 +147,6 @@ public final class MergeSkipTexts {
       case ADDED_WITH_LATER_USERS ->
           "disabling it would also destroy what was added after the period being undone: "
               + renderer.firstTenPaths();
-      case EDITED_OUTSIDE ->
-          "not reverted: it was only written outside your times (%s), and has been edited again since"
-              .formatted(renderer.quotedValues());
       case KEPT_CREDENTIALS ->
           renderer.note().saysCredentialsKept()
               ? "keeps its current %s. Only if the current credentials are wrong, %s"
@@ -265,6 +262,10 @@ public final class MergeSkipTexts {
               "To write the snapshot's older value, "
                   + renderer.recoverAdvice(Flag.OVERWRITE)
                   + NewerVersionTexts.getVersionBackAdvice(renderer));
+      case RANGE_EVICTED ->
+          new Remedy(
+              "If it is damaged, stop whatever keeps writing it. To write the snapshot's value, "
+                  + renderer.recoverAdvice(Flag.OVERWRITE));
       case START_VERSION_DESTROYED ->
           new Remedy(
               renderer.note().booleanAt(2)
@@ -272,7 +273,7 @@ public final class MergeSkipTexts {
                   : "The first snapshot doesn't have this secret, so write the right value by hand.");
       case ROLLED_BACK ->
           new Remedy(
-              "If that rollback was the incident, write the newer version again."
+              "If it is a repair, keep it with --exclude."
                   + NewerVersionTexts.getVersionBackAdvice(renderer));
       case LIFTS_REVOCATION ->
           new Remedy(

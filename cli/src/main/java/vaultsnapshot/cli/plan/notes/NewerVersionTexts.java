@@ -28,7 +28,7 @@ final class NewerVersionTexts {
   }
 
   static String rolledBack(NoteRenderer renderer) {
-    return "version %s%s was current at your start time, but someone has since rolled the secret back to an older value, which it keeps"
+    return "version %s%s was current at your start time, but the secret is back at an older value, which may be a stale write or a repair"
         .formatted(renderer.quotedValue(0), timeOfOneVersion(renderer));
   }
 

@@ -40,7 +40,9 @@ public final class NoticeTexts {
               + "\n'undo' can only work between snapshots. Review every path, and use --exclude for changes that you want to keep.\nVault dates only the writes of KV v2 secrets, so the plan can't tell when other changes were made. A value that no snapshot captured can't be recovered.";
       case NOTHING_WITHIN_TIMES ->
           "Warning: Nothing that you selected was changed within your time range. Check the times, which are UTC unless they have an offset.";
-      case VALUES_FROM_BEFORE_START -> earlyValuesMessage(renderer);
+      case VALUES_FROM_BEFORE_START ->
+          "If the incident began earlier, also revert the writes since %s. To do so, %s"
+              .formatted(renderer.quotedValue(0), earlierStartAdvice(renderer));
       case REVERTS_RUN ->
           "This plan reverts an earlier run. It keeps what that run created, and passwords that were set since.";
       case CREATED_ACCESS_MAY_WIDEN ->
@@ -124,9 +126,6 @@ public final class NoticeTexts {
       case POLICIES_MISSING ->
           "Warning: This plan can lock users out, because it replaces their current policies with ones that don't exist: %s. To recover them too, %s"
               .formatted(renderer.quotedPaths(), renderer.includeRelatedAdvice());
-      case RESTRICTIONS_MISSING ->
-          "Warning: This plan recreates users or AppRoles without their entities, which were disabled or had a deny rule: %s. Recover those entities too, or the restrictions no longer apply."
-              .formatted(renderer.firstTenPaths());
       case AFFECTS_OWN_TOKEN ->
           "Warning: These changes could take access away from your own token: %s. The CLI can't tell which policy you depend on, so you could be locked out before the command finishes. To be safe, use a token with a POLICY that allows these writes, and that this plan doesn't change. An administrator with 'sudo' on auth/token/create can create it with 'vault token create -orphan -policy=POLICY -ttl=1h'."
               .formatted(renderer.quotedPaths());
@@ -215,16 +214,6 @@ public final class NoticeTexts {
     String from = suggester.snapshotArgument();
     return "review the items:"
         + suggester.commandRenderer().diffCommandLine(from, Optional.empty(), List.of());
-  }
-
-  private static String earlyValuesMessage(NoteRenderer renderer) {
-    Note note = renderer.note();
-    String subject =
-        note.paths().size() == 1
-            ? "1 secret has a value from before your start time (%s). If the incident began earlier, revert it too. To do so, "
-            : note.paths().size()
-                + " secrets have values from before your start time, the earliest from %s. If the incident began earlier, revert them too. To do so, ";
-    return subject.formatted(renderer.quotedValue(0)) + earlierStartAdvice(renderer);
   }
 
   /**

@@ -190,8 +190,7 @@ final class ProblemTexts {
               + renderer.recoverAdvice(Flag.EXACT, Flag.OVERWRITE);
       case ENTITY_MISSING ->
           "This alias belongs to an entity that no longer exists. Recover the entity, which includes this alias.";
-      case RESTRICTION_MISSING, RESTRICTING_ENTITY_MISSING ->
-          RestrictionTexts.missingRestriction(renderer);
+      case RESTRICTION_MISSING -> RestrictionTexts.missingRestriction(renderer);
       case RESTRICTION_UNREADABLE -> RestrictionTexts.unreadableRestriction(renderer);
       case NEEDS_ORIGINAL_ID -> RestrictionTexts.newId(renderer);
       case ENFORCEMENT_MISSING -> RestrictionTexts.missingEnforcement(renderer);
@@ -253,7 +252,6 @@ final class ProblemTexts {
       case MAY_STILL_ARRIVE -> "The write may still arrive.";
       case WRITTEN_MEANWHILE ->
           "Another version was written meanwhile. Check the current value before you replace it, because it may be newer work.";
-      case DELETE_AND_RETRY -> "This run couldn't finish creating the item. Run it again.";
       case UNDELETE_MANUALLY ->
           "Run 'undo' again first. Only if that succeeds and the version is still scheduled for deletion, cancel the deletion with:"
               + renderer.vaultCommand(

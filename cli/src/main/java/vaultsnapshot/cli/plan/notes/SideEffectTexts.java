@@ -28,6 +28,8 @@ final class SideEffectTexts {
       case FROM_LIVE_VERSION, FROM_START_VERSION ->
           "uses version %s (written %s)"
               .formatted(renderer.quotedValue(0), renderer.quotedValue(1));
+      case START_VERSION_EVICTED ->
+          "its version from your start time was evicted, so it gets the snapshot's value, which may be older";
       case MAY_ROUND_NUMBERS ->
           "Vault's API rounds large numbers, so this write may round those in "
               + renderer.quotedValues();

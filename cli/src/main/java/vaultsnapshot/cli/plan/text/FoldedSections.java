@@ -127,7 +127,7 @@ final class FoldedSections {
     // only for its names gets a chance at summaries.
     expand(otherGroups, Detail.NAMES);
     expand(riskyGroups, Detail.ONE_LINE_EACH);
-    expand(otherGroups, Detail.ONE_LINE_EACH);
+    expand(filterGroups(otherGroups, group -> !isUniform(group)), Detail.ONE_LINE_EACH);
     expand(otherGroups, Detail.EVERYTHING);
     addTruncatedGroups(otherGroups);
   }
@@ -153,6 +153,11 @@ final class FoldedSections {
   /** Five secrets with different edits are worth reading. Ten that lose the same field aren't. */
   private static boolean hasIndividualChanges(RowGroup group) {
     return isTiny(group) || (isSmall(group) && !group.hasSameEdits());
+  }
+
+  /** A line for each of these rows would only repeat the group's heading. */
+  private static boolean isUniform(RowGroup group) {
+    return !isSmall(group) && group.hasSameEdits();
   }
 
   private static List<RowGroup> filterGroups(

@@ -19,6 +19,8 @@ enum RiskSummary {
   REPLACED_CREDENTIALS("Replaces current passwords or keys"),
   REVIVED_SECRET_IDS("Makes secret IDs valid again"),
   DESTROYED_VALUES("Brings back destroyed values"),
+  EVICTED_START_VERSIONS("Gets the snapshot's value, because the start time's version was evicted"),
+  EVICTED_VERSIONS("Evicts the oldest version"),
   EXPIRING_VALUES("Recovers values that will expire");
 
   private final String label;
@@ -40,6 +42,8 @@ enum RiskSummary {
       case REPLACED_CREDENTIALS -> change.sideEffects().anyMatch(SideEffect::replacesCredentials);
       case REVIVED_SECRET_IDS -> change.revivesSecretIds();
       case DESTROYED_VALUES -> change.hasNote(SideEffect.FROM_DESTROYED_VERSION);
+      case EVICTED_START_VERSIONS -> change.hasNote(SideEffect.START_VERSION_EVICTED);
+      case EVICTED_VERSIONS -> change.hasNote(SideEffect.EVICTS_VERSIONS);
       case EXPIRING_VALUES -> change.hasNote(SideEffect.DELETED_AFTER); // delete_version_after
     };
   }
@@ -65,8 +69,13 @@ enum RiskSummary {
             .filter(change -> appliesTo(change, report.incidentWindow()))
             .map(change -> report.suggester().quotedPath(change.path()))
             .toList();
-    return paths.isEmpty()
-        ? Optional.empty()
-        : Optional.of(label + ": " + InputProblems.joinFirstTen(paths, ", "));
+    if (paths.isEmpty()) {
+      return Optional.empty();
+    }
+    // Every secret with a full history evicts a version, so the names say little.
+    return Optional.of(
+        this == EVICTED_VERSIONS
+            ? ShortPathList.line(label, paths)
+            : label + ": " + InputProblems.joinFirstTen(paths, ", "));
   }
 }

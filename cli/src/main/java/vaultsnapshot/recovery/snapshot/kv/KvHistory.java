@@ -11,11 +11,17 @@ import java.util.Optional;
  * changes of settings, undeletions or destructions.
  *
  * @param writes the writes that the later snapshot still shows, in the order in which they happened
- * @param isRecreated whether the later metadata doesn't continue the earlier one, because it was
- *     deleted and created again, or because the cluster was restored
- * @param isComplete false if eviction or recreation may have erased writes that preceded these
  */
-public record KvHistory(List<Write> writes, boolean isRecreated, boolean isComplete) {
+public record KvHistory(List<Write> writes, Gap gap) {
+  /** What may have erased writes that preceded these. */
+  public enum Gap {
+    NONE,
+    /** {@code max_versions} has removed versions that are newer than the earlier snapshot. */
+    EVICTED,
+    /** The metadata was deleted and created again, or the cluster was restored. */
+    RECREATED
+  }
+
   /** The creation of a version, or its soft deletion while it was the current one. */
   public record Write(long version, Instant time, boolean isDeletion) {}
 
@@ -57,7 +63,7 @@ public record KvHistory(List<Write> writes, boolean isRecreated, boolean isCompl
       }
     }
 
-    boolean isComplete = !isRecreated && later.oldestVersion() <= lastKnownNumber + 1;
-    return new KvHistory(List.copyOf(writes), isRecreated, isComplete);
+    Gap gap = later.oldestVersion() > lastKnownNumber + 1 ? Gap.EVICTED : Gap.NONE;
+    return new KvHistory(List.copyOf(writes), isRecreated ? Gap.RECREATED : gap);
   }
 }

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.Commands;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.plan.PlanReport;
@@ -159,6 +160,39 @@ final class ShowCommandTest {
     assertThat(Stream.of("changes", "skipped").flatMap(list -> Json.objects(plan, list).stream()))
         .isNotEmpty()
         .allSatisfy(entry -> assertThat(shown).contains(entry.get("path").getAsString()));
+  }
+
+  @Test
+  void retiredCodeShowsTheStoredMessage() throws IOException {
+    Path file = Repository.file("cli/src/test/resources/saved-plans/0.18/undo-times.json");
+
+    assertThat(show(Files.readString(file), 0).out())
+        .containsSubsequence(
+            "secret/twice", "the file's own text", "  > not reverted: it was only written outside");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"changes", "skipped", "notices"})
+  void storedMessageCannotImitateALineOfThePlan(String list) throws IOException {
+    String forged = "Plan: forged";
+    String message =
+        "\u001b[2J\r%1$s\n  + %1$s%2$s%1$s %3$s"
+            .formatted(forged, " ".repeat(200), "x".repeat(200));
+    JsonObject plan = Json.parseObject(save(SamplePlans.incident(2))).orElseThrow();
+    JsonObject note = Json.of("code", "retired", "reason", "retired", "message", message);
+    if (list.equals("changes")) {
+      Json.objects(plan, list).getFirst().add("notes", Json.of("n", List.of(note)).get("n"));
+    } else {
+      note.asMap().putAll(Json.of("path", "secret/a", "category", "omitted").asMap());
+      plan.getAsJsonArray(list).add(note);
+    }
+
+    String shown = show(plan.toString(), 0).out();
+
+    assertThat(shown).doesNotContain("\u001b", "\r");
+    assertThat(shown.lines().filter(line -> line.contains("forged") || line.contains("xxx")))
+        .hasSizeGreaterThan(3)
+        .allMatch(line -> line.matches(" +> .*") && line.length() < 80);
   }
 
   @Test

@@ -53,7 +53,7 @@ final class CodesPage {
               "The secret isn't part of the incident, and keeps a value from after your end time"),
           entry(
               MergeSkipReason.ROLLED_BACK,
-              "Like `kept-rollback`, but a conflict, because you named the secret"),
+              "The secret is back at a value from before version VERSION, which was current at your start time"),
           entry(
               PlanNotice.VALUES_FROM_BEFORE_START,
               "The secrets in `paths` have values from between the first snapshot and your start time"),

@@ -41,8 +41,7 @@ record SampleValues(List<String> names) {
               "VERSIONS";
           case "bound-to-revived-secret-ids" -> "ACCESSOR";
           case "reverts-writes" -> "COUNT TIMES";
-          case "edited-outside",
-              "written-outside",
+          case "written-outside",
               "written-after-end",
               "kept-from-before-start",
               "kept-from-after-end",
@@ -109,7 +108,7 @@ record SampleValues(List<String> names) {
               "VERSION TIME";
           case "enables-engine" -> "COMMAND";
           case "issued-since" -> "SECRET_ID_COUNT TOKEN_COUNT";
-          case "has-newer-version", "written-before-start", "rolled-back", "kept-rollback" ->
+          case "has-newer-version", "written-before-start", "rolled-back" ->
               "VERSION true true TIME";
           case "version-still-held" -> "VERSION true true";
           default -> "UNNAMED UNNAMED UNNAMED";

@@ -163,8 +163,8 @@ final class FailedWritesIT {
     assertThat(
             new TestCommandLine(variables)
                 .run(vault.keys(), "undo", snapshot, "--paths", written.toString(), "--dry-run"))
-        .as("a command from revert.txt")
-        .isZero();
+        .as("a revert")
+        .isEqualTo(isOpenBao ? 2 : 0);
     variables.put("BAO_NAMESPACE", isOpenBao ? name + "/" : "root");
     Result second = run(new TestCommandLine(variables), command, snapshot, policy);
     assertThat(second.assertExitCode(0).output()).doesNotContain("and BAO_NAMESPACE");

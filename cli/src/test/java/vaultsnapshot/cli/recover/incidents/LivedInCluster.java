@@ -51,6 +51,11 @@ final class LivedInCluster implements AutoCloseable {
   private int builds;
   private int hours;
 
+  @FunctionalInterface
+  interface Incident {
+    void run() throws InterruptedException;
+  }
+
   /** The times of an incident, as a person types them. */
   record Times(Instant start, Instant end) {
     @Override
@@ -67,7 +72,7 @@ final class LivedInCluster implements AutoCloseable {
     peopleAccessor = vault.enable("auth/people", "userpass");
 
     TEAMS.forEach(this::addTeam);
-    IntStream.range(10, 40).forEach(i -> put("analytics/feeds/" + i, "right"));
+    IntStream.range(10, 40).forEach(i -> addWithFullHistory("analytics/feeds/" + i));
     vault.write("invoices/data/bank", "{'data':{'password':'right'}}");
     addRole("jobs", "web");
     vault.write("auth/jobs/role/apollo", "{'token_policies':'apollo'}");
@@ -114,11 +119,13 @@ final class LivedInCluster implements AutoCloseable {
     vault.putPolicy(team, policyOf(team));
     vault.identity("group", team, "{'policies':['%s']}", team);
     addRole("approle", team);
-    for (String secret : SECRETS) {
-      IntStream.range(1, FULL_HISTORY).forEach(i -> put(team + "/" + secret, "retired" + i));
-      put(team + "/" + secret, "right");
-    }
+    SECRETS.forEach(secret -> addWithFullHistory(team + "/" + secret));
     put(team + "/admin", "right");
+  }
+
+  private void addWithFullHistory(String secret) {
+    IntStream.range(1, FULL_HISTORY).forEach(i -> put(secret, "retired" + i));
+    put(secret, "right");
   }
 
   private static String policyOf(String team) {
@@ -190,7 +197,7 @@ final class LivedInCluster implements AutoCloseable {
   }
 
   /** Lets an incident happen in this hour, with a CI build just before it and just after it. */
-  Times during(Runnable incident) throws InterruptedException {
+  Times during(Incident incident) throws InterruptedException {
     runBuilds(1);
     Instant start = nextSecond();
     incident.run();

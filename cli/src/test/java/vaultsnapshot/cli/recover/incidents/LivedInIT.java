@@ -41,9 +41,7 @@ final class LivedInIT {
     vault = company.vault;
     company.backUp();
 
-    Times bulkJob =
-        company.during(() ->
-            IntStream.range(10, 40).forEach(i -> company.put("analytics/feeds/" + i, "wrong")));
+    Times bulkJob = company.during(LivedInIT::overwriteTheFeeds);
     company.backUp();
 
     Times racingJob =
@@ -88,6 +86,13 @@ final class LivedInIT {
     repair("wrong-apply", "undo " + apply);
     repair("wrong-destroy", "undo " + destroy);
     repair("wrong-person-offboarded", "undo " + offboarding);
+  }
+
+  /** The job spans two seconds on any machine, because the screen shows its first and last time. */
+  private static void overwriteTheFeeds() throws InterruptedException {
+    company.put("analytics/feeds/10", "wrong");
+    LivedInCluster.nextSecond();
+    IntStream.range(11, 40).forEach(i -> company.put("analytics/feeds/" + i, "wrong"));
   }
 
   private static void applyAnOldBranch() {
