@@ -10,22 +10,14 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  *
  * @param item the row under which it is listed, or empty for the whole plan
  * @param policyDiff a change to a policy that is shown after the text
- * @param isWarning whether a shortened plan must show it even if the row has no room for it
  */
 public record Hint(
-    Optional<FullPath> item,
-    String text,
-    Optional<FieldDiff.PolicyDocument> policyDiff,
-    boolean isWarning) {
+    Optional<FullPath> item, String text, Optional<FieldDiff.PolicyDocument> policyDiff) {
   public static Hint general(String text) {
-    return new Hint(Optional.empty(), text, Optional.empty(), /* isWarning= */ false);
+    return new Hint(Optional.empty(), text, Optional.empty());
   }
 
   public static Hint of(FullPath item, String text) {
-    return new Hint(Optional.of(item), text, Optional.empty(), /* isWarning= */ false);
-  }
-
-  public static Hint warning(FullPath item, String text) {
-    return new Hint(Optional.of(item), text, Optional.empty(), /* isWarning= */ true);
+    return new Hint(Optional.of(item), text, Optional.empty());
   }
 }

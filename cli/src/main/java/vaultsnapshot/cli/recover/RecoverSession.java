@@ -15,7 +15,6 @@ import vaultsnapshot.cli.approval.PlanExecution;
 import vaultsnapshot.cli.approval.PromptPolicy.Question;
 import vaultsnapshot.cli.approval.ReviewOutcome;
 import vaultsnapshot.cli.context.CommandContext;
-import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.notes.NoteRenderer;
 import vaultsnapshot.cli.plan.suggest.RecoverArguments;
@@ -176,7 +175,7 @@ record RecoverSession(
       KvSecretMenu menu,
       SkippedPlanWarnings skippedPlanWarnings,
       RepeatedEditHints repeatedEditHints,
-      List<Hint> hints)
+      SearchFindings findings)
       throws IOException, InterruptedException {
     PlanFromSnapshot finalPlan = plan.withPlannedRun(withNeededOptions(plan.plannedRun()));
     finalPlan.requireFieldsStillMissing();
@@ -189,7 +188,7 @@ record RecoverSession(
             searchOlderChoice.isPresent(),
             skippedPlanWarnings,
             repeatedEditHints,
-            hints);
+            findings);
     ReviewOutcome outcome;
     if (execution.savedPlan().isPresent()) {
       outcome = new ReviewOutcome.Finished(execution.execute(reviewable));
@@ -221,7 +220,7 @@ record RecoverSession(
             /* canSuggestInteractiveUndo= */ true,
             new SkippedPlanWarnings(),
             RepeatedEditHints.NONE,
-            List.of()));
+            SearchFindings.NONE));
   }
 
   String textOf(Note notice, PlanFromSnapshot plan) {
@@ -239,7 +238,7 @@ record RecoverSession(
       boolean canSuggestInteractiveUndo,
       SkippedPlanWarnings skippedPlanWarnings,
       RepeatedEditHints repeatedEditHints,
-      List<Hint> hints)
+      SearchFindings findings)
       throws IOException, InterruptedException {
     SnapshotWithFile source = plan.source();
     Optional<Plan> savedPlan = execution.savedPlan().map(file -> file.approvedPlan().plan());
@@ -255,7 +254,7 @@ record RecoverSession(
             canSuggestInteractiveUndo,
             skippedPlanWarnings,
             repeatedEditHints,
-            hints),
+            findings),
         plan.plannedRun());
   }
 

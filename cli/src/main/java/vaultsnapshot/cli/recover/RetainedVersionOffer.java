@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.approval.Answer;
 import vaultsnapshot.cli.approval.Choice;
 import vaultsnapshot.cli.approval.Menu;
@@ -76,6 +77,12 @@ record RetainedVersionOffer(
     }
     Optional<RetainedVersion> retained = findRetainedVersion();
     if (retained.isEmpty()) {
+      return needsKeys;
+    }
+    if (mayBeRestoredSinceSnapshot()) {
+      if (file.readSealed().seal().needsEnteredKeys()) {
+        printHowToChooseAVersion();
+      }
       return needsKeys;
     }
     if (retained.get().isNewerThanSnapshot()) {
@@ -176,9 +183,14 @@ record RetainedVersionOffer(
   /** Prints the commands that roll the secret back, for a user who has no keys. */
   void printRollbackAdvice() throws IOException, InterruptedException {
     Optional<RetainedVersion> retained = findRetainedVersion();
-    if (retained.isPresent() && request.kvChoice().hasChosenFields()) {
+    if (retained.isEmpty()) {
+      return;
+    }
+    if (mayBeRestoredSinceSnapshot()) {
+      printHowToChooseAVersion();
+    } else if (request.kvChoice().hasChosenFields()) {
       printFieldsAdvice(retained.get());
-    } else if (retained.isPresent()) {
+    } else {
       CommandContext context = session.context();
       String name = request.relativePath(path().text());
       for (Note warning : retained.get().laterWriteNotes()) {
@@ -189,6 +201,17 @@ record RetainedVersionOffer(
       }
       context.print(name + ": " + textOf(retained.get().commandsNote()));
     }
+  }
+
+  /** Names no version, because the one that predates the snapshot may be a retired value. */
+  private void printHowToChooseAVersion() {
+    CommandRenderer commands = session.commandRenderer();
+    String secret = commands.quotedPath(path());
+    session
+        .context()
+        .printStderrOnce(
+            "Vault still has versions of %s, but a restore may have replaced them since the snapshot. To recover one without the keys, pass its number to 'recover' with --live-version. To list them, run:%s"
+                .formatted(secret, commands.vaultLine("kv metadata get", secret)));
   }
 
   /** Suggests {@code recover}, because {@code vault kv rollback} would replace other fields too. */
@@ -213,9 +236,7 @@ record RetainedVersionOffer(
     if (!file.hasClusterId(Optional.of(session.targetCluster().id()))) {
       return Optional.empty();
     }
-    Optional<RetainedVersion> retained =
-        RetainedVersionFinder.find(request, takenAt, session.isSnapshotChosen());
-    return retained.isPresent() && mayBeRestoredSinceSnapshot() ? Optional.empty() : retained;
+    return RetainedVersionFinder.find(request, takenAt, session.isSnapshotChosen());
   }
 
   /**

@@ -10,7 +10,6 @@ import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.approval.CliClusterConnection;
 import vaultsnapshot.cli.approval.PauseOptions;
 import vaultsnapshot.cli.approval.ReviewableRun;
-import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.suggest.RecoverArguments;
 import vaultsnapshot.cli.plan.suggest.SuggestedRecover;
@@ -30,8 +29,9 @@ import vaultsnapshot.recovery.trust.PlanWarnings;
 record ReviewableRecover(Inputs inputs, PlannedRecover planned) implements ReviewableRun {
 
   /**
-   * The {@code hints} are about the plan's changes, so a plan without changes omits them. Skipped
-   * plans are those left with {@code [o]lder}. A repeated edit is a second edit since the snapshot.
+   * The {@code findings} are about the plan's changes, so a plan without changes omits them.
+   * Skipped plans are those left with {@code [o]lder}. A repeated edit is a second edit since the
+   * snapshot.
    */
   record Inputs(
       CliClusterConnection connection,
@@ -43,14 +43,14 @@ record ReviewableRecover(Inputs inputs, PlannedRecover planned) implements Revie
       boolean canSuggestInteractiveUndo,
       SkippedPlanWarnings skippedPlanWarnings,
       RepeatedEditHints repeatedEditHints,
-      List<Hint> hints) {}
+      SearchFindings findings) {}
 
   @Override
   public PlanReport report(Optional<PlanReport.Downtime> downtime) {
     String location = inputs.file().location();
     PlanReport.Snapshot snapshot =
         new PlanReport.Snapshot(location, inputs.file().sha256(), inputs.takenAt());
-    Plan plan = inputs.warnings().addTo(plan());
+    Plan plan = inputs.findings().markMatchedPaths(inputs.warnings().addTo(plan()));
     List<Note> notices =
         inputs.skippedPlanWarnings().noticesFor(plan(), location, inputs.takenAt());
     Set<String> exclusions = planned.typedRequest().selection().exclusions();
@@ -74,7 +74,7 @@ record ReviewableRecover(Inputs inputs, PlannedRecover planned) implements Revie
                 command,
                 /* differingPaths= */ List.of(),
                 inputs.canSuggestInteractiveUndo()))
-        .withAddedHints(plan().canApply() ? inputs.hints() : List.of())
+        .withAddedHints(plan().canApply() ? inputs.findings().hints() : List.of())
         .withAddedHints(inputs.repeatedEditHints().hintsFor(plan(), location, commands));
   }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.approval.Answer;
 import vaultsnapshot.cli.context.CommandContext;
@@ -179,19 +180,18 @@ final class WalkMessages {
     }
   }
 
-  List<Hint> hintsAboutFoundPlan(Search search, SearchResult result, PlanFromSnapshot foundPlan)
+  SearchFindings findingsAbout(Search search, SearchResult result, PlanFromSnapshot foundPlan)
       throws IOException, InterruptedException {
     if (search.reason() != Reason.PATHS_ABSENT) {
-      return changeTimeHints(search, result, foundPlan);
+      return new SearchFindings(changeTimeHints(search, result, foundPlan), Set.of());
     }
     Set<RequestedPath> absentPaths = Set.copyOf(search.paths());
-    return foundPlan.plannedRun().typedRequest().selection().paths().stream()
-        .filter(path -> !absentPaths.contains(path))
-        .map(path ->
-            Hint.warning(
-                new FullPath(path.target()),
-                "matches the newer snapshots, so exclude it unless it is damaged too"))
-        .toList();
+    Set<FullPath> matchedPaths =
+        foundPlan.plannedRun().typedRequest().selection().paths().stream()
+            .filter(path -> !absentPaths.contains(path))
+            .map(path -> new FullPath(path.target()))
+            .collect(Collectors.toSet());
+    return new SearchFindings(List.of(), matchedPaths);
   }
 
   /**

@@ -1,10 +1,8 @@
 package vaultsnapshot.cli.recover;
 
-import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.approval.Answer;
 import vaultsnapshot.cli.approval.ApprovalPrompt;
-import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.recover.RecoverSession.PlanWithResult;
 import vaultsnapshot.recovery.recover.RequestedSecret;
 
@@ -12,13 +10,12 @@ import vaultsnapshot.recovery.recover.RequestedSecret;
  * The plan that a {@link SnapshotWalk} has reached, and what the walk knows about it.
  *
  * @param secret the KV secret, if the request names only one
- * @param searchHints what the search that found the plan has learned about its changes
  * @param hasNoOlderPlan whether {@code [o]lder} has searched all older snapshots in vain
  */
 record WalkPosition(
     PlanFromSnapshot plan,
     Optional<RequestedSecret> secret,
-    List<Hint> searchHints,
+    SearchFindings findings,
     RepeatedEditHints repeatedEditHints,
     boolean hasNoOlderPlan,
     Stage stage) {
@@ -39,7 +36,7 @@ record WalkPosition(
     return new WalkPosition(
         plan,
         Optional.empty(),
-        List.of(),
+        SearchFindings.NONE,
         RepeatedEditHints.NONE,
         /* hasNoOlderPlan= */ false,
         new Unseen());
@@ -54,27 +51,27 @@ record WalkPosition(
   }
 
   WalkPosition withStage(Stage newStage) {
-    return new WalkPosition(plan, secret, searchHints, repeatedEditHints, hasNoOlderPlan, newStage);
+    return new WalkPosition(plan, secret, findings, repeatedEditHints, hasNoOlderPlan, newStage);
   }
 
   /** Replaces the plan with another from the same snapshot. */
   WalkPosition withPlan(PlanFromSnapshot newPlan) {
-    return new WalkPosition(newPlan, secret, searchHints, repeatedEditHints, hasNoOlderPlan, stage);
+    return new WalkPosition(newPlan, secret, findings, repeatedEditHints, hasNoOlderPlan, stage);
   }
 
   WalkPosition withSecret(Optional<RequestedSecret> newSecret) {
-    return new WalkPosition(plan, newSecret, searchHints, repeatedEditHints, hasNoOlderPlan, stage);
+    return new WalkPosition(plan, newSecret, findings, repeatedEditHints, hasNoOlderPlan, stage);
   }
 
-  WalkPosition withSearchHints(List<Hint> hints) {
-    return new WalkPosition(plan, secret, hints, repeatedEditHints, hasNoOlderPlan, stage);
+  WalkPosition withFindings(SearchFindings newFindings) {
+    return new WalkPosition(plan, secret, newFindings, repeatedEditHints, hasNoOlderPlan, stage);
   }
 
   WalkPosition withRepeatedEditHints(RepeatedEditHints hints) {
-    return new WalkPosition(plan, secret, searchHints, hints, hasNoOlderPlan, stage);
+    return new WalkPosition(plan, secret, findings, hints, hasNoOlderPlan, stage);
   }
 
   WalkPosition withNoOlderPlan() {
-    return new WalkPosition(plan, secret, searchHints, repeatedEditHints, true, stage);
+    return new WalkPosition(plan, secret, findings, repeatedEditHints, true, stage);
   }
 }

@@ -87,8 +87,7 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
                     Optional.of(path),
                     "To keep the later edit, take these changes back by hand. The incident removed the - lines, and added the + lines:",
                     Optional.of(
-                        new FieldDiff.PolicyDocument("policy", texts.before(), texts.after())),
-                    /* isWarning= */ false)));
+                        new FieldDiff.PolicyDocument("policy", texts.before(), texts.after())))));
     return hints;
   }
 

@@ -123,7 +123,7 @@ public enum ItemProblem implements Note.Code {
   /**
    * The item would lack what restricted it in the snapshot: the policies, entities, groups and MFA
    * items at the paths. The values may be {@link #WITH_EXACT}, {@link #WITH_OVERWRITE}, and the
-   * paths of those policies that also grant access.
+   * paths of those policies that also grant access, or else only {@link #UNLISTED_POLICIES}.
    */
   RESTRICTION_MISSING,
   /** The token can't tell whether the restrictions at the paths still exist. */
@@ -218,4 +218,7 @@ public enum ItemProblem implements Note.Code {
 
   /** Says that recovering a restriction takes {@code --overwrite}. */
   public static final String WITH_OVERWRITE = "overwrite";
+
+  /** Says that a missing deny rule may be harmless, which the token can't check. */
+  public static final String UNLISTED_POLICIES = "unlisted-policies";
 }

@@ -114,7 +114,7 @@ public enum PlanNotice implements Note.Code {
   ALREADY_MOUNTED,
   /** The changes at the paths could take access away from the token that runs the command. */
   AFFECTS_OWN_TOKEN,
-  /** The plan attaches missing policies, which can lock users out. The paths are the policies. */
+  /** The plan attaches the policies at the paths, which don't exist. The result repeats this. */
   POLICIES_MISSING,
   /** Failed writes have blocked other access changes. The paths are the failed writes. */
   ACCESS_CHANGES_BLOCKED,

@@ -15,6 +15,8 @@ public enum SideEffect implements Note.Code {
    * all.
    */
   KEEPS_VERSION,
+  /** A search's plan also reverts this named item, although it matched every newer snapshot. */
+  MATCHES_NEWER_SNAPSHOTS,
   /** Several KV writes are reverted. The values are their number, then the latest ones' times. */
   REVERTS_WRITES,
   /** Only some fields of a KV secret are written. The note's values are their names. */

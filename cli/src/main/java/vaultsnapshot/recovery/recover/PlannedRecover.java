@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.recovery.apply.PlannedRun;
@@ -140,7 +141,11 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
               inputs.listener().onComparing());
       RecoverDetails details = planner.plan(inputs.searchContext());
       Plan barePlan = details.writePlan().barePlan();
-      List<Note> accessWarnings = MissingPolicies.findWarnings(barePlan, source, request.api());
+      Predicate<FullPath> isExcluded =
+          policy ->
+              request.selection().excludes(policy.text()) || dropped.excluded().contains(policy);
+      List<Note> accessWarnings =
+          MissingPolicies.findWarnings(barePlan, source, request.api(), isExcluded);
       return new PlannedRecover(
           inputs, request, dropped, callerNotices, source, details, accessWarnings);
     } finally {
@@ -272,6 +277,6 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
 
   @Override
   public RunResult finalResult(RunResult writeResult) {
-    return writeResult.plusSkips(plan().skipped());
+    return writeResult.mergedWith(RunResult.of(List.of(), plan().skipped(), accessWarnings));
   }
 }

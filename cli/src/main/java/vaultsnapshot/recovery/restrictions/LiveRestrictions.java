@@ -44,12 +44,15 @@ final class LiveRestrictions implements CurrentRestrictions {
       throws IOException, InterruptedException {
     LogicalApi inNamespace = api.inNamespace(namespace);
     Map<String, PolicyText> policies = new HashMap<>();
+    FullPath prefix = FullPath.of(namespace, PolicyName.SYS_ACL_PREFIX);
+    unreadable.add(prefix); // It stays there if a request is refused.
     ParallelCalls.forEachInOrder(
         api.parallelism(),
         inNamespace.list(PolicyName.SYS_ACL_PREFIX),
         name ->
             Map.entry(name, inNamespace.read(PolicyName.SYS_ACL_PREFIX + name).orElse(Json.of())),
         policy -> policies.put(policy.getKey(), textOf(policy.getValue())));
+    unreadable.remove(prefix);
     return policies;
   }
 

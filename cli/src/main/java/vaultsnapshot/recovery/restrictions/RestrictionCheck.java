@@ -267,6 +267,12 @@ public final class RestrictionCheck {
     // The command that recovers the restrictions must then replace the item.
     boolean replacesItem = write.current().isPresent() || (removesAccess && remedy.needsExact());
     Note problem = problemOf(remedy.withOverwriteIf(replacesItem), code);
+    boolean isUnchecked =
+        current.isUnreadable(FullPath.of(namespace, PolicyName.SYS_ACL_PREFIX))
+            && losses.stream().anyMatch(loss -> loss.restriction() instanceof Restriction.Denial);
+    if (isUnchecked && problem.is(ItemProblem.RESTRICTION_MISSING)) {
+      problem = new Note(code, problem.paths(), List.of(ItemProblem.UNLISTED_POLICIES));
+    }
     return Optional.of(
         new Finding(write.item().path(), Optional.of(wanted.id()), problem, removesAccess));
   }

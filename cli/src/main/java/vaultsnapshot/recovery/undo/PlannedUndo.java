@@ -18,6 +18,7 @@ import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
+import vaultsnapshot.recovery.merge.ItemRef;
 import vaultsnapshot.recovery.merge.MergeInputs;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.pause.ClusterConnection;
@@ -137,7 +138,10 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
     }
     notices.addAll(
         MissingPolicies.findWarnings(
-            plan, incident.mountsBefore().snapshot(), LogicalApi.of(cluster.session(), "")));
+            plan,
+            incident.mountsBefore().snapshot(),
+            LogicalApi.of(cluster.session(), ""),
+            policy -> selection.mustNotWrite(ItemRef.of(/* id= */ "", policy))));
     if (incident.serverVersions().size() > 1) {
       notices.add(PlanNotice.SERVER_UPGRADED.noteWithValues(incident.serverVersions()));
     }
@@ -307,9 +311,13 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
               .incident()
               .datedSecrets()
               .noticeOfEarlyValues(verdict.stateAfterUndo(), selection, inputs.firstSnapshot());
+      List<Note> notices = new ArrayList<>(earlyValues);
+      plan.notices().stream()
+          .filter(note -> note.is(PlanNotice.POLICIES_MISSING))
+          .forEach(notices::add);
       return verdict
           .correctedResult(plan, writeResult)
-          .mergedWith(RunResult.of(List.of(), List.of(), earlyValues));
+          .mergedWith(RunResult.of(List.of(), List.of(), notices));
     } catch (ExplainedException failure) {
       if (!PermissionCheck.isDenial(failure)) {
         throw failure;

@@ -161,6 +161,7 @@ final class RevertRoundTripIT {
           new Exemption("Only with --field or --live-version, whose runs ChosenFieldsIT reverts.");
       case FROM_START_VERSION, START_VERSION_EVICTED ->
           new Exemption("Only with times, whose run SecretTimesIT reverts.");
+      case MATCHES_NEWER_SNAPSHOTS -> new Exemption("Only a warning about an ordinary write.");
       case MAY_BE_NAMESAKE -> new Exemption("Only for an entity that an interrupted run created.");
       case TAKES_ALIAS -> new Exemption("Only without a pause, for an entity that stays.");
       case GAINS_ALIAS_MEMBERS, REGAINS_ALIAS_MEMBERS ->

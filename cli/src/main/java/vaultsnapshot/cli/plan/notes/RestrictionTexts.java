@@ -15,6 +15,13 @@ final class RestrictionTexts {
   private RestrictionTexts() {}
 
   static String missingRestriction(NoteRenderer renderer) {
+    // No command is printed, because it could needlessly revive the access of an ended project.
+    if (renderer.note().values().contains(ItemProblem.UNLISTED_POLICIES)) {
+      return "This item could give more access than in the snapshot without %s. To let the CLI check whether it does, retry with a token that has 'list' and 'read' on sys/policies/acl/*.\nTo accept the loss instead, add: %s"
+          .formatted(
+              renderer.firstTenPaths(),
+              renderer.suggester().optionPerPath("--exclude", acceptablePaths(renderer)));
+    }
     return "This item could give more access than in the snapshot without %s. %s%s"
         .formatted(
             renderer.firstTenPaths(),

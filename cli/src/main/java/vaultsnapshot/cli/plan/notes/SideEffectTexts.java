@@ -18,6 +18,8 @@ final class SideEffectTexts {
                   ? "supersedes version %s"
                   : "current version %s stays in its history")
               .formatted(renderer.quotedValue(0));
+      case MATCHES_NEWER_SNAPSHOTS ->
+          "matches the newer snapshots, so exclude it unless it is damaged too";
       case REVERTS_WRITES -> revertedWritesMessage(renderer);
       case ONLY_FIELDS ->
           "recovers only %s, and keeps all other fields and the metadata"

@@ -14,6 +14,7 @@ import vaultsnapshot.recovery.plan.TimeWindow;
 enum RiskSummary {
   WRITES_OUTSIDE_WINDOW("Also reverts writes outside your times"),
   SEVERAL_WRITES("Reverts more than one write"),
+  UNDAMAGED_ITEMS("Matches the newer snapshots, so exclude it unless it is damaged too"),
   MOVED_ITEMS("Moves current items aside"),
   REPLACED_IDENTITIES("Takes away what the current entity or group has"),
   REPLACED_CREDENTIALS("Replaces current passwords or keys"),
@@ -34,6 +35,7 @@ enum RiskSummary {
       case WRITES_OUTSIDE_WINDOW -> change.writeTimes().arePartlyOutsideWindow(window);
       case SEVERAL_WRITES ->
           change.hasNote(SideEffect.REVERTS_WRITES) || change.writeTimes().instants().size() > 1;
+      case UNDAMAGED_ITEMS -> change.hasNote(SideEffect.MATCHES_NEWER_SNAPSHOTS);
       case MOVED_ITEMS -> change.hasNote(SideEffect.MOVES_ITEMS_ASIDE);
       case REPLACED_IDENTITIES ->
           change.diffFromReplacedItem().orElse(List.of()).stream()

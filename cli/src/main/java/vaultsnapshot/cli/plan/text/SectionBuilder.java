@@ -28,6 +28,7 @@ import vaultsnapshot.cli.terminal.ArgumentRedactor;
 import vaultsnapshot.cli.terminal.OutputMode;
 import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.vault.http.DeniedRequest;
+import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.NoteValues.RetainedVersionNote;
@@ -361,6 +362,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
     }
     change
         .accessChange()
+        .filter(access -> !isNewPolicyWithoutHolders(change, access))
         .ifPresent(access ->
             notes.addAll(
                 AccessTexts.describe(change.path(), access, /* listsAll= */ true, outputMode)));
@@ -369,6 +371,15 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
         .map(Hint::text)
         .ifPresent(notes::add);
     return notes;
+  }
+
+  /** Its holders often return in the same plan, so "attached to no role" would mislead. */
+  private static boolean isNewPolicyWithoutHolders(PlannedChange change, AccessChange access) {
+    return change.action() == PlannedChange.Action.CREATE
+        && access
+            .holderCounts()
+            .filter(each -> each.counts().isEmpty() && each.gap().isEmpty())
+            .isPresent();
   }
 
   private Note withShortTimes(Note note) {

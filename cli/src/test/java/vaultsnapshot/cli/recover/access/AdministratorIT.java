@@ -242,7 +242,7 @@ final class AdministratorIT {
 
     Result undone = vault.undo(incident);
 
-    assertThat(undone.assertExitCode(0).out()).contains("can lock users out");
+    assertThat(undone.assertExitCode(0).out()).contains("policies that don't exist");
     vault.follow(undone.out()).assertExitCode(0);
     assertThat(vault.admin().withToken(token).statusOf("sys/mounts")).hasValue(200);
   }

@@ -336,8 +336,10 @@ final class MissingDenyIT {
     vault.putPolicy("operator", rights);
     String token = vault.logInWithPolicy("operator");
 
-    vault.recover(vault.withToken(token), snapshot, GROUPS + "team-flo").assertExitCode(3);
+    Result refused = vault.recover(vault.withToken(token), snapshot, GROUPS + "team-flo");
     assertThat(readableBy(logIn("flo"))).isEmpty();
+    assertThat(refused.assertExitCode(3).out()).contains("'list' and 'read' on sys/policies/acl/*");
+    assertThat(PrintedCommand.allIn(refused.output())).isEmpty();
 
     // Any other policy may have a template that the group fills in.
     rights += "\npath \"sys/policies/acl/*\" { capabilities = [\"read\", \"list\"] }";

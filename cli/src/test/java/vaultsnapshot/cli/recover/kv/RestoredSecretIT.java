@@ -37,6 +37,7 @@ import vaultsnapshot.support.servers.aws.LocalAws;
 @Tag("both-products-weekly")
 final class RestoredSecretIT {
   private static final String OFFER = "from Vault's history";
+  private static final String HOW_TO_CHOOSE = "Vault still has versions of secret/db";
 
   @AutoClose private static OperatedCluster vault;
 
@@ -133,12 +134,26 @@ final class RestoredSecretIT {
     Result result = recover(List.of("y")).assertExitCode(0);
 
     assertThat(vault.getSecret("db")).isEqualTo("retired");
-    assertThat(result.out())
+    assertThat(result.output())
+        .doesNotContain(HOW_TO_CHOOSE)
         .containsSubsequence(
             "rolls back to version 1 " + OFFER,
             "may not be the snapshot's value",
             "Apply?",
             "Recovered secret/db by a rollback to version 1 " + OFFER);
+  }
+
+  @Test
+  void scriptWithoutKeysLearnsHowToChooseAVersion() throws IOException {
+    saveBackupIn(directory);
+
+    Result result =
+        new TestCommandLine(variables)
+            .in(directory)
+            .answer(List.of(), "recover", "secret/db", "--yes");
+
+    assertThat(result.output()).containsOnlyOnce(HOW_TO_CHOOSE).doesNotContain("kv rollback");
+    assertThat(vault.getSecret("db")).isEqualTo("wrong");
   }
 
   @Test
@@ -151,7 +166,11 @@ final class RestoredSecretIT {
   private void assertOnlyTheSnapshotIsUsed(String... options) {
     String withoutKeys = recover(List.of("y"), options).output();
     assertThat(vault.getSecret("db")).isEqualTo("wrong");
-    assertThat(withoutKeys).doesNotContain(OFFER, "kv rollback");
+    assertThat(withoutKeys)
+        .doesNotContain(OFFER, "kv rollback")
+        .containsOnlyOnce(HOW_TO_CHOOSE)
+        .containsSubsequence(HOW_TO_CHOOSE, "--live-version", "kv metadata get", "unseal key")
+        .doesNotContainPattern("version \\d");
 
     List<String> answers = new ArrayList<>(vault.keys());
     answers.add("y");

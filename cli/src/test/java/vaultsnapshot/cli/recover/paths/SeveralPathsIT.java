@@ -107,6 +107,22 @@ final class SeveralPathsIT {
         .allMatch(path -> vault.read(path, "is").equals("right"));
   }
 
+  @Test
+  void savedPlanOfASearchKeepsTheMarkAndApplies() {
+    String file = vault.file("searched.json").toString();
+    List<String> answers = List.of("yes", "s", file, "q");
+    vault.run(TestCommandLine.onTerminal(variables), answers, "recover", "kv/deleted", "kv/late");
+
+    String shown =
+        new TestCommandLine(Map.of()).answer(List.of(), "show", file).assertExitCode(0).out();
+
+    assertThat(shown).containsPattern("~ kv/late[^+~]*" + MARK).containsOnlyOnce(MARK);
+    vault
+        .run(new TestCommandLine(variables), List.of(), "recover", "--plan", file, "--yes")
+        .assertExitCode(0);
+    assertThat(vault.read("kv/late", "is")).isEqualTo("right");
+  }
+
   /** The role is only in the oldest snapshot, whose other values may have been retired since. */
   @ParameterizedTest
   @ValueSource(strings = {"kv/late", "kv/deleted"})
@@ -154,10 +170,10 @@ final class SeveralPathsIT {
     String output =
         vault.run(TestCommandLine.compact(other, 200), List.of("y", "o", "q"), command).out();
 
-    assertThat(output.lines().filter(line -> line.contains("Each of these " + MARK)))
+    assertThat(output.lines().filter(line -> line.contains("Matches the newer snapshots")))
         .as(output)
         .hasSize(2)
-        .allMatch(line -> line.contains("(45): kv/rotated/0"));
+        .allMatch(line -> line.contains("too: kv/rotated/0"));
   }
 
   private static String atPrompt(List<String> answers, String... arguments) {
