@@ -23,6 +23,7 @@ import vaultsnapshot.support.commands.PrintedCommand;
 import vaultsnapshot.support.keys.KeyHunter;
 import vaultsnapshot.support.keys.KeyedCluster;
 import vaultsnapshot.support.keys.KeyedCluster.Unseal;
+import vaultsnapshot.support.servers.TestServerException;
 import vaultsnapshot.support.servers.Waiting;
 import vaultsnapshot.support.servers.backends.PostgresServer;
 import vaultsnapshot.support.servers.vault.BaoAnswer;
@@ -197,7 +198,6 @@ final class NewKeysIT {
     assertThat(new KvStore(OLD.admin(), "kv").read("later")).contains(SECRET);
   }
 
-  /** This is the advice for a wrong snapshot. */
   @Test
   void rebuiltClusterAcceptsAnotherOldSnapshot() {
     String plan = REBUILT.restore(lastSnapshot, OLD.input(), "--new-keys", "--move", "--dry-run");
@@ -288,6 +288,8 @@ final class NewKeysIT {
       Path file = old.snapshot();
 
       String screen = rebuilt.restore(file, old.input(), "--new-keys", "--no-backup");
+      // This is the advice for a wrong snapshot.
+      rebuilt.restore(file, old.input(), "--new-keys", "--no-backup");
       rebuilt.admin().delete("sys/auth/userpass");
       Result pause =
           rebuilt.run(
@@ -323,6 +325,9 @@ final class NewKeysIT {
       List<String> dropped =
           List.of(batch, newToken(admin, "team/", "service"), newToken(admin, "own/", "batch"));
       String surviving = newToken(admin, "own/", "service");
+      admin.post("own/sys/policies/acl/reader", Json.of("policy", READ_ALL));
+      DynamicUsers.enable(admin, DATABASE, "own/");
+      BaoAnswer unchangedLease = admin.withToken(dropped.getLast()).get("own/" + DynamicUsers.PATH);
 
       String screen = rebuilt.restore(old.snapshot(), old.input(), "--new-keys", "--no-backup");
       rebuilt.admin().post("sys/namespaces/own/unseal", key);
@@ -331,6 +336,18 @@ final class NewKeysIT {
       Waiting.until("the namespace", Duration.ofMinutes(1), () -> rebuilt.accepts(surviving));
       assertThat(dropped).allMatch(old::accepts).noneMatch(rebuilt::accepts);
       assertExpiresWithoutACrash(rebuilt, "team/", lease);
+      assertThat(screen).contains("repeat that if it gets no response");
+      Waiting.until("the revocation", Duration.ofMinutes(1), () -> revokesLeases(rebuilt, "own/"));
+      assertThat(logsIn(unchangedLease)).isFalse();
+    }
+  }
+
+  private static boolean revokesLeases(KeyedCluster cluster, String namespace) {
+    try {
+      String path = namespace + "sys/leases/revoke-prefix/database";
+      return cluster.admin().post(path, Json.of("sync", true)).isSuccess();
+    } catch (TestServerException noResponse) {
+      return false;
     }
   }
 }

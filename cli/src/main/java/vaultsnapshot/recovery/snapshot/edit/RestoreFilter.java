@@ -137,7 +137,7 @@ record RestoreFilter(
       } else {
         report.addManualStep(
             "After the restore, unseal these namespaces with their own keys", path);
-        reportIfTokensSurvive(path);
+        reportUnchangedTokensAndLeases(path);
       }
     }
     if (isCopy() || !targetVersion.isOpenBao()) {
@@ -147,10 +147,13 @@ record RestoreFilter(
   }
 
   /** Without a namespace's own unseal keys, its tokens and leases can't be changed. */
-  private void reportIfTokensSurvive(String namespacePath) {
+  private void reportUnchangedTokensAndLeases(String namespacePath) {
     if (purpose == Purpose.MOVE_WITH_NEW_KEYS) {
       report.addManualStep(
           "These namespaces move unchanged, with their own keys. Revoke their service tokens, and those of their child namespaces",
+          namespacePath);
+      report.addManualStep(
+          "In these namespaces, each lease of a batch token crashes the active node when it expires. Revoke their leases with 'lease revoke -sync', and repeat that if it gets no response",
           namespacePath);
     }
   }
