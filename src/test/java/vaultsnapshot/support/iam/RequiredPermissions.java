@@ -95,8 +95,6 @@ record RequiredPermissions(String region, String key) {
     String call = request.getMethod() + " " + request.getUrl().pathSegments().getLast();
     return switch (call) {
       case "POST invocations" -> "lambda:InvokeFunction";
-      case "PUT concurrency" -> "lambda:PutFunctionConcurrency";
-      case "DELETE concurrency" -> "lambda:DeleteFunctionConcurrency";
       default -> throw new AssertionError("Unknown Lambda request: " + call);
     };
   }

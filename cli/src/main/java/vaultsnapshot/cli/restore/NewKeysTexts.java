@@ -15,7 +15,8 @@ final class NewKeysTexts {
       "The snapshot's secrets, passwords and signing keys stay compromised until you replace them, and its leases can be renewed until you revoke them.";
 
   static final String REPLACE_CREDENTIALS_STEP =
-      STILL_EXPOSED + " Do both before you let clients in: docs/outage/attack.md";
+      STILL_EXPOSED
+          + " Do both before you let clients in: docs/outage/attack.md#replace-every-credential";
 
   static final String KEEP_OPTION_ADVICE =
       "Add --new-keys whenever you restore one of the old cluster's snapshots, or this cluster gets the exposed keys.";

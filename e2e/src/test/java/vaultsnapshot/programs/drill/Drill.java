@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -270,26 +271,18 @@ public final class Drill implements AutoCloseable {
     return Long.parseLong(status.replaceFirst("(?s).*Raft Applied Index +(\\d+).*", "$1"));
   }
 
-  /** The cluster has other keys than the snapshot by now, so its root tokens survive a restore. */
+  /** Follows only the rebuild. {@link NewKeysDrillIT} has the stack that the other steps need. */
   private void repelAttack() throws IOException, InterruptedException {
-    JsonObject planted = admin().post("auth/token/create-orphan").auth();
-    String accessor = planted.get("accessor").getAsString();
-    BaoApi attacker = admin().withToken(planted.get("client_token").getAsString());
+    JsonObject batch = Json.of("type", "batch", "policies", List.of("default"));
+    List<String> stolen =
+        List.of(
+            cluster.keys().rootToken(), admin().post("auth/token/create-orphan", batch).token());
     writeAll(WRONG);
-    String output = "";
-    for (String block : new Runbooks(Set.of()).steps(Runbooks.ATTACK, 3, 8)) {
-      if (block.contains("LEASE_ID") || block.contains("role/snapshot")) {
-        // RunbookChainsIT has the leases and the backup function that these commands need.
-        continue;
-      }
-      if (block.contains("ACCESSOR")) {
-        assertThat(output).as("the list of root tokens").contains(accessor);
-        Attack.awaitElection(cluster.nodes().getFirst().api().withToken(token));
-      }
-      output = walk(List.of(block.replace("ACCESSOR", accessor)));
-    }
-    checkCluster();
-    assertThat(attacker.statusOf("auth/token/lookup-self")).contains(403);
+
+    walk(new Runbooks(Set.of()).steps(Runbooks.ATTACK, 3, 3));
+
+    checkCluster(this::admin);
+    assertThat(stolen).map(admin()::withToken).map(StolenCredentials::statusOf).containsOnly(403);
   }
 
   private void prepare() throws IOException, InterruptedException {
@@ -469,10 +462,15 @@ public final class Drill implements AutoCloseable {
     }
   }
 
+  /** Reads with the first root token, which every restore without new keys brings back. */
   private void checkCluster() {
+    checkCluster(cluster::admin);
+  }
+
+  private void checkCluster(Supplier<BaoApi> reader) {
     Waiting.until(
         "three nodes", LIMIT, () -> cluster.nodes().stream().allMatch(LocalNode::isUnsealed));
-    KvStore store = new KvStore(cluster.admin(), "kv");
+    KvStore store = new KvStore(reader.get(), "kv");
     for (int i = 0; i < SECRETS; i++) {
       if (!store.read("app/" + i).equals(Optional.of(GOOD))) {
         throw new IllegalStateException("app/" + i + " doesn't have its old value");

@@ -8,14 +8,20 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import vaultsnapshot.support.servers.vault.BaoApi;
 import vaultsnapshot.support.servers.vault.LocalCluster;
+import vaultsnapshot.support.servers.vault.LocalNode;
 import vaultsnapshot.support.shell.Terminal;
 
 /** Types the runbooks' commands as if in one shell, and saves the keys that they print. */
 final class Operator {
+  /** The number of keys that unseal a node after the runbooks' {@code vault operator init}. */
+  static final int THRESHOLD_OF_INIT = 3;
+
   private static final Pattern PRINTED_KEY = Pattern.compile("Key \\d: ([\\w+/=]+)");
   private static final Pattern PRINTED_TOKEN = Pattern.compile("Initial Root Token: ([\\w.-]+)");
   private static final Pattern KEY_QUESTION =
       Pattern.compile("(own )?(?:unseal|recovery) key (\\d) of \\d \\(hidden\\): \\z");
+  private static final Pattern STATIC_KEY_QUESTION =
+      Pattern.compile("'([\\w-]+)' \\(hidden\\): \\z");
 
   private final RecoveryHost host;
   private final LocalCluster cluster;
@@ -23,6 +29,7 @@ final class Operator {
   private List<String> snapshotKeys;
   private String variables = "";
   private int typedKeys;
+  private int quorumsForCli;
 
   Operator(RecoveryHost host, LocalCluster cluster) throws IOException {
     this.host = host;
@@ -38,6 +45,11 @@ final class Operator {
   /** Returns the cluster's current unseal or recovery keys. */
   List<String> keys() {
     return keys;
+  }
+
+  /** Returns how often the key holders have entered a quorum of unseal keys. */
+  int unsealQuorums() {
+    return quorumsForCli + typedKeys / THRESHOLD_OF_INIT;
   }
 
   void useKeys(List<String> current) {
@@ -77,7 +89,7 @@ final class Operator {
     return cluster.leader().api().withToken(token());
   }
 
-  /** Returns the screen. A key holder's command is repeated until it prints the new keys. */
+  /** Returns the screen. */
   String type(String block) throws IOException, InterruptedException {
     String commands = host.withLocalNodes(block);
     String token = token();
@@ -103,8 +115,6 @@ final class Operator {
     List<String> printed = PRINTED_KEY.matcher(screen).results().map(key -> key.group(1)).toList();
     if (!printed.isEmpty()) {
       keys = printed;
-    } else if (block.matches("\\w+ operator (rekey|rotate-keys)")) {
-      return type(block);
     }
     return screen;
   }
@@ -113,7 +123,14 @@ final class Operator {
     String line = shown.substring(shown.lastIndexOf('\n') + 1);
     Matcher key = KEY_QUESTION.matcher(line);
     if (key.find()) {
+      if (line.contains("unseal key 1 of")) {
+        quorumsForCli++;
+      }
       return (key.group(1) == null ? snapshotKeys : keys).get(Integer.parseInt(key.group(2)) - 1);
+    }
+    Matcher staticKey = STATIC_KEY_QUESTION.matcher(line);
+    if (staticKey.find()) {
+      return LocalNode.sealKey(staticKey.group(1));
     }
     if (line.endsWith("(will be hidden): ")) {
       return line.contains("Token") ? token : keys.get(typedKeys++ % keys.size());

@@ -30,7 +30,6 @@ final class Outage implements AutoCloseable {
 
   private Instant afterSnapshot;
   private String function = "";
-  private String lastScreen = "";
   private String restoreScreen = "";
   private boolean hasPurged;
 
@@ -128,17 +127,17 @@ final class Outage implements AutoCloseable {
       purgeFailedEvent(block);
       return;
     }
-    lastScreen =
+    String screen =
         block.strip().equals("vault-snapshot verify --decrypt")
             ? operator.typeWithCurrentKeys(block)
             : operator.type(adapt(block));
     if (block.contains("vault-snapshot restore")) {
-      restoreScreen = lastScreen;
+      restoreScreen = screen;
       operator.openSnapshotsWithCurrentKeys();
     }
   }
 
-  /** Puts an event into the queue first, as Lambda does while backups are suspended. */
+  /** Puts an event into the queue first, as Lambda does while the function is blocked. */
   private void purgeFailedEvent(String block) throws IOException, InterruptedException {
     String sqs =
         "(%s; aws sqs %%s --queue-url $(aws sqs list-queues --output text --query QueueUrls))"
@@ -154,25 +153,13 @@ final class Outage implements AutoCloseable {
     hasPurged = true;
   }
 
-  private String adapt(String block) throws IOException {
+  private String adapt(String block) {
     if (block.contains("--old-credentials")) {
       return printedByRestore("vault-snapshot recover");
     }
     if (block.contains("database/")) {
       // This cluster has no database. Drill runs these commands.
       return "";
-    }
-    if (block.contains(" -init ")) {
-      // The page says to replace the keys on the active node.
-      return "export VAULT_ADDR=" + cluster.leader().address() + "\n" + block;
-    }
-    if (block.contains("ACCESSOR")) {
-      String own = operator.api().get("auth/token/lookup-self").text("accessor");
-      return lastScreen
-          .lines()
-          .filter(accessor -> !accessor.equals(own))
-          .map(accessor -> block.replace("ACCESSOR", accessor))
-          .collect(Collectors.joining());
     }
     // This cluster has no load balancer, so its address is the list of its nodes.
     return withSnapshotTime(block)

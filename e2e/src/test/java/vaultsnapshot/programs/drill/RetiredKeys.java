@@ -5,57 +5,55 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import vaultsnapshot.support.keys.KeyHunter;
+import vaultsnapshot.support.servers.aws.LocalAws;
+import vaultsnapshot.support.servers.vault.LocalNode;
 
-/** Tries the keys of an outage's first snapshot on every backup, in the bucket or on the host. */
+/** The keys in the bucket's newest snapshot, and all that they reveal in later ones. */
 final class RetiredKeys {
-  static final String NEW_SECRET = "written-after-the-replacement";
-  static final String NEW_TRANSIT_KEY = "newer-transit-key";
-
   private final Outage outage;
-  private final List<String> retired;
   private final KeyHunter hunter;
 
-  RetiredKeys(Outage outage) throws IOException {
+  /** {@code sealKeys} has the ID of the auto-unseal key, or is empty with Shamir keys. */
+  RetiredKeys(Outage outage, List<String> sealKeys) throws IOException {
     this.outage = outage;
-    this.retired = outage.operator.keys();
-    Path first = backups().getFirst();
-    this.hunter = new KeyHunter(first, _ -> KeyHunter.combine(retired));
-    assertThat(hunter.read(first).toString())
+    Path snapshot = backups().getLast();
+    hunter = new KeyHunter(snapshot, wrapped -> sealKey(wrapped, sealKeys));
+    assertThat(hunter.read(snapshot).toString())
         .as("what the keys are known to reveal")
         .contains(Outage.OLD_SECRET, outage.operator.token());
   }
 
-  void assertRevealNothingNew(String lastCommand) throws IOException {
-    if (outage.operator.keys().equals(retired)) {
-      return;
+  private byte[] sealKey(byte[] wrapped, List<String> sealKeys) {
+    if (sealKeys.isEmpty()) {
+      return KeyHunter.combine(outage.operator.keys());
     }
-    String unsealKey =
-        Base64.getEncoder().encodeToString(KeyHunter.combine(outage.operator.keys()));
-    for (Path backup : backups()) {
-      String readable = hunter.read(backup).toString();
-      List<String> revealed = new ArrayList<>();
-      if (hunter.keys().contains(unsealKey)) {
-        revealed.add("the current unseal key");
-      }
-      if (readable.contains(outage.operator.token())) {
-        revealed.add("the current root token");
-      }
-      Stream.of(NEW_SECRET, NEW_TRANSIT_KEY).filter(readable::contains).forEach(revealed::add);
-      assertThat(revealed)
-          .as("what %s reveals after %s", backup.getFileName(), lastCommand)
-          .isEmpty();
-    }
+    return wrapped.length == 0
+        ? Base64.getDecoder().decode(LocalNode.sealKey(sealKeys.getFirst()))
+        : LocalAws.shared().kmsDecrypt(wrapped);
   }
 
+  void assertDecryptNothingOfNewestBackup() throws IOException {
+    List<Path> backups = backups();
+    // The old cluster's last snapshot reveals the keys of its later rotations.
+    for (Path backup : backups) {
+      hunter.read(backup);
+    }
+
+    assertThat(KeyHunter.records(backups.getLast())).containsKey("core/keyring");
+    assertThat(hunter.read(backups.getLast()).keySet()).isEmpty();
+  }
+
+  /** Returns the bucket's snapshots, oldest first. */
   private List<Path> backups() throws IOException {
-    outage.account.download(outage.host.file("bucket"));
-    try (Stream<Path> files = Files.walk(outage.host.file(""))) {
-      return files.filter(file -> file.toString().endsWith(".snap")).sorted().toList();
+    Path directory = outage.host.file("bucket");
+    outage.account.download(directory);
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.sorted(Comparator.comparing(Path::toString)).toList();
     }
   }
 }

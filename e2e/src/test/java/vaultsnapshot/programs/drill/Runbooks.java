@@ -11,7 +11,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import vaultsnapshot.support.manual.Page;
-import vaultsnapshot.support.servers.vault.Product;
 
 /**
  * Collects the commands that a reader meets who follows the runbooks' links. The order comes from
@@ -23,18 +22,15 @@ import vaultsnapshot.support.servers.vault.Product;
 final class Runbooks {
   static final String ATTACK = "outage/attack.md#steps";
   static final String REPLACE_KEYS = "outage/replace-keys.md#steps";
-  static final String SEAL_COMMANDS = "outage/replace-keys.md#commands-for-each-seal";
-  static final String SUSPEND_BACKUPS = "outage/replace-keys.md#suspend-backups";
-  static final String RESUME_BACKUPS = "outage/replace-keys.md#resume-backups";
-  static final String STORE_SECRET_ID = "setup/login.md#store-a-new-secret-id";
+  static final String REPLACE_CREDENTIALS = "outage/attack.md#replace-every-credential";
+  static final String SPARE_KEY = "setup/spare-key.md#create-and-test-the-key";
   static final String DESTROY_SECRET_IDS = "setup/login.md#destroy-all-secret-ids";
 
   private static final Pattern INSTRUCTION =
       Pattern.compile(
           "(?ms)(?<block>^ *```sh\\n.*?```$)"
               + "|`(?<inline>(\\./)?vault-snapshot backup[^`]*)`"
-              + "|\\[(?<label>[^\\[\\]]+)]\\((?<file>[^)#]*)#?(?<anchor>[^)]*)\\)"
-              + "|Wait three minutes");
+              + "|\\[(?<label>[^\\[\\]]+)]\\((?<file>[^)#]*)#?(?<anchor>[^)]*)\\)");
   private static final Pattern RANGE = Pattern.compile("steps? (\\d+)(?: (?:to|and) (\\d+))?");
 
   private final Set<String> applicable;
@@ -67,11 +63,8 @@ final class Runbooks {
         commands.add(new Page(found.group()).commands());
       } else if (found.group("inline") != null) {
         commands.add(found.group("inline"));
-      } else if (found.group("label") != null) {
-        commands.addAll(follow(resolve(target, found), found.group("label")));
       } else {
-        // The recovery host's own sleep is shortened.
-        commands.add("/bin/sleep 180");
+        commands.addAll(follow(resolve(target, found), found.group("label")));
       }
     }
     open.removeLast();
@@ -88,18 +81,7 @@ final class Runbooks {
       return steps(
           target, first, range.group(2) == null ? first : Integer.parseInt(range.group(2)));
     }
-    return switch (target) {
-      // Cluster lost mentions this page without sending the reader there.
-      case ATTACK -> List.of();
-      // That section's link is for readers who cancel the restore.
-      case RESUME_BACKUPS -> open.getLast().equals(SUSPEND_BACKUPS) ? List.of() : section(target);
-      case DESTROY_SECRET_IDS -> List.of(destroySecretIds());
-      case SEAL_COMMANDS -> {
-        String product = Product.chosen() == Product.VAULT ? "Vault" : "OpenBao";
-        yield page(target).section(product + " with Shamir keys").commands().lines().toList();
-      }
-      default -> section(target);
-    };
+    return target.equals(DESTROY_SECRET_IDS) ? List.of(destroySecretIds()) : section(target);
   }
 
   private static String destroySecretIds() throws IOException {
