@@ -39,15 +39,14 @@ final class BatchTokenLeases {
   private static int indexOfBatchTypeField(byte[] json) {
     int depth = 0;
     for (int index = 0; index < json.length; index++) {
-      if (json[index] == '{') {
-        depth++;
-      } else if (json[index] == '}') {
-        depth--;
-      } else if (json[index] == '"') {
-        if (depth == 1 && isBatchTypeFieldAt(json, index)) {
-          return index;
-        }
-        index = indexOfClosingQuote(json, index);
+      if (depth == 1 && isBatchTypeFieldAt(json, index)) {
+        return index;
+      }
+      switch (json[index]) {
+        case '{' -> depth++;
+        case '}' -> depth--;
+        case '"' -> index = indexOfClosingQuote(json, index);
+        default -> {}
       }
     }
     return -1;
