@@ -55,8 +55,6 @@ final class RollbackDrillIT {
     try (Outage started = startOld(product);
         PostgresServer postgres = PostgresServer.start()) {
       upgrade(started, postgres);
-      // This root token is newer than the snapshot, so the plan lists it under Orphaned.
-      operator.useToken(operator.api().post("auth/token/create-orphan").token());
       work();
 
       keepSnapshot(pages);
@@ -186,6 +184,8 @@ final class RollbackDrillIT {
   }
 
   private void work() throws Exception {
+    // This root token is newer than the snapshot, so the plan lists it under Orphaned.
+    operator.useToken(operator.api().post("auth/token/create-orphan").token());
     BaoApi admin = operator.api();
     ciphertext = applications.moveOn(admin);
     admin.post("transit/keys/payments/rotate");
