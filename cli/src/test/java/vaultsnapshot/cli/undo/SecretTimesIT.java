@@ -111,6 +111,8 @@ final class SecretTimesIT {
       twice/db        | A | X | X |   | | X |
       stale/db        | A | B | A |   | | A |
       busy/db         | A |   | X | ten | | J |
+      two-busy/bad    | A |   | X | ten | | J |
+      two-busy/good   | A |   | B | ten | | J |
       busy/early      | A | B |   |   | | B |
       busy/damaged    | A |   | X |   | | A |
       named/damaged   | A |   | X |   | | A |
@@ -374,6 +376,14 @@ final class SecretTimesIT {
     script(advice(result.out()) + " --yes").assertExitCode(0);
     assertThat(valueOf("busy/db")).isEqualTo("A");
     script(command).assertExitCode(0);
+  }
+
+  @Test
+  void noCommandOverwritesSeveralSecretsThatMayOnlyBeBusy() {
+    Result result = script(undo("two-busy/")).assertExitCode(3);
+
+    assertThat(result.out()).contains("run 'recover' for only that path, with --overwrite");
+    assertThat(PrintedCommand.allIn(result.out())).isEmpty();
   }
 
   @Test

@@ -262,10 +262,13 @@ public final class MergeSkipTexts {
               "To write the snapshot's older value, "
                   + renderer.recoverAdvice(Flag.OVERWRITE)
                   + NewerVersionTexts.getVersionBackAdvice(renderer));
+      // One command for several secrets would also overwrite those that are only busy.
       case RANGE_EVICTED ->
           new Remedy(
               "If it is damaged, stop whatever keeps writing it. To write the snapshot's value, "
-                  + renderer.recoverAdvice(Flag.OVERWRITE));
+                  + (items.size() == 1
+                      ? renderer.recoverAdvice(Flag.OVERWRITE)
+                      : suggester.recoverAdvice(_ -> Optional.empty(), Flag.OVERWRITE)));
       case START_VERSION_DESTROYED ->
           new Remedy(
               renderer.note().booleanAt(2)
@@ -273,7 +276,7 @@ public final class MergeSkipTexts {
                   : "The first snapshot doesn't have this secret, so write the right value by hand.");
       case ROLLED_BACK ->
           new Remedy(
-              "If it is a repair, keep it with --exclude."
+              "If it is a stale write, write the newer version again."
                   + NewerVersionTexts.getVersionBackAdvice(renderer));
       case LIFTS_REVOCATION ->
           new Remedy(

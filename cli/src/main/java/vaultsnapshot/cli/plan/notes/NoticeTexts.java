@@ -124,7 +124,7 @@ public final class NoticeTexts {
           "%s is already mounted, so --whole doesn't replace it. This plan compares its items one by one instead."
               .formatted(renderer.quotedPaths());
       case POLICIES_MISSING ->
-          "Warning: This plan attaches policies that don't exist: %s. Without them, users and roles may get less or more access than in the snapshot. A recovered policy returns to all its holders, so check whether it was deleted on purpose. To recover these too, %s"
+          "Warning: Recovered items refer to policies that don't exist: %s. Without them, users and roles may get less or more access than in the snapshot. A recovered policy returns to all its holders, so check whether it was deleted on purpose. To recover these too, %s"
               .formatted(renderer.firstTenPaths(), renderer.includeRelatedAdvice());
       case AFFECTS_OWN_TOKEN ->
           "Warning: These changes could take access away from your own token: %s. The CLI can't tell which policy you depend on, so you could be locked out before the command finishes. To be safe, use a token with a POLICY that allows these writes, and that this plan doesn't change. An administrator with 'sudo' on auth/token/create can create it with 'vault token create -orphan -policy=POLICY -ttl=1h'."

@@ -84,6 +84,11 @@ final class FoldedSections {
         return all;
       }
     }
+    return fold(sections, layout, maxHeight, hint);
+  }
+
+  /** Like {@link #fit}, but groups similar rows even if all of them would fit. */
+  static List<Line> fold(List<Section> sections, Layout layout, int maxHeight, String hint) {
     List<Line> hintLines = Line.wrap("", hint, Colour.NONE, layout);
     FoldedSections folded = withMostGroupsThatFit(sections, layout, maxHeight - hintLines.size());
     folded.distributeFreeLines();
@@ -127,7 +132,7 @@ final class FoldedSections {
     // only for its names gets a chance at summaries.
     expand(otherGroups, Detail.NAMES);
     expand(riskyGroups, Detail.ONE_LINE_EACH);
-    expand(filterGroups(otherGroups, group -> !isUniform(group)), Detail.ONE_LINE_EACH);
+    expand(otherGroups, Detail.ONE_LINE_EACH);
     expand(otherGroups, Detail.EVERYTHING);
     addTruncatedGroups(otherGroups);
   }
@@ -155,9 +160,12 @@ final class FoldedSections {
     return isTiny(group) || (isSmall(group) && !group.hasSameEdits());
   }
 
-  /** A line for each of these rows would only repeat the group's heading. */
-  private static boolean isUniform(RowGroup group) {
-    return !isSmall(group) && group.hasSameEdits();
+  /** A line for each of many secrets with the same edit would only repeat the group's heading. */
+  private static boolean needsOnlyNames(RowGroup group) {
+    return !isSmall(group)
+        && group.hasSameEdits()
+        && !group.showsValues()
+        && !group.rows().getFirst().fields().isEmpty();
   }
 
   private static List<RowGroup> filterGroups(
@@ -214,7 +222,8 @@ final class FoldedSections {
   /** Shows each group at this level of detail if that fits. No group loses detail. */
   private void expand(List<RowGroup> candidates, Detail detail) {
     for (RowGroup group : candidates) {
-      if (bulkGroups.contains(group) || hasMoreDetailThan(group, detail)) {
+      boolean isRepetitive = detail != Detail.NAMES && needsOnlyNames(group);
+      if (bulkGroups.contains(group) || isRepetitive || hasMoreDetailThan(group, detail)) {
         continue;
       }
       Optional<List<Line>> lines = group.render(detail, layout);

@@ -21,7 +21,7 @@ enum RiskSummary {
   REVIVED_SECRET_IDS("Makes secret IDs valid again"),
   DESTROYED_VALUES("Brings back destroyed values"),
   EVICTED_START_VERSIONS("Gets the snapshot's value, because the start time's version was evicted"),
-  EVICTED_VERSIONS("Evicts the oldest version"),
+  EVICTED_VERSIONS("Permanently evicts the oldest version"),
   EXPIRING_VALUES("Recovers values that will expire");
 
   private final String label;

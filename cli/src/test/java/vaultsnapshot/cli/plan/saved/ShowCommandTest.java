@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.Commands;
@@ -162,13 +163,16 @@ final class ShowCommandTest {
         .allSatisfy(entry -> assertThat(shown).contains(entry.get("path").getAsString()));
   }
 
-  @Test
-  void retiredCodeShowsTheStoredMessage() throws IOException {
-    Path file = Repository.file("cli/src/test/resources/saved-plans/0.18/undo-times.json");
+  @ParameterizedTest
+  @CsvSource({
+    "0.18/undo-times, not reverted: it was only written outside",
+    "0.19/undo-rollback, version 2"
+  })
+  void retiredCodeShowsTheStoredMessage(String plan, String message) throws IOException {
+    Path file = Repository.file("cli/src/test/resources/saved-plans/" + plan + ".json");
 
     assertThat(show(Files.readString(file), 0).out())
-        .containsSubsequence(
-            "secret/twice", "the file's own text", "  > not reverted: it was only written outside");
+        .containsSubsequence("the file's own text", "  > " + message);
   }
 
   @ParameterizedTest

@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.PlanReport.Operation;
@@ -161,6 +162,24 @@ final class PlanRendererTest {
         .contains("--path secret/0 --path secret/1", "--exclude secret/" + (size - 1));
     assertThat(Line.join(renderer.renderToFit("type d"))).containsOnlyOnce("edited again");
     assertThat(Line.height(renderer.renderToFit("type d"), TERMINAL)).isLessThanOrEqualTo(38);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"12, 12", "20, 0"})
+  void manyEqualEvictionsAreFoldedEvenIfTheyFit(int count, long rowsWithEviction) {
+    PlannedChange[] changes =
+        IntStream.range(0, count)
+            .mapToObj(i ->
+                SamplePlans.rotated("kv/" + i)
+                    .plusNotes(List.of(SideEffect.EVICTS_VERSIONS.note(i))))
+            .toArray(PlannedChange[]::new);
+
+    String screen = Line.join(renderer(SamplePlans.plan(changes)).renderToFit("type d"));
+
+    assertThat(screen.lines().filter(line -> line.contains("max_versions is reached")).count())
+        .as(screen)
+        .isEqualTo(rowsWithEviction);
+    assertThat(screen.contains("Permanently evicts")).isEqualTo(rowsWithEviction == 0);
   }
 
   private static PlanRenderer renderer(Plan plan) {
