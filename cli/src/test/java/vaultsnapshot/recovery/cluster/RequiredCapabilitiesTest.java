@@ -20,14 +20,31 @@ final class RequiredCapabilitiesTest {
 
   @Test
   void manualHasThePoliciesOfTheTable() throws IOException {
-    Iterator<RequiredCapabilities> tasks = List.of(RequiredCapabilities.values()).iterator();
-    String page =
-        Pattern.compile("(?s)```hcl.*?```")
-            .matcher(Files.readString(Repository.file(PAGE)))
-            .replaceAll(_ -> tasks.hasNext() ? block(tasks.next()) : namespaceBlock());
+    String page = Files.readString(Repository.file(PAGE));
+    for (RequiredCapabilities task : RequiredCapabilities.values()) {
+      page = withBlock(page, headingOf(task), block(task));
+    }
+    page = withBlock(page, "OpenBao namespaces", namespaceBlock());
 
-    assertThat(tasks).isExhausted();
     GoldenFile.assertMatches(PAGE, page);
+  }
+
+  private static String headingOf(RequiredCapabilities task) {
+    return switch (task) {
+      case DIFF -> "`diff` against the running cluster";
+      case PAUSE -> "`recover` with a pause";
+      case UNDO -> "`undo`";
+      case RESTORE -> "`restore`";
+    };
+  }
+
+  /** Replaces the first policy after a heading. */
+  private static String withBlock(String page, String heading, String block) {
+    int section = page.indexOf("\n## " + heading + "\n");
+    assertThat(section).as(heading).isPositive();
+    int start = page.indexOf("```hcl", section);
+    int end = page.indexOf("```", start + 1) + "```".length();
+    return page.substring(0, start) + block + page.substring(end);
   }
 
   private static String namespaceBlock() {

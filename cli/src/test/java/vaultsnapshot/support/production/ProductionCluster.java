@@ -87,9 +87,10 @@ public final class ProductionCluster implements AutoCloseable {
     adminToken = logInThroughGroup("admin", List.of(allowingAll("*")));
     clientToken = logInThroughGroup("app", List.of(allowingAll(WorkingClients.MOUNT + "*")));
     String page = Files.readString(Repository.file("docs/reference/policies.md"));
+    String forAdministrators = page.substring(page.indexOf("## Tasks for administrators"));
     operatorToken =
         logInThroughGroup(
-            "operator", POLICY.matcher(page).results().map(block -> block.group(1)).toList());
+            "operator", POLICY.matcher(forAdministrators).results().map(block -> block.group(1)).toList());
     root.post("auth/token/revoke-self");
     balancer = new HaProxy(cluster, mode);
     link = new SlowLink(balancer.address(), roundTrip);

@@ -1,5 +1,7 @@
 package vaultsnapshot.cli.recover.access;
 
+import java.io.IOException;
+import vaultsnapshot.support.manual.Page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -85,6 +87,22 @@ final class PermissionsIT {
         .lines()
         .filter(line -> line.startsWith("  path "))
         .collect(Collectors.joining("\n"));
+  }
+
+  @Test
+  void firstPolicyOfTheManualRecoversKvSecrets() throws IOException {
+    List<String> names = List.of("overwritten", "deleted", "purged");
+    names.forEach(name -> vault.putSecret(name, "right"));
+    String snapshot = vault.snapshot();
+    vault.putSecret("overwritten", "wrong");
+    vault.delete("secret/data/deleted", "secret/metadata/purged");
+    String policy =
+        Page.read("docs/reference/policies.md").section("`recover` a KV secret").blocks("hcl");
+
+    names.forEach(
+        name -> assertNothingIsMissing(vault.recover(with(policy), snapshot, "secret/" + name)));
+
+    assertThat(names).extracting(vault::getSecret).containsOnly("right");
   }
 
   @Test
