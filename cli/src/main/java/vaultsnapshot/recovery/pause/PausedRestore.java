@@ -366,8 +366,7 @@ public final class PausedRestore {
         throw ctrlC;
       }
       // It is too late to cancel, because the whole snapshot was sent. Until the node responds,
-      // only
-      // a proxy may have it.
+      // only a proxy may have it.
       interrupt.remember();
       listener.onStage(
           restore.effect() == RestoreEffect.UNCLEAR

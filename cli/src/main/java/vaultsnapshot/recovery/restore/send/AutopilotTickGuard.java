@@ -17,7 +17,8 @@ import vaultsnapshot.recovery.cluster.TargetCluster;
  * Times the last bytes of a restore's upload to avoid autopilot's periodic check (its tick).
  *
  * <p>Vault stops autopilot 0.5 s after it has accepted a snapshot. Vault can deadlock if that stop
- * falls between 0.25 s before a tick and 0.05 s after it. OpenBao doesn't have this deadlock.
+ * falls between 0.25 s before a tick and 0.05 s after it. OpenBao doesn't have this deadlock. To
+ * reproduce it on Vault 2.0.1 within a few restores, set {@code autopilot_update_interval} to 1 ms.
  */
 public final class AutopilotTickGuard {
   private static final Duration STOP_DELAY = Duration.ofMillis(500);
