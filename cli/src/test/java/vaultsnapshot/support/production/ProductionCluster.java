@@ -90,7 +90,8 @@ public final class ProductionCluster implements AutoCloseable {
     String forAdministrators = page.substring(page.indexOf("## Tasks for administrators"));
     operatorToken =
         logInThroughGroup(
-            "operator", POLICY.matcher(forAdministrators).results().map(block -> block.group(1)).toList());
+            "operator",
+            POLICY.matcher(forAdministrators).results().map(block -> block.group(1)).toList());
     root.post("auth/token/revoke-self");
     balancer = new HaProxy(cluster, mode);
     link = new SlowLink(balancer.address(), roundTrip);

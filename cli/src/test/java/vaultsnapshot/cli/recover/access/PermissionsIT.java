@@ -1,9 +1,8 @@
 package vaultsnapshot.cli.recover.access;
 
-import java.io.IOException;
-import vaultsnapshot.support.manual.Page;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,6 +23,7 @@ import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
 import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.commands.TestCommandLine;
+import vaultsnapshot.support.manual.Page;
 import vaultsnapshot.support.operator.OperatedCluster;
 
 /** Runs each command with exactly its documented policy, or with the one that the CLI prints. */
