@@ -106,10 +106,16 @@ public final class EndPauseCommand implements Callable<Integer> {
   private int endAnyPause(VaultClient vault) throws IOException, InterruptedException {
     VaultSession session = openSession(vault);
     Optional<ClientPause> pause = findPause(session);
-    if (pause.isPresent() && waitIfUploading(session)) {
+    UploadWatch watch = new UploadWatch(session, new PollTimer(context.clock(), Thread::sleep));
+    UploadWatch.Status upload = pause.isPresent() ? watch.check() : UploadWatch.Status.NO_UPLOAD;
+    if (upload == UploadWatch.Status.UPLOADING) {
+      context.print(
+          "The node is still receiving a snapshot, so a restore may still arrive. Waiting up to %d s for the upload, because the restore would erase new writes."
+              .formatted(UploadWatch.MAX_WAIT.toSeconds()));
+      upload = watch.awaitQuiet(/* onUpload= */ () -> {});
       // The late restore may have ended the pause, and another node may be active now.
       session = openSession(vault);
-      pause = findPause(session);
+      pause = findPauseAfterUpload(session);
     }
 
     if (pause.isEmpty()) {
@@ -118,6 +124,7 @@ public final class EndPauseCommand implements Callable<Integer> {
               .formatted(session.node().address()));
       return ExitCode.SUCCESS;
     }
+    warnIfRestoreMayArrive(upload);
     return confirmAndEnd(session, pause.get());
   }
 
@@ -128,21 +135,20 @@ public final class EndPauseCommand implements Callable<Integer> {
     return pause.isEmpty() && api.isOpenBao() ? StandbyCheck.findLeftoverPause(session) : pause;
   }
 
-  /**
-   * Returns whether it has waited for an upload. It only warns if the upload is endless or can't be
-   * seen, because this command is the last way to unblock the clients.
-   */
-  private boolean waitIfUploading(VaultSession session) throws InterruptedException {
-    UploadWatch watch = new UploadWatch(session, new PollTimer(context.clock(), Thread::sleep));
-    UploadWatch.Status status = watch.check();
-    boolean wasUploading = status == UploadWatch.Status.UPLOADING;
-    if (wasUploading) {
-      context.print(
-          "The node is still receiving a snapshot, so a restore may still arrive. Waiting up to %d s for the upload, because the restore would erase new writes."
-              .formatted(UploadWatch.MAX_WAIT.toSeconds()));
-      status = watch.awaitQuiet(/* onUpload= */ () -> {});
+  /** A token from a login during the pause isn't in the restored snapshot. */
+  private static Optional<ClientPause> findPauseAfterUpload(VaultSession session)
+      throws IOException, InterruptedException {
+    try {
+      return findPause(session);
+    } catch (VaultException.PermissionDenied denied) {
+      throw new ExplainedException(
+          "Vault no longer accepts your token (HTTP 403). The restore has probably arrived, which drops the tokens that were issued during the pause. Log in again, and rerun 'end-pause' to finish.",
+          denied);
     }
+  }
 
+  /** Only warns, because this command is the last way to unblock the clients. */
+  private void warnIfRestoreMayArrive(UploadWatch.Status status) {
     switch (status) {
       case NO_UPLOAD -> {}
       case UPLOADING ->
@@ -154,7 +160,6 @@ public final class EndPauseCommand implements Callable<Integer> {
               "Warning: The CLI couldn't read sys/in-flight-req, so it can't tell whether a proxy is still uploading a snapshot. "
                   + LATE_RESTORE_RISK);
     }
-    return wasUploading;
   }
 
   private int confirmAndEnd(VaultSession session, ClientPause pause)

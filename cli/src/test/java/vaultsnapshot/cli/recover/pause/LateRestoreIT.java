@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
 import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
@@ -33,6 +34,7 @@ import vaultsnapshot.support.servers.vault.LocalCluster;
 @Tag("both-products-weekly")
 final class LateRestoreIT {
   private static final String USER = "auth/userpass/users/ann";
+  private static final String ON_CALL = "auth/userpass/users/oncall";
   private static final String WAITING = "Waiting up to 100 s for the upload";
   private static final String ENDED = "The pause of client requests has ended";
   private static final String CANNOT_LIST = "Warning: The CLI couldn't read sys/in-flight-req";
@@ -91,6 +93,31 @@ final class LateRestoreIT {
     assertThat(recoverOutput)
         .containsSubsequence("still receiving a snapshot", "may still arrive", "end-pause")
         .doesNotContain("already has the data", ENDED);
+  }
+
+  @Test
+  void tokenThatTheLateRestoreDropsAsksForANewLogin() throws Exception {
+    vault.write(ON_CALL, "{'password':'secret','token_policies':['pause']}");
+    vault.write(USER, "{'password':'secret'}");
+    String snapshot = vault.snapshot();
+    vault.delete(USER);
+    interruptDuringUpload(snapshot);
+    TestCommandLine cli = throughProxy(logInOnCall());
+    cli.when(WAITING, uplink::resume);
+
+    Result dropped = endPause(cli);
+    Result rerun = endPause(throughProxy(logInOnCall()));
+
+    assertThat(dropped.assertExitCode(ExitCode.FAILED).output())
+        .contains("The restore has probably arrived", "Log in again")
+        .doesNotContain("Warning", "has expired");
+    rerun.assertExitCode(0);
+    assertThat(vault.has(USER)).isTrue();
+    assertThat(vault.admin().list("sys/quotas/rate-limit")).isEmpty();
+  }
+
+  private static String logInOnCall() {
+    return vault.logInForToken("auth/userpass/login/oncall", "{'password':'secret'}");
   }
 
   private Result interruptDuringUpload(String snapshot) throws Exception {
