@@ -132,6 +132,22 @@ final class AftermathIT {
     }
   }
 
+  /** After the loss of a region, no function writes to the bucket that has the last snapshot. */
+  @Test
+  void rebuildWithNewKeysSaysHowToKeepTheLastSnapshot() throws Exception {
+    try (KeyedCluster lost = new KeyedCluster(Unseal.SHAMIR, "production");
+        KeyedCluster rebuilt = new KeyedCluster(Unseal.SHAMIR, "rebuilt")) {
+      BackupFunction function = new BackupFunction(lost.admin());
+      String snapshot = function.backUp(lost.server());
+      String last = function.backUp(lost.server());
+      rebuilt.variables().putAll(function.bucket());
+
+      String output = rebuilt.restore(snapshot, lost.input(), "--new-keys", "--no-backup");
+
+      assertThat(linesWith("put-object-tagging", output)).contains(last);
+    }
+  }
+
   @Test
   void scriptWithoutTheSealKeyKeepsTheCurrentRecoveryKeys(@TempDir Path folder) throws IOException {
     try (KeyedCluster cluster = new KeyedCluster(Unseal.AUTO, "production");
