@@ -17,8 +17,9 @@ final class UnsealedNodeRescue {
   private static final String PLAINTEXT = "b3JkZXI=";
   private static final JsonObject EARLIER = Json.of("password", "earlier");
 
-  /** A field named {@code data} misleads {@code vault kv get -field=data}. */
-  private static final JsonObject LATER = Json.of("password", "later", "data", "two\nlines");
+  /** Has the two fields in which KV v2 wraps a secret, which mislead {@code -field=data}. */
+  private static final JsonObject LATER =
+      Json.of("password", "later", "data", "two\nlines", "metadata", Json.of("version", "1"));
 
   private final Instant snapshotTime;
   private JsonObject ciphertext = Json.of();
@@ -29,6 +30,7 @@ final class UnsealedNodeRescue {
     KvEngines.mount(admin, "legacy", "1");
     admin.post("secret/data/untouched", Json.of("data", EARLIER));
     admin.post("secret/data/app/changed", Json.of("data", EARLIER));
+    admin.post("secret/data/app/deleted", Json.of("data", EARLIER));
     admin.post("legacy/changed", EARLIER);
     admin.post("sys/mounts/transit", Json.of("type", "transit"));
     admin.post("transit/keys/orders");
@@ -42,6 +44,8 @@ final class UnsealedNodeRescue {
   void workAfterSnapshot(BaoApi admin) {
     admin.post("secret/data/app/changed", Json.of("data", LATER));
     admin.post("secret/data/app/team/added", Json.of("data", LATER));
+    admin.post("secret/data/app/deleted", Json.of("data", LATER));
+    admin.post("secret/delete/app/deleted", Json.of("versions", List.of(2)));
     admin.post("legacy/changed", LATER);
     admin.post("transit/keys/orders/rotate");
     ciphertext = admin.post("transit/encrypt/orders", Json.of("plaintext", PLAINTEXT)).data();
@@ -77,5 +81,8 @@ final class UnsealedNodeRescue {
     assertThat(admin.get("secret/metadata/untouched").text("current_version"))
         .as("the version of a secret that needed no rescue")
         .isEqualTo("1");
+    assertThat(admin.get("secret/data/app/deleted").data().get("data"))
+        .as("a secret whose latest version couldn't be saved")
+        .isEqualTo(EARLIER);
   }
 }
