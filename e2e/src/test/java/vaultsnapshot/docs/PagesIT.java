@@ -32,6 +32,7 @@ for name in ./vault-snapshot ./demo ./bad-apply ./test tools/release cd source; 
 alias sleep='break; :'
 : > ~/unseal-key.b64
 : > ~/unseal-keys
+mkdir -p ~/rescue/secret
 PATH=/nonexistent
 """;
 
