@@ -161,7 +161,7 @@ final class ColleaguesIT {
   void rotationAfterTheEndSurvivesEvenIfTheIncidentWroteTheSecret() {
     Result result = atPrompt("undo %s %s --path secret/again/".formatted(start, end), HOST);
 
-    assertThat(result.assertExitCode(3).output()).contains("Kept 2 secrets");
+    assertThat(result.assertExitCode(3).output()).contains("1 conflict. Kept 1 secret");
     assertThat(valuesIn("again")).containsExactly("later", "later");
 
     script(advice(result.out(), 0) + " --confirm " + HOST).assertExitCode(0);
@@ -194,7 +194,7 @@ final class ColleaguesIT {
   void refusalOfAnUndatedChangeKeepsBothTimes() {
     String command = "undo %s %s --path secret/overrun/ --confirm %s".formatted(start, end, HOST);
     String refusal = script(command).assertExitCode(2).err();
-    assertThat(refusal).contains("later work: secret/overrun/purged.");
+    assertThat(refusal).contains("an offboarding: secret/overrun/purged.");
     assertThat(valuesIn("overrun")).containsExactly("wrong", "later");
 
     Path file = vault.file("plan.json");
