@@ -100,24 +100,24 @@ final class PromptsAndOutputIT {
       assertThat(onTerminal("recover many/ --overwrite --dry-run --snapshot " + file))
           .containsSubsequence(
               "Irreversible without the backup (25)",
-              "~ many/changed/",
-              "+ many/gone/  25 items",
+              "~ many/changed/  25 items",
+              "+ many/gone/",
               "add --all")
-          .doesNotContain("many/gone/24");
+          .doesNotContain("many/changed/24");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"--all", "| cat"})
     void optionOrPipeShowsEachSecret(String end) throws Exception {
       assertThat(onTerminal("recover many/ --overwrite --dry-run --snapshot " + file + " " + end))
-          .contains("many/gone/24");
+          .contains("many/gone/24", "many/changed/24");
     }
 
     @Test
     void undoShowsFoldersToo() throws Exception {
       assertThat(onTerminal("undo %s --path many/ --dry-run".formatted(file)))
           .containsSubsequence(
-              "Irreversible without the backup (25)", "~ many/changed/", "+ many/gone/  25 items");
+              "Irreversible without the backup (25)", "~ many/changed/  25 items", "+ many/gone/");
     }
   }
 
