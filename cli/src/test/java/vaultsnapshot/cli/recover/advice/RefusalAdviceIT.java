@@ -132,7 +132,7 @@ final class RefusalAdviceIT {
   @Test
   void lateStartShowsTheWriteTimeAndKeepsTheSecret() throws IOException, InterruptedException {
     Result kept = cluster.script("undo %s --path late/good%s".formatted(start, CONFIRM));
-    assertThat(kept.assertExitCode(3).out()).containsPattern("outside your times \\(\\S+Z\\)");
+    assertThat(kept.assertExitCode(3).out()).containsPattern("outside your time range \\(\\S+Z\\)");
     assertThat(goodAndBad("late")).containsOnly("new");
 
     cluster.type(BackedUpCluster.commands(kept.out(), " recover ").getFirst(), "y");
